@@ -12,7 +12,7 @@ namespace Mesh.TypedServices;
 /// <code>
 /// var payload = TypedCall.ToPayload("add", """{"sku":"tea","count":2}"""u8);
 /// var result = await client.SendAsync("cart", "anna", payload, options, cancellation);
-/// var reply = TypedReply.Of(result);   // reply.Json, or reply.Code and reply.Text; result.Outcome and Reason give the HTTP status
+/// var reply = TypedReply.From(result);   // reply.Json, or reply.Code and reply.Text; result.Outcome and Reason give the HTTP status
 /// </code>
 /// The service checks name and arguments. A method that it doesn't have ends as <see cref="Reason.UnknownMethod"/> with the names of those
 /// that it has; arguments that don't fit as <see cref="Reason.Malformed"/> with the code <c>bad-arguments</c>. An empty body counts as an

@@ -1,5 +1,5 @@
 namespace Mesh.Broadcasting;
 
-/// <summary>Sends a request of Mesh's own to a key.</summary>
+/// <summary>Sends an internal request to a key.</summary>
 internal delegate ValueTask<RequestResult> SendRequest(
-    string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellation);
+    string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken);

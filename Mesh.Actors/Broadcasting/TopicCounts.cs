@@ -2,15 +2,15 @@ using System.Collections.Immutable;
 
 namespace Mesh.Broadcasting;
 
-/// <summary>What has happened to a topic on one node.</summary>
+/// <summary>The counters of a topic on one node.</summary>
 /// <param name="Events">The events that its keys have numbered here.</param>
-/// <param name="Listeners">Those who listen here at present.</param>
+/// <param name="Listeners">The current number of listeners on this node.</param>
 /// <param name="CutOff">The listeners that were too slow.</param>
 /// <param name="Dropped">The transient events of this node that may not have reached their topic key.</param>
 internal readonly record struct TopicCount(long Events, int Listeners, long CutOff, long Dropped = 0);
 
 /// <summary>
-/// Counts by topic. Listeners may name any topic, so one that had no events is forgotten with its last listener. Thread-safe.
+/// Counts by topic. Listeners may name any topic, so a topic without events is removed together with its last listener. Thread-safe.
 /// </summary>
 internal sealed class TopicCounts
 {
@@ -32,13 +32,13 @@ internal sealed class TopicCounts
 
     public void OnCutOff(string topic) => Add(topic, new(0, 0, CutOff: 1));
 
-    private void Add(string topic, in TopicCount more)
+    private void Add(string topic, in TopicCount delta)
     {
         lock (_counts)
         {
             var count = _counts.GetValueOrDefault(topic);
             _counts[topic] = count = new(
-                count.Events + more.Events, count.Listeners + more.Listeners, count.CutOff + more.CutOff, count.Dropped + more.Dropped);
+                count.Events + delta.Events, count.Listeners + delta.Listeners, count.CutOff + delta.CutOff, count.Dropped + delta.Dropped);
             if (count == default)
             {
                 _counts.Remove(topic);

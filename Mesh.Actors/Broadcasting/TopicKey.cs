@@ -4,9 +4,9 @@ using Mesh.Storage;
 
 namespace Mesh.Broadcasting;
 
-/// <summary>A key of a topic, or one of the pages of its subscribers: a key of the service that runs topics.</summary>
+/// <summary>Identifies a key of a topic, or a page of its subscribers. Both are keys of the service that runs topics.</summary>
 /// <param name="Topic">The topic's name.</param>
-/// <param name="Key">Its key.</param>
+/// <param name="Key">The key within the topic.</param>
 /// <param name="Page">A hexadecimal digit for each step from the topic's key to the page; empty for that key itself.</param>
 internal readonly record struct TopicKey(string Topic, string Key, string Page = "")
 {
@@ -19,10 +19,10 @@ internal readonly record struct TopicKey(string Topic, string Key, string Page =
     /// <summary>The service that holds the keys of transient topics. Nodes offer it if they declare such a topic.</summary>
     public const string TransientService = "mesh-transient-topics";
 
-    /// <summary>The longest key, in bytes of UTF-8: the topic's name and a page come before it in the key of a request.</summary>
+    /// <summary>The maximum size of a key, in bytes of UTF-8. The key of a request also has to hold the topic's name and a page.</summary>
     public const int MaxBytes = 900;
 
-    /// <summary>Says what is wrong with a topic's name or its key, or returns null.</summary>
+    /// <summary>Returns why the topic's name or the key is invalid; null if both are valid.</summary>
     public string? Fault() =>
         !NameRules.IsService(Topic)
             ? "the topic name is invalid. It must be 1 to 63 lowercase letters, digits and hyphens, starting with a letter."
@@ -35,19 +35,21 @@ internal readonly record struct TopicKey(string Topic, string Key, string Page =
     public static TopicKey Checked(string topic, string key)
     {
         ArgumentNullException.ThrowIfNull(key);
-        var made = new TopicKey(topic, key);
-        return made.Fault() is { } fault ? throw new ArgumentException($"Invalid key for the topic '{topic}': {fault}", nameof(key)) : made;
+        var topicKey = new TopicKey(topic, key);
+        return topicKey.Fault() is { } error
+            ? throw new ArgumentException($"Invalid key for the topic '{topic}': {error}", nameof(key))
+            : topicKey;
     }
 
-    /// <summary>Reads what <see cref="ToString"/> has written; null if it is none.</summary>
+    /// <summary>Parses the result of <see cref="ToString"/>; null if the text is invalid.</summary>
     public static TopicKey? Parse(string text) => text.Split('/', 2) is [var head, var key]
         && head.Split('~') is { Length: <= 2 } parts
-        && new TopicKey(parts[0], key, parts.ElementAtOrDefault(1) ?? "") is var read
-        && read.Fault() is null && read.Page.Length <= MaxDepth && read.Page.All(char.IsAsciiHexDigitLower)
-            ? read
+        && new TopicKey(parts[0], key, parts.ElementAtOrDefault(1) ?? "") is var parsed
+        && parsed.Fault() is null && parsed.Page.Length <= MaxDepth && parsed.Page.All(char.IsAsciiHexDigitLower)
+            ? parsed
             : null;
 
-    /// <summary>Returns one of the pages behind this one.</summary>
+    /// <summary>Returns the child page for a hexadecimal digit.</summary>
     public TopicKey Next(int digit) => this with { Page = Page + "0123456789abcdef"[digit] };
 
     public DurableKey ToDurable() => new(Service, ToString());

@@ -124,7 +124,8 @@ public sealed partial class MeshBuilder
     }
 
     /// <summary>Adds a service that an object of a test implements.</summary>
-    internal MeshBuilder AddFake(Type contract, object fake) => Add(contract, fake.GetType(), json => ServiceClass.OfFake(contract, fake, json));
+    internal MeshBuilder AddFake(Type contract, object fake) =>
+        Add(contract, fake.GetType(), json => ServiceClass.ReadFake(contract, fake, json));
 
     /// <summary>Adds a typed service whose class is read when the JSON options are complete.</summary>
     internal MeshBuilder Add(

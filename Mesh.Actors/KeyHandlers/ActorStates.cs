@@ -23,7 +23,7 @@ internal static class ActorStates
     /// <param name="actor">The actor's class.</param>
     /// <param name="json">How the state is stored.</param>
     public static IEnumerable<string> FaultsOf(Type actor, JsonSerializerOptions json) =>
-        StateParameters.FaultsOf(actor, GetStateTypes(actor), json);
+        StateParameters.Validate(actor, GetStateTypes(actor), json);
 
     /// <summary>Returns the producer of a service's actors.</summary>
     public static IIndirectActorProducer ProducerOf(ServiceDefinition service, IServiceProvider provider)

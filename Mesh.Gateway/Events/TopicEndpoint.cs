@@ -106,7 +106,7 @@ internal static class TopicEndpoint
                 context,
                 "topic-unavailable",
                 $"The key of the topic {request.Key.Topic} did not answer within {(long)request.Deadline.TotalMilliseconds} ms"
-                + (listener.Trouble is { } trouble ? $": {trouble}" : "."));
+                + (listener.LastError is { } trouble ? $": {trouble}" : "."));
             return;
         }
 

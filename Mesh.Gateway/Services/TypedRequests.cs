@@ -129,7 +129,7 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
             return;
         }
 
-        if (known is not null && MissingValues.FaultOf(known, arguments) is { } missing)
+        if (known is not null && MissingValues.Validate(known, arguments) is { } missing)
         {
             await ProblemResponse.WriteAsync(context, new GatewayFault(StatusCodes.Status400BadRequest, "bad-arguments", missing));
             return;
@@ -160,7 +160,7 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
     internal static Task WriteAsync(HttpContext context, RequestResult result)
     {
         ServiceRequests.WriteHeaders(context.Response, result);
-        var reply = TypedReply.Of(result);
+        var reply = TypedReply.From(result);
         if (!reply.IsReplied)
         {
             return ProblemResponse.WriteAsync(context, result, reply.Code, reply.Text);

@@ -98,5 +98,6 @@ public sealed class FakeReminders<T> : IReminders<T>
     }
 
     private RequestReminders With(ReminderSet all) =>
-        RequestReminders.Of(_contract).Begin(new RequestAccess(isReadOnly: false), all, version: 0, _clock, FakeMessages.MaxBytes);
+        RequestReminders.CreatePrototype(_contract)
+            .Begin(new RequestAccess(isReadOnly: false), all, version: 0, _clock, FakeMessages.MaxBytes);
 }

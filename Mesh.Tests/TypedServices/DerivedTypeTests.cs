@@ -49,7 +49,7 @@ public sealed class DerivedTypeTests
     [InlineData("""{"size":1,"kind":"box","parts":[{"kind":"box","parts":[{"kind":"dot"}],"size":2}]}""")]
     public void TheNameOfATypeMayStandAnywhere(string json)
     {
-        var key = StateInMemory<Drawing>.Of(new("drawing", "a"), Encoding.UTF8.GetBytes($$"""{"shape":{{json}}}"""), static () => true);
+        var key = StateInMemory<Drawing>.Parse(new("drawing", "a"), Encoding.UTF8.GetBytes($$"""{"shape":{{json}}}"""), static () => true);
 
         var outer = Assert.IsType<Box>(((IState<Drawing>)key.Begin(isReadOnly: true)).Value.Shape);
         var inner = Assert.IsType<Box>(Assert.Single(outer.Parts));

@@ -67,7 +67,7 @@ public sealed class TypedCallTests
     [InlineData(": ", "unprocessable", ": ")]
     public void ARefusalHasTheCodeOfItsService(string detail, string code, string text)
     {
-        var reply = TypedReply.Of(new RequestResult { Outcome = Outcome.Refused, Reason = Reason.Unprocessable, Detail = detail });
+        var reply = TypedReply.From(new RequestResult { Outcome = Outcome.Refused, Reason = Reason.Unprocessable, Detail = detail });
 
         Assert.Equal((false, code, text), (reply.IsReplied, reply.Code, reply.Text));
     }
@@ -77,7 +77,7 @@ public sealed class TypedCallTests
     {
         var result = new RequestResult { Outcome = Outcome.Rejected, Reason = Reason.Overloaded, Detail = "busy: later" };
 
-        Assert.Equal(("overloaded", "busy: later"), (TypedReply.Of(result).Code, TypedReply.Of(result).Text));
+        Assert.Equal(("overloaded", "busy: later"), (TypedReply.From(result).Code, TypedReply.From(result).Text));
     }
 
     [Theory]

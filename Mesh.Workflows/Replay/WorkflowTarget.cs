@@ -58,7 +58,7 @@ internal sealed class WorkflowTarget<T>(WorkflowContext context, Execution execu
 
         try
         {
-            var call = RecordedCall.Of(method, definition.MaxPayloadBytes / 2, definition.Values.Json);
+            var call = RecordedCall.Record(method, definition.MaxPayloadBytes / 2, definition.Values.Json);
             return new(fullName, kind, token)
             {
                 Target = $"{service}/{key}",

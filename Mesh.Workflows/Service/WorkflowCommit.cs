@@ -46,7 +46,7 @@ internal sealed class WorkflowCommit(UnitOfWork work, RequestReminders reminders
 
         private static ParameterFactory Bind(ParameterSite site)
         {
-            var prototype = RequestReminders.Of(site.Contract);
+            var prototype = RequestReminders.CreatePrototype(site.Contract);
             var transient = site.Services.GetRequiredService<TransientPublisher>();
             return (in call) => new WorkflowCommit(call.Work, ReminderPart.Get(call.Work).GetReminders(prototype), transient);
         }

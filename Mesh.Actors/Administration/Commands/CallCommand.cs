@@ -152,7 +152,7 @@ internal static class CallCommand
     private static ReadOnlyMemory<byte> ReplyOf(in RequestResult result, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
-        var reply = TypedReply.Of(result);
+        var reply = TypedReply.From(result);
         return reply.IsReplied ? reply.Json : throw new CommandFailedException(
             $"{reply.Code}: {reply.Text}{(result.Outcome == Outcome.Unknown ? " The method may have run." : "")}")
         { Audited = reply.Code }; // the text is the service's, and may be about its users

@@ -24,7 +24,7 @@ internal sealed record MethodsAnswer(ImmutableArray<MethodSummary> Methods)
     /// <param name="json">How JSON has the types of their contracts.</param>
     public static MethodsAnswer Of(ServiceHosts services, MethodsQuery question, JsonSerializerOptions json) => new(
         services.All.FirstOrDefault(host => host.Definition.Name == question.Service)?.Definition.Type is { } host
-            && ServiceClass.ContractOf(host, json) is { } contract
+            && ServiceClass.FindContract(host, json) is { } contract
                 ? [.. contract.Methods.Select(MethodSummary.Of)]
                 : []);
 

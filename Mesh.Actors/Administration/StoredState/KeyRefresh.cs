@@ -29,7 +29,7 @@ internal static class KeyRefresh
             }
 
             var result = await client.SendAsync(key.Service, key.Key, KeyCalls.Refresh, Options, CancellationToken.None);
-            var reply = TypedReply.Of(result);
+            var reply = TypedReply.From(result);
             if (!reply.IsReplied && result.Reason != Reason.UnknownService) // what nobody offers is in nobody's memory
             {
                 stale.Enqueue((key, reply.Text ?? ""));

@@ -4,30 +4,30 @@ using Mesh.TypedServices;
 
 namespace Mesh.Broadcasting;
 
-/// <summary>The listeners of a node. It asks each key of a topic for events once, however many listen to it. Thread-safe.</summary>
-/// <param name="send">Asks the keys.</param>
+/// <summary>The listeners of a node. The node polls each topic key once, regardless of the number of its listeners. Thread-safe.</summary>
+/// <param name="send">Sends the requests to the topic keys.</param>
 /// <param name="maxDeadline">The longest deadline of a request.</param>
 /// <param name="node">The node's clock and log.</param>
 /// <param name="counts">Counts the listeners.</param>
 internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeContext node, TopicCounts counts) : IDisposable
 {
-    /// <summary>The most listeners of a node.</summary>
+    /// <summary>The maximum number of listeners on a node.</summary>
     public const int MaxListeners = 100_000;
 
-    /// <summary>The most keys that they listen to: each has a request in flight.</summary>
+    /// <summary>The maximum number of topic keys with listeners. Each of these keys has a request in flight.</summary>
     public const int MaxKeys = 10_000;
 
-    /// <summary>The code of the exception by which listeners end when their node stops.</summary>
+    /// <summary>The code of the exception that ends listeners when their node stops.</summary>
     public const string StoppedCode = "node-stopped";
 
-    /// <summary>A key answers within half of it, also without events.</summary>
+    /// <summary>The deadline of a poll. A topic key replies within half of this time, even if it has no events.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<TopicKey, Followed> _keys = [];
+    private readonly Dictionary<TopicKey, FollowedKey> _keys = [];
     private readonly UnreadEvents _unread = new();
     private int _listeners;
     private bool _hasStopped;
@@ -35,17 +35,17 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
     /// <summary>Returns whether a topic is transient. The answer can change while nodes are replaced.</summary>
     public Func<string, bool> IsTransient { get; init; } = static _ => false;
 
-    /// <summary>Adds a listener, which its caller disposes of.</summary>
+    /// <summary>Adds a listener, which the caller must dispose of.</summary>
     /// <param name="key">A valid key.</param>
     /// <param name="after">The number of the last event that the listener has; null for the events from now on.</param>
-    /// <exception cref="MeshException">There are too many, or the node has stopped.</exception>
+    /// <exception cref="MeshException">There are too many listeners or topic keys, or the node has stopped.</exception>
     public TopicListener Add(TopicKey key, long? after)
     {
         lock (_gate)
         {
             if (_hasStopped)
             {
-                throw Stopped(key);
+                throw CreateStoppedException(key);
             }
 
             if (_listeners == MaxListeners || (_keys.Count == MaxKeys && !_keys.ContainsKey(key)))
@@ -62,9 +62,9 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
             {
                 _keys[key] = followed = new();
 
-                // Without the context of the first listener.
+                // The polling loop must not inherit the context of the first listener.
                 WorkPool.Queue(
-                    static one => _ = one.Self.FollowAsync(one.key, one.followed), (Self: this, key, followed), preferLocal: false);
+                    static state => _ = state.Self.FollowAsync(state.key, state.followed), (Self: this, key, followed), preferLocal: false);
             }
 
             var listener = new TopicListener(this, key, after, _unread);
@@ -80,16 +80,16 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
         }
     }
 
-    /// <summary>Says why the key of a listener has not answered the last time; null if it has.</summary>
-    public string? TroubleOf(TopicKey key)
+    /// <summary>Returns why the last request to a topic key failed; null if no failure is recorded.</summary>
+    public string? GetLastError(TopicKey key)
     {
         lock (_gate)
         {
-            return _keys.GetValueOrDefault(key)?.Trouble;
+            return _keys.GetValueOrDefault(key)?.LastError;
         }
     }
 
-    /// <summary>Removes a listener, if it is there.</summary>
+    /// <summary>Removes a listener, if it is registered.</summary>
     public void Remove(TopicListener listener)
     {
         lock (_gate)
@@ -109,15 +109,15 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
 
     /// <summary>Fetches the events between a number and the position at which a listener began.</summary>
     /// <remarks>A transient key checks the position too: if the key has moved, the listener could get an event twice.</remarks>
-    /// <exception cref="OperationCanceledException">Nobody waits any more.</exception>
-    public ValueTask<EventPage> ReplayAsync(TopicKey key, long after, long position, CancellationToken cancellation) =>
-        AskAsync(key, TopicMessage.Replay, new() { Number = after, Since = IsTransient(key.Topic) ? position : 0 }, cancellation);
+    /// <exception cref="OperationCanceledException">The token was canceled.</exception>
+    public ValueTask<EventPage> ReplayAsync(TopicKey key, long after, long position, CancellationToken cancellationToken) =>
+        AskAsync(key, TopicMessage.Replay, new() { Number = after, Since = IsTransient(key.Topic) ? position : 0 }, cancellationToken);
 
-    /// <summary>Asks a key until it answers.</summary>
-    /// <exception cref="OperationCanceledException">Nobody waits any more.</exception>
-    private async ValueTask<EventPage> AskAsync(TopicKey key, string method, TopicMessage asked, CancellationToken cancellation)
+    /// <summary>Sends a request to a topic key, and retries until the key replies.</summary>
+    /// <exception cref="OperationCanceledException">The token was canceled.</exception>
+    private async ValueTask<EventPage> AskAsync(TopicKey key, string method, TopicMessage message, CancellationToken cancellationToken)
     {
-        var payload = TypedCall.ToPayload(method, asked.ToJson());
+        var payload = TypedCall.ToPayload(method, message.ToJson());
         var options = new RequestOptions
         {
             Deadline = Deadline < maxDeadline ? Deadline : maxDeadline,
@@ -125,30 +125,30 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
             IsReadOnly = true,
             IsSystemRequest = true,
         };
-        for (var pause = FirstPause; ; pause = 2 * pause < LongestPause ? 2 * pause : LongestPause)
+        for (var pause = FirstPause; ; pause = 2 * pause < MaxPause ? 2 * pause : MaxPause)
         {
             var service = IsTransient(key.Topic) ? TopicKey.TransientService : TopicKey.Service;
-            var result = await send(service, key.ToString(), payload, options, cancellation).ConfigureAwait(false);
-            cancellation.ThrowIfCancellationRequested();
+            var result = await send(service, key.ToString(), payload, options, cancellationToken).ConfigureAwait(false);
+            cancellationToken.ThrowIfCancellationRequested();
             if (result.IsReplied && EventPage.Read(result.Payload) is { } page)
             {
                 return page;
             }
 
-            var why = result.Reason == Reason.UnknownService
+            var error = result.Reason == Reason.UnknownService
                 ? "no node offers a service that publishes or handles events."
                 : result.Detail ?? "the reply of the topic key cannot be read.";
             lock (_gate)
             {
-                _keys.GetValueOrDefault(key)?.Trouble = why;
+                _keys.GetValueOrDefault(key)?.LastError = error;
             }
 
-            if (pause == LongestPause)
+            if (pause == MaxPause)
             {
-                node.ThrottledLog.Of(nameof(Listeners)).ListenersWait(key.Topic, why);
+                node.ThrottledLog.Of(nameof(Listeners)).ListenersWait(key.Topic, error);
             }
 
-            await Task.Delay(pause, node.RequestClock, cancellation).ConfigureAwait(false);
+            await Task.Delay(pause, node.RequestClock, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -164,7 +164,7 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
                 followed.Listeners.UnionWith(before.Listeners);
                 before.Listeners.Clear();
                 WorkPool.Cancel(before.End);
-                Pass(followed, start);
+                Deliver(followed, start);
                 WorkPool.Queue(self => _ = self.FollowAsync(key, followed, start), this, preferLocal: false);
             }
         }
@@ -178,39 +178,39 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
             _hasStopped = true;
             foreach (var listener in _keys.Values.SelectMany(followed => followed.Listeners).ToArray())
             {
-                listener.End(Stopped(listener.Key));
+                listener.End(CreateStoppedException(listener.Key));
             }
         }
     }
 
-    private MeshException Stopped(TopicKey key) =>
+    private MeshException CreateStoppedException(TopicKey key) =>
         new(StoppedCode, $"Stopped listening to {key}, because the node {node.Name} has stopped.", Outcome.Rejected, Reason.Draining);
 
-    private async Task FollowAsync(TopicKey key, Followed followed, EventPage? start = null)
+    private async Task FollowAsync(TopicKey key, FollowedKey followed, EventPage? start = null)
     {
         try
         {
             var page = start ?? await AskAsync(key, TopicMessage.Replay, default, followed.End.Token).ConfigureAwait(false);
             while (true)
             {
-                Pass(followed, page);
+                Deliver(followed, page);
                 var next = new TopicMessage { Since = page.Since, Number = page.Last };
                 page = await AskAsync(key, TopicMessage.Listen, next, followed.End.Token).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException)
         {
-            // The last listener has gone.
+            // The last listener was removed.
         }
     }
 
-    private void Pass(Followed followed, EventPage page)
+    private void Deliver(FollowedKey followed, EventPage page)
     {
         var batch = _unread.Add(page);
         lock (_gate)
         {
             List<TopicListener>? slow = null;
-            var hasNews = page.Events.Length > 0 || (followed.Position is { } position && position != page.From); // or a gap
+            var hasUpdate = page.Events.Length > 0 || (followed.Position is { } position && position != page.From); // or a gap
             foreach (var listener in followed.Listeners)
             {
                 if (followed.Position is null)
@@ -218,13 +218,13 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
                     listener.Begin(page.From);
                 }
 
-                if (hasNews && !listener.TryAdd(batch))
+                if (hasUpdate && !listener.TryAdd(batch))
                 {
                     (slow ??= []).Add(listener);
                 }
             }
 
-            (followed.Position, followed.Trouble) = (page.Last, null);
+            (followed.Position, followed.LastError) = (page.Last, null);
             slow?.ForEach(CutOff);
         }
 
@@ -244,15 +244,15 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
     }
 
     /// <summary>A key that this node follows. Guarded by the lock.</summary>
-    private sealed class Followed
+    private sealed class FollowedKey
     {
         public HashSet<TopicListener> Listeners { get; } = [];
 
-        public CancellationTokenSource End { get; } = new(); // it has no timer, and nothing to free
+        public CancellationTokenSource End { get; } = new(); // has no timer, so it needs no disposal
 
-        /// <summary>The number of the last event that has come; null before the key's first answer.</summary>
+        /// <summary>The number of the last received event; null before the key's first answer.</summary>
         public long? Position { get; set; }
 
-        public string? Trouble { get; set; }
+        public string? LastError { get; set; }
     }
 }

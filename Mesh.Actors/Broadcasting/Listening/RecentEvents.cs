@@ -4,12 +4,12 @@ using Mesh.TypedServices;
 namespace Mesh.Broadcasting;
 
 /// <summary>
-/// The last events of the topics' keys that a node has, from which other nodes fetch them for their listeners. Adding one never waits: the
-/// oldest of all keys make room. Thread-safe.
+/// The most recent events of the topic keys on this node. Nodes fetch these events for their listeners. Adding an event never waits: at the
+/// memory limit, the oldest events across all keys are evicted. Thread-safe.
 /// </summary>
 internal sealed class RecentEvents(TimeProvider clock)
 {
-    /// <summary>The memory of all events together.</summary>
+    /// <summary>The maximum total size of the events.</summary>
     public const int MaxBytes = 16 * 1024 * 1024;
 
     /// <summary>How many requests may wait for events.</summary>
@@ -29,17 +29,17 @@ internal sealed class RecentEvents(TimeProvider clock)
     /// <summary>Creates the feed of a key that has become active here.</summary>
     public Feed NewFeed() => new(this);
 
-    /// <summary>The last events of one key.</summary>
+    /// <summary>The most recent events of one key.</summary>
     internal sealed class Feed(RecentEvents recent)
     {
-        private readonly List<LiveEvent> _events = []; // those before _first have made room
+        private readonly List<LiveEvent> _events = []; // the entries before _first were evicted
         private int _first;
         private long _since;
         private TimeSpan _addedAt;
-        private TaskCompletionSource? _more;
+        private TaskCompletionSource? _changed;
         private bool _isClosed;
 
-        /// <summary>Adds an event whose commit holds.</summary>
+        /// <summary>Adds a committed event.</summary>
         /// <param name="since">See <see cref="MailDelivery.TopicState.Since"/>.</param>
         /// <param name="live">The event.</param>
         public void Add(long since, LiveEvent live)
@@ -65,7 +65,7 @@ internal sealed class RecentEvents(TimeProvider clock)
             }
         }
 
-        /// <summary>Removes the events after a number: the key's state has gone back to that one.</summary>
+        /// <summary>Removes the events after a number, because the key's state has reverted to that number.</summary>
         public void DropAfter(long number)
         {
             lock (recent._gate)
@@ -77,7 +77,7 @@ internal sealed class RecentEvents(TimeProvider clock)
             }
         }
 
-        /// <summary>Ends all waits, also later ones: the key is not served here any more.</summary>
+        /// <summary>Ends all current and future waits, because this node no longer serves the key.</summary>
         public void Close()
         {
             lock (recent._gate)
@@ -87,14 +87,14 @@ internal sealed class RecentEvents(TimeProvider clock)
             }
         }
 
-        /// <summary>Returns the events after a number; null if too many wait.</summary>
-        /// <param name="since">That of the key's state.</param>
-        /// <param name="from">The number.</param>
-        /// <param name="maxWait">How long to wait if there are none.</param>
-        /// <param name="cancellation">Ends the wait.</param>
-        public async ValueTask<EventPage?> ReadAsync(long since, long from, TimeSpan maxWait, CancellationToken cancellation)
+        /// <summary>Returns the events after a number; null if too many requests are waiting.</summary>
+        /// <param name="since">The <see cref="EventPage.Since"/> value in the key's state.</param>
+        /// <param name="from">The number after which to read.</param>
+        /// <param name="maxWait">How long to wait if there are no events.</param>
+        /// <param name="cancellationToken">Ends the wait.</param>
+        public async ValueTask<EventPage?> ReadAsync(long since, long from, TimeSpan maxWait, CancellationToken cancellationToken)
         {
-            Task more;
+            Task changed;
             lock (recent._gate)
             {
                 var page = Read(since, from);
@@ -109,10 +109,10 @@ internal sealed class RecentEvents(TimeProvider clock)
                 }
 
                 recent._waiting++;
-                more = (_more ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+                changed = (_changed ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
             }
 
-            await more.WaitAsync(maxWait, recent._clock, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await changed.WaitAsync(maxWait, recent._clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             lock (recent._gate)
             {
                 recent._waiting--;
@@ -139,7 +139,7 @@ internal sealed class RecentEvents(TimeProvider clock)
                 }
                 else
                 {
-                    Clear(); // people have dropped the key's state
+                    Clear(); // an operator has dropped the key's state
                 }
             }
 
@@ -180,8 +180,8 @@ internal sealed class RecentEvents(TimeProvider clock)
 
         private void Wake()
         {
-            _more?.SetResult();
-            _more = null;
+            _changed?.SetResult();
+            _changed = null;
         }
     }
 }

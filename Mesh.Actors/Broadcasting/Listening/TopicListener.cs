@@ -4,18 +4,18 @@ using Mesh.TypedServices;
 
 namespace Mesh.Broadcasting;
 
-/// <summary>One listener of a topic and key, whose events this node polls from the topic's actor, on whatever node that is.</summary>
-/// <remarks>One thread at a time reads; any may end it.</remarks>
-/// <param name="listeners">Brings the events.</param>
+/// <summary>One listener of a topic and key, whose events this node polls from the owner of the topic key.</summary>
+/// <remarks>Only one thread at a time may read. Any thread may end the listener.</remarks>
+/// <param name="listeners">Fetches the events.</param>
 /// <param name="key">The topic's key.</param>
 /// <param name="after">The number of the last event that the listener has; null for the events from now on.</param>
-/// <param name="unread">Counts what all listeners of the node have not read.</param>
+/// <param name="unread">Counts the unread events of all listeners on the node.</param>
 internal sealed class TopicListener(Listeners listeners, TopicKey key, long? after, UnreadEvents unread) : IDisposable
 {
     private readonly Channel<UnreadEvents.Batch> _batches = Channel.CreateUnbounded<UnreadEvents.Batch>(); // TryAdd bounds it
     private readonly TaskCompletionSource<long> _began = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _ended = new();
-    private volatile Exception? _why;
+    private volatile Exception? _endCause;
     private long? _replayed = after; // null once it has caught up with the node
     private long _skipThrough = after ?? 0; // a listener that resumes may have events that this node has yet to get
     private long _bytes;
@@ -24,35 +24,40 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
 
     public TopicKey Key => key;
 
-    /// <summary>Cancelled when it is cut off, or its node stops: a reader that is stuck elsewhere learns of it.</summary>
+    /// <summary>
+    /// Canceled when the listener ends, for example because it is too slow or its node stops. This notifies a reader that is blocked
+    /// elsewhere.
+    /// </summary>
     public CancellationToken Ended => _ended.Token;
 
-    /// <summary>Says why the topic's actor does not answer; null if nothing is known.</summary>
-    public string? Trouble => listeners.TroubleOf(key);
+    /// <summary>The reason why the topic key does not reply; null if no failure is recorded.</summary>
+    public string? LastError => listeners.GetLastError(key);
 
-    /// <summary>Completes when the topic's actor has answered, with the number of its last event: all later ones come here.</summary>
-    /// <exception cref="MeshException">It has ended.</exception>
-    public async Task<long> BeganAsync(CancellationToken cancellation)
+    /// <summary>
+    /// Waits for the first reply of the topic key, and returns the number of its last event. The listener gets all later events.
+    /// </summary>
+    /// <exception cref="MeshException">The listener has ended.</exception>
+    public async Task<long> BeganAsync(CancellationToken cancellationToken)
     {
-        var position = await _began.Task.WaitAsync(cancellation).ConfigureAwait(false);
-        return _why is { } why ? throw why : position;
+        var position = await _began.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        return _endCause is { } cause ? throw cause : position;
     }
 
     /// <summary>Like <see cref="BeganAsync"/>, but returns false if the listener has ended. The next read throws the cause.</summary>
-    public async Task<bool> TryBeginAsync(CancellationToken cancellation)
+    public async Task<bool> TryBeginAsync(CancellationToken cancellationToken)
     {
-        await _began.Task.WaitAsync(cancellation).ConfigureAwait(false);
-        return _why is null;
+        await _began.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        return _endCause is null;
     }
 
-    /// <summary>Returns the next events, or a gap. It waits as long as it takes, also for an unreachable topic.</summary>
-    /// <exception cref="MeshException">It has ended.</exception>
-    public async ValueTask<EventRun> ReadAsync(CancellationToken cancellation)
+    /// <summary>Returns the next events, or a gap. Waits indefinitely, even if the topic key is unreachable.</summary>
+    /// <exception cref="MeshException">The listener has ended.</exception>
+    public async ValueTask<EventRun> ReadAsync(CancellationToken cancellationToken)
     {
-        var last = _last ??= await BeganAsync(cancellation).ConfigureAwait(false);
+        var last = _last ??= await BeganAsync(cancellationToken).ConfigureAwait(false);
         while (true)
         {
-            var (from, events) = await FetchAsync(last, cancellation).ConfigureAwait(false);
+            var (from, events) = await FetchAsync(last, cancellationToken).ConfigureAwait(false);
             var run = EventRun.TakeFirst(last, from, events);
             if (!run.IsEmpty)
             {
@@ -63,7 +68,7 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
         }
     }
 
-    /// <summary>Called before the first events, with the number that they come after.</summary>
+    /// <summary>Called before the first events, with the number that precedes them.</summary>
     public void Begin(long position) => _began.TrySetResult(position);
 
     /// <summary>Adds events; false if the listener's backlog is full.</summary>
@@ -84,11 +89,11 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
         return true;
     }
 
-    /// <summary>Ends it, and frees what it has not read.</summary>
-    public void End(Exception why)
+    /// <summary>Ends the listener, and releases its unread events.</summary>
+    public void End(Exception cause)
     {
         listeners.Remove(this);
-        if (Interlocked.CompareExchange(ref _why, why, null) is not null)
+        if (Interlocked.CompareExchange(ref _endCause, cause, null) is not null)
         {
             return;
         }
@@ -112,51 +117,51 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
     }
 
     /// <summary>Returns events; if there are none, <c>From</c> is the number after which the next event will come.</summary>
-    private ValueTask<(long From, LiveEvent[] Events)> FetchAsync(long last, CancellationToken cancellation)
+    private ValueTask<(long From, LiveEvent[] Events)> FetchAsync(long last, CancellationToken cancellationToken)
     {
         if (_afterGap.Length > 0)
         {
             return new((last, _afterGap));
         }
 
-        return _replayed is { } replayed ? ReplayAsync(replayed, cancellation) : TakeAsync(last, cancellation);
+        return _replayed is { } replayed ? ReplayAsync(replayed, cancellationToken) : TakeAsync(last, cancellationToken);
     }
 
     /// <summary>Fetches events from before the listener began, as far as their key still has them.</summary>
-    private async ValueTask<(long From, LiveEvent[] Events)> ReplayAsync(long replayed, CancellationToken cancellation)
+    private async ValueTask<(long From, LiveEvent[] Events)> ReplayAsync(long replayed, CancellationToken cancellationToken)
     {
-        var position = await BeganAsync(cancellation).ConfigureAwait(false);
+        var position = await BeganAsync(cancellationToken).ConfigureAwait(false);
         if (replayed == position)
         {
             _replayed = null;
             return (replayed, []);
         }
 
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, Ended);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, Ended);
         try
         {
-            var page = await listeners.ReplayAsync(key, replayed, position, either.Token).ConfigureAwait(false);
+            var page = await listeners.ReplayAsync(key, replayed, position, linked.Token).ConfigureAwait(false);
             _skipThrough = Math.Min(page.From, replayed); // lower than requested if the topic's numbering has restarted
             _replayed = page.Events.Length > 0 && page.Last < position ? page.Last : null;
             return (Math.Max(position, _skipThrough), Array.FindAll(page.Events, live => live.Number <= position));
         }
-        catch (OperationCanceledException) when (_why is { } why)
+        catch (OperationCanceledException) when (_endCause is { } cause)
         {
-            throw why;
+            throw cause;
         }
     }
 
-    private async ValueTask<(long From, LiveEvent[] Events)> TakeAsync(long last, CancellationToken cancellation)
+    private async ValueTask<(long From, LiveEvent[] Events)> TakeAsync(long last, CancellationToken cancellationToken)
     {
-        if (!await _batches.Reader.WaitToReadAsync(cancellation).ConfigureAwait(false) || !_batches.Reader.TryRead(out var batch))
+        if (!await _batches.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false) || !_batches.Reader.TryRead(out var batch))
         {
-            throw _why!;
+            throw _endCause!;
         }
 
         Release(batch);
-        if (_why is { } why)
+        if (_endCause is { } cause)
         {
-            throw why; // batches before this one may be gone
+            throw cause; // batches before this one may be gone
         }
 
         var (skipThrough, position) = (_skipThrough, await _began.Task.ConfigureAwait(false));

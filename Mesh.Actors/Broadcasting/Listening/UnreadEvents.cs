@@ -2,7 +2,7 @@ using Mesh.TypedServices;
 
 namespace Mesh.Broadcasting;
 
-/// <summary>The events that the listeners of a node have not read, and when that is too much. Thread-safe.</summary>
+/// <summary>Tracks and limits the size of the events that the listeners of a node have not read. Thread-safe.</summary>
 internal sealed class UnreadEvents
 {
     /// <summary>How far a listener may be behind, in <see cref="LiveEvent.Bytes"/>.</summary>
@@ -10,12 +10,14 @@ internal sealed class UnreadEvents
 
     private const int MaxTotalBytes = 256 * 1024 * 1024;
 
-    /// <summary>How far a listener may be behind while all together are at their limit.</summary>
+    /// <summary>How far a listener may be behind while the node's total is at its limit.</summary>
     private const int MinBytes = 64 * 1024;
 
     private long _bytes;
 
-    /// <summary>Counts events until their caller, and each listener that it gives them to, has released them.</summary>
+    /// <summary>
+    /// Creates a batch, which counts toward the total until the caller and every listener that holds it have released it.
+    /// </summary>
     public Batch Add(EventPage page)
     {
         var batch = new Batch(this, page);
@@ -23,8 +25,8 @@ internal sealed class UnreadEvents
         return batch;
     }
 
-    /// <summary>Whether a listener that is behind by some bytes gets more events.</summary>
-    public bool HasRoom(long behind) => behind < (Volatile.Read(ref _bytes) < MaxTotalBytes ? MaxBytes : MinBytes);
+    /// <summary>Whether a listener with a backlog of the given size can take more events.</summary>
+    public bool HasRoom(long backlogBytes) => backlogBytes < (Volatile.Read(ref _bytes) < MaxTotalBytes ? MaxBytes : MinBytes);
 
     /// <summary>Events that the listeners of a key share.</summary>
     internal sealed class Batch(UnreadEvents all, EventPage page)

@@ -54,18 +54,18 @@ internal sealed class TransientFeeds : IDisposable
 
     /// <summary>Returns the events that a node asks for; null if there is no room for another key.</summary>
     /// <param name="key">The topic key.</param>
-    /// <param name="asked">Has the arguments of <see cref="TransientFeed.Read"/>.</param>
+    /// <param name="message">Has the arguments of <see cref="TransientFeed.Read"/>.</param>
     /// <param name="maxWait">How long to wait if there is neither an event nor a gap.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    public async ValueTask<EventPage?> ReadAsync(string key, TopicMessage asked, TimeSpan maxWait, CancellationToken cancellationToken)
+    public async ValueTask<EventPage?> ReadAsync(string key, TopicMessage message, TimeSpan maxWait, CancellationToken cancellationToken)
     {
         TransientFeed? feed;
         Task changed;
         lock (_gate)
         {
             feed = GetFeed(key);
-            var page = feed?.Read(asked.Number, asked.Since);
-            if (feed is null || page!.Last != asked.Number || maxWait <= TimeSpan.Zero)
+            var page = feed?.Read(message.Number, message.Since);
+            if (feed is null || page!.Last != message.Number || maxWait <= TimeSpan.Zero)
             {
                 return page;
             }
@@ -79,7 +79,7 @@ internal sealed class TransientFeeds : IDisposable
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_gate)
         {
-            return feed.Read(asked.Number, asked.Since);
+            return feed.Read(message.Number, message.Since);
         }
     }
 

@@ -26,7 +26,7 @@ internal sealed class TransientPublisher(
     /// <summary>At this number of keys, publishers that can wait do so. The remaining keys are for the events of commits.</summary>
     public const int WindowKeys = MaxKeys / 2;
 
-    /// <summary>The memory of all queues together.</summary>
+    /// <summary>The maximum total size of all queues.</summary>
     public const int MaxBytes = 64 * 1024 * 1024;
 
     /// <summary>How long a series stays open without events.</summary>
@@ -36,7 +36,9 @@ internal sealed class TransientPublisher(
     private const int MaxAttempts = 5;
     private const int MaxEndAttempts = 30;
 
-    /// <summary>Leaves most of <c>mesh.requests.max-in-flight</c> to the application's calls.</summary>
+    /// <summary>
+    /// Limits the concurrent batches, which leaves most of <c>mesh.requests.max-in-flight</c> to the application's calls.
+    /// </summary>
     private const int MaxBatchesInFlight = 1_024;
 
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(5);
@@ -291,9 +293,9 @@ internal sealed class TransientPublisher(
         Outcome.Rejected,
         Reason.Draining);
 
-    private void OnDropped(in TopicKey key, int events, string why)
+    private void OnDropped(in TopicKey key, int events, string cause)
     {
         counts.OnDropped(key.Topic, events);
-        node.ThrottledLog.Of(key.Topic).TransientEventsDropped(key.Topic, why);
+        node.ThrottledLog.Of(key.Topic).TransientEventsDropped(key.Topic, cause);
     }
 }

@@ -38,16 +38,16 @@ internal sealed class TransientTopicService(TransientFeeds feeds, TopicCounts co
 
         var waits = request.Payload.Span.StartsWith(Listen);
         if ((waits || request.Payload.Span.StartsWith(Replay))
-            && TopicMessage.Read(request.Payload[(waits ? Listen : Replay).Length..]) is { } asked)
+            && TopicMessage.Read(request.Payload[(waits ? Listen : Replay).Length..]) is { } message)
         {
-            return ReadAsync(key, asked, waits ? request.TimeLeft / 2 : TimeSpan.Zero, cancellation);
+            return ReadAsync(key, message, waits ? request.TimeLeft / 2 : TimeSpan.Zero, cancellation);
         }
 
         return new(Malformed);
     }
 
-    private async ValueTask<Reply> ReadAsync(string key, TopicMessage asked, TimeSpan maxWait, CancellationToken cancellationToken) =>
-        await feeds.ReadAsync(key, asked, maxWait, cancellationToken).ConfigureAwait(false) is { } page
+    private async ValueTask<Reply> ReadAsync(string key, TopicMessage message, TimeSpan maxWait, CancellationToken cancellationToken) =>
+        await feeds.ReadAsync(key, message, maxWait, cancellationToken).ConfigureAwait(false) is { } page
             ? Reply.With(page.ToBytes(feeds.MaxPayloadBytes))
             : Full;
 }

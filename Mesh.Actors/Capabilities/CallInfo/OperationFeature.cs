@@ -16,7 +16,10 @@ internal sealed class OperationFeature : IKeyFeature
 
     private static ParameterFactory Bind(ParameterSite site) => (in call) => new Operation(site.Contract.Name, call);
 
-    /// <summary>This format must not change: other systems store the result, and a retry may run on another version of Mesh.</summary>
+    /// <summary>
+    /// Computes the operation's ID. The format must not change: other systems store the result, and a retry may run on another version of
+    /// Mesh.
+    /// </summary>
     private static string CreateId(string service, string attemptsId, in MethodContext call)
     {
         var id = ParsedRequestId.Parse(attemptsId);

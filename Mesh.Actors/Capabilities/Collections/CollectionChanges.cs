@@ -64,7 +64,8 @@ internal sealed record CollectionChanges
     /// <summary>Returns the stored form; null if there are no changes.</summary>
     public CollectionWrites? ToWrites() => IsEmpty ? null : new(
         ClearsAll,
-        [.. ByName.Select(one => new CollectionWrite(one.Key, one.Value.IsCleared, [.. one.Value.Entries.Select(entry => new EntryWrite(entry.Key, entry.Value))]))]);
+        [.. ByName.Select(pair => new CollectionWrite(
+            pair.Key, pair.Value.IsCleared, [.. pair.Value.Entries.Select(entry => new EntryWrite(entry.Key, entry.Value))]))]);
 
     private static long GetSize(string key, byte[]? value) => key.Length + (value?.Length ?? 0);
 }

@@ -41,7 +41,10 @@ internal sealed class CollectionFeature : IKeyFeature
             return new CollectionParameter(site.Parameter).Name;
         }
 
-        var names = CollectionParameter.FindAll(site.Service).Where(one => one.Type == site.Type).Select(one => one.Name).Distinct();
+        var names = CollectionParameter.FindAll(site.Service)
+            .Where(parameter => parameter.Type == site.Type)
+            .Select(parameter => parameter.Name)
+            .Distinct();
         return names.ToArray() is [var only] ? only : throw new InvalidOperationException(
             $"Cannot resolve {TypeNames.Of(site.Type)} from the container, because '{site.Contract.Name}' has several collections of that "
             + $"type. Give them different value types, or take them only in the constructor of {TypeNames.Of(site.Service.Class)} and do "

@@ -26,8 +26,10 @@ internal sealed class CollectionParameter(ParameterInfo info)
         var errors = parameters.SelectMany(parameter => parameter.Validate(new JsonTypeCheck(json, service.Assembly)));
         var conflicts = parameters
             .GroupBy(parameter => parameter.Name)
-            .Where(same => same.DistinctBy(one => one.Type).Count() > 1 || same.DistinctBy(one => one.Info.Member).Count() < same.Count())
-            .Select(same => $"several IStateMap parameters use the collection '{same.Key}'. Give each its own name with [MeshCollection(\"name\")].");
+            .Where(group => group.DistinctBy(parameter => parameter.Type).Count() > 1
+                || group.DistinctBy(parameter => parameter.Info.Member).Count() < group.Count())
+            .Select(group =>
+                $"several IStateMap parameters use the collection '{group.Key}'. Give each its own name with [MeshCollection(\"name\")].");
         return errors.Concat(conflicts).Select(error => $"{TypeNames.Of(service)}: {error}");
     }
 

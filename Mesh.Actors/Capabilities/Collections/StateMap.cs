@@ -69,7 +69,7 @@ internal sealed class StateMap<TKey, TValue>(RequestCollections collections, str
         }
         catch (Exception exception) when (exception is JsonException or NotSupportedException or FormatException or OverflowException)
         {
-            throw IncompatibleStateException.OfUnreadable(
+            throw IncompatibleStateException.ForUnreadable(
                 $"Cannot read the entry '{key}' of the collection '{name}' as {TypeNames.Of(typeof(IStateMap<TKey, TValue>))}: {exception.Message} "
                 + "Restore the types that wrote the entry, or use a collection with another name.",
                 exception);

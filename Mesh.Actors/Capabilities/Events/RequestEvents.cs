@@ -4,10 +4,10 @@ using Mesh.TypedServices;
 namespace Mesh.Capabilities;
 
 /// <summary>The events and subscriptions of one request: messages to the keys of topics. Thread-safe.</summary>
-/// <param name="messages">The request's messages, which these join in their order.</param>
-/// <param name="subscriptions">The subscriptions of its key.</param>
-/// <param name="contract">The contract of its service.</param>
-/// <param name="key">Its key.</param>
+/// <param name="messages">The request's messages, to which the events are added in order.</param>
+/// <param name="subscriptions">The subscriptions of the request's key.</param>
+/// <param name="contract">The contract of the request's service.</param>
+/// <param name="key">The request's key.</param>
 internal sealed class RequestEvents(MessageRecorder messages, RequestSubscriptions subscriptions, ServiceContract contract, string key)
     : IEvents
 {
@@ -44,7 +44,7 @@ internal sealed class RequestEvents(MessageRecorder messages, RequestSubscriptio
                 nameof(T));
         }
 
-        if (!IsByContract<T>(contract, to, Own))
+        if (!IsByContract<T>(contract, to, OwnKey))
         {
             messages.RunFilters(MeshSendKind.Subscribe, to.Topic, to.Key);
             subscriptions.Subscribe(to);
@@ -56,12 +56,12 @@ internal sealed class RequestEvents(MessageRecorder messages, RequestSubscriptio
         where T : notnull
     {
         var to = TopicKey.Checked(Topic.Taken<T>(contract.Json).Name, key);
-        ThrowIfByContract<T>(contract, to, Own);
+        ThrowIfByContract<T>(contract, to, OwnKey);
         subscriptions.Unsubscribe(to);
     }
 
     /// <summary>Whether a key of a service gets the events of a topic's key without a subscription.</summary>
-    /// <exception cref="ArgumentException">The service has no method for them.</exception>
+    /// <exception cref="ArgumentException">The service has no method for the topic's events.</exception>
     public static bool IsByContract<T>(ServiceContract contract, in TopicKey to, string subscriber) =>
         contract.FindOn(to.Topic)?.On is { } on
             ? on.DeliversByContract(to.Key, subscriber)
@@ -82,5 +82,5 @@ internal sealed class RequestEvents(MessageRecorder messages, RequestSubscriptio
         }
     }
 
-    private string Own => key;
+    private string OwnKey => key;
 }

@@ -7,7 +7,10 @@ namespace Mesh.Capabilities;
 /// <param name="publisher">Sends the events.</param>
 internal sealed class TransientEventPart(UnitOfWork work, TransientPublisher publisher) : WorkPart
 {
-    /// <summary>The events of a batch of calls leave at once, and must fit into <see cref="TransientQueue.MaxBytes"/>.</summary>
+    /// <summary>
+    /// A call with more bytes of events ends its batch of calls. The events of a batch are sent at once, and must fit into
+    /// <see cref="TransientQueue.MaxBytes"/>.
+    /// </summary>
     private const int MaxSharedBytes = 32 * 1024;
 
     private readonly List<(TopicKey To, byte[] Json)> _events = [];
@@ -59,7 +62,7 @@ internal sealed class TransientEventPart(UnitOfWork work, TransientPublisher pub
         _events.Add((to, json));
     }
 
-    /// <summary>If the commit has succeeded after all, no retry publishes the events.</summary>
+    /// <summary>Reports a gap for each event. If a commit with an unknown outcome has succeeded, no retry publishes the events.</summary>
     private void ReportGaps()
     {
         foreach (var (to, _) in _events)

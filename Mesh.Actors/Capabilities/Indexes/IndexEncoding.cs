@@ -11,7 +11,10 @@ namespace Mesh.Capabilities;
 /// <param name="Convert">Converts a value that is not null.</param>
 internal sealed record IndexEncoding(string Name, Type OperandType, Func<object, byte[]> Convert)
 {
-    /// <summary>A longer string is cut off, and followed by its hash. Equality stays exact, but the order of such strings is arbitrary.</summary>
+    /// <summary>
+    /// The maximum size of an ordered string. A longer string is truncated, and followed by its hash. Equality stays exact, but the order
+    /// of such strings is arbitrary.
+    /// </summary>
     public const int MaxOrderedBytes = 512;
 
     public const string SupportedTypes =
@@ -26,7 +29,10 @@ internal sealed record IndexEncoding(string Name, Type OperandType, Func<object,
     /// <summary>The exclusive upper bound of all values.</summary>
     public static byte[] End { get; } = [2];
 
-    /// <summary>Enums are stored by name, so that adding or reordering their members does not invalidate the index.</summary>
+    /// <summary>
+    /// Whether the bytes have the order of the values. Enums are stored by name, so that adding or reordering their members does not
+    /// invalidate the index.
+    /// </summary>
     public bool IsOrdered => !OperandType.IsEnum;
 
     /// <summary>Whether the values are dates, times or durations.</summary>
@@ -64,7 +70,9 @@ internal sealed record IndexEncoding(string Name, Type OperandType, Func<object,
 
     private static byte[] EncodeDateTime(DateTime time) => EncodeInteger((time.Kind == DateTimeKind.Local ? time.ToUniversalTime() : time).Ticks);
 
-    /// <summary>The first byte has the sign and the number of significant bytes, so that small numbers are short.</summary>
+    /// <summary>
+    /// Encodes an integer. The first byte has the sign and the number of significant bytes, so that small numbers are short.
+    /// </summary>
     private static byte[] EncodeInteger(Int128 number)
     {
         Span<byte> bytes = stackalloc byte[16];
@@ -73,7 +81,9 @@ internal sealed record IndexEncoding(string Name, Type OperandType, Func<object,
         return [(byte)(number < 0 ? 0x7F - significant.Length : 0x80 + significant.Length), .. significant];
     }
 
-    /// <summary>Integers and decimals share an encoding, so that a member can change to a wider type without a new index.</summary>
+    /// <summary>
+    /// Encodes an integer or a decimal. Both share an encoding, so that a member can change to a wider type without a new index.
+    /// </summary>
     private static byte[] EncodeNumber(decimal number)
     {
         var whole = decimal.Floor(number);

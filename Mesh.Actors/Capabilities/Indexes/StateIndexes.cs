@@ -13,10 +13,10 @@ namespace Mesh.Capabilities;
 /// <summary>The members of a state type that have <see cref="IndexedAttribute"/>. Immutable.</summary>
 internal sealed class StateIndexes
 {
-    /// <summary>Each index adds a row to every key, and work to every commit.</summary>
+    /// <summary>The maximum number of indexes. Each index adds a row to every key, and work to every commit.</summary>
     public const int MaxCount = 16;
 
-    private static readonly ConditionalWeakTable<JsonSerializerOptions, ConcurrentDictionary<Type, StateIndexes>> Known = [];
+    private static readonly ConditionalWeakTable<JsonSerializerOptions, ConcurrentDictionary<Type, StateIndexes>> Cache = [];
 
     private StateIndexes(Type state, JsonSerializerOptions json)
     {
@@ -44,7 +44,7 @@ internal sealed class StateIndexes
 
     /// <summary>Returns the indexes of a type that <see cref="Validate"/> has accepted.</summary>
     public static StateIndexes Get(Type state, JsonSerializerOptions json) =>
-        Known.GetOrCreateValue(json).GetOrAdd(state, static (state, json) => new(state, json), json);
+        Cache.GetOrCreateValue(json).GetOrAdd(state, static (state, json) => new(state, json), json);
 
     /// <summary>Returns an error for each member that cannot be indexed.</summary>
     public static IEnumerable<string> Validate(Type state) => ViewReader.FindType(state) is { } view

@@ -19,7 +19,7 @@ internal interface IStateWithView<TView> : IStateWithView;
 /// <summary>Reads the views of one state type for its indexes. Thread-safe.</summary>
 internal sealed class ViewReader(Type view, JsonSerializerOptions json)
 {
-    /// <summary>The indexed members of one state are read one after the other.</summary>
+    /// <summary>Caches the last view, because the indexed members of one state are read consecutively.</summary>
     private volatile Tuple<string, object?>? _last;
 
     /// <summary>Returns the type of a state's view; null if it has none.</summary>

@@ -7,7 +7,7 @@ namespace Mesh.Capabilities;
 /// <summary>Validates and serializes an event that is being published.</summary>
 internal static class EventCheck
 {
-    /// <summary>A topic's key copies an event for each subscriber of a page, in one commit.</summary>
+    /// <summary>The maximum size of an event. A topic key copies an event for each subscriber of a page, in one commit.</summary>
     public const int MaxEventBytes = 64 * 1024;
 
     /// <summary>Returns where an event goes, and its JSON.</summary>
@@ -18,34 +18,36 @@ internal static class EventCheck
     {
         ArgumentNullException.ThrowIfNull(value);
         var (topic, written) = Write(value, json);
-        var (to, most) = (TopicKey.Checked(topic.Name, key), Math.Min(MaxEventBytes, maxPayloadBytes / 2));
+        var (to, limit) = (TopicKey.Checked(topic.Name, key), Math.Min(MaxEventBytes, maxPayloadBytes / 2));
         subscribers?.Validate(topic, written);
-        return written.Length <= most
+        return written.Length <= limit
             ? (to, written)
             : throw new ArgumentException(
-                $"Cannot publish an event to '{topic.Name}': the event has {written.Length} bytes as JSON; the maximum is {most} (half of "
+                $"Cannot publish an event to '{topic.Name}': the event has {written.Length} bytes as JSON; the maximum is {limit} (half of "
                 + $"mesh.requests.max-payload, and never more than {MaxEventBytes}). Store the data elsewhere, and publish its id.",
                 nameof(value));
     }
 
-    /// <summary>The static type chooses the topic. The value's own type does so only if the static type cannot hold the value.</summary>
+    /// <summary>
+    /// Serializes an event. The static type determines the topic. The runtime type is used only if the static type cannot hold the value.
+    /// </summary>
     private static (Topic Topic, byte[] Json) Write<T>(T value, JsonSerializerOptions json)
         where T : notnull
     {
-        var ownType = value.GetType();
+        var runtimeType = value.GetType();
         if (Topic.Read(typeof(T), json).Topic is { } declared)
         {
             try
             {
                 return (declared, declared.Write(value));
             }
-            catch (MeshException lost) when (lost.Code == "derived-type" && ownType != typeof(T))
+            catch (MeshException exception) when (exception.Code == "derived-type" && runtimeType != typeof(T))
             {
                 // If a member of the value has caused this error, the second attempt reports it.
             }
         }
 
-        var (own, error) = Topic.Read(ownType, json);
-        return own is null ? throw new ArgumentException(error, nameof(T)) : (own, own.Write(value));
+        var (runtimeTopic, error) = Topic.Read(runtimeType, json);
+        return runtimeTopic is null ? throw new ArgumentException(error, nameof(T)) : (runtimeTopic, runtimeTopic.Write(value));
     }
 }

@@ -104,7 +104,7 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
     private void Send<T>(DurableKey to, Func<T, ValueTask> call)
         where T : class
     {
-        var recorded = RecordedCall.Of(call, Settings.MaxPayloadBytes, Settings.Json);
+        var recorded = RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json);
         if (Settings.ValidateReceiver(to.Service) is { } error)
         {
             throw new InvalidOperationException(error);

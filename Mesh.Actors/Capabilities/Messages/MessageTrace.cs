@@ -5,8 +5,8 @@ using Mesh.Storage;
 namespace Mesh.Capabilities;
 
 /// <summary>
-/// The span that has sent a message, as the last of its arguments: <c>"$trace":"00-…-01"</c>, a W3C traceparent. No parameter has such a
-/// name, and builds that don't know it ignore it. A W3C tracestate, if there is one, is the argument <c>$tracestate</c> just before it.
+/// Stores the sender's span as the last argument of a message: <c>"$trace":"00-…-01"</c>, a W3C traceparent. No parameter has such a name,
+/// and builds without this feature ignore the argument. An optional W3C tracestate precedes it as the argument <c>$tracestate</c>.
 /// </summary>
 internal static class MessageTrace
 {
@@ -21,7 +21,7 @@ internal static class MessageTrace
 
     private static ReadOnlySpan<byte> End => "\"}"u8;
 
-    /// <summary>Adds the current span to messages; returns them as they are if it is not recorded.</summary>
+    /// <summary>Adds the current span to messages; returns the messages unchanged if the span is not recorded.</summary>
     public static IEnumerable<OutgoingMessage> AddCurrent(OutgoingMessage[] messages) =>
         Activity.Current is { Recorded: true, IdFormat: ActivityIdFormat.W3C, Id: { Length: ParentLength } parent } span
             ? messages.Select(message => Add(message, parent, span.TraceStateString))
@@ -29,13 +29,13 @@ internal static class MessageTrace
 
     /// <summary>Adds a span to a message, unless the message already has one.</summary>
     public static OutgoingMessage Add(OutgoingMessage message, string? parent, string? state = null) =>
-        parent is { Length: ParentLength } && SenderOf(message.Body) is null
+        parent is { Length: ParentLength } && FindSenderSpan(message.Body) is null
             ? message with { Body = Add(parent, state, message.Body) }
             : message;
 
     /// <summary>Returns the span that has sent a message; null if it was not recorded.</summary>
     /// <param name="arguments">The message's arguments.</param>
-    public static ActivityContext? SenderOf(ReadOnlySpan<byte> arguments)
+    public static ActivityContext? FindSenderSpan(ReadOnlySpan<byte> arguments)
     {
         if (!arguments.EndsWith(End) || arguments.Length < Start.Length + ParentLength + End.Length)
         {
@@ -70,7 +70,7 @@ internal static class MessageTrace
 
     private static byte[] Add(string parent, string? state, byte[] arguments) =>
     [
-        .. arguments.AsSpan(..^1), // without its bracket
+        .. arguments.AsSpan(..^1), // without the closing brace
         .. arguments.Length > "{}".Length ? ","u8 : default,
         .. WriteState(state),
         .. Start,

@@ -27,7 +27,7 @@ internal sealed record ReplyAddress(string Service, string Key, string Method, s
             ? read
             : null;
 
-    /// <summary>Whether a reply is the service's decision. Any other failure may pass, so the message is retried.</summary>
+    /// <summary>Whether a reply is the service's decision. Any other failure may be transient, so the message is retried.</summary>
     public static bool IsRefusal(in Reply reply) =>
         reply is { Outcome: null, Reason: Reason.Unprocessable or Reason.Forbidden or Reason.Unauthenticated };
 

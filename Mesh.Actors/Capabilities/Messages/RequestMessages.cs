@@ -4,7 +4,7 @@ using Mesh.TypedServices;
 
 namespace Mesh.Capabilities;
 
-/// <summary>The messages of one request, which leave when its changes are stored. Thread-safe.</summary>
+/// <summary>The messages of one request, which are sent when its changes are stored. Thread-safe.</summary>
 /// <param name="access">Whether the request may send.</param>
 /// <param name="settings">The node's checks.</param>
 internal sealed class RequestMessages(RequestAccess access, OutboxSettings settings) : IMessageDestination
@@ -38,7 +38,7 @@ internal sealed class RequestMessages(RequestAccess access, OutboxSettings setti
     /// <summary>Returns why a service cannot receive messages; null if it can.</summary>
     public string? ValidateReceiver(string service) => settings.ValidateReceiver(service);
 
-    /// <summary>Returns all messages in their order. Call it after the end of the access.</summary>
+    /// <summary>Returns all messages in their order. Call this after the request's access has ended.</summary>
     public OutgoingMessage[] TakeAll()
     {
         lock (_sent)
@@ -53,12 +53,12 @@ internal sealed class RequestMessages(RequestAccess access, OutboxSettings setti
 
     /// <summary>Adds a message.</summary>
     /// <param name="message">The message.</param>
-    /// <param name="what">What a method that only reads is told, for example "Messages cannot be sent".</param>
-    public void Add(OutgoingMessage message, string what)
+    /// <param name="errorPrefix">The start of the error for a read-only method, for example "Messages cannot be sent".</param>
+    public void Add(OutgoingMessage message, string errorPrefix)
     {
         lock (_sent)
         {
-            access.ThrowIfReadOnly(what);
+            access.ThrowIfReadOnly(errorPrefix);
             ThrowIfTooMany(_sent.Count + 1, _bytes + message.Body.Length);
             _bytes += message.Body.Length;
             _sent.Add(message);

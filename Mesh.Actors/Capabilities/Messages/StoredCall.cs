@@ -21,8 +21,10 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
     private const string Prefix = "v2:";
     private const string AskPrefix = "ask:";
 
-    /// <summary>The application's options have limited the depth of the arguments when they were written.</summary>
-    private static readonly JsonReaderOptions Reading = new() { MaxDepth = int.MaxValue };
+    /// <summary>
+    /// Reader options without a depth limit. The application's options limited the depth when the arguments were written.
+    /// </summary>
+    private static readonly JsonReaderOptions ReaderOptions = new() { MaxDepth = int.MaxValue };
 
     /// <summary>The context of the call that created this call; null for none.</summary>
     public RequestContext? Context { get; init; }
@@ -40,7 +42,9 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
     public static string GetMethod(string storedMethod) =>
         storedMethod.StartsWith(Prefix, StringComparison.Ordinal) ? storedMethod[Prefix.Length..] : storedMethod;
 
-    /// <summary>Reads a call. Returns null if its extra argument is missing or invalid, which takes an edit of the stored data.</summary>
+    /// <summary>
+    /// Reads a call. Returns null if its extra argument is missing or invalid, which happens only if the data was edited.
+    /// </summary>
     public static StoredCall? Parse(string storedMethod, byte[] storedArguments)
     {
         if (!storedMethod.StartsWith(Prefix, StringComparison.Ordinal))
@@ -115,7 +119,7 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
     {
         var arguments = new ArrayBufferWriter<byte>(stored.Length + 2);
         JsonElement? extra = null;
-        var reader = new Utf8JsonReader(stored, Reading);
+        var reader = new Utf8JsonReader(stored, ReaderOptions);
         reader.Read();
         arguments.Write("{"u8);
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)

@@ -12,8 +12,8 @@ namespace Mesh.Capabilities;
 /// </remarks>
 internal sealed class ReminderColumn
 {
-    private byte[]? _json; // as it was read, or written last
-    private int _overheadBytes = -1; // until it is asked for
+    private byte[]? _json; // the JSON that was last read or written
+    private int _overheadBytes = -1; // -1 until first use
 
     private ReminderColumn(ReminderSet reminders, KeyMetadata metadata) => (Reminders, Metadata) = (reminders, metadata);
 
@@ -46,13 +46,13 @@ internal sealed class ReminderColumn
     public DateTimeOffset? NextDue => Reminders.NextDue ?? Metadata.Expiry?.CheckAt;
 
     /// <summary>
-    /// How many bytes of <see cref="ToJson"/> are retry counts and metadata. No limit includes them, or a key that is full could not
+    /// How many bytes of <see cref="ToJson"/> are retry counts and metadata. Size limits exclude these bytes, so that a full key can still
     /// begin a reminder or subscribe.
     /// </summary>
     public int OverheadBytes => _overheadBytes >= 0 ? _overheadBytes : _overheadBytes = CountRetryBytes() + CountMetadataBytes();
 
-    /// <summary>Reads what <see cref="ToJson"/> has written.</summary>
-    /// <param name="json">Null for none.</param>
+    /// <summary>Parses the result of <see cref="ToJson"/>.</summary>
+    /// <param name="json">The stored JSON; null for an empty column.</param>
     /// <exception cref="JsonException">The JSON is not a set of reminders.</exception>
     public static ReminderColumn Parse(byte[]? json)
     {

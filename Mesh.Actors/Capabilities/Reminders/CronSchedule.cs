@@ -10,13 +10,18 @@ namespace Mesh.Capabilities;
 /// </remarks>
 internal sealed class CronSchedule
 {
-    /// <summary>Cronos parses lists recursively, so a long list overflows the stack. Listing all values needs about 600 characters.</summary>
+    /// <summary>
+    /// The maximum length of an expression. Cronos parses lists recursively, so a long list overflows the stack. Listing all values needs
+    /// about 600 characters.
+    /// </summary>
     public const int MaxExpressionLength = 4_096;
 
     private const int FieldsWithSeconds = 6;
     private const int DateFields = 3;
 
-    /// <summary>No zone changes its offset twice within this time, or by more than this time.</summary>
+    /// <summary>
+    /// The step of the search for offset changes. No zone changes its offset twice within this time, or by more than this time.
+    /// </summary>
     private static readonly TimeSpan SearchStep = TimeSpan.FromDays(1);
 
     private static readonly char[] Separators = [' ', '\t'];
@@ -89,7 +94,10 @@ internal sealed class CronSchedule
         }
     }
 
-    /// <summary>The rule of Cronos and of Vixie cron: the second, the minute or the hour has a wildcard, a range or a step.</summary>
+    /// <summary>
+    /// Whether an expression is an interval, by the rule of Cronos and of Vixie cron: the second, the minute or the hour has a wildcard, a
+    /// range or a step.
+    /// </summary>
     private static bool IsInterval(string[] fields) => fields is [var macro]
         ? macro.StartsWith("@every", StringComparison.OrdinalIgnoreCase) || macro.Equals("@hourly", StringComparison.OrdinalIgnoreCase)
         : fields.SkipLast(DateFields).Any(field => field.Any(character => character is '*' or '?' or '-' or '/'));

@@ -30,7 +30,7 @@ internal sealed class FailingReminders(NodeContext node)
     /// <param name="timeout">How long an attempt may take.</param>
     public void Update(in DurableKey key, ReminderSet reminders, TimeSpan timeout)
     {
-        var (name, failing) = reminders.All.FirstOrDefault(one => one.Value.Tries - one.Value.UnknownEnds >= MinFailures);
+        var (name, failing) = reminders.All.FirstOrDefault(entry => entry.Value.Tries - entry.Value.UnknownEnds >= MinFailures);
         if (failing is null && !_hasFailures)
         {
             return;
@@ -69,7 +69,7 @@ internal sealed class FailingReminders(NodeContext node)
             if (_services.TryGetValue(service, out var keys))
             {
                 var now = node.RequestClock.GetUtcNow();
-                foreach (var (key, _) in keys.Where(one => one.Value.StaleAt < now).ToArray())
+                foreach (var (key, _) in keys.Where(entry => entry.Value.StaleAt < now).ToArray())
                 {
                     keys.Remove(key);
                 }

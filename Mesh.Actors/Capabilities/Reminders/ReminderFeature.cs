@@ -16,7 +16,7 @@ internal sealed class ReminderFeature : IKeyFeature
 
     private static ParameterFactory Bind(ParameterSite site)
     {
-        var prototype = RequestReminders.Of(site.Contract);
+        var prototype = RequestReminders.CreatePrototype(site.Contract);
         return (in call) => ReminderPart.Get(call.Work).GetReminders(prototype);
     }
 }
@@ -31,7 +31,7 @@ internal sealed class ReminderPart(IKeyReminders key, RequestAccess access) : Wo
     public static ReminderPart Get(UnitOfWork work) =>
         work.GetPart(static work => new ReminderPart((IKeyReminders)work.Target, work.Access));
 
-    /// <param name="prototype">The result of <see cref="RequestReminders.Of"/> for the service.</param>
+    /// <param name="prototype">The result of <see cref="RequestReminders.CreatePrototype"/> for the service.</param>
     public RequestReminders GetReminders(RequestReminders prototype) => _reminders ??= key.BeginReminders(prototype, access, _before);
 
     public void CancelAll()

@@ -18,14 +18,14 @@ internal sealed class ReminderSet(ImmutableSortedDictionary<string, StoredRemind
 
     /// <summary>Returns the reminders that are due, earliest first.</summary>
     public IEnumerable<(string Name, StoredReminder Reminder)> DueAt(DateTimeOffset now) => all
-        .Where(one => one.Value.NextAttemptAt <= now)
-        .OrderBy(one => one.Value.NextAttemptAt)
-        .Select(one => (one.Key, one.Value));
+        .Where(entry => entry.Value.NextAttemptAt <= now)
+        .OrderBy(entry => entry.Value.NextAttemptAt)
+        .Select(entry => (entry.Key, entry.Value));
 
-    /// <summary>Adds a reminder, or replaces the one of that name.</summary>
+    /// <summary>Adds a reminder, or replaces the reminder with that name.</summary>
     public ReminderSet Set(string name, StoredReminder reminder) => new(all.SetItem(name, reminder));
 
-    /// <summary>Removes a reminder; returns the same set if there is none of that name.</summary>
+    /// <summary>Removes a reminder; returns the same set if no reminder has that name.</summary>
     public ReminderSet Remove(string name) => all.Remove(name) is var rest && rest == all ? this : new(rest);
 
     /// <summary>Removes all reminders; returns the same set if there are none.</summary>

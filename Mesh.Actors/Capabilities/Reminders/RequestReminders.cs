@@ -8,10 +8,10 @@ namespace Mesh.Capabilities;
 /// <summary>The reminders of a key as one request sees and changes them; also the <see cref="IReminders{T}"/> of its service.</summary>
 internal abstract class RequestReminders
 {
-    /// <summary>The longest name.</summary>
+    /// <summary>The maximum length of a reminder's name.</summary>
     public const int MaxNameLength = 100;
 
-    /// <summary>A <see cref="ReminderColumn"/> can have 64 levels, and needs two of them itself.</summary>
+    /// <summary>The maximum JSON depth of arguments. A <see cref="ReminderColumn"/> can have 64 levels, and uses two itself.</summary>
     public const int MaxArgumentDepth = 62;
 
     /// <summary>The reminders after the request's changes.</summary>
@@ -23,18 +23,18 @@ internal abstract class RequestReminders
     /// <summary>Sets a reminder for a call that is already recorded.</summary>
     public abstract void Set(string name, DateTimeOffset due, StoredCall call);
 
-    /// <summary>Returns an object that <see cref="Begin"/> can be called on, for the reminders of a service.</summary>
+    /// <summary>Creates the prototype from which <see cref="Begin"/> creates the reminders of each request to a service.</summary>
     /// <param name="contract">The contract of the service.</param>
-    public static RequestReminders Of(ServiceContract contract) =>
+    public static RequestReminders CreatePrototype(ServiceContract contract) =>
         (RequestReminders)Activator.CreateInstance(typeof(Typed<>).MakeGenericType(contract.Type), contract.Json)!;
 
     /// <summary>Returns the reminders for one request.</summary>
-    /// <param name="access">Whether it may change them.</param>
+    /// <param name="access">Whether the request may change the reminders.</param>
     /// <param name="before">The reminders before the request.</param>
     /// <param name="version">The key's version.</param>
     /// <param name="clock">The clock for relative due times.</param>
-    /// <param name="maxBytes">The most bytes that the arguments of a reminder may have.</param>
-    /// <param name="newId">Returns the id of one that is set; null for none.</param>
+    /// <param name="maxBytes">The maximum size of a reminder's arguments.</param>
+    /// <param name="newId">Creates the id of a new reminder; null if reminders get no id.</param>
     public abstract RequestReminders Begin(
         RequestAccess access, ReminderSet before, long version, TimeProvider clock, int maxBytes, Func<Guid?>? newId = null);
 
@@ -65,7 +65,7 @@ internal abstract class RequestReminders
             get
             {
                 _access.ThrowIfEnded();
-                return _current.All.ToDictionary(one => one.Key, one => one.Value.Due);
+                return _current.All.ToDictionary(entry => entry.Key, entry => entry.Value.Due);
             }
         }
 
@@ -95,7 +95,7 @@ internal abstract class RequestReminders
         {
             ArgumentException.ThrowIfNullOrWhiteSpace(expression);
             ArgumentException.ThrowIfNullOrWhiteSpace(timeZone);
-            Check(name);
+            ValidateName(name);
             var now = _clock.GetUtcNow();
             ReminderSchedule schedule;
             DateTimeOffset due;
@@ -140,12 +140,15 @@ internal abstract class RequestReminders
 
         private void Set(string name, DateTimeOffset due, Func<T, ValueTask> call, byte[]? schedule)
         {
-            Check(name);
-            var recorded = RecordedCall.Of(call, _maxBytes, json);
+            ValidateName(name);
+            var recorded = RecordedCall.Record(call, _maxBytes, json);
             Set(name, due, new StoredCall(recorded.Method, recorded.Arguments) { Context = AmbientContext.Current, Schedule = schedule });
         }
 
-        /// <summary>Code that sets a schedule on each request or activation must not postpone its next occurrence.</summary>
+        /// <summary>
+        /// Whether a reminder already has this call and schedule. Code that sets a schedule on each request or activation must not postpone
+        /// the next occurrence.
+        /// </summary>
         private static bool IsSameRecurrence(StoredReminder? existing, in StoredCall call) => existing?.ParseCall() is { } known
             && known.Method == call.Method
             && known.Arguments.AsSpan().SequenceEqual(call.Arguments)
@@ -177,7 +180,7 @@ internal abstract class RequestReminders
             }
         }
 
-        private static void Check(string name)
+        private static void ValidateName(string name)
         {
             ArgumentNullException.ThrowIfNull(name);
             if (name.Length is 0 or > MaxNameLength || RequestKey.FaultOf(name) is not null)

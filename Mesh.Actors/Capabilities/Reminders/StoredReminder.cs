@@ -5,9 +5,9 @@ using System.Text.Json.Serialization;
 namespace Mesh.Capabilities;
 
 /// <summary>A reminder of a key.</summary>
-/// <param name="Due">When to call.</param>
+/// <param name="Due">When the reminder is due.</param>
 /// <param name="Method">The method.</param>
-/// <param name="Arguments">Its arguments, a JSON object.</param>
+/// <param name="Arguments">The method's arguments, as a JSON object.</param>
 internal sealed record StoredReminder(DateTimeOffset Due, string Method, JsonElement Arguments)
 {
     /// <summary>A random, unique id; null if the build that set the reminder assigned none.</summary>
@@ -23,12 +23,12 @@ internal sealed record StoredReminder(DateTimeOffset Due, string Method, JsonEle
     public int Tries { get; init; }
 
     /// <summary>
-    /// Number of consecutive attempts without a recorded outcome: their process may have crashed. Builds up to 0.9.0 don't know it.
+    /// Number of consecutive attempts without a recorded outcome: their process may have crashed. Builds up to 0.9.0 lack this member.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int UnknownEnds { get; init; }
 
-    /// <summary>When it is retried; null before the first attempt.</summary>
+    /// <summary>When the reminder is retried; null before the first attempt.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? Next { get; init; }
 

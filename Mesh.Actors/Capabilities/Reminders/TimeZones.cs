@@ -9,7 +9,10 @@ internal static class TimeZones
 {
     public const int MaxNameLength = 100;
 
-    /// <summary>Includes the aliases, such as <c>US/Eastern</c>, which <see cref="TimeZoneInfo.GetSystemTimeZones()"/> omits.</summary>
+    /// <summary>
+    /// The names of the zone files. They include aliases such as <c>US/Eastern</c>, which <see cref="TimeZoneInfo.GetSystemTimeZones()"/>
+    /// omits.
+    /// </summary>
     private static readonly Lazy<HashSet<string>> FileNames = new(ListFiles, LazyThreadSafetyMode.PublicationOnly);
 
     /// <exception cref="FormatException">This machine has no time zone with that name.</exception>

@@ -3,8 +3,8 @@ using Mesh.TypedServices;
 namespace Mesh.Capabilities;
 
 /// <summary>
-/// The stored state of a key and this version of its service do not fit. The request is refused with a text that says what does not fit,
-/// unless the service catches this. Another version may be able to do the same.
+/// The stored state of a key is incompatible with this version of its service. Unless the service catches the exception, the request is
+/// refused with a message that describes the mismatch. Another version may be able to handle the same request.
 /// </summary>
 internal sealed class IncompatibleStateException : MeshException
 {
@@ -21,15 +21,18 @@ internal sealed class IncompatibleStateException : MeshException
     /// <summary>Returns a refusal with the code and the message.</summary>
     public Reply ToReply() => Reply.Refusal(this, ContractJson.Options);
 
-    /// <summary>The state can't be read. <see cref="IState{T}.Value"/> throws it.</summary>
-    /// <param name="text">What was found, what is wanted, and how to go on.</param>
-    /// <param name="cause">What the serializer has thrown.</param>
-    public static IncompatibleStateException OfUnreadable(string text, Exception cause) =>
+    /// <summary>Creates the exception for stored data that cannot be read, such as the state in <see cref="IState{T}.Value"/>.</summary>
+    /// <param name="text">What was found, what was expected, and how to fix the error.</param>
+    /// <param name="cause">The serializer's exception.</param>
+    public static IncompatibleStateException ForUnreadable(string text, Exception cause) =>
         new("state-unreadable", text, Outcome.Refused, Reason.Unprocessable, cause);
 
-    /// <summary>A newer version has written members that a change would lose, or give to the wrong object. It is not stored.</summary>
-    /// <param name="part">Where they are.</param>
-    public static IncompatibleStateException OfNewer(StatePart part)
+    /// <summary>
+    /// Creates the exception for a change that could lose members which a newer version has written, or assign them to the wrong object.
+    /// The change is not stored.
+    /// </summary>
+    /// <param name="part">The part of the state that contains those members.</param>
+    public static IncompatibleStateException ForNewerVersion(StatePart part)
     {
         while (part.Unknown.Count == 0 && part.Parts.FirstOrDefault(inner => inner.HasUnknown) is { } inner)
         {

@@ -10,33 +10,33 @@ namespace Mesh.Capabilities;
 /// </summary>
 internal static class JsonComparison
 {
-    public static bool AreSame(ReadOnlyMemory<byte> one, ReadOnlyMemory<byte> other, JsonTypeInfo type)
+    public static bool AreSame(ReadOnlyMemory<byte> left, ReadOnlyMemory<byte> right, JsonTypeInfo type)
     {
-        using var first = JsonDocument.Parse(one, type.Options.Reading());
-        using var second = JsonDocument.Parse(other, type.Options.Reading());
+        using var first = JsonDocument.Parse(left, type.Options.Reading());
+        using var second = JsonDocument.Parse(right, type.Options.Reading());
         return AreSame(first.RootElement, second.RootElement, type);
     }
 
-    private static bool AreSame(JsonElement one, JsonElement other, JsonTypeInfo declared)
+    private static bool AreSame(JsonElement left, JsonElement right, JsonTypeInfo declared)
     {
-        if (!JsonMembers.IsKnown(one, declared) || !JsonMembers.IsKnown(other, declared))
+        if (!JsonMembers.IsKnown(left, declared) || !JsonMembers.IsKnown(right, declared))
         {
-            return JsonElement.DeepEquals(one, other);
+            return JsonElement.DeepEquals(left, right);
         }
 
         return declared.Kind switch
         {
-            JsonTypeInfoKind.Dictionary => HaveSameEntries(one, other, JsonMembers.TypeOf(declared.Options, declared.ElementType!)),
-            JsonTypeInfoKind.Enumerable => HaveSameElements(one, other, declared),
-            _ => HaveSameMembers(one, other, declared),
+            JsonTypeInfoKind.Dictionary => HaveSameEntries(left, right, JsonMembers.TypeOf(declared.Options, declared.ElementType!)),
+            JsonTypeInfoKind.Enumerable => HaveSameElements(left, right, declared),
+            _ => HaveSameMembers(left, right, declared),
         };
     }
 
-    private static bool HaveSameMembers(JsonElement one, JsonElement other, JsonTypeInfo declared)
+    private static bool HaveSameMembers(JsonElement left, JsonElement right, JsonTypeInfo declared)
     {
-        var type = JsonMembers.OwnTypeOf(one, declared);
-        return type == JsonMembers.OwnTypeOf(other, declared) && type.Properties.Where(JsonMembers.IsRead).All(member =>
-            (one.TryGetProperty(member.Name, out var first), other.TryGetProperty(member.Name, out var second)) switch
+        var type = JsonMembers.OwnTypeOf(left, declared);
+        return type == JsonMembers.OwnTypeOf(right, declared) && type.Properties.Where(JsonMembers.IsRead).All(member =>
+            (left.TryGetProperty(member.Name, out var first), right.TryGetProperty(member.Name, out var second)) switch
             {
                 (true, true) when member.CustomConverter is null =>
                     AreSame(first, second, JsonMembers.TypeOf(declared.Options, member.PropertyType)),
@@ -46,27 +46,27 @@ internal static class JsonComparison
             });
     }
 
-    private static bool HaveSameEntries(JsonElement one, JsonElement other, JsonTypeInfo value) =>
-        one.GetPropertyCount() == other.GetPropertyCount()
-        && one.EnumerateObject().All(entry => other.TryGetProperty(entry.Name, out var found) && AreSame(entry.Value, found, value));
+    private static bool HaveSameEntries(JsonElement left, JsonElement right, JsonTypeInfo value) =>
+        left.GetPropertyCount() == right.GetPropertyCount()
+        && left.EnumerateObject().All(entry => right.TryGetProperty(entry.Name, out var found) && AreSame(entry.Value, found, value));
 
-    private static bool HaveSameElements(JsonElement one, JsonElement other, JsonTypeInfo list)
+    private static bool HaveSameElements(JsonElement left, JsonElement right, JsonTypeInfo list)
     {
         var element = JsonMembers.TypeOf(list.Options, list.ElementType!);
-        if (one.GetArrayLength() != other.GetArrayLength())
+        if (left.GetArrayLength() != right.GetArrayLength())
         {
             return false;
         }
 
-        if (one.EnumerateArray().Zip(other.EnumerateArray()).All(pair => AreSame(pair.First, pair.Second, element)))
+        if (left.EnumerateArray().Zip(right.EnumerateArray()).All(pair => AreSame(pair.First, pair.Second, element)))
         {
             return true;
         }
 
-        return IsSet(list.Type) && one.EnumerateArray().Select(item => item.GetRawText()).ToHashSet()
-            .SetEquals(other.EnumerateArray().Select(item => item.GetRawText()));
+        return IsSet(list.Type) && left.EnumerateArray().Select(item => item.GetRawText()).ToHashSet()
+            .SetEquals(right.EnumerateArray().Select(item => item.GetRawText()));
     }
 
-    private static bool IsSet(Type type) => type.GetInterfaces().Append(type).Any(one => one.IsGenericType
-        && (one.GetGenericTypeDefinition() == typeof(ISet<>) || one.GetGenericTypeDefinition() == typeof(IReadOnlySet<>)));
+    private static bool IsSet(Type type) => type.GetInterfaces().Append(type).Any(candidate => candidate.IsGenericType
+        && (candidate.GetGenericTypeDefinition() == typeof(ISet<>) || candidate.GetGenericTypeDefinition() == typeof(IReadOnlySet<>)));
 }

@@ -3,8 +3,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Mesh.Capabilities;
 
 /// <summary>
-/// Matches the parts of a key's state before and after a change, so that members unknown to this build move with their part. A part that is
-/// certainly deleted takes them along. If neither is certain, the change must not be stored.
+/// Matches the parts of a key's state before and after a change, so that members unknown to this build move with their part. If a part was
+/// certainly deleted, its unknown members are deleted too. If the match is ambiguous, the change must not be stored.
 /// </summary>
 /// <remarks>
 /// The root always matches, and dictionary values match by key unless their ids differ. Anything else matches by its <see cref="StatePart.Id"/>, or by being
@@ -17,13 +17,13 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
     private readonly List<StatePart> _lost = []; // without a successor yet
     private readonly List<StatePart> _new = []; // without a predecessor yet
     private readonly List<(StatePart Before, StatePart Now)> _changed = []; // objects in the same member as before
-    private readonly List<StatePart> _displaced = []; // objects whose member has another one that was elsewhere before
-    private readonly HashSet<StatePart> _matched = []; // of both
+    private readonly List<StatePart> _displaced = []; // objects that were replaced by an object from elsewhere, or have moved
+    private readonly HashSet<StatePart> _matched = []; // the matched parts from before and after the change
 
-    /// <summary>Returns what a part was before; null if it is new.</summary>
-    public StatePart? FormerOf(StatePart part) => _former.GetValueOrDefault(part);
+    /// <summary>Returns the matching part from before the change; null if the part is new.</summary>
+    public StatePart? FindFormer(StatePart part) => _former.GetValueOrDefault(part);
 
-    /// <summary>Matches the parts of some state.</summary>
+    /// <summary>Matches the parts of a state before and after a change.</summary>
     /// <exception cref="IncompatibleStateException">It is not certain where some unknown members belong.</exception>
     public void Match(StatePart before, StatePart now)
     {
@@ -37,16 +37,16 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
         }
         while (JoinChanged());
 
-        var added = _new.Where(IsOpen).ToArray();
-        if (_lost.FirstOrDefault(part => IsOpen(part) && part.Unknown.Count > 0
-            && (_displaced.Contains(part) || added.Any(other => MayBe(part, other))))
-            is { } unclear)
+        var added = _new.Where(IsUnmatched).ToArray();
+        if (_lost.FirstOrDefault(part => IsUnmatched(part) && part.Unknown.Count > 0
+            && (_displaced.Contains(part) || added.Any(other => MayMatch(part, other))))
+            is { } ambiguous)
         {
-            Refuse(unclear);
+            Refuse(ambiguous);
         }
     }
 
-    /// <summary>Notes that two parts are the same thing, and matches what they have.</summary>
+    /// <summary>Records that two parts are the same object, and matches their children.</summary>
     private void Join(StatePart before, StatePart now)
     {
         if (before.Type.Type != now.Type.Type)
@@ -73,7 +73,7 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
         var rest = new Dictionary<string, StatePart>();
         foreach (var part in before)
         {
-            rest[part.Name] = part; // the last of a name counts, as for the serializer
+            rest[part.Name] = part; // the last duplicate wins, as in the serializer
         }
 
         foreach (var part in now)
@@ -123,20 +123,20 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
             .Where(group => same[group.Key].Count is var left && left > 0 && left < group.Count()))
         {
             // Some of several elements that are equal for this build remain. If they differ in unknown members, it is ambiguous which ones.
-            if (equal.FirstOrDefault(part => part.HasUnknown) is { } unclear
+            if (equal.FirstOrDefault(part => part.HasUnknown) is { } ambiguous
                 && equal.DistinctBy(part => part.Json.GetRawText()).Count() > 1)
             {
-                Refuse(unclear);
+                Refuse(ambiguous);
             }
         }
 
-        var gone = before.Where(part => !_matched.Contains(part)).ToList();
-        foreach (var (former, part) in WithOneId(gone, rest))
+        var removed = before.Where(part => !_matched.Contains(part)).ToList();
+        foreach (var (former, part) in PairByUniqueId(removed, rest))
         {
             Join(former, part);
         }
 
-        foreach (var part in gone.Where(part => !_matched.Contains(part)))
+        foreach (var part in removed.Where(part => !_matched.Contains(part)))
         {
             Add(_lost, part);
         }
@@ -151,9 +151,9 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
     private void SeparateMoved()
     {
         var (lost, added) = (
-            TextsOf(_lost.Concat(_changed.Select(one => one.Before))),
-            TextsOf(_new.Concat(_changed.Select(one => one.Now))));
-        foreach (var (before, now) in _changed.Where(one => added.Contains(one.Before.Known) || lost.Contains(one.Now.Known)).ToArray())
+            GetKnownJson(_lost.Concat(_changed.Select(pair => pair.Before))),
+            GetKnownJson(_new.Concat(_changed.Select(pair => pair.Now))));
+        foreach (var (before, now) in _changed.Where(pair => added.Contains(pair.Before.Known) || lost.Contains(pair.Now.Known)).ToArray())
         {
             _changed.Remove((before, now));
             _displaced.Add(before);
@@ -164,18 +164,18 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
     /// <summary>Matches the parts that have moved; false if there are none.</summary>
     private bool JoinMoved()
     {
-        var (lost, added) = (_lost.Where(IsOpen).ToList(), _new.Where(IsOpen).ToList());
-        var moved = WithOneId(lost, added).ToList();
+        var (lost, added) = (_lost.Where(IsUnmatched).ToList(), _new.Where(IsUnmatched).ToList());
+        var moved = PairByUniqueId(lost, added).ToList();
         if (moved.Count == 0)
         {
             var same = added.GroupBy(part => part.Known).ToDictionary(group => group.Key, group => new Queue<StatePart>(group));
             moved.AddRange(
                 from part in lost
-                where same.TryGetValue(part.Known, out var equal) && equal.TryPeek(out var other) && MayBe(part, other)
+                where same.TryGetValue(part.Known, out var equal) && equal.TryPeek(out var other) && MayMatch(part, other)
                 select (part, same[part.Known].Dequeue()));
         }
 
-        foreach (var (before, now) in moved.Where(one => IsOpen(one.Before) && IsOpen(one.Now)))
+        foreach (var (before, now) in moved.Where(pair => IsUnmatched(pair.Before) && IsUnmatched(pair.Now)))
         {
             Join(before, now);
         }
@@ -190,8 +190,8 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
         _changed.Clear();
         foreach (var (before, now) in changed)
         {
-            if ((before.HasUnknown && _new.Any(part => IsOpen(part) && MayBe(before, part)))
-                || _lost.Any(part => (before.HasUnknown || part.HasUnknown) && IsOpen(part) && MayBe(part, now)))
+            if ((before.HasUnknown && _new.Any(part => IsUnmatched(part) && MayMatch(before, part)))
+                || _lost.Any(part => (before.HasUnknown || part.HasUnknown) && IsUnmatched(part) && MayMatch(part, now)))
             {
                 Refuse(before.HasUnknown ? before : _lost.First(part => part.HasUnknown));
                 Separate(before, now);
@@ -205,11 +205,11 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
         return changed.Length > 0;
     }
 
-    /// <summary>Returns those that are the only ones with their id on both sides.</summary>
-    private static IEnumerable<(StatePart Before, StatePart Now)> WithOneId(IEnumerable<StatePart> before, IEnumerable<StatePart> now)
+    /// <summary>Pairs the parts whose type and id occur exactly once on each side.</summary>
+    private static IEnumerable<(StatePart Before, StatePart Now)> PairByUniqueId(IEnumerable<StatePart> before, IEnumerable<StatePart> now)
     {
         var known = ById(before);
-        return ById(now).Where(one => known.ContainsKey(one.Key)).Select(one => (known[one.Key], one.Value));
+        return ById(now).Where(pair => known.ContainsKey(pair.Key)).Select(pair => (known[pair.Key], pair.Value));
 
         static Dictionary<(Type, string), StatePart> ById(IEnumerable<StatePart> parts) => parts
             .Where(part => part.Id is not null)
@@ -219,17 +219,17 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
     }
 
     /// <summary>Whether a part before the change may be a part after it, judging by their types, ids and keys.</summary>
-    private static bool MayBe(StatePart before, StatePart now) => before.IsRelatedTo(now)
+    private static bool MayMatch(StatePart before, StatePart now) => before.IsRelatedTo(now)
         && (before.Id is null || now.Id is null || before.Id == now.Id)
         && !(before.IsEntry && now.IsEntry && before.Name != now.Name);
 
-    private static HashSet<string> TextsOf(IEnumerable<StatePart> parts) => [.. parts.Select(part => part.Known)];
+    private static HashSet<string> GetKnownJson(IEnumerable<StatePart> parts) => [.. parts.Select(part => part.Known)];
 
-    private void Refuse(StatePart unclear)
+    private void Refuse(StatePart ambiguous)
     {
         if (mustBeCertain())
         {
-            throw IncompatibleStateException.OfNewer(unclear);
+            throw IncompatibleStateException.ForNewerVersion(ambiguous);
         }
     }
 
@@ -249,5 +249,5 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
         }
     }
 
-    private bool IsOpen(StatePart part) => part.Type.Kind == JsonTypeInfoKind.Object && !_matched.Contains(part);
+    private bool IsUnmatched(StatePart part) => part.Type.Kind == JsonTypeInfoKind.Object && !_matched.Contains(part);
 }

@@ -4,50 +4,50 @@ using Mesh.Storage;
 namespace Mesh.Capabilities;
 
 /// <content>
-/// State that is also stored: each request that may change it gets a copy, which replaces the original once it is stored.
+/// Support for stored state. Each request that may change the state gets a copy, which replaces the original after the commit.
 /// </content>
 internal sealed partial class StateInMemory<T>
 {
-    /// <summary>Says what does not fit if this version can't read the state, which stays as it is; null if it can.</summary>
-    public string? Misfit => (_kept as UnreadableState)?.ToException().Message;
+    /// <summary>Why this version cannot read the state; null if the state is readable. Unreadable state is kept unchanged.</summary>
+    public string? ReadError => (_current as UnreadableState)?.ToException().Message;
 
     /// <summary>The stored JSON if it has members that <typeparamref name="T"/> does not have; otherwise null.</summary>
-    public byte[]? JsonWithUnknownMembers => _whole;
+    public byte[]? JsonWithUnknownMembers => _fullJson;
 
-    /// <summary>Reads state that <see cref="ToJson"/> has written, also in another version of its type.</summary>
+    /// <summary>Reads state that <see cref="ToJson"/> has written, possibly for another version of its type.</summary>
     /// <param name="key">The key.</param>
     /// <param name="json">Null for no state.</param>
     /// <param name="hasNewerNodes">See <see cref="UnknownMembers.Keep"/>.</param>
     /// <param name="options">How the state is stored; null for the default.</param>
-    public static StateInMemory<T> Of(in DurableKey key, byte[]? json, Func<bool> hasNewerNodes, JsonSerializerOptions? options = null)
+    public static StateInMemory<T> Parse(in DurableKey key, byte[]? json, Func<bool> hasNewerNodes, JsonSerializerOptions? options = null)
     {
-        var known = JsonOf(options);
+        var codec = GetCodec(options);
         if (json is null)
         {
-            return new(known);
+            return new(codec);
         }
 
         try
         {
-            var state = known.Read(json) ?? throw new JsonException("The stored state is null.");
-            return new(known)
+            var state = codec.Read(json) ?? throw new JsonException("The stored state is null.");
+            return new(codec)
             {
-                _kept = IsImmutable ? state : known.Write(state), // as this version writes it, so that changes are detected
-                _whole = UnknownMembers.AreIn(json, known.Type) ? json : null,
+                _current = IsImmutable ? state : codec.Write(state), // as this version writes it, so that changes are detected
+                _fullJson = UnknownMembers.AreIn(json, codec.Type) ? json : null,
                 _hasNewerNodes = hasNewerNodes,
             };
         }
-        catch (Exception fault) // constructors may throw anything
+        catch (Exception exception) // constructors may throw anything
         {
-            return new(known) { _kept = new UnreadableState(key, json, known.Type, fault) };
+            return new(codec) { _current = new UnreadableState(key, json, codec.Type, exception) };
         }
     }
 
     /// <summary>Returns a copy, which costs nothing until it is changed.</summary>
-    public StateInMemory<T> Copy() => new(_json) { _kept = _kept, _whole = _whole, _hasNewerNodes = _hasNewerNodes };
+    public StateInMemory<T> Copy() => new(_json) { _current = _current, _fullJson = _fullJson, _hasNewerNodes = _hasNewerNodes };
 
     /// <summary>Whether neither this state nor its copy has changed since the copy was made.</summary>
-    public bool IsSameAs(StateInMemory<T> other) => ReferenceEquals(_kept, other._kept);
+    public bool IsSameAs(StateInMemory<T> other) => ReferenceEquals(_current, other._current);
 
     /// <summary>Returns the state as a node would load it. With a converter, that can differ from the assigned object.</summary>
     /// <param name="json">The result of <see cref="ToJson"/>.</param>
@@ -55,16 +55,16 @@ internal sealed partial class StateInMemory<T>
     {
         try
         {
-            return _json.Read(json) ?? Read(_kept);
+            return _json.Read(json) ?? Read(_current);
         }
-        catch (Exception) when (_kept is T assigned) // the next load reports state that cannot be read
+        catch (Exception) when (_current is T assigned) // the next load reports state that cannot be read
         {
             return assigned;
         }
     }
 
     /// <summary>Returns the state as JSON; null if there is none.</summary>
-    public byte[]? ToJson() => _whole ?? _kept switch
+    public byte[]? ToJson() => _fullJson ?? _current switch
     {
         null => null,
         byte[] json => json,

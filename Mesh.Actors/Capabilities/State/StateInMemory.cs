@@ -6,40 +6,41 @@ namespace Mesh.Capabilities;
 
 /// <summary>A key's state in the memory of its node.</summary>
 /// <remarks>
-/// One request at a time changes it, and others read it meanwhile. So none gets an object that another could change: immutable state is
-/// shared, and any other is kept as JSON, from which each request gets an object of its own.
+/// One request at a time changes the state, while other requests read it. Requests therefore never share a mutable object. Immutable state
+/// is shared. Mutable state is kept as JSON, from which each request deserializes its own object.
 /// </remarks>
 internal sealed partial class StateInMemory<T> : KeyState
     where T : class, new()
 {
     private static readonly bool IsImmutable = Immutability.Of(typeof(T));
-    private static readonly ConditionalWeakTable<JsonSerializerOptions, ValueJson<T>> Known = [];
+    private static readonly ConditionalWeakTable<JsonSerializerOptions, ValueJson<T>> Codecs = [];
 
     private readonly ValueJson<T> _json;
-    private volatile object? _kept; // a T or, unless that is immutable, a byte[]; an UnreadableState; null for no state
-    private byte[]? _whole; // what is stored, if it has members that T does not have: then only Clear leaves no state
+    private volatile object? _current; // an immutable T, the JSON of a mutable T, an UnreadableState, or null for no state
+    private byte[]? _fullJson; // the stored JSON if it has members that T lacks; only Clear then removes the state
     private Func<bool> _hasNewerNodes = static () => false;
 
     /// <summary>Creates the state of a key that has none.</summary>
     /// <param name="json">JSON options for the state; null for the default.</param>
     public StateInMemory(JsonSerializerOptions? json = null)
-        : this(JsonOf(json))
+        : this(GetCodec(json))
     {
     }
 
     private StateInMemory(ValueJson<T> json) => _json = json;
 
-    public override bool IsEmpty => _kept is null;
+    public override bool IsEmpty => _current is null;
 
     public override RequestState Begin(bool isReadOnly, UnitOfWork? work = null) => new Access(this, isReadOnly, work);
 
     /// <summary>Reads the first bytes of the state, which brings it into the processor's cache.</summary>
-    [MethodImpl(MethodImplOptions.NoInlining)] // or the read is dropped, since nobody uses its result
-    public bool Prefetch() => _kept is byte[];
+    [MethodImpl(MethodImplOptions.NoInlining)] // otherwise the JIT removes the read, because its result is unused
+    public bool Prefetch() => _current is byte[];
 
-    private static ValueJson<T> JsonOf(JsonSerializerOptions? json) => Known.GetValue(json ?? ContractJson.Options, static json => new(json));
+    private static ValueJson<T> GetCodec(JsonSerializerOptions? json) =>
+        Codecs.GetValue(json ?? ContractJson.Options, static json => new(json));
 
-    private T Read(object? kept) => kept switch
+    private T Read(object? current) => current switch
     {
         null => new T(),
         byte[] json => _json.Read(json),
@@ -48,20 +49,20 @@ internal sealed partial class StateInMemory<T> : KeyState
     };
 
     /// <summary>Replaces the state.</summary>
-    /// <param name="state">A T or, unless that is immutable, its JSON; null for no state.</param>
+    /// <param name="state">An immutable T, the JSON of a mutable T, or null for no state.</param>
     /// <param name="isNew">Whether the previous state was cleared, including its unknown members.</param>
     private void Replace(object? state, bool isNew)
     {
-        var whole = state is null || isNew || _whole is null
+        var fullJson = state is null || isNew || _fullJson is null
             ? null
-            : UnknownMembers.Keep(_whole, state as byte[] ?? _json.Write((T)state), _json.Type, _hasNewerNodes);
-        (_kept, _whole) = (state, whole);
+            : UnknownMembers.Keep(_fullJson, state as byte[] ?? _json.Write((T)state), _json.Type, _hasNewerNodes);
+        (_current, _fullJson) = (state, fullJson);
     }
 
     private sealed class Access(StateInMemory<T> key, bool isReadOnly, UnitOfWork? work) : RequestState, IState<T>
     {
         private T? _value;
-        private byte[]? _given; // the JSON of the object that the service got, if it may change that; null once another one is assigned
+        private byte[]? _originalJson; // the JSON of the mutable object that the service got; null after an assignment
         private Change _change;
         private bool _isCleared;
         private bool _hasEnded;
@@ -71,21 +72,21 @@ internal sealed partial class StateInMemory<T> : KeyState
             get
             {
                 ThrowIfEnded();
-                return _value ??= Give();
+                return _value ??= LoadValue();
             }
 
             set
             {
                 ArgumentNullException.ThrowIfNull(value);
                 ThrowIfReadOnly();
-                (_value, _given, _change) = (value, null, Change.Assigned);
+                (_value, _originalJson, _change) = (value, null, Change.Assigned);
             }
         }
 
         public void Clear()
         {
             ThrowIfReadOnly();
-            (_value, _given, _change, _isCleared) = (null, null, Change.Cleared, true);
+            (_value, _originalJson, _change, _isCleared) = (null, null, Change.Cleared, true);
             work?.OnStateCleared();
         }
 
@@ -113,24 +114,25 @@ internal sealed partial class StateInMemory<T> : KeyState
 
         public override void End() => _hasEnded = true;
 
-        private T Give()
+        private T LoadValue()
         {
-            var kept = _change == Change.Cleared ? null : key._kept; // a writer may replace it meanwhile
-            var value = key.Read(kept);
+            var current = _change == Change.Cleared ? null : key._current; // a writer may replace it meanwhile
+            var value = key.Read(current);
             if (!IsImmutable)
             {
-                _given = kept as byte[] ?? key._json.Write(value);
+                _originalJson = current as byte[] ?? key._json.Write(value);
             }
 
             return value;
         }
 
         /// <summary>
-        /// Keeps what the service assigned, or changed in the object that it got. If it only read, nothing is kept in memory.
+        /// Keeps the state if the service assigned it or changed it in place. If the service only read the state, nothing is kept in
+        /// memory.
         /// </summary>
         private void AcceptJson(byte[] json)
         {
-            if (_given is null || !json.AsSpan().SequenceEqual(_given))
+            if (_originalJson is null || !json.AsSpan().SequenceEqual(_originalJson))
             {
                 key.Replace(json, _isCleared);
             }
@@ -140,13 +142,13 @@ internal sealed partial class StateInMemory<T> : KeyState
             }
         }
 
-        /// <summary>Detects a change in the object that a reader got: it would be lost, although the method has succeeded.</summary>
+        /// <summary>Throws if a read-only method has changed its object. The change would be lost although the method succeeded.</summary>
         private void ThrowIfChanged()
         {
-            if (_value is not null && !IsImmutable && !key._json.Writes(_value, _given)
-                && !JsonComparison.AreSame(_given!, key._json.Write(_value), key._json.Type))
+            if (_value is not null && !IsImmutable && !key._json.Writes(_value, _originalJson)
+                && !JsonComparison.AreSame(_originalJson!, key._json.Write(_value), key._json.Type))
             {
-                throw ChangedByReader();
+                throw CreateReadOnlyException();
             }
         }
 
@@ -155,11 +157,11 @@ internal sealed partial class StateInMemory<T> : KeyState
             ThrowIfEnded();
             if (isReadOnly)
             {
-                throw ChangedByReader();
+                throw CreateReadOnlyException();
             }
         }
 
-        private static InvalidOperationException ChangedByReader() =>
+        private static InvalidOperationException CreateReadOnlyException() =>
             new(
                 "The state cannot be changed by a [ReadOnly] method. Remove [ReadOnly] from the method in the contract, or use another "
                 + "method.");

@@ -6,7 +6,7 @@ using Mesh.TypedServices;
 
 namespace Mesh.Capabilities;
 
-/// <summary>An object, a list or a dictionary in the JSON of some state, with what this build's types know of it.</summary>
+/// <summary>An object, a list or a dictionary in the JSON of a state, together with its type in this build.</summary>
 internal sealed class StatePart
 {
     private static readonly ConcurrentDictionary<Type, string[]> IdMembers = new();
@@ -16,56 +16,56 @@ internal sealed class StatePart
     private readonly bool _isStored;
     private string? _known;
 
-    private StatePart(JsonElement json, JsonTypeInfo declared, StatePart? owner, string name, int place, bool isStored)
+    private StatePart(JsonElement json, JsonTypeInfo declared, StatePart? owner, string name, int position, bool isStored)
     {
-        (Json, _declared, _owner, Name, Place, _isStored) = (json, declared, owner, name, place, isStored);
+        (Json, _declared, _owner, Name, Position, _isStored) = (json, declared, owner, name, position, isStored);
         Type = JsonMembers.OwnTypeOf(json, declared);
         (Parts, Unknown) = Read();
         HasUnknown = Unknown.Count > 0 || Parts.Any(part => part.HasUnknown);
-        Id = Type.Kind == JsonTypeInfoKind.Object ? IdOf(json, Type) : null;
+        Id = Type.Kind == JsonTypeInfoKind.Object ? ReadId(json, Type) : null;
     }
 
     public JsonElement Json { get; }
 
-    /// <summary>Its actual type, which may derive from the declared one.</summary>
+    /// <summary>The actual type, which may derive from the declared type.</summary>
     public JsonTypeInfo Type { get; }
 
-    /// <summary>The name of the member that has it, its key in a dictionary, or its number in a list.</summary>
+    /// <summary>The part's member name, its key in a dictionary, or its index in a list.</summary>
     public string Name { get; }
 
-    /// <summary>Its number among the values of its owner, from 0.</summary>
-    public int Place { get; }
+    /// <summary>The zero-based position among the values of the part's owner.</summary>
+    public int Position { get; }
 
-    /// <summary>The objects, lists and dictionaries in it, in their order.</summary>
+    /// <summary>The nested objects, lists and dictionaries, in order.</summary>
     public IReadOnlyList<StatePart> Parts { get; }
 
-    /// <summary>Its members that this build does not know.</summary>
+    /// <summary>The members that this build does not know.</summary>
     public IReadOnlyList<JsonProperty> Unknown { get; }
 
-    /// <summary>Whether it has any, or something in it has.</summary>
+    /// <summary>Whether the part or one of its descendants has unknown members.</summary>
     public bool HasUnknown { get; }
 
     /// <summary>
-    /// Its identity among objects of its type, wherever it is: the members that have [Key], or are named Id or TYPEId. Null if it has none,
-    /// or none with a value.
+    /// Identifies the object among objects of its type, regardless of its location. The id consists of the members that have [Key], or of a
+    /// member named Id or TYPEId. Null if there is no such member, or if the id has no value.
     /// </summary>
     public string? Id { get; }
 
-    /// <summary>Whether it is the value of a key in a dictionary.</summary>
+    /// <summary>Whether the part is a value in a dictionary.</summary>
     public bool IsEntry => _owner?.Type.Kind == JsonTypeInfoKind.Dictionary;
 
-    /// <summary>The JSON that this build writes for it.</summary>
+    /// <summary>The JSON that this build writes for the part.</summary>
     public string Known => _known ??= _isStored ? Rewrite() : Json.GetRawText();
 
-    /// <summary>Where it is, such as <c>lines[1]</c>.</summary>
+    /// <summary>The location in the state, such as <c>lines[1]</c>.</summary>
     public string Path => _owner is null ? "" : _owner.Type.Kind == JsonTypeInfoKind.Enumerable ? $"{_owner.Path}[{Name}]"
         : _owner.Path.Length > 0 ? $"{_owner.Path}.{Name}" : Name;
 
-    /// <summary>Reads some state; null if it is a single value.</summary>
+    /// <summary>Creates the root part of a state; null if the state is a single value.</summary>
     /// <param name="json">The state.</param>
-    /// <param name="type">Its type.</param>
-    /// <param name="isStored">Whether another build may have written it.</param>
-    public static StatePart? Of(JsonElement json, JsonTypeInfo type, bool isStored) =>
+    /// <param name="type">The state's type.</param>
+    /// <param name="isStored">Whether another build may have written the state.</param>
+    public static StatePart? Create(JsonElement json, JsonTypeInfo type, bool isStored) =>
         JsonMembers.IsKnown(json, type) ? new(json, type, null, "", 0, isStored) : null;
 
     /// <summary>
@@ -74,20 +74,20 @@ internal sealed class StatePart
     public static bool MayHaveParts(JsonElement value, JsonPropertyInfo member) =>
         value.ValueKind is JsonValueKind.Object or JsonValueKind.Array && member.CustomConverter is null && JsonMembers.IsRead(member);
 
-    /// <summary>Whether two parts may be the same thing, by their types alone.</summary>
+    /// <summary>Whether two parts may be the same object, judging only by their types.</summary>
     public bool IsRelatedTo(StatePart other) => Type.Type == other.Type.Type || _declared.Type == other._declared.Type
         || Type.Type.IsAssignableTo(other.Type.Type) || other.Type.Type.IsAssignableTo(Type.Type);
 
     private (List<StatePart> Parts, List<JsonProperty> Unknown) Read()
     {
-        var (parts, unknown, place, next) = (new List<StatePart>(), new List<JsonProperty>(), 0, 0);
+        var (parts, unknown, position, next) = (new List<StatePart>(), new List<JsonProperty>(), 0, 0);
         if (Json.ValueKind == JsonValueKind.Array)
         {
             var element = JsonMembers.TypeOf(Type.Options, Type.ElementType!);
             foreach (var item in Json.EnumerateArray())
             {
-                Add(item, element, $"{place}");
-                place++;
+                Add(item, element, $"{position}");
+                position++;
             }
 
             return (parts, unknown);
@@ -111,7 +111,7 @@ internal sealed class StatePart
                 unknown.Add(member);
             }
 
-            place++;
+            position++;
         }
 
         return (parts, unknown);
@@ -120,16 +120,16 @@ internal sealed class StatePart
         {
             if (JsonMembers.IsKnown(value, type))
             {
-                parts.Add(new(value, type, this, name, place, _isStored));
+                parts.Add(new(value, type, this, name, position, _isStored));
             }
         }
     }
 
     private string Rewrite() => JsonSerializer.Serialize(JsonSerializer.Deserialize(Json, _declared), _declared);
 
-    private static string? IdOf(JsonElement json, JsonTypeInfo type)
+    private static string? ReadId(JsonElement json, JsonTypeInfo type)
     {
-        var names = IdMembers.GetOrAdd(type.Type, static (_, type) => IdMembersOf(type), type);
+        var names = IdMembers.GetOrAdd(type.Type, static (_, type) => FindIdMembers(type), type);
         var values = new List<string>(names.Length);
         foreach (var name in names)
         {
@@ -144,7 +144,7 @@ internal sealed class StatePart
         return values.All(value => value is "0" or "\"\"" or "\"00000000-0000-0000-0000-000000000000\"") ? null : string.Join(' ', values);
     }
 
-    private static string[] IdMembersOf(JsonTypeInfo type)
+    private static string[] FindIdMembers(JsonTypeInfo type)
     {
         var marked = type.Properties.Where(member => member.AttributeProvider?.IsDefined(typeof(KeyAttribute), inherit: true) ?? false)
             .ToArray();

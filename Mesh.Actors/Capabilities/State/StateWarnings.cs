@@ -15,7 +15,9 @@ internal sealed class StateWarnings(NodeContext node, Func<MeshView> view)
     private const string AlarmKind = "state-members-unknown";
     private const int MaxNames = 20;
 
-    /// <summary>After a member was removed, every key has it. So the names are collected from a sample of the keys.</summary>
+    /// <summary>
+    /// The minimum time between two inspections. A removed member is in the stored state of every key, so a sample is enough.
+    /// </summary>
     private static readonly TimeSpan InspectionInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a version still counts as running after its last node has left: that node may be restarting.</summary>

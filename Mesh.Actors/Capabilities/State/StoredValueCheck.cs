@@ -14,7 +14,7 @@ internal sealed class StoredValueCheck(NodeContext node)
 {
     private const string AlarmKind = "entries-incompatible";
 
-    /// <summary>After a rename, all older entries differ in the same way. So a collection is compared again only after this time.</summary>
+    /// <summary>The time before a collection is compared again. After a rename, all older entries differ in the same way.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
     private static readonly TimeSpan AlarmLifetime = TimeSpan.FromDays(1);

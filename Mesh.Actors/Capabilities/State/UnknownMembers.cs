@@ -6,30 +6,32 @@ using Mesh.TypedServices;
 namespace Mesh.Capabilities;
 
 /// <summary>
-/// Members of stored state that this build's types do not have, wherever they are in it. Another version has written them, and gets them
-/// back with the object that they belong to.
+/// Finds and preserves the members of stored state, at any depth, that this build's types do not have. Another version has written these
+/// members, and later finds them in the object that they belong to.
 /// </summary>
 internal static class UnknownMembers
 {
-    private static readonly JsonWriterOptions Output = new() { Encoder = ContractJson.Options.Encoder, SkipValidation = true };
+    private static readonly JsonWriterOptions WriterOptions = new() { Encoder = ContractJson.Options.Encoder, SkipValidation = true };
 
-    /// <summary>Whether there are any.</summary>
+    /// <summary>Whether the state has unknown members.</summary>
     /// <param name="json">The stored state.</param>
-    /// <param name="type">Its type in this build.</param>
+    /// <param name="type">The state's type in this build.</param>
     public static bool AreIn(ReadOnlyMemory<byte> json, JsonTypeInfo type)
     {
         using var document = JsonDocument.Parse(json, type.Options.Reading());
         return AreIn(document.RootElement, type);
     }
 
-    /// <summary>Returns their distinct names. A member of a nested object is prefixed with the name of that object's type.</summary>
+    /// <summary>
+    /// Returns the distinct names of the unknown members. A member of a nested object is prefixed with that object's type name.
+    /// </summary>
     /// <param name="json">The stored state.</param>
-    /// <param name="type">Its type in this build.</param>
+    /// <param name="type">The state's type in this build.</param>
     public static HashSet<string> FindNames(ReadOnlyMemory<byte> json, JsonTypeInfo type)
     {
         using var document = JsonDocument.Parse(json, type.Options.Reading());
         var names = new HashSet<string>();
-        if (StatePart.Of(document.RootElement, type, isStored: true) is { } root)
+        if (StatePart.Create(document.RootElement, type, isStored: true) is { } root)
         {
             AddNames(root, prefix: "");
         }
@@ -48,21 +50,21 @@ internal static class UnknownMembers
 
     /// <summary>Merges the unknown members of the stored state into the state that this build has written.</summary>
     /// <param name="stored">The state before the change, with all its members.</param>
-    /// <param name="written">The state after it, as this build writes it.</param>
-    /// <param name="type">Its type in this build.</param>
+    /// <param name="written">The state after the change, as this build writes it.</param>
+    /// <param name="type">The state's type in this build.</param>
     /// <param name="hasNewerNodes">
-    /// Whether a newer version is in the cluster. It will need what it has stored, and its nodes can make the change. If there is none,
-    /// these members may as well be of an older version, and no node needs them.
+    /// Whether a newer version is in the cluster. That version needs the members that it has stored, and its nodes can make the change.
+    /// Without a newer version, the members may come from an older version, and no node needs them.
     /// </param>
     /// <exception cref="IncompatibleStateException">
-    /// It is ambiguous which object some of them belong to, and there are such nodes.
+    /// It is ambiguous which object an unknown member belongs to, and a newer version is in the cluster.
     /// </exception>
     public static byte[] Keep(ReadOnlyMemory<byte> stored, ReadOnlyMemory<byte> written, JsonTypeInfo type, Func<bool> hasNewerNodes)
     {
         using var before = JsonDocument.Parse(stored, type.Options.Reading());
         using var now = JsonDocument.Parse(written, type.Options.Reading());
-        if (StatePart.Of(before.RootElement, type, isStored: true) is not { HasUnknown: true } old
-            || StatePart.Of(now.RootElement, type, isStored: false) is not { } changed)
+        if (StatePart.Create(before.RootElement, type, isStored: true) is not { HasUnknown: true } old
+            || StatePart.Create(now.RootElement, type, isStored: false) is not { } changed)
         {
             return written.ToArray();
         }
@@ -70,7 +72,7 @@ internal static class UnknownMembers
         var matching = new PartMatching(hasNewerNodes);
         matching.Match(old, changed);
         var json = new ArrayBufferWriter<byte>(stored.Length + written.Length);
-        using (var writer = new Utf8JsonWriter(json, Output))
+        using (var writer = new Utf8JsonWriter(json, WriterOptions))
         {
             Write(writer, changed, matching);
         }
@@ -78,7 +80,7 @@ internal static class UnknownMembers
         return json.WrittenSpan.ToArray();
     }
 
-    /// <summary>Doesn't allocate: it runs for each key that is loaded.</summary>
+    /// <summary>Searches for unknown members without allocating, because it runs for each key that is loaded.</summary>
     private static bool AreIn(JsonElement json, JsonTypeInfo declared)
     {
         if (!JsonMembers.IsKnown(json, declared))
@@ -130,22 +132,22 @@ internal static class UnknownMembers
     private static void Write(Utf8JsonWriter output, StatePart part, PartMatching matching)
     {
         var parts = new Queue<StatePart>(part.Parts); // in the order of the values
-        var at = 0;
+        var index = 0;
         if (part.Json.ValueKind == JsonValueKind.Array)
         {
             output.WriteStartArray();
             foreach (var item in part.Json.EnumerateArray())
             {
-                WriteValue(item, at++);
+                WriteValue(item, index++);
             }
 
             output.WriteEndArray();
             return;
         }
 
-        var unknown = matching.FormerOf(part)?.Unknown ?? [];
+        var unknown = matching.FindFormer(part)?.Unknown ?? [];
         output.WriteStartObject();
-        foreach (var member in unknown.Where(IsMetadata)) // builds that know them want them first
+        foreach (var member in unknown.Where(IsMetadata)) // builds that read metadata require it to come first
         {
             member.WriteTo(output);
         }
@@ -153,7 +155,7 @@ internal static class UnknownMembers
         foreach (var member in part.Json.EnumerateObject())
         {
             output.WritePropertyName(member.Name);
-            WriteValue(member.Value, at++);
+            WriteValue(member.Value, index++);
         }
 
         foreach (var member in unknown.Where(member => !IsMetadata(member)))
@@ -163,9 +165,9 @@ internal static class UnknownMembers
 
         output.WriteEndObject();
 
-        void WriteValue(JsonElement value, int place)
+        void WriteValue(JsonElement value, int position)
         {
-            if (parts.TryPeek(out var next) && next.Place == place)
+            if (parts.TryPeek(out var next) && next.Position == position)
             {
                 Write(output, parts.Dequeue(), matching);
             }

@@ -5,24 +5,24 @@ using Mesh.TypedServices;
 namespace Mesh.Capabilities;
 
 /// <summary>
-/// Stored state that does not fit its type in this build. It stays as it is until a method assigns another one, or clears it.
+/// Stored state that does not match its type in this build. It is kept unchanged until a method assigns or clears the state.
 /// </summary>
 /// <param name="key">The key.</param>
-/// <param name="json">What is stored.</param>
+/// <param name="json">The stored JSON.</param>
 /// <param name="type">The type.</param>
-/// <param name="fault">What the serializer has thrown.</param>
-internal sealed class UnreadableState(DurableKey key, byte[] json, JsonTypeInfo type, Exception fault)
+/// <param name="cause">The serializer's exception.</param>
+internal sealed class UnreadableState(DurableKey key, byte[] json, JsonTypeInfo type, Exception cause)
 {
-    /// <summary>What is stored.</summary>
+    /// <summary>The stored JSON.</summary>
     public byte[] Json => json;
 
     /// <summary>
     /// Returns the exception for a method that reads the state: a new one each time, since throwing modifies an exception.
     /// </summary>
-    public IncompatibleStateException ToException() => IncompatibleStateException.OfUnreadable(
-        $"Cannot read the stored state as {TypeNames.Of(type.Type)}: {JsonMisfit.Describe(json, type, fault)} Deploy the version that "
+    public IncompatibleStateException ToException() => IncompatibleStateException.ForUnreadable(
+        $"Cannot read the stored state as {TypeNames.Of(type.Type)}: {JsonMismatch.Describe(json, type, cause)} Deploy the version that "
         + $"wrote the state. To discard the state, assign or clear it in a method without reading it, or run \"{DropCommand}\".",
-        fault);
+        cause);
 
     private string DropCommand => key.Key.Length <= MaxKeyLength ? $"pbm state drop {key.Service} {key.Key}" : "pbm state drop SERVICE KEY";
 

@@ -16,7 +16,10 @@ internal sealed class MemberComparison
     private readonly List<string> _missing = [];
     private readonly List<string> _unknown = [];
 
-    /// <summary>A subscriber may declare its own copy of an event, with nullable members that the publisher never sends.</summary>
+    /// <summary>
+    /// Whether the JSON is an event. A subscriber may declare its own copy of an event, with nullable members that the publisher never
+    /// sends.
+    /// </summary>
     private readonly bool _isEvent;
 
     private MemberComparison(bool isEvent) => _isEvent = isEvent;

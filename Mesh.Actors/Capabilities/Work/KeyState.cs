@@ -30,10 +30,12 @@ internal abstract class KeyState
     /// <param name="work">The call's unit of work; null if the call can change only the state.</param>
     public abstract RequestState Begin(bool isReadOnly, UnitOfWork? work = null);
 
-    /// <summary>Runs something brief when the accepted changes are known to hold. For state in memory, that is at once.</summary>
+    /// <summary>
+    /// Runs a brief action when the accepted changes are known to be committed. For state in memory, it runs immediately.
+    /// </summary>
     public virtual void AfterCommit(Action action) => action();
 
-    /// <summary>Runs something brief if the commit of the accepted changes ends with an unknown outcome.</summary>
+    /// <summary>Runs a brief action if the commit of the accepted changes ends with an unknown outcome.</summary>
     public virtual void AfterUnknownOutcome(Action action)
     {
     }

@@ -1,7 +1,7 @@
 namespace Mesh.Capabilities;
 
-/// <summary>Whether a service may still use what it got for a request. Thread-safe.</summary>
-/// <param name="isReadOnly">Whether the method of the request only reads.</param>
+/// <summary>Tracks whether a service may still use the objects that it received for a request. Thread-safe.</summary>
+/// <param name="isReadOnly">Whether the request's method is read-only.</param>
 internal sealed class RequestAccess(bool isReadOnly)
 {
     private volatile bool _hasEnded;
@@ -22,15 +22,15 @@ internal sealed class RequestAccess(bool isReadOnly)
         }
     }
 
-    /// <param name="what">What is about to be done, for example "Reminders cannot be changed".</param>
-    /// <exception cref="InvalidOperationException">The request has ended, or only reads.</exception>
-    public void ThrowIfReadOnly(string what)
+    /// <param name="errorPrefix">The start of the error message, for example "Reminders cannot be changed".</param>
+    /// <exception cref="InvalidOperationException">The request has ended, or is read-only.</exception>
+    public void ThrowIfReadOnly(string errorPrefix)
     {
         ThrowIfEnded();
         if (isReadOnly)
         {
             throw new InvalidOperationException(
-                $"{what} by a [ReadOnly] method. Remove [ReadOnly] from the method in the contract, or use another method.");
+                $"{errorPrefix} by a [ReadOnly] method. Remove [ReadOnly] from the method in the contract, or use another method.");
         }
     }
 }

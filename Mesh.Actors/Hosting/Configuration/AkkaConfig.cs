@@ -136,7 +136,7 @@ public static class AkkaConfig
             .. receiving.Select(service => NodeRoles.MailPrefix + service),
             .. durable.Select(service => (Name: service, State: DurableServices.StateOf(options.DefinitionOf(service))))
                 .Where(service => service.State is not null)
-                .Select(service => $"{NodeRoles.StatePrefix}{service.Name}:{StateVersion.Of(service.State!, options.Json)}"),
+                .Select(service => $"{NodeRoles.StatePrefix}{service.Name}:{StateVersion.Compute(service.State!, options.Json)}"),
             .. options.Subscriptions.Select(subscription => subscription.ToRole()),
             .. options.TransientTopics.Select(topic => NodeRoles.TransientTopicPrefix + topic),
             .. options.StoreId is { } store ? [NodeRoles.StorePrefix + store] : Array.Empty<string>(),

@@ -74,7 +74,7 @@ internal sealed class ActiveKey : IKeyRequests, IActiveKey
             return _service.HandleAsync(request, new CallTarget(state, this), cancellation);
         }
 
-        var isReloaded = DiscardWhatIsStale(state!);
+        var isReloaded = DiscardStaleParts(state!);
         if (IsHookOfDeletedKey(request.Kind, state!, isReloaded))
         {
             return new(Reply.Empty);
@@ -151,8 +151,8 @@ internal sealed class ActiveKey : IKeyRequests, IActiveKey
     }
 
     /// <summary>
-    /// A hook that runs without a call must not create a deleted key again. The sweep may have found a kept key just before its deletion,
-    /// and an operator or another node may have deleted the key since it was loaded.
+    /// Whether a hook must be skipped, because a hook that runs without a call must not create a deleted key again. The sweep may have
+    /// found a kept key just before its deletion, and an operator or another node may have deleted the key since it was loaded.
     /// </summary>
     private bool IsHookOfDeletedKey(RequestKind kind, KeyState state, bool isReloaded) => kind switch
     {
@@ -162,7 +162,7 @@ internal sealed class ActiveKey : IKeyRequests, IActiveKey
     };
 
     /// <summary>Returns true if the state has been loaded again. Timers belong to a loaded state, as live objects do.</summary>
-    private bool DiscardWhatIsStale(KeyState state)
+    private bool DiscardStaleParts(KeyState state)
     {
         var isReloaded = state.LoadNumber != _loadNumber;
         if (isReloaded || (Volatile.Read(ref _uncommittedObjects) is { } seen && !state.Includes(seen)))
@@ -213,6 +213,6 @@ internal sealed class ActiveKey : IKeyRequests, IActiveKey
             cancellationToken);
     }
 
-    /// <summary>If the key returns to this node, its hook must start the timers again.</summary>
+    /// <summary>Marks the key as not activated. If the key returns to this node, its hook must start the timers again.</summary>
     private void OnTimersAbandoned() => (_isActivated, IsKept) = (false, false);
 }

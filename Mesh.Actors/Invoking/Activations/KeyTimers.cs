@@ -12,7 +12,10 @@ internal sealed class KeyTimers(TypedService service, string key, ServedKey serv
     /// <summary>The pause after a turn that did not run, for example because the node has no lease.</summary>
     private static readonly TimeSpan RefusalPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Nothing deactivates a key on a node that has only stood in for its owner. Its timers end after this time.</summary>
+    /// <summary>
+    /// How long timers continue while another node serves the key. Nothing deactivates a key on a node that has only stood in for the
+    /// owner, so its timers need this limit.
+    /// </summary>
     private static readonly TimeSpan MaxTimeElsewhere = TimeSpan.FromSeconds(30);
 
     private readonly Lock _lock = new();
@@ -94,7 +97,7 @@ internal sealed class KeyTimers(TypedService service, string key, ServedKey serv
         }
     }
 
-    /// <summary>Ends all timers for good.</summary>
+    /// <summary>Ends all timers permanently.</summary>
     public void Stop()
     {
         lock (_lock)

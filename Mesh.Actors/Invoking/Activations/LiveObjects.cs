@@ -98,7 +98,7 @@ internal sealed class LiveObjects(TypedService service, string key, ThrottledLog
 
     bool IRequestServices.Declares(Type type) => false;
 
-    /// <summary>A live object outlives requests, so it can take only what identifies its key.</summary>
+    /// <summary>Resolves a key parameter. A live object outlives requests, so it can take only what identifies its key.</summary>
     object? IRequestServices.Find(Type type) => service.Class.Features.FindBinding(type) is { BelongsToOneCall: true }
         ? throw new InvalidOperationException(
             $"A live object cannot take {TypeNames.Of(type)}, which belongs to one request. Create the object with GetOrCreate, and pass it "

@@ -99,7 +99,7 @@ internal sealed class RequestTimers<T>(Action<string, TimerSetting?> set, JsonSe
 
     private TimerSetting Record(Func<T, ValueTask> call, TimeSpan interval, bool repeats)
     {
-        var recorded = RecordedCall.Of(call, int.MaxValue, json);
+        var recorded = RecordedCall.Record(call, int.MaxValue, json);
         if (recorded.Arguments.Length > MaxArgumentBytes)
         {
             throw new ArgumentException(

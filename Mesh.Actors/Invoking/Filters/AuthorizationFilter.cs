@@ -105,8 +105,8 @@ internal sealed class AuthorizationFilter(
     }
 
     /// <summary>
-    /// Release 1.3 ignored the schemes of policies, so its gateways and stored contexts have correct users whose scheme is unknown. It did
-    /// not start with schemes in an attribute, so those are always enforced.
+    /// Decides whether to accept a user whose scheme is unknown. Release 1.3 ignored the schemes of policies, so its gateways and stored
+    /// contexts have valid users of that kind. That release did not start with schemes in an attribute, so those are always enforced.
     /// </summary>
     private bool AdmitUnknownScheme(MeshCall call, string? authenticationType, IReadOnlyList<string> schemes)
     {

@@ -14,7 +14,10 @@ public sealed class MeshUser
     /// <summary>The name of the value in a request context.</summary>
     internal const string ContextName = "mesh-user";
 
-    /// <summary>These claims change whenever a token is renewed. A retry with the new token must have the same identity.</summary>
+    /// <summary>
+    /// The claims that are not copied by default, because they change whenever a token is renewed. A retry with the new token must have the
+    /// same identity.
+    /// </summary>
     private static readonly FrozenSet<string> TokenClaims =
         ["exp", "iat", "nbf", "jti", "auth_time", "nonce", "at_hash", "c_hash", "uti", "rh", "aio"];
 

@@ -4,51 +4,52 @@ using Mesh.TypedServices;
 
 namespace Mesh.Invoking;
 
-/// <summary>Reads a call's arguments. Those that the method has no parameter for are ignored: newer callers may send more.</summary>
+/// <summary>Reads a call's arguments. Arguments without a matching parameter are ignored, because newer callers may send more.</summary>
 internal static class ArgumentReader
 {
     private static readonly object Missing = new();
 
-    /// <summary>Returns the arguments of the method in C#, by position; null with a sentence that says what is wrong.</summary>
+    /// <summary>Returns the arguments of the C# method by position; null if they are invalid.</summary>
     /// <param name="method">The method.</param>
-    /// <param name="json">A JSON object, or nothing.</param>
-    /// <param name="fault">The sentence.</param>
-    public static object?[]? Read(ContractMethod method, ReadOnlySpan<byte> json, out string? fault) =>
-        Read(method, json, out fault, out _);
+    /// <param name="json">A JSON object, or empty.</param>
+    /// <param name="error">Why the arguments are invalid; null if they are valid.</param>
+    public static object?[]? Read(ContractMethod method, ReadOnlySpan<byte> json, out string? error) =>
+        Read(method, json, out error, out _);
 
     /// <inheritdoc cref="Read(ContractMethod, ReadOnlySpan{byte}, out string?)"/>
     /// <param name="method">The method.</param>
-    /// <param name="json">A JSON object, or nothing.</param>
-    /// <param name="fault">The sentence.</param>
+    /// <param name="json">A JSON object, or empty.</param>
+    /// <param name="error">Why the arguments are invalid; null if they are valid.</param>
     /// <param name="isExactMatch">Whether the JSON is known to have exactly the members that this build writes.</param>
-    public static object?[]? Read(ContractMethod method, ReadOnlySpan<byte> json, out string? fault, out bool isExactMatch)
+    public static object?[]? Read(ContractMethod method, ReadOnlySpan<byte> json, out string? error, out bool isExactMatch)
     {
-        var arguments = RoomFor(method);
+        var arguments = CreateArgumentArray(method);
         isExactMatch = method.Arguments.TryRead(json, arguments);
         if (isExactMatch)
         {
-            fault = null;
+            error = null;
             return arguments;
         }
 
         MarkMissing(method, arguments);
-        fault = json.IsEmpty ? null : ReadMembers(method, json, arguments);
-        return fault is null ? Complete(method, arguments, out fault) : null;
+        error = json.IsEmpty ? null : ReadMembers(method, json, arguments);
+        return error is null ? ApplyDefaults(method, arguments, out error) : null;
     }
 
     /// <inheritdoc cref="Read(ContractMethod, ReadOnlySpan{byte}, out string?)"/>
     /// <param name="method">The method.</param>
     /// <param name="parts">Names and values in the format of the contract, as <see cref="ByteParts"/>.</param>
-    /// <param name="fault">The sentence.</param>
-    public static object?[]? ReadFormatted(ContractMethod method, ReadOnlyMemory<byte> parts, out string? fault)
+    /// <param name="error">Why the arguments are invalid; null if they are valid.</param>
+    public static object?[]? ReadFormatted(ContractMethod method, ReadOnlyMemory<byte> parts, out string? error)
     {
-        var arguments = RoomFor(method);
+        var arguments = CreateArgumentArray(method);
         MarkMissing(method, arguments);
-        fault = ReadParts(method, parts, arguments);
-        return fault is null ? Complete(method, arguments, out fault) : null;
+        error = ReadParts(method, parts, arguments);
+        return error is null ? ApplyDefaults(method, arguments, out error) : null;
     }
 
-    private static object?[] RoomFor(ContractMethod method) => new object?[method.Parameters.Length + (method.Cancellation < 0 ? 0 : 1)];
+    private static object?[] CreateArgumentArray(ContractMethod method) =>
+        new object?[method.Parameters.Length + (method.Cancellation < 0 ? 0 : 1)];
 
     private static void MarkMissing(ContractMethod method, object?[] arguments)
     {
@@ -59,9 +60,9 @@ internal static class ArgumentReader
     }
 
     /// <summary>Gives the missing arguments their defaults.</summary>
-    private static object?[]? Complete(ContractMethod method, object?[] arguments, out string? fault)
+    private static object?[]? ApplyDefaults(ContractMethod method, object?[] arguments, out string? error)
     {
-        fault = null;
+        error = null;
         foreach (var parameter in method.Parameters)
         {
             ref var argument = ref arguments[parameter.Position];
@@ -69,7 +70,7 @@ internal static class ArgumentReader
             {
                 if (parameter.IsRequired)
                 {
-                    fault = $"the argument {parameter.Name} is missing. {method.Name} takes {Describe(method)}.";
+                    error = $"the argument {parameter.Name} is missing. {method.Name} takes {Describe(method)}.";
                     return null;
                 }
 
@@ -77,7 +78,7 @@ internal static class ArgumentReader
             }
             else if (argument is null && !parameter.AllowsNull)
             {
-                fault = $"the argument {parameter.Name} is null. It must be {Describe(parameter)}.";
+                error = $"the argument {parameter.Name} is null. It must be {Describe(parameter)}.";
                 return null;
             }
         }
@@ -120,13 +121,13 @@ internal static class ArgumentReader
             reader.Read(); // throws if more follows
             return null;
         }
-        catch (Exception fault) when (InvalidValue.Caused(fault) || (current is null && fault is InvalidOperationException))
+        catch (Exception exception) when (InvalidValue.Caused(exception) || (current is null && exception is InvalidOperationException))
         {
             // The reader throws an InvalidOperationException for a name that is not valid Unicode.
-            var path = (fault as JsonException)?.Path is { Length: > 1 } inner ? inner[1..] : "";
+            var path = (exception as JsonException)?.Path is { Length: > 1 } inner ? inner[1..] : "";
             return current is null
-                ? $"the arguments are not a valid JSON object: {Brief(fault)}"
-                : $"the argument {current.Name}{path} cannot be read. {current.Name} must be {Describe(current)}. {Brief(fault)}";
+                ? $"the arguments are not a valid JSON object: {TrimMessage(exception)}"
+                : $"the argument {current.Name}{path} cannot be read. {current.Name} must be {Describe(current)}. {TrimMessage(exception)}";
         }
     }
 
@@ -145,9 +146,9 @@ internal static class ArgumentReader
                 {
                     arguments[parameter.Position] = parameter.Formatted!.Read(value);
                 }
-                catch (FormatException fault)
+                catch (FormatException exception)
                 {
-                    return $"the argument {parameter.Name} cannot be read. It must be {Describe(parameter)}. {fault.Message}";
+                    return $"the argument {parameter.Name} cannot be read. It must be {Describe(parameter)}. {exception.Message}";
                 }
             }
         }
@@ -155,7 +156,7 @@ internal static class ArgumentReader
         return null;
     }
 
-    /// <summary>Most callers send the parameters in their order.</summary>
+    /// <summary>Finds a parameter by name. Tries the expected position first, because most callers send the arguments in order.</summary>
     private static ContractParameter? Find(ContractMethod method, ReadOnlySpan<byte> name, int expected)
     {
         var all = method.Parameters;
@@ -182,7 +183,7 @@ internal static class ArgumentReader
     private static ContractParameter? Find(ContractMethod method, string name) =>
         method.Parameters.FirstOrDefault(parameter => string.Equals(parameter.Name, name, StringComparison.OrdinalIgnoreCase));
 
-    private static string Brief(Exception fault) => fault.Message.Split(" Path:")[0].Split(" LineNumber:")[0];
+    private static string TrimMessage(Exception exception) => exception.Message.Split(" Path:")[0].Split(" LineNumber:")[0];
 
     private static string Describe(ContractParameter parameter) => $"a value of type {TypeNames.Of(parameter.Type)}";
 

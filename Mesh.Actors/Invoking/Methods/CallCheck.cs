@@ -106,7 +106,10 @@ internal sealed class CallCheck(ServiceClass service, ContextTypes contextTypes,
         return request.Kind.IsDeferred() && FindRenamedContext(request) is { } renamed ? Postpone(renamed) : null;
     }
 
-    /// <summary>A version of the application that does not know who the caller is has no filter that checks the caller either.</summary>
+    /// <summary>
+    /// Rejects a call with an unknown context type. A version of the application that cannot identify the caller has no filter that checks
+    /// the caller either.
+    /// </summary>
     private Reply RejectUnknownContext(in Request request, string name)
     {
         var detail = $"the call has '{name}' in its request context, but the node {node} does not register that type. Deploy "

@@ -11,17 +11,17 @@ internal sealed class CallWarnings(NodeContext node)
 {
     private const string AlarmKind = "calls-incompatible";
 
-    /// <summary>Calls wait briefly during every rolling upgrade that adds a method. That needs no alarm.</summary>
+    /// <summary>How long calls wait before the alarm is raised. Brief waits are normal in a rolling upgrade that adds a method.</summary>
     private static readonly TimeSpan AlarmDelay = TimeSpan.FromMinutes(5);
 
-    /// <summary>Longer than the longest pause between two attempts of a reminder.</summary>
+    /// <summary>How long the alarm outlasts the last wait. It exceeds the longest pause between two attempts of a reminder.</summary>
     private static readonly TimeSpan AlarmLifetime = TimeSpan.FromHours(2);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, (TimeSpan First, TimeSpan Last)> _waitsByService = [];
 
     /// <summary>Records that a message, reminder or event waits for another version. The code that retries the call logs it.</summary>
-    public void OnCallWaits(string service, string why)
+    public void OnCallWaits(string service, string detail)
     {
         lock (_lock)
         {
@@ -31,7 +31,7 @@ internal sealed class CallWarnings(NodeContext node)
             if (now - first >= AlarmDelay)
             {
                 node.Alarms.Raise(AlarmKind, service, $"Messages, reminders or events of {service} are waiting for a version of the "
-                    + $"service that can run them: {why}");
+                    + $"service that can run them: {detail}");
             }
         }
     }

@@ -12,7 +12,7 @@ namespace Mesh.Invoking;
 /// </remarks>
 internal static class DependencyGraph
 {
-    /// <summary>Generic types can nest without end.</summary>
+    /// <summary>The maximum number of types to visit, because generic types can nest indefinitely.</summary>
     private const int MaxTypes = 1_000;
 
     /// <summary>Returns the parameters of types such as <see cref="IState{T}"/> that the direct and indirect dependencies have.</summary>
@@ -48,7 +48,9 @@ internal static class DependencyGraph
     private static bool IsRequired(ParameterInfo parameter) =>
         !parameter.HasDefaultValue && !parameter.IsDefined(typeof(FromKeyedServicesAttribute), inherit: false);
 
-    /// <summary>A factory that is registered after <c>AddMesh</c> may pass null for such a parameter.</summary>
+    /// <summary>
+    /// Whether a parameter is nullable. A factory that is registered after <c>AddMesh</c> may pass null for such a parameter.
+    /// </summary>
     private static bool IsNullable(ParameterInfo parameter) => new NullabilityInfoContext().Create(parameter).WriteState == NullabilityState.Nullable;
 
     private static ConstructorInfo? FindConstructor(Type type, ServiceDescriptor? registration)

@@ -15,14 +15,17 @@ internal static class HarmlessParameters
     private const BindingFlags DeclaredFields =
         BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    /// <summary><see cref="IMesh"/> is among them because its calls wait for the commit of the earlier calls.</summary>
+    /// <summary>The harmless types. <see cref="IMesh"/> is included because its calls wait for the commit of the earlier calls.</summary>
     private static readonly Type[] Types =
     [
         typeof(IMesh), typeof(IMeshContext<>), typeof(TimeProvider), typeof(ILogger), typeof(ILogger<>), typeof(ILoggerFactory),
         typeof(IOptions<>), typeof(IOptionsSnapshot<>), typeof(IOptionsMonitor<>),
     ];
 
-    /// <summary>A keyed <see cref="IMesh"/> is the client of another cluster, which does not wait for any commit.</summary>
+    /// <summary>
+    /// Whether a parameter is harmless. A keyed <see cref="IMesh"/> is not, because it is the client of another cluster and does not wait
+    /// for any commit.
+    /// </summary>
     public static bool Contains(ParameterInfo parameter, KeyFeatures features) =>
         Contains(parameter.ParameterType, features) && features.Provides(parameter) == features.Provides(parameter.ParameterType);
 

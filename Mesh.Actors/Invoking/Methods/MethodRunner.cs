@@ -211,7 +211,7 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
         return method.ToReply(exception);
     }
 
-    /// <summary>An oversized result fails the request, so its changes are discarded.</summary>
+    /// <summary>Whether a result is within the size limit. An oversized result fails the request, so its changes are discarded.</summary>
     private bool Fits(ReadOnlyMemory<byte> result) => result.Length <= maxReplyBytes;
 
     /// <summary>Hands the changes of a method that has returned to its key.</summary>

@@ -7,12 +7,12 @@ using Mesh.TypedServices;
 namespace Mesh.Invoking;
 
 /// <summary>The streams of a service that callers read from this node.</summary>
-/// <remarks>Their number and the time between two parts are limited, so that callers that went away leave nothing behind.</remarks>
+/// <remarks>The number of streams and the time between two pages are limited, so that abandoned streams do not leak.</remarks>
 /// <param name="node">This node's name.</param>
 /// <param name="clock">Measures how long streams wait.</param>
 internal sealed class OpenStreams(string node, TimeProvider clock)
 {
-    /// <summary>How long a stream waits until its caller asks for the next part.</summary>
+    /// <summary>How long a stream waits until its caller asks for the next page.</summary>
     public static readonly TimeSpan MaxIdle = TimeSpan.FromMinutes(1);
 
     /// <summary>Beyond <see cref="MaxStreams"/>, a caller can open a stream only while it has fewer than this many.</summary>
@@ -20,7 +20,7 @@ internal sealed class OpenStreams(string node, TimeProvider clock)
 
     private const int DefaultMaxStreams = 10_000;
 
-    private readonly ConcurrentDictionary<string, (string Id, OpenStream Stream)> _streams = new(); // those that wait, with the id of their next part
+    private readonly ConcurrentDictionary<string, (string Id, OpenStream Stream)> _streams = new(); // the waiting streams
 
     /// <summary>How many streams any callers can open. A tenth as many are reserved in addition for callers with few streams.</summary>
     public int MaxStreams { get; init; } = DefaultMaxStreams;
@@ -39,23 +39,23 @@ internal sealed class OpenStreams(string node, TimeProvider clock)
             || _streams.Where(waiting => waiting.Value.Stream.Origin.Caller == caller).Skip(GuaranteedPerCaller - 1).Any();
     }
 
-    /// <summary>Gives a new stream its id, and reads its first part.</summary>
+    /// <summary>Gives a new stream its id, and reads its first page.</summary>
     /// <param name="stream">The stream.</param>
     /// <param name="origin">The call that opened it.</param>
     /// <param name="maxWait">See <see cref="OpenStream.ReadAsync"/>.</param>
-    /// <param name="cancellation">Ends the stream.</param>
-    public ValueTask<Reply> BeginAsync(OpenStream stream, StreamOrigin origin, TimeSpan maxWait, CancellationToken cancellation)
+    /// <param name="cancellationToken">Ends the stream.</param>
+    public ValueTask<Reply> BeginAsync(OpenStream stream, StreamOrigin origin, TimeSpan maxWait, CancellationToken cancellationToken)
     {
         (stream.Id, stream.Origin) = (StreamRequest.NewId(NodeTag.Of(node)), origin);
-        return ReadAsync(stream, maxWait, cancellation);
+        return ReadAsync(stream, maxWait, cancellationToken);
     }
 
-    /// <summary>Reads the next part of a stream that waits, or ends it.</summary>
+    /// <summary>Reads the next page of a waiting stream, or closes the stream.</summary>
     /// <param name="request">The request for the page.</param>
-    /// <param name="next">Which one.</param>
+    /// <param name="next">Identifies the stream and the page.</param>
     /// <param name="maxWait">See <see cref="OpenStream.ReadAsync"/>.</param>
-    /// <param name="cancellation">Ends the stream.</param>
-    public async ValueTask<Reply> ContinueAsync(Request request, StreamRequest next, TimeSpan maxWait, CancellationToken cancellation)
+    /// <param name="cancellationToken">Ends the stream.</param>
+    public async ValueTask<Reply> ContinueAsync(Request request, StreamRequest next, TimeSpan maxWait, CancellationToken cancellationToken)
     {
         if (Take(request, next) is not { } stream)
         {
@@ -74,7 +74,7 @@ internal sealed class OpenStreams(string node, TimeProvider clock)
         }
 
         stream.Id = StreamRequest.After(stream.Id);
-        return await ReadAsync(stream, maxWait, cancellation).ConfigureAwait(false);
+        return await ReadAsync(stream, maxWait, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Closes the streams that wait for their callers.</summary>
@@ -92,19 +92,19 @@ internal sealed class OpenStreams(string node, TimeProvider clock)
             : null;
     }
 
-    /// <summary>Reads the next part of a stream that nobody else reads.</summary>
-    private async ValueTask<Reply> ReadAsync(OpenStream stream, TimeSpan maxWait, CancellationToken cancellation)
+    /// <summary>Reads the next page of a stream. The caller must have exclusive access to the stream.</summary>
+    private async ValueTask<Reply> ReadAsync(OpenStream stream, TimeSpan maxWait, CancellationToken cancellationToken)
     {
-        var goesOn = false;
+        var hasMore = false;
         try
         {
-            var page = await stream.ReadAsync(maxWait, cancellation).ConfigureAwait(false);
-            goesOn = !stream.HasEnded;
+            var page = await stream.ReadAsync(maxWait, cancellationToken).ConfigureAwait(false);
+            hasMore = !stream.HasEnded;
             return Reply.With(page);
         }
         catch (Exception exception)
         {
-            var failure = stream.Origin.OnFailure is { } filters && !cancellation.IsCancellationRequested
+            var failure = stream.Origin.OnFailure is { } filters && !cancellationToken.IsCancellationRequested
                 ? await filters.FilterAsync(exception).ConfigureAwait(false)
                 : exception;
             if (failure is not MeshException || !stream.Origin.Method.IsAnswer(failure))
@@ -116,14 +116,14 @@ internal sealed class OpenStreams(string node, TimeProvider clock)
         }
         finally
         {
-            if (goesOn)
+            if (hasMore)
             {
                 stream.Expiry = clock.CreateTimer(Expire, stream, MaxIdle, Timeout.InfiniteTimeSpan);
                 _streams[StreamRequest.StreamOf(stream.Id)] = (stream.Id, stream);
             }
             else
             {
-                _ = stream.CloseAsync(); // the method may take its time
+                _ = stream.CloseAsync(); // not awaited, because the method may be slow to stop
             }
         }
     }

@@ -8,10 +8,10 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Mesh.Invoking;
 
 /// <summary>A class that implements a contract, and what its constructor says about how it runs.</summary>
-/// <param name="Contract">What it implements.</param>
+/// <param name="Contract">The contract that the class implements.</param>
 /// <param name="Type">The class.</param>
-/// <param name="Constructor">Creates it for each request.</param>
-/// <param name="Features">The features that it can use.</param>
+/// <param name="Constructor">The constructor that is called for each request.</param>
+/// <param name="Features">The features that the class can use.</param>
 /// <param name="Parameters">The parameters of the class and its dependencies that those features provide.</param>
 internal sealed record ServiceClass(
     ServiceContract Contract, Type Type, ConstructorInfo Constructor, KeyFeatures Features, ServiceParameters Parameters)
@@ -24,23 +24,25 @@ internal sealed record ServiceClass(
     /// <summary>The bindings of <see cref="RequestTypes"/>.</summary>
     public IEnumerable<ParameterBinding> Bindings => RequestTypes.Select(type => Features.FindBinding(type)!);
 
-    /// <summary>What its parameters, its hooks and its contract need.</summary>
+    /// <summary>What the service's parameters, hooks and contract need.</summary>
     public ServiceNeeds Needs { get; } = Parameters.All
         .Select(parameter => Features.FindBinding(parameter.ParameterType)!.Needs)
         .Append(Type.IsAssignableTo(typeof(IKeyLifecycle)) ? ServiceNeeds.LiveKey : ServiceNeeds.None)
         .Append(Contract.TakesEvents ? ServiceNeeds.KeyQueue : ServiceNeeds.None)
         .Aggregate((all, needs) => all | needs);
 
-    /// <summary>The T of its <see cref="IState{T}"/>; null without state.</summary>
+    /// <summary>The type argument of the service's <see cref="IState{T}"/>; null without state.</summary>
     public Type? StateType { get; } =
         Parameters.All.Select(parameter => parameter.ParameterType).FirstOrDefault(StateParameters.IsState)?.GenericTypeArguments[0];
 
-    /// <summary>The class that hosts it: if it keeps something for each key, one that lets one request at a time write.</summary>
+    /// <summary>The class that hosts the service. If the service keeps data for each key, the host runs one write at a time.</summary>
     public Type HostType => Has(ServiceNeeds.KeyQueue)
         ? typeof(StatefulService<,,>).MakeGenericType(Contract.Type, Type, StateType ?? typeof(NoState))
         : typeof(StatelessService<,>).MakeGenericType(Contract.Type, Type);
 
-    /// <summary>Whether it takes nothing that belongs to a key's commit. Its messages and events still run in the turns of a key.</summary>
+    /// <summary>
+    /// Whether the service takes nothing that belongs to a key's commit. Its messages and events still run in a key's turns.
+    /// </summary>
     public bool IsStateless { get; } = !Type.IsAssignableTo(typeof(IKeyLifecycle))
         && Parameters.All.All(parameter => !Features.FindBinding(parameter.ParameterType)!.Needs.HasFlag(ServiceNeeds.KeyQueue));
 
@@ -48,37 +50,37 @@ internal sealed record ServiceClass(
 
     public bool HasCollections => Has(ServiceNeeds.Collections);
 
-    /// <summary>Whether it has activation or deactivation hooks.</summary>
+    /// <summary>Whether the service has activation or deactivation hooks.</summary>
     public bool HasHooks { get; } = Type.IsAssignableTo(typeof(IKeyLifecycle));
 
-    /// <summary>Whether its keys have live objects, timers or hooks.</summary>
+    /// <summary>Whether the service's keys have live objects, timers or hooks.</summary>
     public bool IsLive => Has(ServiceNeeds.LiveKey);
 
-    /// <summary>Whether its keys can ask to be kept active.</summary>
+    /// <summary>Whether the service's keys can ask to be kept active.</summary>
     public bool CanKeepActive => Has(ServiceNeeds.KeepActive);
 
-    /// <summary>Whether it can publish events and change its subscriptions.</summary>
+    /// <summary>Whether the service can publish events and change its subscriptions.</summary>
     public bool TakesEvents => Has(ServiceNeeds.Topics);
 
-    /// <summary>Whether it may publish events, or has a method that takes some.</summary>
+    /// <summary>Whether the service may publish events, or has a method that handles events.</summary>
     public bool UsesEvents => TakesEvents || Contract.TakesEvents;
 
-    /// <summary>Whether something besides its state leaves with its changes.</summary>
+    /// <summary>Whether the service's changes can include more than state, such as messages or events.</summary>
     public bool Sends => NeedsStore || TakesEvents;
 
-    /// <summary>Whether it or one of its dependencies may call other services through the request's <see cref="IMesh"/>.</summary>
+    /// <summary>Whether the service or a dependency may call other services through the request's <see cref="IMesh"/>.</summary>
     public bool MakesCalls => _assumesCalls || Has(ServiceNeeds.Calls);
 
-    /// <summary>Whether its constructor and its fields show that its methods have no effect before their commit.</summary>
+    /// <summary>Whether the class's constructor and fields show that its methods have no effect before their commit.</summary>
     public bool ActsOnlyThroughMesh { get; init; } =
         Constructor.GetParameters().All(parameter => HarmlessParameters.Contains(parameter, Features))
         && !HarmlessParameters.HasClientField(Type, Features);
 
-    /// <summary>What to do if a dependency needs something of the request that <see cref="RequestTypes"/> does not have.</summary>
+    /// <summary>The advice for a dependency that needs a per-request type that is not in <see cref="RequestTypes"/>.</summary>
     public string DeclarationRemedy =>
         $"Add a parameter of that type to the constructor of {TypeNames.Of(Type)}, so that Mesh sets the service up for it.";
 
-    /// <summary>The object that handles every request: the fake of a test. Null to create one for each.</summary>
+    /// <summary>A test's fake, which handles every request. Null if each request gets a new object.</summary>
     public object? Fake { get; private init; }
 
     /// <summary>
@@ -103,7 +105,7 @@ internal sealed record ServiceClass(
     public ImmutableArray<ParameterInfo> ProvidedParameters { get; } =
         [.. Constructor.GetParameters().Where(parameter => !Features.Provides(parameter))];
 
-    /// <summary>Reads a class; returns every fault of it and its contract instead if there is any.</summary>
+    /// <summary>Inspects a class. If the class or its contract is invalid, returns all errors instead.</summary>
     /// <param name="features">The features that the class can use.</param>
     /// <param name="contract">The contract.</param>
     /// <param name="type">The class.</param>
@@ -118,13 +120,13 @@ internal sealed record ServiceClass(
         ServiceRegistrations? registrations = null,
         string? name = null)
     {
-        var (read, faults) = ServiceContract.Of(contract, json);
+        var (read, errors) = ServiceContract.Of(contract, json);
         read = name is null ? read : read?.WithName(name);
-        var found = new List<string>(faults);
+        var found = new List<string>(errors);
         var constructors = type.GetConstructors();
         var chosen = constructors.Length == 1
             ? constructors[0]
-            : constructors.FirstOrDefault(one => one.IsDefined(typeof(ActivatorUtilitiesConstructorAttribute)));
+            : constructors.FirstOrDefault(constructor => constructor.IsDefined(typeof(ActivatorUtilitiesConstructorAttribute)));
         if (type.IsAbstract || chosen is null)
         {
             found.Add(
@@ -134,12 +136,13 @@ internal sealed record ServiceClass(
         }
 
         var own = chosen.GetParameters().Where(features.Provides).ToArray();
-        var ofDependencies = DependencyGraph.FindRequestParameters(chosen, registrations, features)
+        var dependencyParameters = DependencyGraph.FindRequestParameters(chosen, registrations, features)
             .Where(parameter => parameter.Member != chosen)
             .ToArray();
         var ownTypes = own.Select(parameter => parameter.ParameterType).ToArray();
-        ImmutableArray<Type> requestTypes = [.. ownTypes, .. ofDependencies.Select(parameter => parameter.ParameterType).Except(ownTypes)];
-        var parameters = new ServiceParameters(type, [.. own, .. ofDependencies], json ?? ContractJson.Options);
+        ImmutableArray<Type> requestTypes =
+            [.. ownTypes, .. dependencyParameters.Select(parameter => parameter.ParameterType).Except(ownTypes)];
+        var parameters = new ServiceParameters(type, [.. own, .. dependencyParameters], json ?? ContractJson.Options);
         found.AddRange(features.All.SelectMany(feature => feature.Validate(parameters)));
         var states = requestTypes.Where(StateParameters.IsState).Select(state => state.GenericTypeArguments[0]).ToImmutableArray();
         found.AddRange(requestTypes
@@ -157,40 +160,40 @@ internal sealed record ServiceClass(
             .Select(method =>
                 $"{TypeNames.Of(type)}.{method.Name} has [On], which has no effect on a class. Move the attribute to the method of "
                 + $"{TypeNames.Of(contract)}."));
-        found.AddRange(StateParameters.FaultsOf(type, states, parameters.Json));
+        found.AddRange(StateParameters.Validate(type, states, parameters.Json));
         return found.Count > 0 ? (null, [.. found]) : (new(read!, type, chosen, features, parameters), []);
     }
 
     /// <summary>
-    /// Lets one object implement a contract for all requests; returns every fault of the contract instead if there is any.
+    /// Creates a service in which one object handles all requests. If the contract is invalid, returns all errors instead.
     /// </summary>
-    public static (ServiceClass? Class, ImmutableArray<string> Faults) OfFake(Type contract, object fake, JsonSerializerOptions json)
+    public static (ServiceClass? Class, ImmutableArray<string> Faults) ReadFake(Type contract, object fake, JsonSerializerOptions json)
     {
-        var (read, faults) = ServiceContract.Of(contract, json);
+        var (read, errors) = ServiceContract.Of(contract, json);
         return read is null
-            ? (null, faults)
+            ? (null, errors)
             : (new(read, fake.GetType(), typeof(object).GetConstructors()[0], new([]), new(fake.GetType(), [], json)) { Fake = fake }, []);
     }
 
-    /// <summary>The class to show to users: the service that a typed host runs, otherwise the host itself.</summary>
+    /// <summary>Returns the class to show to users: the service that a typed host runs, otherwise the host itself.</summary>
     public static Type Of(Type host) => IsHost(host) ? host.GenericTypeArguments[1] : host;
 
-    /// <summary>The contract of a service, by the class that handles its requests; null for a service of bytes.</summary>
-    /// <param name="host">That class.</param>
+    /// <summary>Returns the contract of a service; null for a byte-level service.</summary>
+    /// <param name="host">The class that handles the service's requests.</param>
     /// <param name="json">JSON options for its types.</param>
-    public static ServiceContract? ContractOf(Type host, JsonSerializerOptions json) =>
+    public static ServiceContract? FindContract(Type host, JsonSerializerOptions json) =>
         IsHost(host) ? ServiceContract.Of(host.GenericTypeArguments[0], json).Contract : null;
 
     /// <summary>Returns the attributes of the contract, the class, the contract's method and the class's method, in that order.</summary>
     public ImmutableArray<object> GetAttributes(ContractMethod method)
     {
         var implementation = MethodBodies.GetValueOrDefault(method.Name) ?? FindImplementation(method);
-        var ofMethod = method.Info.GetCustomAttributes(inherit: false);
+        var methodAttributes = method.Info.GetCustomAttributes(inherit: false);
         return
         [
-            .. method.Attributes[..^ofMethod.Length],
+            .. method.Attributes[..^methodAttributes.Length],
             .. Type.GetCustomAttributes(inherit: true),
-            .. ofMethod,
+            .. methodAttributes,
             .. implementation == method.Info ? [] : implementation.GetCustomAttributes(inherit: true),
         ];
     }

@@ -4,14 +4,16 @@ namespace Mesh.Invoking;
 
 /// <summary>The object that handles one request, with the scope that its dependencies live in.</summary>
 /// <param name="Service">The object.</param>
-/// <param name="IsDisposable">Whether to dispose of the object: not one that belongs to a test, and goes on to handle requests.</param>
-/// <param name="Scope">Null if it takes nothing from the service provider.</param>
+/// <param name="IsDisposable">
+/// Whether to dispose of the object. False for a test's fake, which handles further requests, and if the container owns the object.
+/// </param>
+/// <param name="Scope">Null if the object takes nothing from the service provider.</param>
 internal readonly record struct ServiceInstance(object Service, bool IsDisposable, AsyncServiceScope? Scope)
 {
-    /// <summary>What the scope has of the request; null without a scope.</summary>
+    /// <summary>The request's objects that the scope can resolve; null without a scope.</summary>
     public ScopedRequest? Request { get; init; }
 
-    /// <summary>Disposes of the object, and of its scope unless a part of the call keeps that.</summary>
+    /// <summary>Disposes of the object, and of its scope unless a part of the call keeps the scope.</summary>
     public ValueTask DisposeAsync() => IsDisposable || Scope is not null ? DisposeBothAsync() : default;
 
     private async ValueTask DisposeBothAsync()

@@ -62,8 +62,8 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
         (_registeredType, _scopes) = (registeredType, provider.GetRequiredService<IServiceScopeFactory>());
 
     /// <summary>
-    /// A class that takes nothing from the container has no logger, so its requests do not pay for a scope. Call this only from an async
-    /// method, which keeps the scope out of its caller's execution context.
+    /// Opens the logging scope of a request. A class that takes nothing from the container has no logger, so its requests get no scope.
+    /// Call this only from an async method, which keeps the scope out of its caller's execution context.
     /// </summary>
     public IDisposable? BeginLogScope(string method, string? key) =>
         _scopes is null ? null : log.BeginScope(new RequestLogScope(service.Contract.Name, key, method));
@@ -159,7 +159,7 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
         }
         catch (Exception)
         {
-            // The constructor's exception is the cause, and the one that helps.
+            // Ignored, so that it does not hide the constructor's exception.
         }
 
         ExceptionDispatchInfo.Throw(exception);

@@ -4,22 +4,22 @@ using Mesh.TypedServices;
 
 namespace Mesh.Invoking;
 
-/// <summary>Writes a part of a stream, a <see cref="StreamPage{T}"/>: as JSON, or in the format that its caller has asked in.</summary>
+/// <summary>Writes a <see cref="StreamPage{T}"/>, as JSON or in the format of the caller's request.</summary>
 internal abstract class StreamPageWriter<T>
 {
     private const int MaxFramingBytes = 64; // before an item, and after the last one
 
-    /// <summary>The bytes so far.</summary>
+    /// <summary>The number of bytes written so far.</summary>
     public int Length => Page.WrittenCount;
 
     protected bool HasItems { get; private set; }
 
     protected ArrayBufferWriter<byte> Page { get; } = new();
 
-    public static StreamPageWriter<T> Of(ValueJson<T> json, MeshFormatAttribute? format) =>
+    public static StreamPageWriter<T> Create(ValueJson<T> json, MeshFormatAttribute? format) =>
         format is null ? new AsJson(json) : new Formatted(format);
 
-    /// <summary>Adds an item, unless the part would have more bytes than these with it. The first one is always added.</summary>
+    /// <summary>Adds an item, unless the page would then exceed the maximum size. The first item is always added.</summary>
     public bool TryAdd(T item, int maxBytes)
     {
         var written = Write(item);
@@ -33,7 +33,7 @@ internal abstract class StreamPageWriter<T>
         return true;
     }
 
-    /// <summary>Returns the part.</summary>
+    /// <summary>Completes the page, and returns its bytes.</summary>
     /// <param name="next">The stream's id; null after the last item.</param>
     public abstract byte[] End(string? next);
 

@@ -5,7 +5,7 @@ using Mesh.TypedServices;
 
 namespace Mesh.Invoking;
 
-/// <summary>The typed services of this node, with their contracts: what a document of its HTTP API describes.</summary>
+/// <summary>The typed services of this node, with their contracts. The documentation of the HTTP API describes these services.</summary>
 /// <param name="services">The services.</param>
 /// <param name="json">JSON options for their types; null for the default.</param>
 internal sealed class TypedServiceSet(IEnumerable<TypedService> services, JsonSerializerOptions? json = null)

@@ -16,7 +16,7 @@ namespace Mesh.Invoking;
 internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, TimeProvider clock, JsonSerializerOptions? json = null)
     : ProxyMesh
 {
-    private static readonly TimeSpan ShortestDeadline = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan MinDeadline = TimeSpan.FromMilliseconds(1);
 
     /// <summary>The listeners of the node.</summary>
     public required Listeners Listeners { get; init; }
@@ -87,7 +87,7 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
     {
         var left = deadline - clock.Monotonic();
         return left < (options.Deadline ?? defaultDeadline)
-            ? options with { Deadline = left > ShortestDeadline ? left : ShortestDeadline }
+            ? options with { Deadline = left > MinDeadline ? left : MinDeadline }
             : options with { CallersTimeLeft = left };
     }
 
@@ -110,15 +110,15 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
     }
 
     private async IAsyncEnumerable<MeshEvent<T>> ReadAsync<T>(
-        Topic<T> topic, TopicKey key, TopicListenOptions options, [EnumeratorCancellation] CancellationToken cancellation)
+        Topic<T> topic, TopicKey key, TopicListenOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var listener = Listeners.Add(key, options.After);
-        if (options.OnListening is { } onListening && await listener.TryBeginAsync(cancellation).ConfigureAwait(false))
+        if (options.OnListening is { } onListening && await listener.TryBeginAsync(cancellationToken).ConfigureAwait(false))
         {
             await onListening().ConfigureAwait(false);
         }
 
-        while (await NextAsync(listener, cancellation).ConfigureAwait(false) is { } run)
+        while (await NextAsync(listener, cancellationToken).ConfigureAwait(false) is { } run)
         {
             if (run.Missed is { } missed && options.OnMissed is { } onMissed)
             {
@@ -132,12 +132,15 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
         }
     }
 
-    /// <summary>Returns null when the application stops. That is not an error, and its requests and hosted services must end.</summary>
-    private static async ValueTask<EventRun?> NextAsync(TopicListener listener, CancellationToken cancellation)
+    /// <summary>
+    /// Reads the next events; null when the application stops. A stop is not an error, and the application's requests and hosted services
+    /// must end.
+    /// </summary>
+    private static async ValueTask<EventRun?> NextAsync(TopicListener listener, CancellationToken cancellationToken)
     {
         try
         {
-            return await listener.ReadAsync(cancellation).ConfigureAwait(false);
+            return await listener.ReadAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (MeshException end) when (end.Code == Listeners.StoppedCode)
         {

@@ -31,7 +31,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
             return null; // no version of the service handles the topic, so the event is dropped
         }
 
-        var span = MessageTrace.SenderOf(message.Body) is { } sender ? Spans.OfDelivery(sender, key.Service, node.Name) : null;
+        var span = MessageTrace.FindSenderSpan(message.Body) is { } sender ? Spans.OfDelivery(sender, key.Service, node.Name) : null;
         span?.SetTag(Labels.Topic, key.Service == TopicKey.Service ? TopicKey.Parse(key.Key)?.Topic : topic);
         span?.SetTag("messaging.message.id", $"{message.Seq}");
         context.IsRunningMethod = true;
@@ -54,7 +54,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         }
 
         // If a newer version of the service runs elsewhere, that version probably wrote the state that this version cannot read.
-        if (failure is { NeedsOtherVersion: false } && changes.State.Misfit is not null && versions.HasNewerVersion(key.Service))
+        if (failure is { NeedsOtherVersion: false } && changes.State.ReadError is not null && versions.HasNewerVersion(key.Service))
         {
             return failure.Value with { NeedsOtherVersion = true };
         }

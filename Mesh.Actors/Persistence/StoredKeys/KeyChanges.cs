@@ -176,7 +176,7 @@ internal sealed class KeyChanges<T>(
 
     /// <summary>Returns the values of the state's indexed members.</summary>
     /// <param name="json">The state as the commit stores it; null for no state.</param>
-    public IReadOnlyList<IndexValue> GetIndexValues(byte[]? json) => HasIndexes && json is not null && state.Misfit is null
+    public IReadOnlyList<IndexValue> GetIndexValues(byte[]? json) => HasIndexes && json is not null && state.ReadError is null
         ? support.GetIndexValues(version.Key.Service, state.GetValueAsStored(json))
         : [];
 

@@ -14,7 +14,7 @@ internal sealed class KeyRowParser(KeySettings settings, ServiceVersions version
     {
         var service = key.Service;
         var loaded = LoadedState<T>.Parse(key, claimed, check, () => versions.HasNewerVersion(service), settings.Json);
-        if (loaded.State.Misfit is { } error)
+        if (loaded.State.ReadError is { } error)
         {
             node.ThrottledLog.Of($"{service} misfit").StateUnreadable(service, error);
         }

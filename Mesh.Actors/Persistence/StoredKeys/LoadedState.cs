@@ -29,7 +29,7 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
         var stored = claimed.Stored;
         return new(
             new KeyVersion(key, claimed.Claim, stored.Version),
-            StateInMemory<T>.Of(key, stored.State, hasNewerNodes, json),
+            StateInMemory<T>.Parse(key, stored.State, hasNewerNodes, json),
             ParseReminders(key, stored.Reminders),
             stored.Shape,
             check);
@@ -86,7 +86,7 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
         }
         catch (Exception exception) when (exception is JsonException or NotSupportedException)
         {
-            throw IncompatibleStateException.OfUnreadable($"Cannot read the stored reminders of {key}: {exception.Message}", exception);
+            throw IncompatibleStateException.ForUnreadable($"Cannot read the stored reminders of {key}: {exception.Message}", exception);
         }
     }
 }

@@ -97,7 +97,7 @@ public sealed class MessageTraceTests : IAsyncLifetime, IDisposable
         var sent = Assert.Single(MessageTrace.AddCurrent([new(new DurableKey("account", "b"), "deposit", Encoding.UTF8.GetBytes(arguments))]));
 
         Assert.Equal($"{arguments[..^1]}{(arguments == "{}" ? "" : ",")}\"$trace\":\"{span.Id}\"}}", Encoding.UTF8.GetString(sent.Body));
-        Assert.Equal(span.SpanId, MessageTrace.SenderOf(sent.Body)?.SpanId);
+        Assert.Equal(span.SpanId, MessageTrace.FindSenderSpan(sent.Body)?.SpanId);
     }
 
     [Theory]
@@ -106,7 +106,7 @@ public sealed class MessageTraceTests : IAsyncLifetime, IDisposable
     [InlineData("""{"$trace":"00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-0"}""")]
     [InlineData("""{"$trace":"00-00000000000000000000000000000000-b7ad6b7169203331-01"}""")]
     [InlineData("""{"text":"\"$trace\":\"00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"}""")]
-    public void OtherArgumentsNameNoSender(string arguments) => Assert.Null(MessageTrace.SenderOf(Encoding.UTF8.GetBytes(arguments)));
+    public void OtherArgumentsNameNoSender(string arguments) => Assert.Null(MessageTrace.FindSenderSpan(Encoding.UTF8.GetBytes(arguments)));
 
     private async Task<Activity> PayAsync(ActivityTraceFlags flags, string? state = null)
     {

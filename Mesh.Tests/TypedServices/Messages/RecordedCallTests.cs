@@ -8,7 +8,7 @@ public sealed class RecordedCallTests
     [Fact]
     public void ALambdaIsStoredAsAMethodAndItsArguments()
     {
-        var call = RecordedCall.Of<IAccount>(account => account.Transfer("ben", 5), maxBytes: 100);
+        var call = RecordedCall.Record<IAccount>(account => account.Transfer("ben", 5), maxBytes: 100);
 
         Assert.Equal("transfer", call.Method);
         Assert.Equal("""{"to":"ben","cents":5,"fails":false}""", Encoding.UTF8.GetString(call.Arguments));
@@ -17,8 +17,8 @@ public sealed class RecordedCallTests
     [Fact]
     public void MethodsMayReturnAnyTask()
     {
-        Assert.Equal("forget", RecordedCall.Of<IAccount>(account => new(account.Forget().AsTask()), 100).Method);
-        Assert.Equal("forget", RecordedCall.Of<IAccount>(async account => await account.Forget(), 100).Method);
+        Assert.Equal("forget", RecordedCall.Record<IAccount>(account => new(account.Forget().AsTask()), 100).Method);
+        Assert.Equal("forget", RecordedCall.Record<IAccount>(async account => await account.Forget(), 100).Method);
     }
 
     [Fact]
@@ -40,5 +40,5 @@ public sealed class RecordedCallTests
     }
 
     private static string FaultOf(Func<IAccount, ValueTask> call) =>
-        Assert.Throws<ArgumentException>(() => RecordedCall.Of(call, maxBytes: 100)).Message;
+        Assert.Throws<ArgumentException>(() => RecordedCall.Record(call, maxBytes: 100)).Message;
 }

@@ -146,10 +146,10 @@ public sealed class UnknownMemberTests
     [Fact]
     public void ANewerVersionHasOtherMembersAndWasNotBuiltBefore()
     {
-        var (line, numbered) = (StateVersion.Of(typeof(Line)), StateVersion.Of(typeof(Numbered)));
+        var (line, numbered) = (StateVersion.Compute(typeof(Line)), StateVersion.Compute(typeof(Numbered)));
 
         Assert.Equal(line, StateVersion.Parse($"{line}"));
-        Assert.Equal(line, StateVersion.Of(typeof(Line)));
+        Assert.Equal(line, StateVersion.Compute(typeof(Line)));
         Assert.Null(StateVersion.Parse("soon"));
         Assert.True(numbered.MayFollow(line));
         Assert.False((numbered with { Built = line.Built - 1 }).MayFollow(line));

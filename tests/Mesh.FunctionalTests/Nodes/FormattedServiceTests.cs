@@ -120,11 +120,11 @@ public sealed class FormattedServiceTests(FormattedNodes nodes) : IClassFixture<
     {
         byte[] payload = [.. TypedCall.ToHead("put", new MeshMessagePackAttribute()), 4, 0, 0, 0, .. "item"u8, 1, 0, 0, 0, 7];
 
-        var reply = TypedReply.Of(await nodes.Cluster[0].Client.SendAsync("packed-stock", _key, payload));
+        var reply = TypedReply.From(await nodes.Cluster[0].Client.SendAsync("packed-stock", _key, payload));
         Assert.Equal("bad-arguments", reply.Code);
         Mentions.All(reply.Text, "item cannot be read", "type Item");
 
-        reply = TypedReply.Of(await nodes.Cluster[0].Client.SendAsync("packed-stock", _key, payload.AsMemory()[..^1]));
+        reply = TypedReply.From(await nodes.Cluster[0].Client.SendAsync("packed-stock", _key, payload.AsMemory()[..^1]));
         Mentions.All(reply.Text, "middle of a value", "put", "item (Item)");
     }
 

@@ -205,7 +205,7 @@ public sealed class TypedServiceTests(TypedNodes nodes) : IClassFixture<TypedNod
 
     private ICart Cart(int node) => _meshes[node % 2].Get<ICart>(_key);
 
-    private async Task<TypedReply> Send(string service, string method, string json) => TypedReply.Of(
+    private async Task<TypedReply> Send(string service, string method, string json) => TypedReply.From(
         await nodes.Cluster[0].Client.SendAsync(service, _key, TypedCall.ToPayload(method, Encoding.UTF8.GetBytes(json))));
 
     [MeshService("broken")]

@@ -256,14 +256,14 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     /// <summary>Creates the props of a service's keyed actors, whose constructor gets its parameters from the service provider.</summary>
     public Props PropsOf(ServiceDefinition service) =>
         KeyedMailbox.Use(
-            Props.CreateBy(ActorStates.ProducerOf(service, _provider)).WithDispatcher(DirectExecutorConfigurator.Dispatcher));
+            Props.CreateBy(ActorStates.CreateProducer(service, _provider)).WithDispatcher(DirectExecutorConfigurator.Dispatcher));
 
     /// <summary>Creates the factory for the key handlers of a service.</summary>
     public IKeyHandlerFactory HandlerFactoryOf(ServiceDefinition service)
     {
         if (!service.Type!.IsAssignableTo(typeof(IKeyedService)))
         {
-            return ActorStates.HandlerFactoryOf(service, PropsOf(service), _provider);
+            return ActorStates.CreateHandlerFactory(service, PropsOf(service), _provider);
         }
 
         var keys = _provider.GetRequiredService<StatefulKeys>();

@@ -36,7 +36,7 @@ internal static class QueryHosting
     private static ServiceQueries? CreateQueries(
         MeshRuntime runtime, ServiceDefinition service, ServiceClass? serviceClass, IServiceProvider provider)
     {
-        if (DurableServices.StateOf(service) is not { } state)
+        if (DurableServices.FindStateType(service) is not { } state)
         {
             return null;
         }

@@ -25,7 +25,7 @@ internal static class ReplicaHosting
         return options.Services.Where(service => service is { IsStrict: true, IsDurable: false }).Select(service =>
             $"The service '{service.Name}' keeps its state in memory with strict affinity, which replica mode ({ClusterOptionsReader.Postgres}) "
             + "cannot guarantee: two nodes could serve the same key. "
-            + (DurableServices.StateOf(service) is null
+            + (DurableServices.FindStateType(service) is null
                 ? $"Keep the state in an IState<T>, or set mesh.services.{service.Name}.affinity = preferred, or use mesh.node.seeds."
                 : $"Set mesh.services.{service.Name}.state = auto, or use mesh.node.seeds."));
     }

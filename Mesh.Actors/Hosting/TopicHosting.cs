@@ -24,7 +24,7 @@ internal static class TopicHosting
         var topics = options.DefinitionOf(TopicKey.Service);
         return options with
         {
-            Subscriptions = [.. services.SelectMany(service => Subscription.Of(service.Contract))],
+            Subscriptions = [.. services.SelectMany(service => Subscription.FromContract(service.Contract))],
             Services =
             [
                 .. options.Services.Where(service => service.Name != TopicKey.Service),

@@ -85,7 +85,8 @@ internal static class TypedServiceHosting
         services.AddTransient(provider => provider.GetRequiredService<MeshResolver>().Resolve(provider));
 
         // Types that a service does not declare are registered too, so that a dependency which asks for one gets an error with a remedy.
-        var states = options.Services.Select(DurableServices.StateOf).OfType<Type>().Select(state => typeof(IState<>).MakeGenericType(state));
+        var states = options.Services.Select(DurableServices.FindStateType).OfType<Type>()
+            .Select(state => typeof(IState<>).MakeGenericType(state));
         var declared = classes.SelectMany(service => service.RequestTypes);
         var closed = features.Bindings.Select(binding => binding.Type).Where(type => !type.IsGenericTypeDefinition);
         var ofContracts = features.Bindings

@@ -8,7 +8,7 @@ namespace Mesh.KeyHandlers;
 
 /// <summary>Lets the actor of a key handle its requests with the key's state.</summary>
 /// <param name="actor">The actor.</param>
-/// <param name="maxReplyBytes">The largest reply: a larger one fails, and so must its changes.</param>
+/// <param name="maxReplyBytes">The maximum size of a reply. A larger reply fails the request, so its changes are discarded.</param>
 internal sealed class ActorRequests(ActorKey actor, int maxReplyBytes) : IKeyRequests
 {
     /// <inheritdoc/>
@@ -24,7 +24,7 @@ internal sealed class ActorRequests(ActorKey actor, int maxReplyBytes) : IKeyReq
     /// <inheritdoc/>
     public Task StopAsync(Deactivate order) => actor.StopAsync(order);
 
-    private async ValueTask<Reply> RunAsync(Request request, KeyState state, CancellationToken cancellation)
+    private async ValueTask<Reply> RunAsync(Request request, KeyState state, CancellationToken cancellationToken)
     {
         if (HotReloadGuard.Shared.ChangedType is { } changedType)
         {
@@ -34,18 +34,18 @@ internal sealed class ActorRequests(ActorKey actor, int maxReplyBytes) : IKeyReq
         var changes = state.Begin(isReadOnly: false);
         try
         {
-            var reply = await actor.AskAsync(request, changes, cancellation).ConfigureAwait(false);
+            var reply = await actor.AskAsync(request, changes, cancellationToken).ConfigureAwait(false);
             if (reply.Reason == Reason.None && reply.Payload.Length <= maxReplyBytes)
             {
-                cancellation.ThrowIfCancellationRequested(); // the actor may have ignored it, but its caller got no reply
+                cancellationToken.ThrowIfCancellationRequested(); // the actor may have ignored the token, but its caller got no reply
                 changes.Accept();
             }
 
             return reply;
         }
-        catch (IncompatibleStateException fault)
+        catch (IncompatibleStateException exception)
         {
-            return fault.Answer;
+            return exception.Answer;
         }
         finally
         {

@@ -9,25 +9,25 @@ namespace Mesh.KeyHandlers;
 internal sealed class ActorState<T> : IState<T>, IActorState
     where T : class, new()
 {
-    private IState<T>? _ofRequest;
+    private IState<T>? _current;
 
     /// <inheritdoc/>
     public T Value
     {
-        get => OfRequest.Value;
-        set => OfRequest.Value = value;
+        get => Current.Value;
+        set => Current.Value = value;
     }
 
-    private IState<T> OfRequest => _ofRequest
+    private IState<T> Current => _current
         ?? throw new InvalidOperationException(
             "The state of a keyed actor is available only while HandleAsync runs. Do not use it in the constructor, OnActivate or "
             + "OnMessage.");
 
     /// <inheritdoc/>
-    public void Clear() => OfRequest.Clear();
+    public void Clear() => Current.Clear();
 
     /// <inheritdoc/>
-    public void Use(object? state) => _ofRequest = (IState<T>?)state;
+    public void Use(object? state) => _current = (IState<T>?)state;
 
     /// <inheritdoc/>
     public bool IsOfState(Exception fault) => fault is IncompatibleStateException;

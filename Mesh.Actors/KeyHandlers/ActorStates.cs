@@ -11,25 +11,25 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.KeyHandlers;
 
-/// <summary>Keyed actors whose constructors take an <see cref="IState{T}"/>.</summary>
+/// <summary>Supports keyed actors whose constructors take an <see cref="IState{T}"/>.</summary>
 internal static class ActorStates
 {
-    private static readonly ConcurrentDictionary<Type, ImmutableArray<Type>> Known = new();
+    private static readonly ConcurrentDictionary<Type, ImmutableArray<Type>> StateTypesByActor = new();
 
     /// <summary>Returns the type of the state that an actor's constructor takes; null if it takes none.</summary>
-    public static Type? TypeOf(Type actor) => GetStateTypes(actor).FirstOrDefault();
+    public static Type? FindStateType(Type actor) => GetStateTypes(actor).FirstOrDefault();
 
     /// <summary>Returns an error for each problem with an actor's state.</summary>
     /// <param name="actor">The actor's class.</param>
     /// <param name="json">How the state is stored.</param>
-    public static IEnumerable<string> FaultsOf(Type actor, JsonSerializerOptions json) =>
+    public static IEnumerable<string> Validate(Type actor, JsonSerializerOptions json) =>
         StateParameters.Validate(actor, GetStateTypes(actor), json);
 
     /// <summary>Returns the producer of a service's actors.</summary>
-    public static IIndirectActorProducer ProducerOf(ServiceDefinition service, IServiceProvider provider)
+    public static IIndirectActorProducer CreateProducer(ServiceDefinition service, IServiceProvider provider)
     {
         var actor = service.Type!;
-        var stateType = TypeOf(actor) is { } state ? typeof(ActorState<>).MakeGenericType(state) : null;
+        var stateType = FindStateType(actor) is { } state ? typeof(ActorState<>).MakeGenericType(state) : null;
         IIndirectActorProducer producer = stateType is null ? new KeyedActorProducer(provider, actor) : new Producer(provider, actor, stateType);
         var registrations = provider.GetService<ServiceRegistrations>();
         return registrations?.Find(actor) is null ? producer : new RegisteredActorProducer(provider, registrations, stateType, producer);
@@ -39,8 +39,8 @@ internal static class ActorStates
     /// <param name="service">The service.</param>
     /// <param name="props">The props of its actors.</param>
     /// <param name="provider">The node's services.</param>
-    public static IKeyHandlerFactory HandlerFactoryOf(ServiceDefinition service, Props props, IServiceProvider provider) =>
-        TypeOf(service.Type!) is { } state
+    public static IKeyHandlerFactory CreateHandlerFactory(ServiceDefinition service, Props props, IServiceProvider provider) =>
+        FindStateType(service.Type!) is { } state
         ? (IKeyHandlerFactory)Activator.CreateInstance(
             typeof(Keys<>).MakeGenericType(state),
             props,
@@ -49,7 +49,7 @@ internal static class ActorStates
             service.IsDurable)!
         : new ActorKeys(props);
 
-    private static ImmutableArray<Type> GetStateTypes(Type actor) => Known.GetOrAdd(actor, static actor =>
+    private static ImmutableArray<Type> GetStateTypes(Type actor) => StateTypesByActor.GetOrAdd(actor, static actor =>
     [
         .. actor.IsAssignableTo(typeof(KeyedActor)) ? actor.GetConstructors()
             .SelectMany(constructor => constructor.GetParameters())

@@ -4,7 +4,7 @@ using Mesh.Persistence;
 
 namespace Mesh.KeyHandlers;
 
-/// <summary>The features that every node has. Other packages add theirs to the node's builder.</summary>
+/// <summary>The features that every node has. Other packages add their features to the node's builder.</summary>
 internal static class BuiltInFeatures
 {
     public static KeyFeatures All { get; } = new(

@@ -8,20 +8,26 @@ namespace Mesh.KeyHandlers;
 /// <summary>Lets services keep their state in a store.</summary>
 internal static class DurableServices
 {
-    /// <summary>Such methods often use a connection that Mesh does not see, and three replicas must fit a default PostgreSQL.</summary>
+    /// <summary>
+    /// The maximum default <c>background-limit</c> of a stateless service. Its methods often use a connection that Mesh does not see, and
+    /// three replicas must fit the default connection limit of PostgreSQL.
+    /// </summary>
     private const int StatelessBackgroundLimit = 16;
 
-    /// <summary>A stateless service may allow no waiting calls, but its notifications and mailbox turns need places.</summary>
+    /// <summary>
+    /// The minimum queue limit for mailboxes. A stateless service may allow no waiting calls, but its notifications and mailbox turns must
+    /// be able to queue.
+    /// </summary>
     private const int MinQueueLimit = 4_096;
 
-    /// <summary>Whether a service has state that belongs into the node's store.</summary>
-    public static bool HasState(ServiceDefinition service) => !service.KeepsStateInMemory && StateOf(service) is not null;
+    /// <summary>Whether a service has state that belongs in the node's store.</summary>
+    public static bool HasState(ServiceDefinition service) => !service.KeepsStateInMemory && FindStateType(service) is not null;
 
     /// <summary>Returns the type of a service's state; null if it has none.</summary>
-    public static Type? StateOf(ServiceDefinition service) => service.Type is not { } host ? null
+    public static Type? FindStateType(ServiceDefinition service) => service.Type is not { } host ? null
         : host == typeof(TopicService) ? typeof(TopicState)
         : host.IsAssignableTo(typeof(ITypedHost)) ? host.GenericTypeArguments.ElementAtOrDefault(2)
-        : ActorStates.TypeOf(host);
+        : ActorStates.FindStateType(host);
 
     /// <summary>Returns the definition of a service for a node that has a store.</summary>
     public static ServiceDefinition Store(ServiceDefinition service) =>

@@ -108,7 +108,10 @@ internal sealed class KeptKeySweep(
         }
     }
 
-    /// <summary>Once the pause has grown to the longest interval, only <see cref="CheckAllAsync"/> starts searches.</summary>
+    /// <summary>
+    /// Returns whether to search the store now. Once the pause has grown to the longest interval, only <see cref="CheckAllAsync"/> starts
+    /// searches.
+    /// </summary>
     private bool IsSearchDue(bool needsActivation)
     {
         var (now, view) = (node.RequestClock.Monotonic(), getView());
@@ -127,7 +130,10 @@ internal sealed class KeptKeySweep(
         return true;
     }
 
-    /// <summary>Returns false if a key that is kept active has lost its state, for example after a commit with an unknown outcome.</summary>
+    /// <summary>
+    /// Starts the due reminders of the keys that are kept active. Returns false if such a key has lost its state, for example after a
+    /// commit with an unknown outcome.
+    /// </summary>
     private bool RunDueReminders()
     {
         if (service!.Live.KeptKeys == 0)

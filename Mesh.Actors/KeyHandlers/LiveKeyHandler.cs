@@ -14,7 +14,9 @@ internal sealed class LiveKeyHandler(ActiveKey key, IKeyHandler inner, ServedKey
 {
     public ActiveKey Key => key;
 
-    /// <summary>A key with timers, or one that is kept active, is not deactivated for being idle.</summary>
+    /// <summary>
+    /// Whether the key holds nothing. A key with timers, or a key that is kept active, is not deactivated for being idle.
+    /// </summary>
     public bool IsEmpty => inner.IsEmpty && key.Timers.IsEmpty && !(key.IsKept && served.IsHere);
 
     public bool IsStored => inner.IsStored;

@@ -8,7 +8,7 @@ namespace Mesh.KeyHandlers;
 /// <summary>A key in memory that publishes events. The events are sent as soon as a call has succeeded.</summary>
 /// <param name="state">The key's state.</param>
 /// <param name="key">The key.</param>
-/// <param name="topics">Has the node's <see cref="MemoryMail"/>.</param>
+/// <param name="topics">Provides the node's <see cref="MemoryMail"/>.</param>
 /// <param name="settings">The node's settings.</param>
 internal sealed class MemoryOutbox(KeyState state, DurableKey key, NodeTopics topics, OutboxSettings settings) : KeyState, IKeyOutbox
 {
@@ -29,7 +29,9 @@ internal sealed class MemoryOutbox(KeyState state, DurableKey key, NodeTopics to
     public Reply? RejectIfFull(in Request request)
     {
         var isForEvent = TypedCall.TryRead(request.Payload.Span, out var name, out _, out _) && EventMethod.TopicOf(name) is not null;
-        return Mail.FaultOf(MemoryMail.StageOf(key), isForEvent) is { } full ? Reply.Rejected(Reason.Overloaded, full, RetryAfter) : null;
+        return Mail.CheckCapacity(MemoryMail.GetStage(key), isForEvent) is { } error
+            ? Reply.Rejected(Reason.Overloaded, error, RetryAfter)
+            : null;
     }
 
     /// <inheritdoc/>

@@ -11,7 +11,7 @@ namespace Mesh.KeyHandlers;
 
 /// <summary>Resolves a keyed actor that the application has registered from the container, in a scope that ends with the actor.</summary>
 /// <param name="provider">The root provider.</param>
-/// <param name="registrations">Says whether the registration can be used.</param>
+/// <param name="registrations">Decides whether the registration can be used.</param>
 /// <param name="stateType">The actor's <see cref="ActorState{T}"/>; null if it has no state.</param>
 /// <param name="fallback">Creates the actor if the registration can't be used.</param>
 internal sealed class RegisteredActorProducer(

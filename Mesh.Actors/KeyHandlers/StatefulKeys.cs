@@ -10,7 +10,7 @@ using Mesh.Telemetry;
 
 namespace Mesh.KeyHandlers;
 
-/// <summary>Creates the handlers of keys that have state: those of typed services, keyed actors and topics. Thread-safe.</summary>
+/// <summary>Creates the handlers of keys that have state, for typed services, keyed actors and topics. Thread-safe.</summary>
 internal sealed class StatefulKeys(
     DurableKeyContextFactory contexts,
     MailboxFactory mailboxes,
@@ -23,7 +23,7 @@ internal sealed class StatefulKeys(
     /// <summary>Returns the factory for the keys of a typed service.</summary>
     public IKeyHandlerFactory CreateFactory(ServiceDefinition definition, TypedService service) =>
         (IKeyHandlerFactory)Activator.CreateInstance(
-            typeof(Factory<>).MakeGenericType(DurableServices.StateOf(definition)!), this, service, definition.IsDurable)!;
+            typeof(Factory<>).MakeGenericType(DurableServices.FindStateType(definition)!), this, service, definition.IsDurable)!;
 
     /// <summary>Creates the handler of one key.</summary>
     /// <param name="requests">Runs the key's methods.</param>

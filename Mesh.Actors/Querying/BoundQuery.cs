@@ -12,7 +12,7 @@ internal sealed class BoundQuery
 {
     private const int MaxConditions = 64;
 
-    /// <summary>The number of values in all lists of a query. Each is a parameter of the SQL statement.</summary>
+    /// <summary>The maximum number of values in all lists of a query. Each value is a parameter of the SQL statement.</summary>
     private const int MaxListedValues = 1_000;
 
     private readonly string _service;
@@ -215,7 +215,7 @@ internal sealed class BoundQuery
 
         // Applications compute a bound such as "one day ago" again for each page, so a token stays valid when such a bound moves.
         var isMoving = member.Encoding.IsTime && condition.Op != QueryOperators.Equal
-            && (condition.Op != QueryOperators.NotEqual || operand is null); // release 1.4 has given such tokens for "not null"
+            && (condition.Op != QueryOperators.NotEqual || operand is null); // release 1.4 issued such tokens for "not null"
         var value = isMoving ? "" : Convert.ToHexString(member.Encoding.Encode(operand));
         return new(member, range, $"{member.Name} {condition.Op} {value}")
         {

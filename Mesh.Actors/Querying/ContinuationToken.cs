@@ -25,7 +25,7 @@ internal static class ContinuationToken
         return Base64Url.EncodeToString([.. header, .. position.Value, .. Encoding.UTF8.GetBytes(position.Key)]);
     }
 
-    /// <summary>Returns null if the text is not a token for that query.</summary>
+    /// <summary>Returns the position in a token; null if the text is not a token for that query.</summary>
     public static QueryPosition? Parse(string query, string token)
     {
         var bytes = Base64Url.IsValid(token) ? Base64Url.DecodeFromChars(token).AsSpan() : [];

@@ -19,7 +19,9 @@ internal sealed class EnumIndexCheck(
     private const int SampleKeys = 3;
     private const int SampleBytes = 64 * 1024;
 
-    /// <summary>During a rolling upgrade, another version may add values after a check has passed.</summary>
+    /// <summary>
+    /// The time after which a check is repeated. During a rolling upgrade, another version may add values after a check has passed.
+    /// </summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<long, TimeSpan> _passedAt = new(); // by the id of the index

@@ -9,7 +9,7 @@ namespace Mesh.Querying;
 /// <summary>Registers the indexes of one service, and fills in the keys that no commit has indexed. Thread-safe.</summary>
 /// <remarks>
 /// Every node that offers the service has a builder, and any number of them can work at the same time without harm. A builder that finds
-/// that another one has moved the scan position backs off, so one node does most of the work.
+/// that another builder has moved the scan position backs off, so one node does most of the work.
 /// </remarks>
 internal sealed class IndexBuilder(
     string service, StateIndexes indexes, ActiveIndexes activeIndexes, StoreConnection connection, TimeProvider clock, ThrottledLog log)
@@ -42,7 +42,7 @@ internal sealed class IndexBuilder(
         Advanced,
     }
 
-    /// <summary>The keys that this node has indexed in the background.</summary>
+    /// <summary>The number of keys that this node has indexed in the background.</summary>
     public long IndexedKeys => Interlocked.Read(ref _indexedKeys);
 
     /// <summary>The status of the service's indexes when this node last checked.</summary>
@@ -195,7 +195,7 @@ internal sealed class IndexBuilder(
         return await TryWriteAsync(index, results).ConfigureAwait(false) && results.Any(result => result.Value is not null);
     }
 
-    /// <summary>Returns false if some keys were locked by commits during every attempt.</summary>
+    /// <summary>Writes index values. Returns false if some keys were locked by commits during every attempt.</summary>
     private async Task<bool> TryWriteAsync(IndexStatus index, IndexResult[] computed)
     {
         IReadOnlyList<IndexResult> results = computed;

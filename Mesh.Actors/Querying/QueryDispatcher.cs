@@ -18,7 +18,7 @@ internal sealed class QueryDispatcher(MeshClient client, TimeProvider clock, int
     private const string Method = "$query";
     private const string HttpMethod = "$http-query";
 
-    /// <summary>Spreads the queries over the nodes that offer a service.</summary>
+    /// <summary>The number of routing keys, which spread the queries over the nodes that offer a service.</summary>
     private const int RoutingKeys = 64;
 
     private static readonly TimeSpan DefaultDeadline = TimeSpan.FromSeconds(20);

@@ -30,7 +30,7 @@ internal sealed class QueryHandler(
 
     public string Service => service;
 
-    /// <summary>Null if the service has no stored state.</summary>
+    /// <summary>Runs the queries; null if the service has no stored state.</summary>
     public ServiceQueries? Queries => queries;
 
     public long Answered => Interlocked.Read(ref _answered);
@@ -123,6 +123,6 @@ internal sealed class QueryHandler(
 /// <summary>A query that has reached a node that offers its service.</summary>
 /// <param name="Json">The <see cref="QueryDocument"/>.</param>
 /// <param name="Context">The request context.</param>
-/// <param name="IsExternal">Whether it comes from an HTTP caller.</param>
+/// <param name="IsExternal">Whether the query comes from an HTTP caller.</param>
 /// <param name="TimeLeft">The time to its deadline.</param>
 internal readonly record struct IncomingQuery(ReadOnlyMemory<byte> Json, RequestContext? Context, bool IsExternal, TimeSpan TimeLeft);

@@ -26,7 +26,9 @@ internal sealed class ServiceQueries(
     /// <summary>A query lets the builder take this many steps, which complete the index of a small service or a short backlog.</summary>
     private const int MaxBuildSteps = 4;
 
-    /// <summary>How many keys tell whether the stored values of a <see cref="DateTime"/> are local times.</summary>
+    /// <summary>
+    /// The number of keys that are sampled to determine whether the stored values of a <see cref="DateTime"/> are local times.
+    /// </summary>
     private const int KindSampleKeys = 50;
 
     public string Service => service;
@@ -135,7 +137,7 @@ internal sealed class ServiceQueries(
         }
     });
 
-    /// <summary>Returns null if an index is not complete.</summary>
+    /// <summary>Runs a query once. Returns null if an index is not complete.</summary>
     private async Task<byte[]?> TryRunAsync(BoundQuery query, bool isCount, IReadOnlyList<IndexStatus> statuses, CancellationToken cancellationToken)
     {
         KeyQuery? keys;

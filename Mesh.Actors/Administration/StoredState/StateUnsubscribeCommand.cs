@@ -34,7 +34,8 @@ internal static class StateUnsubscribeCommand
         }
 
         StoreAccess.StoreOf(context);
-        if (Subscription.Of(context.Services.GetRequiredService<IMeshState>().View).Any(one => one with { ByRequest = false } == gone))
+        if (Subscription.FromView(context.Services.GetRequiredService<IMeshState>().View)
+            .Any(one => one with { ByRequest = false } == gone))
         {
             throw new CommandFailedException(
                 $"Cannot unsubscribe: a node still offers '{gone.Service}' with a method for '{gone.Topic}'. "

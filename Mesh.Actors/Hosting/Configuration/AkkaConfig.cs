@@ -134,7 +134,7 @@ public static class AkkaConfig
             .. typed.Select(service => NodeRoles.TypedPrefix + service),
             .. durable.Select(service => NodeRoles.DurablePrefix + service),
             .. receiving.Select(service => NodeRoles.MailPrefix + service),
-            .. durable.Select(service => (Name: service, State: DurableServices.StateOf(options.DefinitionOf(service))))
+            .. durable.Select(service => (Name: service, State: DurableServices.FindStateType(options.DefinitionOf(service))))
                 .Where(service => service.State is not null)
                 .Select(service => $"{NodeRoles.StatePrefix}{service.Name}:{StateVersion.Compute(service.State!, options.Json)}"),
             .. options.Subscriptions.Select(subscription => subscription.ToRole()),

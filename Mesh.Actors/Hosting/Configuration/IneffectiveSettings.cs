@@ -86,7 +86,7 @@ internal static class IneffectiveSettings
 
     private static bool HasBackgroundWork(ServiceDefinition service) => HasState(service) || service.ReceivesMessages;
 
-    private static bool HasState(ServiceDefinition service) => DurableServices.StateOf(service) is not null;
+    private static bool HasState(ServiceDefinition service) => DurableServices.FindStateType(service) is not null;
 
     /// <param name="Key">The last part of the setting's path.</param>
     /// <param name="HasNoEffect">Takes a service, and a function that says whether another setting is given for it.</param>

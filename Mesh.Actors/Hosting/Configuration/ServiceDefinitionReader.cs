@@ -66,14 +66,14 @@ internal static class ServiceDefinitionReader
 
         if (json is not null && service.Type is { } actor)
         {
-            foreach (var fault in ActorStates.FaultsOf(actor, json))
+            foreach (var fault in ActorStates.Validate(actor, json))
             {
                 yield return fault;
             }
         }
 
         if (service is { Affinity: Affinity.Preferred, IsKeyed: true }
-            && (ServiceClass.Of(service.Type!) != service.Type || ActorStates.TypeOf(service.Type) is not null))
+            && (ServiceClass.Of(service.Type!) != service.Type || ActorStates.FindStateType(service.Type) is not null))
         {
             yield return $"{section}.affinity is preferred; it must be strict or auto, because {ServiceClass.Of(service.Type!)} has state. "
                 + "With preferred affinity, two nodes could each keep a separate copy of a key's state.";

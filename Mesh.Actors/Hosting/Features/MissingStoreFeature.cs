@@ -14,7 +14,7 @@ internal sealed class MissingStoreFeature(ManagedNode node) : INodeFeature
     public FeatureActor? DescribeActor(FeatureContext context)
     {
         ImmutableArray<KeyedHost> hosts =
-            [.. node.Services.All.OfType<KeyedHost>().Where(host => DurableServices.StateOf(host.Definition) is not null)];
+            [.. node.Services.All.OfType<KeyedHost>().Where(host => DurableServices.FindStateType(host.Definition) is not null)];
         if (hosts.IsEmpty)
         {
             return null;

@@ -7,7 +7,7 @@ namespace Mesh.KeyHandlers;
 
 /// <summary>Finds out in one round trip which of a key's waiting calls have no stored reply. Not thread-safe.</summary>
 /// <remarks>
-/// The answer holds for one batch, because the batch has the key's turn, and its commit fails if another node has claimed the key.
+/// The result is valid for one batch, because the batch has the key's turn, and its commit fails if another node has claimed the key.
 /// </remarks>
 internal sealed class AbsentReplies(StateStore store, DurableKey key, SharedTurn turn)
 {
@@ -47,7 +47,7 @@ internal sealed class AbsentReplies(StateStore store, DurableKey key, SharedTurn
 
     private Guid[] GetReplyIds(in ParsedRequestId id)
     {
-        var ofChange = ReplyKey.Create(key, id, payload: default, isChange: true).Id;
-        return id.IsNestedCall ? [ofChange, ReplyKey.Create(key, id, payload: default, isChange: false).Id] : [ofChange];
+        var changeReplyId = ReplyKey.Create(key, id, payload: default, isChange: true).Id;
+        return id.IsNestedCall ? [changeReplyId, ReplyKey.Create(key, id, payload: default, isChange: false).Id] : [changeReplyId];
     }
 }

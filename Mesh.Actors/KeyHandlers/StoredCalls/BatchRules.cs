@@ -5,23 +5,24 @@ internal static class BatchRules
 {
     public const int MaxCalls = 256;
 
-    /// <summary>A batch takes no further call when its messages, entries and replies have this size.</summary>
+    /// <summary>The size of messages, entries and replies at which a batch takes no further call.</summary>
     public const int MaxBytes = 262_144;
 
     /// <summary>The commit starts this long after the first method has ended, even if a later method is still running.</summary>
     public static readonly TimeSpan MaxTime = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>A call with less time left is about to time out.</summary>
+    /// <summary>The remaining time below which a call is about to time out.</summary>
     public static readonly TimeSpan ShortTime = TimeSpan.FromMilliseconds(250);
 
     public static bool IsFull(int calls, long bytes) => calls >= MaxCalls || bytes >= MaxBytes;
 
-    /// <summary>Returns whether calls may share a commit, given the least and the most time that any of them has left.</summary>
+    /// <summary>Returns whether calls may share a commit, given the minimum and the maximum time that any of them has left.</summary>
     /// <remarks>
-    /// The commit is given up at the earliest deadline. A call that is about to time out would therefore fail calls that have time. Calls
+    /// The commit is abandoned at the earliest deadline. A call that is about to time out would therefore fail calls that have time. Calls
     /// that are all late still share, because an overloaded key could otherwise never catch up.
     /// </remarks>
-    public static bool AllowsDeadlines(TimeSpan least, TimeSpan most) => least >= ShortTime || most - least <= ShortTime;
+    public static bool AllowsDeadlines(TimeSpan minTimeLeft, TimeSpan maxTimeLeft) =>
+        minTimeLeft >= ShortTime || maxTimeLeft - minTimeLeft <= ShortTime;
 }
 
 /// <summary>
@@ -35,12 +36,15 @@ internal static class BatchRules
 /// <param name="Until">The monotonic time at which the key stops waiting for them.</param>
 internal sealed record ExpectedCalls(int Count, TimeSpan Until)
 {
-    /// <summary>A few calls meet by chance, and their callers do not return to the same key.</summary>
+    /// <summary>
+    /// The minimum number of answered calls after which more calls are expected. A few calls can coincide by chance, and their callers do
+    /// not return to the same key.
+    /// </summary>
     private const int MinAnswered = 4;
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>Returns null if no calls are expected.</summary>
+    /// <summary>Returns the calls that are expected after a commit; null for none.</summary>
     /// <param name="answered">The number of calls that the commit has answered.</param>
     /// <param name="waiting">The number of calls that were in the queue when the commit ended.</param>
     /// <param name="commitTime">The duration of the commit.</param>

@@ -22,7 +22,7 @@ internal sealed class CallBatch<TState>(
     DurableKeyContext<TState> context, CallRunner<TState> runner, LoadedState<TState> loaded, ExpectedCalls? expected)
     where TState : class, new()
 {
-    /// <summary>Bounds the wait for expected calls where the clock stands still.</summary>
+    /// <summary>Bounds the wait for expected calls if the clock does not advance.</summary>
     private const int MaxYields = 1_024;
 
     private static readonly Reply TooLate =
@@ -32,11 +32,11 @@ internal sealed class CallBatch<TState>(
     private readonly SharedTurn _turn = context.Served.ShareTurn();
     private readonly HashSet<string> _callNames = new(StringComparer.Ordinal);
     private AbsentReplies? _absentReplies;
-    private KeyChanges<TState> _latest = null!; // of the last call that has not thrown
+    private KeyChanges<TState> _latest = null!; // the changes of the last call that has not thrown
     private (BatchMember<TState> Member, Task Run)? _joined; // set only during StartWaitingCall
     private TimeSpan _earliestDeadline = TimeSpan.MaxValue;
     private TimeSpan _latestDeadline = TimeSpan.MinValue;
-    private long _bytes; // of messages and replies
+    private long _bytes; // the size of the messages and replies
 
     /// <summary>Runs a request again, from the committed state and with its own commit.</summary>
     public required Func<Request, CancellationToken, ValueTask<Reply>> RunAlone { get; init; }
@@ -170,9 +170,9 @@ internal sealed class CallBatch<TState>(
         // A second attempt of a call waits for the next turn, where it finds the reply that this batch stores.
         var isRepeated = _callNames.Contains(ParsedRequestId.Parse(id).CallName);
         var (now, timeLeft) = (context.Clock.Monotonic(), call.TimeLeft);
-        var (least, most) = (Min(timeLeft, _earliestDeadline - now), Max(timeLeft, _latestDeadline - now));
+        var (minTimeLeft, maxTimeLeft) = (Min(timeLeft, _earliestDeadline - now), Max(timeLeft, _latestDeadline - now));
         return (!isRepeated || !context.Safeguards.IsOn(Safeguard.OneAttemptPerBatch))
-            && (BatchRules.AllowsDeadlines(least, most) || !context.Safeguards.IsOn(Safeguard.SimilarDeadlines));
+            && (BatchRules.AllowsDeadlines(minTimeLeft, maxTimeLeft) || !context.Safeguards.IsOn(Safeguard.SimilarDeadlines));
     }
 
     /// <summary>Runs the method of a call that has joined, unless an earlier attempt has stored its reply.</summary>
@@ -201,7 +201,7 @@ internal sealed class CallBatch<TState>(
         {
             await run.ConfigureAwait(false);
         }
-        catch (Exception exception) // the batch must go on, because it has the key's turn
+        catch (Exception exception) // the batch must continue, because it has the key's turn
         {
             member.Fail(exception);
             return false;
@@ -239,8 +239,8 @@ internal sealed class CallBatch<TState>(
     }
 
     /// <summary>
-    /// Commits each call alone, so that only a call that is at fault fails. The calls behind a failed call have seen its changes, and run
-    /// again. So does the late call, which may have been stopped by the failure of the shared commit.
+    /// Commits each call alone, so that only the call that caused the failure fails. The calls behind a failed call have seen its changes,
+    /// and run again. The late call also runs again, because it may have been stopped by the failure of the shared commit.
     /// </summary>
     private async Task FinishSeparatelyAsync(BatchMember<TState>? late)
     {
@@ -278,7 +278,10 @@ internal sealed class CallBatch<TState>(
         return reply.Reason == Reason.Moved ? StoreReplies.ClaimLost : reply; // Moved promises that the method has not run
     }
 
-    /// <summary>A commit must not start after the call's deadline, because the caller may have read the key to learn the outcome.</summary>
+    /// <summary>
+    /// Returns whether the call's deadline has passed. A commit must not start after that, because the caller may have read the key to
+    /// learn the outcome.
+    /// </summary>
     private bool HasExpired(PendingCall<TState> call) => call.Deadline.At <= context.Clock.Monotonic();
 
     /// <summary>Finishes one call. Returns the state that later calls have seen; null if that state was not stored.</summary>

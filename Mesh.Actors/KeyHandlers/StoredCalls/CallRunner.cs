@@ -140,7 +140,9 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
         return stale ?? StoreReplies.FromCommit(result, call.Reply);
     }
 
-    /// <summary>Commits the changes of several calls. The outcome is <see cref="CommitOutcome.Refused"/> if any call is at fault.</summary>
+    /// <summary>
+    /// Commits the changes of several calls. The outcome is <see cref="CommitOutcome.Refused"/> if the changes of any call are refused.
+    /// </summary>
     /// <param name="loaded">The state from which the first call began.</param>
     /// <param name="changes">The changes of all calls.</param>
     /// <param name="replies">The replies to store.</param>

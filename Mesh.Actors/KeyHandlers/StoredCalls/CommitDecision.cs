@@ -10,9 +10,9 @@ internal readonly record struct CommitDecision(CommitAction Action, ReplyStorage
     public static CommitDecision Decide(in CallFacts call)
     {
         // A caller who has no access to the key must not use up a request ID there, or postpone the key's expiry.
-        var isTurnedAway = !call.HasStarted && call.Reason != Reason.None
+        var isDenied = !call.HasStarted && call.Reason != Reason.None
             && (call.HasContext || call.Reason is Reason.Forbidden or Reason.Unauthenticated);
-        var canStoreReply = call.HasId && call.IsReplyStorable && !isTurnedAway;
+        var canStoreReply = call.HasId && call.IsReplyStorable && !isDenied;
 
         // A request that may be repeated stores its reply even without a change, so that every later attempt gets the same reply.
         if (!call.IsChanged && !(canStoreReply && call.MayHaveRun))
@@ -26,7 +26,7 @@ internal readonly record struct CommitDecision(CommitAction Action, ReplyStorage
             return new(CommitAction.Commit);
         }
 
-        // With a refusal, the changes are those of the activation hook.
+        // With a refusal, the changes come from the activation hook.
         var isOwnChange = call.IsChanged && call.Reason == Reason.None;
         return new(CommitAction.Commit, isOwnChange ? ReplyStorage.Change : ReplyStorage.NoChange);
     }
@@ -78,9 +78,9 @@ internal enum ReplyStorage
     /// <summary>The reply is not stored.</summary>
     None,
 
-    /// <summary>The reply is stored as that of a call that has changed nothing.</summary>
+    /// <summary>The reply is stored as the reply to a call that has changed nothing.</summary>
     NoChange,
 
-    /// <summary>The reply is stored as that of a change.</summary>
+    /// <summary>The reply is stored as the reply to a change.</summary>
     Change,
 }

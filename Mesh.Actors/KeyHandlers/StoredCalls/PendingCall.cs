@@ -23,10 +23,14 @@ internal sealed class PendingCall<TState>(Request request, StoreDeadline deadlin
     /// <summary>The method's reply. The caller must not get it before <see cref="Decision"/> is carried out.</summary>
     public Reply Reply { get; set; }
 
-    /// <summary>What the method has thrown; null if it has returned or refused. Its changes are then discarded.</summary>
+    /// <summary>
+    /// The exception that the method has thrown, which discards the method's changes; null if the method has returned or refused.
+    /// </summary>
     public ExceptionDispatchInfo? Exception { get; set; }
 
-    /// <summary>The default value if the method has thrown, or if a read of a collection has failed.</summary>
+    /// <summary>
+    /// What must happen before the answer. It has the default value if the method has thrown, or if a read of a collection has failed.
+    /// </summary>
     public CommitDecision Decision { get; set; }
 
     /// <summary>The reply that the commit stores; null for none.</summary>

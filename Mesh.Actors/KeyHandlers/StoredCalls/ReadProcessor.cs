@@ -121,7 +121,7 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
             + $"reads within {CommitGate.MaxPause.TotalSeconds} s. Read fewer entries, return a stream, or remove [ReadOnly].");
     }
 
-    /// <summary>Returns null if the method has met the entries of another commit.</summary>
+    /// <summary>Runs the method once. Returns null if the method has read entries of another commit.</summary>
     private async ValueTask<Reply?> TryReadWithCollectionsAsync(Request request, StoreDeadline deadline, CancellationToken cancellationToken)
     {
         var (loaded, reply) = FindReadableState(request) is { } readable ? (readable, default) : await LoadAsync(request, deadline).ConfigureAwait(false);
@@ -149,7 +149,10 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
         };
     }
 
-    /// <summary>A service that takes messages, reminders or events in its constructor needs a working copy even to read.</summary>
+    /// <summary>
+    /// Returns the state that a read-only method sees. A service that takes messages, reminders or events in its constructor needs a
+    /// working copy even to read.
+    /// </summary>
     private KeyState GetStateForRead(LoadedState<TState> loaded) =>
         context.Service.Class is { Sends: true } ? context.BeginChanges(loaded) : loaded.State;
 }

@@ -20,7 +20,9 @@ internal readonly record struct ReplyKey(Guid Id, long PayloadDigest)
     /// Whether the request changed something. This matters only for a nested call. The reply to a change is valid for every run of the
     /// calling service. Any other reply is valid for one run only, because the call may succeed in the next run.
     /// </param>
-    /// <param name="caller">The caller's identity; empty for none. With it in the digest, release 1.2 also rejects another caller.</param>
+    /// <param name="caller">
+    /// The caller's identity; empty for none. The identity is part of the digest, so that release 1.2 also rejects another caller.
+    /// </param>
     public static ReplyKey Create(in DurableKey key, in ParsedRequestId requestId, ReadOnlySpan<byte> payload, bool isChange, Guid caller = default)
     {
         var id = isChange ? requestId.CallName : requestId.Text;

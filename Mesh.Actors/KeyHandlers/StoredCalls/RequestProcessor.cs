@@ -21,7 +21,8 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
     public bool IsCommittingBatch => _batch is { IsCommitting: true };
 
     /// <summary>
-    /// Actors and topics have no class. A participant, such as a transaction of the application, belongs to one call's commit.
+    /// Whether calls may share commits. Actors and topics have no service class, and never share. A participant, such as a transaction of
+    /// the application, belongs to one call's commit.
     /// </summary>
     private SharedCommits Setting =>
         context.Service.Class is null || context.Participants is not null ? SharedCommits.Off : context.Served.Definition.SharedCommits;
@@ -34,7 +35,9 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
         ? batch.JoinAsync(request, cancellationToken)
         : RunAsync(request, mayStartBatch: request is { Kind: RequestKind.Call, AttemptsId: not null }, cancellationToken);
 
-    /// <summary>Is not an async method, because a state machine would hold a second copy of the request.</summary>
+    /// <summary>
+    /// Runs a request outside a batch. This method is not async, because a state machine would hold a second copy of the request.
+    /// </summary>
     private ValueTask<Reply> RunAsync(in Request request, bool mayStartBatch, CancellationToken cancellationToken)
     {
         var deadline = context.CreateDeadline(request.TimeLeft);

@@ -29,7 +29,7 @@ internal sealed class SharedCommit<TState>(DurableKeyContext<TState> context, Ca
 
     public IReadOnlyList<BatchMember<TState>> Members => _members;
 
-    /// <summary>Valid after <see cref="RunAsync"/>.</summary>
+    /// <summary>The commit's result. Valid after <see cref="RunAsync"/>.</summary>
     public CommitResult Result { get; private set; } = new(CommitOutcome.InDoubt);
 
     /// <summary>The state after a successful commit.</summary>
@@ -39,7 +39,8 @@ internal sealed class SharedCommit<TState>(DurableKeyContext<TState> context, Ca
     public ExpectedCalls? Expected { get; private set; }
 
     /// <summary>
-    /// Whether nothing was stored, for a reason that may lie with one call: its data, or its deadline. The calls have no answers then.
+    /// Whether nothing was stored, possibly because of the data or the deadline of one call. In that case, the calls have not been
+    /// answered.
     /// </summary>
     public bool MustSeparate => (Result.Outcome is CommitOutcome.Refused or CommitOutcome.Unavailable)
         && context.Safeguards.IsOn(Safeguard.SplitRefusedBatch);

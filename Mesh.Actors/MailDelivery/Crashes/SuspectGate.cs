@@ -9,7 +9,7 @@ namespace Mesh.MailDelivery;
 internal sealed class SuspectGate(
     Suspects suspects, Func<Task> requestTurn, TimeProvider clock, TaskCreationOptions resumption, CancellationToken stopping)
 {
-    /// <summary>If a key gets no turn within this time, the next key is invited.</summary>
+    /// <summary>The maximum wait for a turn. If a key gets no turn within this time, the next key is invited.</summary>
     private static readonly TimeSpan MaxTurnWait = TimeSpan.FromSeconds(1);
 
     private volatile Ticket? _ticket; // from the time at which the key is queued until it uses its invitation
@@ -72,7 +72,7 @@ internal sealed class SuspectGate(
 
         public TaskCompletionSource Invitation => invitation;
 
-        /// <summary>The key's turn and the time limit both end the invitation. Only the first of them counts.</summary>
+        /// <summary>Ends the invitation. The key's turn and the time limit both call this method, and only the first call counts.</summary>
         public void EndInvitation()
         {
             if (invitation.Task.IsCompletedSuccessfully && Interlocked.Exchange(ref _hasEnded, 1) == 0)

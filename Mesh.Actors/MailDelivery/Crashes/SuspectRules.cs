@@ -11,17 +11,17 @@ internal static class SuspectRules
     public const int FirstWindow = 8;
 
     private const int LastDoubledWindow = 128;
-    private const int RunsPerFurtherPlace = 8;
+    private const int RunsPerExtraPlace = 8;
 
     /// <summary>Returns how many suspects may run together, after a number of suspects have ended without a crash.</summary>
     public static long GetWindow(long endedRuns)
     {
         var window = FirstWindow + endedRuns;
-        return window <= LastDoubledWindow ? window : LastDoubledWindow + ((window - LastDoubledWindow) / RunsPerFurtherPlace);
+        return window <= LastDoubledWindow ? window : LastDoubledWindow + ((window - LastDoubledWindow) / RunsPerExtraPlace);
     }
 
-    /// <summary>Returns whether one more suspect may start beside those that have started.</summary>
-    public static bool HasRoom(MailStep step, SuspectCounts started, long endedRuns) =>
+    /// <summary>Returns whether one more suspect may start in addition to the suspects that have started.</summary>
+    public static bool HasCapacity(MailStep step, SuspectCounts started, long endedRuns) =>
         started.Alone == 0 && started.Together < (step == MailStep.RunAlone ? 1 : GetWindow(endedRuns));
 
     /// <summary>Returns the kind of suspect that starts next; null if none can start.</summary>
@@ -35,13 +35,13 @@ internal static class SuspectRules
 
         var isTogether = waiting.Together > 0 && (started.Together > 0 || waiting.Together >= waiting.Alone);
         var step = isTogether ? MailStep.RunAsSuspect : MailStep.RunAlone;
-        return HasRoom(step, started, endedRuns) ? step : null;
+        return HasCapacity(step, started, endedRuns) ? step : null;
     }
 }
 
 /// <summary>A number of suspects of each kind.</summary>
-/// <param name="Together">Those with the step <see cref="MailStep.RunAsSuspect"/>.</param>
-/// <param name="Alone">Those with the step <see cref="MailStep.RunAlone"/>.</param>
+/// <param name="Together">The suspects with the step <see cref="MailStep.RunAsSuspect"/>.</param>
+/// <param name="Alone">The suspects with the step <see cref="MailStep.RunAlone"/>.</param>
 internal readonly record struct SuspectCounts(int Together, int Alone)
 {
     public int Total => Together + Alone;

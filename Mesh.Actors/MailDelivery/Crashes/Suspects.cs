@@ -45,7 +45,7 @@ internal sealed class Suspects(TimeProvider clock, ILogger log)
 
     private SuspectCounts Started => new(_running.Together + _invited.Together, _running.Alone + _invited.Alone);
 
-    /// <summary>Lets a suspect run if there is room for it; <see cref="End"/> must follow.</summary>
+    /// <summary>Lets a suspect run if the limit allows it; <see cref="End"/> must follow.</summary>
     /// <param name="step">How the suspect must run.</param>
     /// <param name="wasInvited">Whether the key has already waited in the queue. Other keys must not overtake the queue.</param>
     public bool TryBegin(MailStep step, bool wasInvited)
@@ -56,8 +56,8 @@ internal sealed class Suspects(TimeProvider clock, ILogger log)
             isFirst = _lastSeenAt is null;
             _lastSeenAt = clock.Monotonic();
             mayRun = wasInvited
-                ? SuspectRules.HasRoom(step, _running, _endedRuns)
-                : GetQueue(step).Count == 0 && SuspectRules.HasRoom(step, Started, _endedRuns);
+                ? SuspectRules.HasCapacity(step, _running, _endedRuns)
+                : GetQueue(step).Count == 0 && SuspectRules.HasCapacity(step, Started, _endedRuns);
             _running = _running.Add(step, mayRun ? 1 : 0);
         }
 

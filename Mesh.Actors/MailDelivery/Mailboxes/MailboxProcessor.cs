@@ -21,7 +21,10 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
 
     private MailboxTurns Turns => Volatile.Read(ref _turns) ?? CreateTurns();
 
-    /// <summary>Under strict order, a failed message may block the batch, so such a key takes only in its turn.</summary>
+    /// <summary>
+    /// Whether messages may be taken before a turn. Under strict order, a failed message may block the batch, so such a key takes messages
+    /// only in its turn.
+    /// </summary>
     private bool MayTakeAhead => context.Served.Definition.MessageOrder != MessageOrder.Strict;
 
     /// <inheritdoc cref="Services.IKeyHandler.TryReserveTake"/>
@@ -174,7 +177,9 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
         return result.Outcome == CommitOutcome.Refused ? null : result;
     }
 
-    /// <summary>No method of an unreadable key can run. Postpones its reminders, and records a failure for its waiting messages.</summary>
+    /// <summary>
+    /// Postpones the reminders of an unreadable key, and records a failure for its waiting messages, because none of its methods can run.
+    /// </summary>
     private async Task<Reply> HandleUnreadableKeyAsync(MessageProcessor<TState> messages, IncompatibleStateException cause)
     {
         var key = context.Key;

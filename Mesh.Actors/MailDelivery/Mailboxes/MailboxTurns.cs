@@ -28,10 +28,10 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
     /// <summary>Whether a turn is waiting or running.</summary>
     public bool HasTurn => Volatile.Read(ref _current) is not null;
 
-    /// <summary>The budget in which a turn needs a place after it has got its slot; null if the service uses no tables.</summary>
+    /// <summary>The budget in which a turn needs a place after it has acquired its slot; null if the service uses no tables.</summary>
     public ConnectionBudget? Budget { get; init; }
 
-    /// <summary>The key's take behind a claim or a commit. Its batch expires when a turn ends.</summary>
+    /// <summary>The key's take that follows a claim or a commit. Its batch expires when a turn ends.</summary>
     public required TakeAhead Ahead { get; init; }
 
     /// <summary>Notifies the key's owner if a reserved turn fails, because the sender has sent no notification.</summary>
@@ -69,7 +69,9 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
         return turn.End;
     }
 
-    /// <summary>Reserves a turn and its slot for a take behind a sender's commit; returns null if that turn would have to wait.</summary>
+    /// <summary>
+    /// Reserves a turn and its slot for a take that follows a sender's commit; returns null if that turn would have to wait.
+    /// </summary>
     /// <remarks>No notification shares a reserved turn, because the take may have run before that message was stored.</remarks>
     public MailboxTake? TryReserve(long claim, int limit)
     {
@@ -220,7 +222,7 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
 
         public bool IsDelayed => Began is { } began ? turns.Now - began >= SlowTurn : _wasQueued;
 
-        /// <summary>A turn waits in the key's queue without a limit. Its timeout begins when it starts.</summary>
+        /// <summary>The turn's deadline. A turn waits in the key's queue without a limit. Its timeout begins when it starts.</summary>
         public TimeSpan? WaitsUntil => (Began ?? turns.Now) + turns.Timeout;
 
         private TimeSpan? Began => Volatile.Read(ref _began) is not NotBegun and var ticks ? new TimeSpan(ticks) : null;

@@ -25,7 +25,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         var topic = EventMethod.TopicOf(stored.Method);
         if (topic is not null
             && context.Service.Class?.Contract.FindOn(topic) is null
-            && !subscribers.IsTaken(topic, key.Service))
+            && !subscribers.MayHandle(topic, key.Service))
         {
             context.Log.Of($"{key.Service} {message.Method}").EventsNotTaken(key.Service, topic);
             return null; // no version of the service handles the topic, so the event is dropped

@@ -92,7 +92,7 @@ internal sealed class MessageProcessor<TState>(
     public Task StopAsync(CancellationToken cancellationToken) =>
         _mailbox.ReleaseTakenAsync(context.Safeguards.IsOn(Safeguard.ReleasePrefetchedMessages), cancellationToken);
 
-    /// <summary>Handles what the previous batch has left. Returns null if the messages may run.</summary>
+    /// <summary>Handles the pending retry of the previous batch. Returns null if the messages may run.</summary>
     private async Task<CommitResult?> CheckRetryAsync(IReadOnlyList<StoredMessage> messages, StoreDeadline deadline)
     {
         var retry = _retry!;
@@ -193,7 +193,10 @@ internal sealed class MessageProcessor<TState>(
         return messages.Count == 0 ? null : result;
     }
 
-    /// <summary>Returns null unless the next batch can start right after the commit, without delaying a caller that waits.</summary>
+    /// <summary>
+    /// Offers a take of the next batch. Returns null unless that batch can start right after the commit, without delaying a
+    /// caller that waits.
+    /// </summary>
     private TakeOffer? OfferNextBatch(RunningTurn turn, int consumed, bool isSlow) =>
         turn.IsTimeUp || turn.IsStopping || _suspect is not null || _mailbox.HasStrictOrder || context.Served.WaitingCount > 0
             ? null

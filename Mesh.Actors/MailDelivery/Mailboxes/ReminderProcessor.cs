@@ -135,7 +135,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
         var now = context.Clock.GetUtcNow();
         var failed = MailRules.FailAttempt(started, now, Retries);
         if (Retries.IsExhausted(failed.Tries) && !failure.NeedsOtherVersion
-            && await GiveUpAsync(current, name, failed, failure).ConfigureAwait(false) is { } ended)
+            && await EndRetriesAsync(current, name, failed, failure).ConfigureAwait(false) is { } ended)
         {
             return ended;
         }
@@ -175,7 +175,8 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
     /// Ends the retries of a reminder. A recurring reminder skips the occurrence, because parking every occurrence would fill the mailbox.
     /// Returns null if this node cannot evaluate the schedule: the reminder must then stay, so that the schedule is not lost.
     /// </summary>
-    private async Task<CommitResult?> GiveUpAsync(LoadedState<TState> loaded, string name, StoredReminder failed, DeliveryFailure failure)
+    private async Task<CommitResult?> EndRetriesAsync(
+        LoadedState<TState> loaded, string name, StoredReminder failed, DeliveryFailure failure)
     {
         StoredReminder? next;
         try
@@ -219,7 +220,9 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
         return (loaded.Apply(changes), result);
     }
 
-    /// <summary>A receiver's full mailbox counts as a failure of the reminder, so the reminder is retried after a pause.</summary>
+    /// <summary>
+    /// Commits changes. A receiver's full mailbox counts as a failure of the reminder, so the reminder is retried after a pause.
+    /// </summary>
     private Task<CommitResult> CommitAsync(LoadedState<TState> before, KeyChanges<TState> changes) =>
         context.Committer.CommitBackgroundAsync(before, changes, outcomeIfMailboxFull: CommitOutcome.Refused);
 

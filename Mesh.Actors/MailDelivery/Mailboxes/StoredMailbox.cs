@@ -65,7 +65,7 @@ internal sealed class StoredMailbox(
             _taken.Remove(message);
         }
 
-        // Under strict order, only few messages can be released when the key moves.
+        // Under strict order, only a few messages can be released when the key moves.
         var limit = MailboxBatch.GetNextLimit(Limit, messages.Count, isSlow);
         Limit = HasStrictOrder ? Math.Min(limit, MailboxBatch.FirstLimit) : limit;
     }
@@ -108,7 +108,7 @@ internal sealed class StoredMailbox(
     }
 
     /// <summary>Returns a message to the mailbox with the given attempts. A null due time parks the message.</summary>
-    /// <remarks>If the write fails, the message stays tracked, so that this node does not take its own mark for a crash.</remarks>
+    /// <remarks>If the write fails, the message stays tracked, so that this node does not mistake its own mark for a crash.</remarks>
     public async Task ReturnAsync(MessageName message, MessageTries tries, DateTimeOffset? due)
     {
         await PostponeAsync(message, tries, due, isUrgent: false).ConfigureAwait(false);
@@ -168,7 +168,10 @@ internal sealed class StoredMailbox(
         return batch;
     }
 
-    /// <summary>A sender without access to the key must not be able to block its mailbox, so strict order ignores this message.</summary>
+    /// <summary>
+    /// Parks a forbidden message. A sender without access to the key must not be able to block its mailbox, so strict order ignores this
+    /// message.
+    /// </summary>
     private Task ParkForbiddenAsync(StoredMessage message, string detail)
     {
         var method = StoredCall.GetMethod(message.Method);

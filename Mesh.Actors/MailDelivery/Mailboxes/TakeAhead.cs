@@ -3,10 +3,12 @@ using Mesh.Storage;
 
 namespace Mesh.MailDelivery;
 
-/// <summary>Holds the batch that the store takes behind a claim or a commit, until the key's mailbox collects it. Thread-safe.</summary>
+/// <summary>
+/// Holds the batch that the store takes right after a claim or a commit, until the key's mailbox collects it. Thread-safe.
+/// </summary>
 /// <remarks>
-/// Takes of one mailbox must not overlap, or the second would mistake the marks of the first for a crash. So a key has at most one take
-/// ahead, and collects that take before it takes again or stops.
+/// Takes of one mailbox must not overlap, or the second take would mistake the marks of the first take for a crash. So a key has at most
+/// one take ahead, and collects that take before it takes again or stops.
 /// </remarks>
 internal sealed class TakeAhead(DurableKey key, ServedKey served, TaskCreationOptions resumption)
 {
@@ -39,7 +41,7 @@ internal sealed class TakeAhead(DurableKey key, ServedKey served, TaskCreationOp
         }
     }
 
-    /// <summary>Offers a take behind a claim or commit of the running turn.</summary>
+    /// <summary>Offers a take that follows a claim or commit of the running turn.</summary>
     public TakeOffer Offer(int limit)
     {
         var generation = Volatile.Read(ref _generation);
@@ -52,10 +54,10 @@ internal sealed class TakeAhead(DurableKey key, ServedKey served, TaskCreationOp
         };
     }
 
-    /// <summary>Begins a take behind another key's commit; returns null unless this key is idle.</summary>
+    /// <summary>Begins a take that follows another key's commit; returns null unless this key is idle.</summary>
     /// <param name="claim">The key's claim.</param>
     /// <param name="limit">The maximum number of messages.</param>
-    /// <param name="onEnded">Told whether the take has returned messages.</param>
+    /// <param name="onEnded">Called when the take ends, with whether it has returned messages.</param>
     public MailboxTake? TryBeginIfIdle(long claim, int limit, Action<bool> onEnded)
     {
         lock (_lock) // a turn or a stop that begins after this check finds the pending take

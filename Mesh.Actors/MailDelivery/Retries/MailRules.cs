@@ -15,16 +15,16 @@ internal static class MailRules
     /// <summary>After this time a mailbox turn starts no further method, so that the key's callers can run.</summary>
     public static readonly TimeSpan TurnTime = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>When messages have sent or written this many bytes, their changes are committed before the next one begins.</summary>
+    /// <summary>When messages have sent or written this many bytes, their changes are committed before the next message runs.</summary>
     public const int MaxSentBytes = 262_144;
 
     /// <summary>
-    /// How many taken messages a key with strict order returns to the store. A node of release 1.4 finds at most 16 postponed messages
-    /// at a time, by due time, and a failed message before the returned ones must be among them.
+    /// How many taken messages a key with strict order returns to the store. A node of release 1.4 finds at most 16 postponed messages at a
+    /// time, by due time, and a failed message before the returned messages must be among them.
     /// </summary>
     public const int MaxReturnedInOrder = 15;
 
-    /// <summary>Up to this many failures, later messages wait for a message that met a deadlock or lost its connection.</summary>
+    /// <summary>Up to this many failures, later messages wait for a message that encountered a deadlock or lost its connection.</summary>
     public const int LostTransactionsInOrder = 3;
 
     /// <summary>By default, a message or reminder is parked after this many processes have ended while running it.</summary>
@@ -34,12 +34,12 @@ internal static class MailRules
     public const int MinCrashLimit = 2;
 
     /// <summary>
-    /// How long to wait before such a message is parked: the key's previous owner may be alive, and still run it. That owner cancels the
-    /// method <see cref="HandoverTime"/> after it has lost the key.
+    /// How long to wait before a message at the crash limit is parked: the key's previous owner may be alive, and still run it. That owner
+    /// cancels the method <see cref="HandoverTime"/> after it has lost the key.
     /// </summary>
     public static readonly TimeSpan ParkGracePeriod = HandoverTime + BackgroundTimeouts.Commit;
 
-    /// <summary>The least time between two runs of a method that the database could not serve.</summary>
+    /// <summary>The minimum time between two runs of a method that the database could not serve.</summary>
     public static readonly TimeSpan OutagePause = TimeSpan.FromSeconds(1);
 
     /// <summary>How long mail waits for a node with another version of the service, if this version cannot run it.</summary>
@@ -54,7 +54,7 @@ internal static class MailRules
     /// <summary>The largest expected difference between the clocks of nodes.</summary>
     private static readonly TimeSpan MaxClockSkew = TimeSpan.FromSeconds(3);
 
-    /// <summary>Returns the time limit of a whole mailbox turn: a turn that takes longer hangs.</summary>
+    /// <summary>Returns the time limit of a whole mailbox turn: a turn that takes longer is considered hung.</summary>
     /// <param name="backgroundTimeout">The time limit of one method.</param>
     public static TimeSpan GetTurnTimeout(TimeSpan backgroundTimeout) =>
         TurnTime + BackgroundTimeouts.Load + backgroundTimeout + (2 * BackgroundTimeouts.Commit);
@@ -64,8 +64,8 @@ internal static class MailRules
     /// When a process ends, Mesh cannot tell which running call crashed it, or whether an operator stopped it. Each of those calls
     /// becomes a suspect, and its next start is recorded. Its last run before the crash limit is alone, so that the crash identifies it.
     /// </remarks>
-    /// <param name="failures">How often its method has failed.</param>
-    /// <param name="unknownEnds">How often it was dequeued (a message) or started (a reminder) without a recorded outcome.</param>
+    /// <param name="failures">How often the call's method has failed.</param>
+    /// <param name="unknownEnds">How often the call was dequeued (a message) or started (a reminder) without a recorded outcome.</param>
     /// <param name="retries">The service's limits.</param>
     /// <param name="crashLimit">The number of unknown ends at which the call is parked.</param>
     public static MailStep ChooseStep(int failures, int unknownEnds, MailRetries retries, int crashLimit)

@@ -9,7 +9,7 @@ internal readonly struct OutageCheck(IApplicationTables? tables)
 {
     private readonly long _knownOutages = tables?.KnownOutages ?? 0;
 
-    /// <summary>Call this before the method starts.</summary>
+    /// <summary>Begins the check. Call this before the method starts.</summary>
     public static OutageCheck Begin<TState>(DurableKeyContext<TState> context)
         where TState : class, new() => new(context.UsesTables ? context.Store.ApplicationTables : null);
 

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Mesh.MailDelivery;
 
-/// <summary>Creates unique IDs that ascend even if the clock stands still or goes back. Thread-safe.</summary>
+/// <summary>Creates unique IDs that ascend even if the clock does not advance, or moves backward. Thread-safe.</summary>
 /// <remarks>EF Core inserts rows in the order of their keys, and that order becomes the order of the messages.</remarks>
 internal sealed class AscendingIds(TimeProvider clock)
 {

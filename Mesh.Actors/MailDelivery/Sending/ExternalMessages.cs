@@ -22,14 +22,14 @@ internal readonly record struct PendingMessage(OutgoingMessage Message, SendCall
 /// <param name="clock">The clock of timeouts.</param>
 internal sealed class ExternalMessages(SenderStore store, OutboxSettings settings, SendAuthorization authorization, TimeProvider clock)
 {
-    /// <summary>A count that takes longer is skipped.</summary>
+    /// <summary>The time limit for counting the messages in a mailbox. A count that takes longer is skipped.</summary>
     private static readonly TimeSpan CountTimeout = TimeSpan.FromSeconds(1);
 
     private readonly SharedDeadlines _deadlines = new(clock);
 
     public SenderStore Store => store;
 
-    /// <summary>Refuses a send beside a stateful method's commit. That send would only look atomic with the key's state.</summary>
+    /// <summary>Refuses a stateful method's send outside its commit. That send would only look atomic with the key's state.</summary>
     /// <param name="operation">The API that the application has used.</param>
     /// <param name="remedy">What to do, besides using <see cref="IMessages"/>.</param>
     public static void ThrowIfInStatefulMethod(string operation, string remedy = "")

@@ -18,7 +18,10 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
     private static readonly TimeSpan DefaultDeadline = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan MaxDeadline = TimeSpan.FromMinutes(10);
 
-    /// <summary>A send without a message ID gets a random ID, which must outlast only the retries before its deadline.</summary>
+    /// <summary>
+    /// How long the inbox keeps a random ID. A send without a message ID gets a random ID, which must outlast only the retries before its
+    /// deadline.
+    /// </summary>
     private static readonly TimeSpan RandomIdRetention = TimeSpan.FromHours(1);
 
     public async ValueTask SendAsync(

@@ -9,7 +9,7 @@ using Mesh.TypedServices;
 namespace Mesh.MailDelivery;
 
 /// <summary>Gives a message from outside a key the decision of <c>[Authorize]</c> that the same call would get. Thread-safe.</summary>
-/// <param name="pipeline">Has the authorization filter.</param>
+/// <param name="pipeline">Provides the authorization filter.</param>
 /// <param name="options">The settings of <c>AddAuthorization</c>.</param>
 /// <param name="classes">The services that this process knows.</param>
 internal sealed class SendAuthorization(CallPipeline pipeline, MeshAuthorizationOptions options, IReadOnlyList<ServiceClass> classes)
@@ -27,10 +27,10 @@ internal sealed class SendAuthorization(CallPipeline pipeline, MeshAuthorization
             return (context, null);
         }
 
-        var ofClass = _classes.ContainsKey(to.Service) ? _attributes.GetOrAdd((to.Service, call.Method), FindAttributes) : null;
-        var attributes = ofClass ?? call.Source.Method.Attributes;
+        var classAttributes = _classes.ContainsKey(to.Service) ? _attributes.GetOrAdd((to.Service, call.Method), FindAttributes) : null;
+        var attributes = classAttributes ?? call.Source.Method.Attributes;
         var isRequired = AttributePolicy.IsRequired(attributes);
-        var isCheckedOnDelivery = ofClass is null || (isRequired && !pipeline.Authorizes);
+        var isCheckedOnDelivery = classAttributes is null || (isRequired && !pipeline.Authorizes);
         var check = isRequired && pipeline.Authorizes
             ? new SendCall(Filter, to.Service, to.Key, call.Source, attributes, context) { IsCheckedOnDelivery = isCheckedOnDelivery }
             : null;

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Mesh.MailDelivery;
 
-/// <summary>What became of the messages of one durable send to one receiver.</summary>
+/// <summary>The outcome of one durable send to one receiver.</summary>
 internal enum SendOutcome
 {
     Stored,

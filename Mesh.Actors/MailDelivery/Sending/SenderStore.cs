@@ -71,7 +71,9 @@ internal abstract class SenderStore : IAsyncDisposable, IDisposable
 
     protected abstract Task<(StateStore Store, Func<Task> Close)> OpenAsync(CancellationToken cancellationToken);
 
-    /// <summary>The store outlives the first send, so it must not inherit that code's <c>TransactionScope</c> or trace.</summary>
+    /// <summary>
+    /// Starts opening the store. The store outlives the first send, so it must not inherit that code's <c>TransactionScope</c> or trace.
+    /// </summary>
     private Task<(StateStore Store, Func<Task> Close)> StartOpening()
     {
         using (ExecutionContext.SuppressFlow())

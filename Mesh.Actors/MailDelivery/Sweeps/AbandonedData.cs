@@ -15,17 +15,19 @@ namespace Mesh.MailDelivery;
 /// </summary>
 /// <remarks>Data is reported when two successive checks find it, because all nodes of a service may be restarting during one check.</remarks>
 /// <param name="connection">The node's store, which must be open.</param>
-/// <param name="subscribers">The services that take events.</param>
+/// <param name="subscribers">The services that subscribe to events.</param>
 /// <param name="node">The node's log, alarms and clock.</param>
-/// <param name="view">Returns the members of the cluster.</param>
-internal sealed class AbandonedData(StoreConnection connection, SubscriberDirectory subscribers, NodeContext node, Func<MeshView> view)
+/// <param name="getView">Returns the members of the cluster.</param>
+internal sealed class AbandonedData(StoreConnection connection, SubscriberDirectory subscribers, NodeContext node, Func<MeshView> getView)
 {
     private const string AlarmKind = "service-not-offered";
 
     /// <summary>Limits the queries of one check: one for each service, and one for each topic.</summary>
     private const int MaxQueries = 200;
 
-    /// <summary>A topic may have millions of keys, so only the subscribers of its first keys are read.</summary>
+    /// <summary>
+    /// The number of keys per topic whose subscribers are read. A topic may have millions of keys, so only its first keys are read.
+    /// </summary>
     private const int KeysPerTopic = 100;
 
     private HashSet<string> _services = [];
@@ -45,7 +47,7 @@ internal sealed class AbandonedData(StoreConnection connection, SubscriberDirect
         var subscriptions = withKeys.Contains(TopicKey.Service) ? await FindSubscriptionsAsync(archive).ConfigureAwait(false) : [];
 
         // The keys of topics outlive the last service that uses events. Only their subscriptions and waiting events matter.
-        var offered = view().Members.SelectMany(member => member.Services);
+        var offered = getView().Members.SelectMany(member => member.Services);
         ReportServices([.. withKeys.Where(service => service != TopicKey.Service).Union(withWork).Except(offered)], withWork);
         ReportSubscriptions([.. subscriptions.Where(IsUnused)]);
     }

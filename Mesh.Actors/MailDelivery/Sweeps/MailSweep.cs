@@ -25,11 +25,11 @@ internal sealed class MailSweep(
     Suspects suspects) : IDisposable
 {
     /// <summary>
-    /// After a round of this length the clock has jumped, or the machine was suspended: something may have become due meanwhile.
+    /// The duration of a round that indicates a clock jump or a suspended machine. Work may have become due during such a round.
     /// </summary>
     private static readonly TimeSpan LongRound = TimeSpan.FromSeconds(5);
 
-    private const int RoundsBetweenMail = 4; // a message counts as stranded when two searches have found it
+    private const int RoundsPerMailSearch = 4; // a message counts as stranded when two searches have found it
 
     private readonly CancellationTokenSource _stop = new();
     private long _round;
@@ -48,16 +48,16 @@ internal sealed class MailSweep(
     private async Task RunAsync()
     {
         Search[] searches = [.. services.Select(service => new Search(service, checkMailbox))];
-        var began = node.RequestClock.Monotonic();
+        var startedAt = node.RequestClock.Monotonic();
         while (!_stop.IsCancellationRequested)
         {
-            if (node.RequestClock.Monotonic() - began < LongRound)
+            if (node.RequestClock.Monotonic() - startedAt < LongRound)
             {
                 await Task.Delay(MailRules.SweepInterval, node.RequestClock, _stop.Token)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
-            began = node.RequestClock.Monotonic();
+            startedAt = node.RequestClock.Monotonic();
             foreach (var service in services)
             {
                 versions.Observe(service, getView());
@@ -66,12 +66,14 @@ internal sealed class MailSweep(
 
             suspects.EndRecoveryIfQuiet();
             Interlocked.Increment(ref _round);
-            _ = StartRoundAsync(searches.Where(search => !search.IsRunning), began);
+            _ = StartRoundAsync(searches.Where(search => !search.IsRunning), startedAt);
         }
     }
 
-    /// <summary>Does not wait for the searches, so that a service with a backlog does not delay the other services.</summary>
-    private async Task StartRoundAsync(IEnumerable<Search> searches, TimeSpan began)
+    /// <summary>
+    /// Starts the searches of one round. Does not wait for them, so that a service with a backlog does not delay the other services.
+    /// </summary>
+    private async Task StartRoundAsync(IEnumerable<Search> searches, TimeSpan startedAt)
     {
         Plan[] plans = [.. searches.Select(CreatePlan).OfType<Plan>()];
         foreach (var plan in plans)
@@ -84,7 +86,7 @@ internal sealed class MailSweep(
         await ((Task)work).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (var plan in plans)
         {
-            _ = SweepAsync(plan, work, began);
+            _ = SweepAsync(plan, work, startedAt);
         }
     }
 
@@ -93,25 +95,25 @@ internal sealed class MailSweep(
     {
         var (service, previousRound, round) = (search.Service, search.Round, Interlocked.Read(ref _round));
         search.Round = round;
-        if (!connection.Sharing.RunsMail(service) || SweepRules.LateFor(service, node.Name, getView()) is not { } late)
+        if (!connection.Sharing.RunsMail(service) || SweepRules.GetMinOverdue(service, node.Name, getView()) is not { } minOverdue)
         {
             search.Owners = null;
             return null;
         }
 
         // After a start, a crash or a move of keys, all waiting messages may be stranded, so the sweep does not wait for a second search.
-        if (late == TimeSpan.Zero && DescribeOwners(service) is var owners && owners != search.Owners)
+        if (minOverdue == TimeSpan.Zero && DescribeOwners(service) is var owners && owners != search.Owners)
         {
             (search.Owners, search.Mail, search.NewestBefore) = (owners, null, long.MaxValue);
             return new(search, TimeSpan.Zero, IncludesMail: true);
         }
 
-        if (late == TimeSpan.Zero || takeovers.IsActive(service))
+        if (minOverdue == TimeSpan.Zero || takeovers.IsActive(service))
         {
-            return new(search, TimeSpan.Zero, IncludesMail: IsDue(RoundsBetweenMail));
+            return new(search, TimeSpan.Zero, IncludesMail: IsDue(RoundsPerMailSearch));
         }
 
-        return IsDue((int)(late / MailRules.SweepInterval)) ? new(search, late, IncludesMail: true) : null;
+        return IsDue((int)(minOverdue / MailRules.SweepInterval)) ? new(search, minOverdue, IncludesMail: true) : null;
 
         // A slow search skips rounds, and could otherwise miss every multiple of the period.
         bool IsDue(int period) => round / period > previousRound / period;
@@ -131,15 +133,15 @@ internal sealed class MailSweep(
             forMail.Length == 0 ? [] : await connection.Store.FindServicesWithMailAsync(forMail, _stop.Token).ConfigureAwait(false));
     }
 
-    private async Task SweepAsync(Plan plan, Task<ServicesWithWork> work, TimeSpan began)
+    private async Task SweepAsync(Plan plan, Task<ServicesWithWork> work, TimeSpan startedAt)
     {
         var search = plan.Search;
         try
         {
             await WakeAsync(plan, await work.ConfigureAwait(false)).ConfigureAwait(false);
-            while (node.RequestClock.Monotonic() - began >= LongRound && CreatePlan(search) is { } next)
+            while (node.RequestClock.Monotonic() - startedAt >= LongRound && CreatePlan(search) is { } next)
             {
-                began = node.RequestClock.Monotonic();
+                startedAt = node.RequestClock.Monotonic();
                 await WakeAsync(next, await FindServicesWithWorkAsync([next]).ConfigureAwait(false)).ConfigureAwait(false);
             }
         }
@@ -162,7 +164,7 @@ internal sealed class MailSweep(
         var (search, hasWoken) = (plan.Search, false);
         if (work.Due.Contains(search.Service))
         {
-            hasWoken = await WakeDueAsync(search, plan.Late).ConfigureAwait(false);
+            hasWoken = await WakeDueAsync(search, plan.MinOverdue).ConfigureAwait(false);
         }
         else
         {
@@ -178,19 +180,19 @@ internal sealed class MailSweep(
             (search.Mail, search.NewestBefore) = (null, search.Newest);
         }
 
-        if (hasWoken && plan.Late > TimeSpan.Zero)
+        if (hasWoken && plan.MinOverdue > TimeSpan.Zero)
         {
             takeovers.Begin(search.Service);
         }
     }
 
     /// <summary>Wakes keys with work that is overdue by a given time; returns whether there were any.</summary>
-    private async Task<bool> WakeDueAsync(Search search, TimeSpan late)
+    private async Task<bool> WakeDueAsync(Search search, TimeSpan minOverdue)
     {
         var hasFound = false;
         do
         {
-            var found = await connection.Store.FindDueAsync(search.Service, search.Due, late, _stop.Token).ConfigureAwait(false);
+            var found = await connection.Store.FindDueAsync(search.Service, search.Due, minOverdue, _stop.Token).ConfigureAwait(false);
             hasFound |= found.Keys.Count > 0;
             if (!search.Wake(found.Keys))
             {
@@ -227,16 +229,16 @@ internal sealed class MailSweep(
 
     /// <summary>What one round does for one service.</summary>
     /// <param name="Search">The service and its cursors.</param>
-    /// <param name="Late">How overdue work must be. It is above zero on a node that only watches the node that sweeps.</param>
+    /// <param name="MinOverdue">How overdue work must be. It is above zero on a node that only watches the node that sweeps.</param>
     /// <param name="IncludesMail">Whether the round also searches for stranded messages.</param>
-    private sealed record Plan(Search Search, TimeSpan Late, bool IncludesMail);
+    private sealed record Plan(Search Search, TimeSpan MinOverdue, bool IncludesMail);
 
     private sealed record ServicesWithWork(IReadOnlyList<string> Due, IReadOnlyList<string> Mail);
 
     /// <summary>The cursors at which the searches for a service continue in the next round.</summary>
     private sealed class Search(string service, CheckMailbox checkMailbox)
     {
-        // One for each service, so that a service with a backlog delays neither other services nor messages that were just sent.
+        // Each service has its own queue, so that a backlog delays neither other services nor messages that were just sent.
         private readonly MailNotices _notices = new(checkMailbox);
         private volatile bool _isRunning;
 
@@ -258,7 +260,7 @@ internal sealed class MailSweep(
         /// <summary>The cursor of the search for due work; null for the start.</summary>
         public DuePlace? Due { get; set; }
 
-        /// <summary>The next key among those with mail; null for the first.</summary>
+        /// <summary>The cursor of the search for keys with mail; null for the start.</summary>
         public string? Mail { get; set; }
 
         /// <summary>The newest message that this search has found.</summary>

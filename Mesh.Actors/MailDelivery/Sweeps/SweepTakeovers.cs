@@ -12,9 +12,9 @@ internal sealed class SweepTakeovers(NodeContext node)
     private readonly ConcurrentDictionary<string, TimeSpan> _startTimes = new();
 
     public bool IsActive(string service) =>
-        _startTimes.TryGetValue(service, out var start) && node.RequestClock.Monotonic() - start < SweepRules.TakenFor;
+        _startTimes.TryGetValue(service, out var start) && node.RequestClock.Monotonic() - start < SweepRules.TakeoverDuration;
 
-    /// <summary>Makes this node sweep a service for <see cref="SweepRules.TakenFor"/>.</summary>
+    /// <summary>Makes this node sweep a service for <see cref="SweepRules.TakeoverDuration"/>.</summary>
     public void Begin(string service)
     {
         _startTimes[service] = node.RequestClock.Monotonic();

@@ -11,9 +11,9 @@ namespace Mesh.MailDelivery;
 /// <param name="abandonedData">Searches the store.</param>
 /// <param name="node">The node's log, alarms and clock.</param>
 /// <param name="reviewWarnings">Reviews the warnings about calls, state and stored values.</param>
-/// <param name="view">Returns the members of the cluster.</param>
+/// <param name="getView">Returns the members of the cluster.</param>
 internal sealed class VersionWatch(
-    StoreConnection connection, AbandonedData abandonedData, NodeContext node, Action reviewWarnings, Func<MeshView> view) : IDisposable
+    StoreConnection connection, AbandonedData abandonedData, NodeContext node, Action reviewWarnings, Func<MeshView> getView) : IDisposable
 {
     private static readonly TimeSpan ReviewInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan StoreCheckInterval = TimeSpan.FromMinutes(10);
@@ -44,7 +44,7 @@ internal sealed class VersionWatch(
             }
 
             reviewWarnings();
-            if (hasArchive && view().Self is not null && node.RequestClock.Monotonic() >= nextStoreCheck)
+            if (hasArchive && getView().Self is not null && node.RequestClock.Monotonic() >= nextStoreCheck)
             {
                 nextStoreCheck = node.RequestClock.Monotonic() + StoreCheckInterval;
                 await CheckStoreAsync().ConfigureAwait(false);

@@ -8,33 +8,35 @@ using Mesh.Telemetry;
 
 namespace Mesh.MailDelivery;
 
-/// <summary>The events that leave a node without a store: requests, one after the other for each receiver. Thread-safe.</summary>
+/// <summary>Delivers the events of a node without a store as requests, one request at a time for each receiver. Thread-safe.</summary>
 /// <remarks>
-/// Events flow from publishers to the keys of topics, to pages, and to subscribers. A key is held up only by what waits for later stages
-/// than its own, so that memory is bounded and no stage waits for itself. A receiver that fails holds up nobody: what waits for those is
-/// counted apart, and dropped when it is too much. Waiting events share a request, except those for a subscriber, where each can fail.
+/// Events flow through stages: from publishers to the keys of topics, to pages, and to subscribers. Only events that wait for later stages
+/// block a key (backpressure), so that memory is bounded and no stage waits for itself. A failing receiver blocks no key: the events for
+/// failing receivers are counted separately, and dropped when they exceed the limit. Waiting events share a request, except events for a
+/// subscriber, because each of them can fail separately.
 /// </remarks>
-internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeContext node, CancellationToken stop) : IDrainParticipant
+internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeContext node, CancellationToken stopping)
+    : IDrainParticipant
 {
-    /// <summary>How many bytes may wait for the stages behind a key.</summary>
+    /// <summary>The maximum number of bytes that may wait for the stages after a key's stage.</summary>
     public const int MaxBytes = 32 * 1024 * 1024;
 
     private const int BytesPerMessage = 256;
-    private const string TooManyFail = "too many events are waiting for subscribers that keep failing.";
-    private const int MaxUnderWay = 1_024;
-    private const int Subscribers = TopicKey.MaxDepth + 1; // the last stage
+    private const string FailingBacklogError = "too many events are waiting for subscribers that keep failing.";
+    private const int MaxInFlight = 1_024;
+    private const int SubscriberStage = TopicKey.MaxDepth + 1; // the last stage
 
-    private static readonly TimeSpan CallTime = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan ShortPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>How long events travel one by one after a node of release 1.5.0 has refused a batch.</summary>
-    private static readonly TimeSpan PauseOfBatches = TimeSpan.FromSeconds(10);
+    /// <summary>How long events are sent individually after a node of release 1.5.0 has refused a batch.</summary>
+    private static readonly TimeSpan BatchingPause = TimeSpan.FromSeconds(10);
 
     private readonly string _origin = Guid.NewGuid().ToString("N");
     private readonly Lock _gate = new();
     private readonly Dictionary<DurableKey, Mailbox> _mailboxes = [];
-    private readonly long[] _bytes = new long[Subscribers + 1]; // by the stage of their receivers
-    private readonly FifoSemaphore _underWay = new(MaxUnderWay, TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly long[] _bytes = new long[SubscriberStage + 1]; // by the stage of their receivers
+    private readonly FifoSemaphore _inFlight = new(MaxInFlight, TaskCreationOptions.RunContinuationsAsynchronously);
     private TaskCompletionSource _retryNow = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TaskCompletionSource? _flushed;
     private long _failingBytes;
@@ -45,7 +47,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     public int MaxPayloadBytes { get; init; } = TopicBatch.MaxBytes;
 
     /// <summary>Returns the <c>background-timeout</c> of a service.</summary>
-    public Func<string, TimeSpan> GetTimeout { get; init; } = static _ => CallTime;
+    public Func<string, TimeSpan> GetTimeout { get; init; } = static _ => CallTimeout;
 
     /// <summary>Returns the retry limits of a service. An event is dropped after its last attempt.</summary>
     public Func<string, MailRetries> GetRetries { get; init; } = static _ => MailRetries.Default;
@@ -62,25 +64,27 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
         }
     }
 
-    /// <summary>Returns the stage of a key: the depth of a topic's page, or the last one.</summary>
-    public static int StageOf(in DurableKey key) =>
-        key.Service != TopicKey.Service ? Subscribers
+    /// <summary>Returns the stage of a key: 0 for a topic's key, the depth for a page, and the last stage for any other key.</summary>
+    public static int GetStage(in DurableKey key) =>
+        key.Service != TopicKey.Service ? SubscriberStage
         : key.Key.AsSpan().IndexOfAny('~', '/') is >= 0 and var at && key.Key[at] == '~'
             ? Math.Clamp(key.Key.IndexOf('/', at) - at - 1, 0, TopicKey.MaxDepth)
         : 0;
 
-    /// <summary>Says why a key can't send for now, or returns null.</summary>
+    /// <summary>Returns an error if a key must not send now, because too many events are waiting; otherwise null.</summary>
     /// <param name="stage">The key's stage.</param>
-    /// <param name="isForEvent">Whether it works for an event. Then it gets more room than callers can fill.</param>
-    public string? FaultOf(int stage, bool isForEvent)
+    /// <param name="isForEvent">
+    /// Whether the key is handling an event. A subscriber then has a higher limit, which callers cannot use up.
+    /// </param>
+    public string? CheckCapacity(int stage, bool isForEvent)
     {
         lock (_gate)
         {
-            var (waiting, most) =
-                stage == Subscribers ? (_bytes[0], isForEvent ? 4L * MaxBytes : MaxBytes) : (_bytes.Skip(stage + 1).Sum(), MaxBytes);
-            return waiting < most
+            var (waiting, limit) =
+                stage == SubscriberStage ? (_bytes[0], isForEvent ? 4L * MaxBytes : MaxBytes) : (_bytes.Skip(stage + 1).Sum(), MaxBytes);
+            return waiting < limit
                 ? null
-                : $"too many undelivered events: {waiting} bytes are waiting in the memory of {node.Name}; the maximum is {most}. Retry "
+                : $"too many undelivered events: {waiting} bytes are waiting in the memory of {node.Name}; the maximum is {limit}. Retry "
                     + "later, or configure a store with mesh.state.postgres.";
         }
     }
@@ -92,14 +96,14 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
             lock (_gate)
             {
                 var isFirst = !_mailboxes.TryGetValue(message.To, out var mailbox);
-                mailbox ??= _mailboxes[message.To] = new(StageOf(message.To));
+                mailbox ??= _mailboxes[message.To] = new(GetStage(message.To));
                 if (mailbox.IsFailing && _failingBytes >= MaxBytes)
                 {
-                    LogDropped(message, tries: 0, TooManyFail);
+                    LogDropped(message, tries: 0, FailingBacklogError);
                     continue;
                 }
 
-                Count(mailbox, SizeOf(message));
+                Count(mailbox, GetSize(message));
                 if (!isFirst)
                 {
                     mailbox.Waiting.Enqueue(message);
@@ -107,12 +111,12 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
                 }
             }
 
-            // Without the context of the request that has sent it.
+            // The delivery must not inherit the execution context of the request that sent the message.
             WorkPool.Queue(static first => _ = first.Self.DeliverAllAsync(first.message), (Self: this, message), preferLocal: false);
         }
     }
 
-    /// <summary>Ends the pauses between attempts, so that a reset drops those events at once.</summary>
+    /// <summary>Ends the pauses between attempts, so that a reset drops the waiting events at once.</summary>
     public void RetryNow() => Interlocked.Exchange(ref _retryNow, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
 
     /// <summary>Does not wait, because the keys of this node publish until they have stopped.</summary>
@@ -127,19 +131,19 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
         }
     }
 
-    private static int SizeOf(OutgoingMessage message) => message.Body.Length + BytesPerMessage;
+    private static int GetSize(OutgoingMessage message) => message.Body.Length + BytesPerMessage;
 
     private async Task DeliverAllAsync(OutgoingMessage first)
     {
-        for (List<OutgoingMessage> messages = [first]; messages.Count > 0 && !stop.IsCancellationRequested;)
+        for (List<OutgoingMessage> messages = [first]; messages.Count > 0 && !stopping.IsCancellationRequested;)
         {
             await DeliverInOrderAsync(messages).ConfigureAwait(false);
             lock (_gate)
             {
                 var mailbox = _mailboxes[first.To];
-                Count(mailbox, -messages.Sum(SizeOf));
+                Count(mailbox, -messages.Sum(GetSize));
                 messages.Clear();
-                mailbox.Take(messages, mailbox.Stage == Subscribers ? 0 : Math.Min(TopicBatch.MaxBytes, MaxPayloadBytes));
+                mailbox.Take(messages, mailbox.Stage == SubscriberStage ? 0 : Math.Min(TopicBatch.MaxBytes, MaxPayloadBytes));
                 if (messages.Count == 0)
                 {
                     _mailboxes.Remove(first.To);
@@ -166,7 +170,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
             }
             else
             {
-                Volatile.Write(ref _noBatchesUntil, (node.RequestClock.Monotonic() + PauseOfBatches).Ticks);
+                Volatile.Write(ref _noBatchesUntil, (node.RequestClock.Monotonic() + BatchingPause).Ticks);
             }
         }
     }
@@ -198,26 +202,26 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
             }
 
             var pause = ShortPause;
-            overloads += result.Reason == Reason.Overloaded && StageOf(message.To) == Subscribers ? 1 : 0;
+            overloads += result.Reason == Reason.Overloaded && GetStage(message.To) == SubscriberStage ? 1 : 0;
             if (result.Reason == Reason.Overloaded
-                ? overloads * ShortPause >= CallTime // it may stay so, and would hold up all topics of this node
+                ? overloads * ShortPause >= CallTimeout // a lasting overload would block all topics of this node
                 : result.Outcome != Outcome.Unreachable && result.Reason is not (Reason.Draining or Reason.Expired))
             {
                 SetFailing(message.To, isFailing: true);
                 var retries = GetRetries(message.To.Service);
-                (var why, pause) = (result.Detail ?? $"{result.Reason}", retries.GetDelay(tries));
+                (var reason, pause) = (result.Detail ?? $"{result.Reason}", retries.GetDelay(tries));
                 if (retries.IsExhausted(++tries))
                 {
-                    LogDropped(message, tries, why);
+                    LogDropped(message, tries, reason);
                     break;
                 }
 
                 node.ThrottledLog.Of($"{message.To.Service} {message.Method}")
-                    .EventFailed(message.To.Service, call.Method, message.To.Key, pause, why);
+                    .EventFailed(message.To.Service, call.Method, message.To.Key, pause, reason);
                 id = result.Outcome == Outcome.Unknown ? id : MemoryEventId.CreateForRetry(id, tries);
             }
 
-            await Volatile.Read(ref _retryNow).Task.WaitAsync(pause, node.RequestClock, stop)
+            await Volatile.Read(ref _retryNow).Task.WaitAsync(pause, node.RequestClock, stopping)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -237,8 +241,8 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
             var mailbox = _mailboxes[receiver];
             while (isFailing && !mailbox.IsFailing && _failingBytes >= MaxBytes && mailbox.Waiting.TryDequeue(out var message))
             {
-                Count(mailbox, -SizeOf(message));
-                LogDropped(message, tries: 0, TooManyFail);
+                Count(mailbox, -GetSize(message));
+                LogDropped(message, tries: 0, FailingBacklogError);
             }
 
             if (mailbox.IsFailing != isFailing)
@@ -251,14 +255,14 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
         }
     }
 
-    private void LogDropped(OutgoingMessage message, int tries, string why) =>
+    private void LogDropped(OutgoingMessage message, int tries, string reason) =>
         node.ThrottledLog.Of($"{message.To.Service} {message.Method} dropped")
-            .EventDropped(message.To.Service, StoredCall.GetMethod(message.Method), message.To.Key, tries, why);
+            .EventDropped(message.To.Service, StoredCall.GetMethod(message.Method), message.To.Key, tries, reason);
 
-    /// <summary>Returns null when the node stops or is reset.</summary>
+    /// <summary>Sends one request. Returns null if the node stops or is reset.</summary>
     private async ValueTask<RequestResult?> TrySendAsync(DurableKey to, byte[] payload, string id, RequestContext? context)
     {
-        if (node.IsResetting || !await _underWay.TakeAsync(stop).ConfigureAwait(false))
+        if (node.IsResetting || !await _inFlight.TakeAsync(stopping).ConfigureAwait(false))
         {
             return null;
         }
@@ -273,21 +277,21 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
             Context = context,
         };
         var result = await send(to.Service, to.Key, payload, options, CancellationToken.None).ConfigureAwait(false);
-        _underWay.Release();
-        return stop.IsCancellationRequested ? null : result;
+        _inFlight.Release();
+        return stopping.IsCancellationRequested ? null : result;
     }
 
     private string NewId() => $"{_origin}-{Interlocked.Increment(ref _requests)}";
 
-    /// <summary>What is on its way to one receiver. Guarded by the lock.</summary>
+    /// <summary>The undelivered messages for one receiver. Guarded by the lock.</summary>
     private sealed class Mailbox(int stage)
     {
         public int Stage => stage;
 
-        /// <summary>The messages behind those that are being sent.</summary>
+        /// <summary>The messages that are queued behind the messages in flight.</summary>
         public Queue<OutgoingMessage> Waiting { get; } = new();
 
-        /// <summary>The size of all of them.</summary>
+        /// <summary>The total size of the waiting messages and the messages in flight.</summary>
         public long Bytes { get; set; }
 
         public bool IsFailing { get; set; }
@@ -295,7 +299,9 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
         /// <summary>Moves the first waiting message to an empty list, and further messages up to a total size.</summary>
         public void Take(List<OutgoingMessage> taken, int maxBytes)
         {
-            for (var room = maxBytes; Waiting.TryPeek(out var next) && (taken.Count == 0 || SizeOf(next) <= room); room -= SizeOf(next))
+            for (var remaining = maxBytes;
+                Waiting.TryPeek(out var next) && (taken.Count == 0 || GetSize(next) <= remaining);
+                remaining -= GetSize(next))
             {
                 taken.Add(Waiting.Dequeue());
             }

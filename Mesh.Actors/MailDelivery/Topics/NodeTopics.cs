@@ -12,7 +12,7 @@ internal sealed class NodeTopics(
 {
     private readonly CancellationTokenSource _stop = new();
 
-    /// <summary>The services that take events.</summary>
+    /// <summary>The services that subscribe to events.</summary>
     public SubscriberDirectory Subscribers => subscribers;
 
     /// <summary>The last events of this node's topic keys, for listeners.</summary>
@@ -24,13 +24,13 @@ internal sealed class NodeTopics(
     /// <summary>Sends transient events.</summary>
     public TransientPublisher Transient => transient;
 
-    /// <summary>Carries events if there is no store; null if there is one, and before the start.</summary>
+    /// <summary>Delivers events if the node has no store; null if the node has a store or has not started.</summary>
     public MemoryMail? Mail { get; private set; }
 
     /// <summary>Starts the topics of a node with a store. Completes when the node's subscriptions are stored.</summary>
     /// <exception cref="OperationCanceledException">The start was abandoned.</exception>
-    public Task StartStoredAsync(ImmutableArray<Subscription> own, CancellationToken cancellation) =>
-        Subscribers.StartAsync(own, cancellation, _stop.Token);
+    public Task StartStoredAsync(ImmutableArray<Subscription> ownSubscriptions, CancellationToken cancellationToken) =>
+        Subscribers.StartAsync(ownSubscriptions, cancellationToken, _stop.Token);
 
     /// <summary>Starts the topics of a node without a store.</summary>
     /// <param name="send">Delivers events.</param>

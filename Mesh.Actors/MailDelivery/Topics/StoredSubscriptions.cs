@@ -8,35 +8,42 @@ using Mesh.Storage;
 
 namespace Mesh.MailDelivery;
 
-/// <summary>Which services take events, as the state of one key: <c>{"byContract":["orders/billing"],"retired":[]}</c>.</summary>
+/// <summary>The subscriptions of services, stored as the state of one key: <c>{"byContract":["orders/billing"],"retired":[]}</c>.</summary>
 /// <remarks>Subscriptions to all keys are in <c>"allKeys":["orders/sales/total"]</c>, which release 1.2 ignores.</remarks>
-/// <param name="ByContract">Those whose keys get events without subscribing: of the same key, or of all keys.</param>
-/// <param name="Retired">Those that an operator has unsubscribed: their keys get nothing, whatever they have asked for.</param>
+/// <param name="ByContract">
+/// The subscriptions whose keys get events without subscribing: the events of the same key, or of all keys.
+/// </param>
+/// <param name="Retired">
+/// The subscriptions that an operator has ended. The service's keys get no events of the topic, even if they have subscribed.
+/// </param>
 internal sealed record StoredSubscriptions(ImmutableHashSet<Subscription> ByContract, ImmutableHashSet<Subscription> Retired)
 {
     public static StoredSubscriptions None { get; } = new([], []);
 
-    /// <summary>No node serves it, since it is no key of a topic. A node that changes it claims it first.</summary>
+    /// <summary>
+    /// The key that stores the subscriptions. No node serves this key, because it is not a topic's key. A node claims the key before
+    /// changing it.
+    /// </summary>
     private static DurableKey Key { get; } = new(TopicKey.Service, "subscribers");
 
-    /// <summary>Changes what is stored, and returns that. Nothing is written if the change leaves it as it is.</summary>
+    /// <summary>Changes the stored subscriptions, and returns the result. Writes nothing if the change has no effect.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
     public static async Task<StoredSubscriptions> ChangeAsync(
-        StateStore store, Func<StoredSubscriptions, StoredSubscriptions> change, CancellationToken giveUp)
+        StateStore store, Func<StoredSubscriptions, StoredSubscriptions> change, CancellationToken cancellationToken)
     {
         while (true)
         {
-            var stored = Read((await store.ReadAsync(Key, giveUp).ConfigureAwait(false)).State);
+            var stored = Read((await store.ReadAsync(Key, cancellationToken).ConfigureAwait(false)).State);
             if (change(stored).ToJson().SequenceEqual(stored.ToJson()))
             {
                 return stored;
             }
 
-            var claimed = await store.ClaimAsync(Key, giveUp).ConfigureAwait(false);
+            var claimed = await store.ClaimAsync(Key, cancellationToken).ConfigureAwait(false);
             var changed = change(Read(claimed.Stored.State));
             var commit = new KeyCommit { Before = new(Key, claimed.Claim, claimed.Stored.Version), State = changed.ToJson() };
-            var result = await store.CommitAsync(commit, giveUp).ConfigureAwait(false);
-            if (result.Outcome != CommitOutcome.ClaimLost) // otherwise another node changes it at this moment
+            var result = await store.CommitAsync(commit, cancellationToken).ConfigureAwait(false);
+            if (result.Outcome != CommitOutcome.ClaimLost) // otherwise another node is changing the key concurrently
             {
                 return result.Outcome == CommitOutcome.Committed
                     ? changed
@@ -45,20 +52,25 @@ internal sealed record StoredSubscriptions(ImmutableHashSet<Subscription> ByCont
         }
     }
 
-    /// <summary>Adds the subscriptions of a node that runs.</summary>
-    public StoredSubscriptions With(ImmutableArray<Subscription> own) => new(
-        ByContract.Union(own.Where(one => !one.ByRequest)), Retired.Except(own.Select(one => one with { ByRequest = false })));
+    /// <summary>Adds the subscriptions of a running node.</summary>
+    public StoredSubscriptions With(ImmutableArray<Subscription> ownSubscriptions) => new(
+        ByContract.Union(ownSubscriptions.Where(entry => !entry.ByRequest)),
+        Retired.Except(ownSubscriptions.Select(entry => entry with { ByRequest = false })));
 
     /// <summary>Ends all subscriptions of a service to a topic.</summary>
-    public StoredSubscriptions Retire(Subscription gone) =>
-        new(ByContract.Except(ByContract.Where(one => one with { AllKeysTo = null } == gone)), Retired.Add(gone));
+    public StoredSubscriptions Retire(Subscription retired) =>
+        new(ByContract.Except(ByContract.Where(entry => entry with { AllKeysTo = null } == retired)), Retired.Add(retired));
 
     private static StoredSubscriptions Read(byte[]? json) => json is not null && JsonNode.Parse(json) is JsonObject stored
-        ? new(SetOf(stored["byContract"], length: 2).Union(SetOf(stored["allKeys"], length: 3)), SetOf(stored["retired"], length: 2))
+        ? new(
+            ParseSet(stored["byContract"], length: 2).Union(ParseSet(stored["allKeys"], length: 3)),
+            ParseSet(stored["retired"], length: 2))
         : None;
 
-    /// <summary>What is no subscription is left out: people can edit stored state, and nodes store their own again.</summary>
-    private static ImmutableHashSet<Subscription> SetOf(JsonNode? entries, int length) =>
+    /// <summary>
+    /// Parses subscriptions, and skips invalid entries: operators can edit stored state, and nodes store their own subscriptions again.
+    /// </summary>
+    private static ImmutableHashSet<Subscription> ParseSet(JsonNode? entries, int length) =>
     [
         .. (entries as JsonArray ?? []).Where(entry => entry?.GetValueKind() == JsonValueKind.String)
             .Select(entry => entry!.GetValue<string>().Split('/'))
@@ -66,16 +78,20 @@ internal sealed record StoredSubscriptions(ImmutableHashSet<Subscription> ByCont
             .Select(parts => new Subscription(parts[0], parts[1], AllKeysTo: parts.ElementAtOrDefault(2))),
     ];
 
-    private static JsonArray ArrayOf(IEnumerable<Subscription> all) => new(
+    private static JsonArray ToJsonArray(IEnumerable<Subscription> subscriptions) => new(
     [
-        .. all.Select(one => $"{one.Topic}/{one.Service}{(one.AllKeysTo is null ? "" : $"/{one.AllKeysTo}")}")
-            .Order(StringComparer.Ordinal).Select(one => (JsonNode)one),
+        .. subscriptions.Select(entry => $"{entry.Topic}/{entry.Service}{(entry.AllKeysTo is null ? "" : $"/{entry.AllKeysTo}")}")
+            .Order(StringComparer.Ordinal).Select(text => (JsonNode)text),
     ]);
 
     private byte[] ToJson()
     {
-        var json = new JsonObject { ["byContract"] = ArrayOf(ByContract.Where(one => one.AllKeysTo is null)), ["retired"] = ArrayOf(Retired) };
-        if (ArrayOf(ByContract.Where(one => one.AllKeysTo is not null)) is { Count: > 0 } allKeys)
+        var json = new JsonObject
+        {
+            ["byContract"] = ToJsonArray(ByContract.Where(entry => entry.AllKeysTo is null)),
+            ["retired"] = ToJsonArray(Retired),
+        };
+        if (ToJsonArray(ByContract.Where(entry => entry.AllKeysTo is not null)) is { Count: > 0 } allKeys)
         {
             json["allKeys"] = allKeys;
         }

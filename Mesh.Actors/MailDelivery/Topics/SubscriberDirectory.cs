@@ -18,17 +18,18 @@ namespace Mesh.MailDelivery;
 internal sealed class SubscriberDirectory(StoreConnection connection, StoreHealth health, TimeProvider clock, Func<MeshView> getView)
 {
     /// <summary>
-    /// How long a subscription outlasts the last node that has it, while others offer its service: that node may be replaced.
+    /// How long a subscription remains after its last node has left, while other nodes offer its service. The node that left may be
+    /// replaced.
     /// </summary>
-    public static readonly TimeSpan Lasts = TimeSpan.FromMinutes(10);
+    public static readonly TimeSpan SubscriptionLifetime = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<Subscription, TimeSpan> _seenAt = new();
     private volatile StoredSubscriptions _stored = StoredSubscriptions.None;
-    private volatile Snapshot? _known;
+    private volatile Snapshot? _snapshot;
 
-    /// <summary>All subscriptions of services: those of members, and those that are stored.</summary>
+    /// <summary>All subscriptions of services: the members' subscriptions and the stored subscriptions.</summary>
     public ImmutableHashSet<Subscription> All => Current.All;
 
     private Snapshot Current
@@ -36,55 +37,58 @@ internal sealed class SubscriberDirectory(StoreConnection connection, StoreHealt
         get
         {
             var (members, stored) = (getView(), _stored);
-            return _known is { } known && ReferenceEquals(known.View, members) && ReferenceEquals(known.Stored, stored)
-                ? known
-                : _known = CreateSnapshot(members, stored);
+            return _snapshot is { } cached && ReferenceEquals(cached.View, members) && ReferenceEquals(cached.Stored, stored)
+                ? cached
+                : _snapshot = CreateSnapshot(members, stored);
         }
     }
 
-    /// <summary>Returns the keys that get the events of a topic's key without subscribing, each once.</summary>
+    /// <summary>Returns the keys that get the events of a topic's key without subscribing, without duplicates.</summary>
     public DurableKey[] GetReceivers(string topic, string key) =>
-        [.. Current.ByContract.GetValueOrDefault(topic, []).Select(one => new DurableKey(one.Service, one.AllKeysTo ?? key)).Distinct()];
+        [.. Current.ByContract.GetValueOrDefault(topic, [])
+            .Select(entry => new DurableKey(entry.Service, entry.AllKeysTo ?? key)).Distinct()];
 
     /// <summary>
-    /// Whether some node of a service may have a method for a topic's events: false once this node has missed it for <see cref="Lasts"/>.
+    /// Whether some node of a service may have a method for a topic's events. Returns false once this node has not seen the subscription
+    /// for <see cref="SubscriptionLifetime"/>.
     /// </summary>
-    public bool IsTaken(string topic, string service)
+    public bool MayHandle(string topic, string service)
     {
         Subscription[] both = [new(topic, service), new(topic, service, ByRequest: true)];
         return both.Any(All.Contains)
-            || Current.ByContract.GetValueOrDefault(topic, []).Any(one => one.Service == service)
+            || Current.ByContract.GetValueOrDefault(topic, []).Any(entry => entry.Service == service)
             || both.Count(HasEnded) < both.Length; // Count checks both, which starts both lifetimes
     }
 
-    /// <summary>Stores this node's subscriptions and reads those of other nodes, and then repeats that periodically.</summary>
+    /// <summary>Stores this node's subscriptions and reads the subscriptions of other nodes, and then repeats that periodically.</summary>
     /// <exception cref="OperationCanceledException">The start was abandoned.</exception>
-    public async Task StartAsync(ImmutableArray<Subscription> own, CancellationToken cancellation, CancellationToken stop)
+    public async Task StartAsync(ImmutableArray<Subscription> own, CancellationToken cancellationToken, CancellationToken stopping)
     {
-        while (!await TryRefreshAsync(own, cancellation).ConfigureAwait(false))
+        while (!await TryRefreshAsync(own, cancellationToken).ConfigureAwait(false))
         {
-            await Task.Delay(Interval, clock, cancellation).ConfigureAwait(false);
+            await Task.Delay(Interval, clock, cancellationToken).ConfigureAwait(false);
         }
 
-        WorkPool.Queue(static start => _ = start.Self.RunAsync(start.own, start.stop), (Self: this, own, stop), preferLocal: false);
+        WorkPool.Queue(
+            static start => _ = start.Self.RunAsync(start.own, start.stopping), (Self: this, own, stopping), preferLocal: false);
     }
 
     /// <summary>Whether an operator has unsubscribed a service, and no node has subscribed it again.</summary>
     public bool IsRetired(string topic, string service) =>
         _stored.Retired.Contains(new(topic, service)) && !All.Contains(new(topic, service)) && !All.Contains(new(topic, service, true));
 
-    /// <summary>Unsubscribes a service that is gone.</summary>
+    /// <summary>Unsubscribes a service that no longer handles a topic.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
-    public async Task RetireAsync(Subscription gone, CancellationToken cancellationToken) =>
-        _stored = await StoredSubscriptions.ChangeAsync(connection.Store, stored => stored.Retire(gone), cancellationToken)
+    public async Task RetireAsync(Subscription subscription, CancellationToken cancellationToken) =>
+        _stored = await StoredSubscriptions.ChangeAsync(connection.Store, stored => stored.Retire(subscription), cancellationToken)
             .ConfigureAwait(false);
 
-    private async Task RunAsync(ImmutableArray<Subscription> own, CancellationToken stop)
+    private async Task RunAsync(ImmutableArray<Subscription> own, CancellationToken stopping)
     {
-        while (!stop.IsCancellationRequested)
+        while (!stopping.IsCancellationRequested)
         {
-            await Task.Delay(Interval, clock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await TryRefreshAsync(own, stop).ConfigureAwait(false);
+            await Task.Delay(Interval, clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await TryRefreshAsync(own, stopping).ConfigureAwait(false);
         }
     }
 
@@ -93,7 +97,7 @@ internal sealed class SubscriberDirectory(StoreConnection connection, StoreHealt
         try
         {
             cancellationToken.ThrowIfCancellationRequested();
-            _known = CreateSnapshot(getView(), _stored);
+            _snapshot = CreateSnapshot(getView(), _stored);
             _stored = await StoredSubscriptions.ChangeAsync(
                 connection.Store,
                 stored => (stored with { ByContract = stored.ByContract.Except(stored.ByContract.Where(HasEnded)) }).With(own),
@@ -111,22 +115,24 @@ internal sealed class SubscriberDirectory(StoreConnection connection, StoreHealt
         }
     }
 
-    private bool HasEnded(Subscription one) => clock.Monotonic() - _seenAt.GetOrAdd(one, clock.Monotonic()) >= Lasts;
+    private bool HasEnded(Subscription entry) =>
+        clock.Monotonic() - _seenAt.GetOrAdd(entry, clock.Monotonic()) >= SubscriptionLifetime;
 
     private Snapshot CreateSnapshot(MeshView members, StoredSubscriptions stored)
     {
-        var present = Subscription.Of(members).ToImmutableHashSet();
+        var present = Subscription.FromView(members).ToImmutableHashSet();
 
         // A service without nodes keeps its subscriptions, because it may still need them when it returns.
-        var away = stored.ByContract.Where(one => !members.Members.Any(member => member.Services.Contains(one.Service)));
-        foreach (var one in present.Concat(away).Concat(_known is { } before ? Subscription.Of(before.View) : []))
+        var withoutNodes = stored.ByContract.Where(entry => !members.Members.Any(member => member.Services.Contains(entry.Service)));
+        foreach (var entry in present.Concat(withoutNodes).Concat(_snapshot is { } before ? Subscription.FromView(before.View) : []))
         {
-            _seenAt[one] = clock.Monotonic();
+            _seenAt[entry] = clock.Monotonic();
         }
 
         var all = present.Union(stored.ByContract);
-        return new(members, stored, all, all.Where(one => !one.ByRequest).GroupBy(one => one.Topic)
-            .ToImmutableDictionary(topic => topic.Key, topic => topic.OrderBy(one => one.ToRole(), StringComparer.Ordinal).ToImmutableArray()));
+        return new(members, stored, all, all.Where(entry => !entry.ByRequest).GroupBy(entry => entry.Topic)
+            .ToImmutableDictionary(
+                topic => topic.Key, topic => topic.OrderBy(entry => entry.ToRole(), StringComparer.Ordinal).ToImmutableArray()));
     }
 
     private sealed record Snapshot(

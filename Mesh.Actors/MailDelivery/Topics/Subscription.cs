@@ -5,21 +5,21 @@ using Mesh.TypedServices;
 
 namespace Mesh.MailDelivery;
 
-/// <summary>A service that has a method for the events of a topic. Its nodes say so in a role.</summary>
+/// <summary>A service that has a method for the events of a topic. Its nodes announce the subscription in a role.</summary>
 /// <param name="Topic">The topic's name.</param>
 /// <param name="Service">The service's name.</param>
 /// <param name="ByRequest">See <see cref="OnAttribute{T}.ByRequest"/>.</param>
 /// <param name="AllKeysTo">See <see cref="OnAttribute{T}.AllKeysTo"/>.</param>
 /// <remarks>
-/// A method with <paramref name="AllKeysTo"/> is two subscriptions: that one, whose role release 1.2 ignores, and one by request for the
-/// service's other keys.
+/// A method with <paramref name="AllKeysTo"/> has two subscriptions: a subscription to all keys, whose role release 1.2 ignores, and a
+/// subscription by request for the service's other keys.
 /// </remarks>
 internal readonly record struct Subscription(string Topic, string Service, bool ByRequest = false, string? AllKeysTo = null)
 {
     private const string ByRequestMark = "by-request";
 
-    /// <summary>Returns those of a contract.</summary>
-    public static IEnumerable<Subscription> Of(ServiceContract contract)
+    /// <summary>Returns the subscriptions of a contract.</summary>
+    public static IEnumerable<Subscription> FromContract(ServiceContract contract)
     {
         foreach (var on in contract.Methods.Select(method => method.On).OfType<EventMethod>())
         {
@@ -31,8 +31,8 @@ internal readonly record struct Subscription(string Topic, string Service, bool 
         }
     }
 
-    /// <summary>Returns those of all members, each once.</summary>
-    public static IEnumerable<Subscription> Of(MeshView view) =>
+    /// <summary>Returns the subscriptions of all members, without duplicates.</summary>
+    public static IEnumerable<Subscription> FromView(MeshView view) =>
         view.Members.SelectMany(member => member.Roles).Distinct().Select(ParseRole).OfType<Subscription>();
 
     public string ToRole() => AllKeysTo is null

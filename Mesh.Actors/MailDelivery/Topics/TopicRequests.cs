@@ -11,10 +11,10 @@ using Mesh.TypedServices;
 namespace Mesh.MailDelivery;
 
 /// <summary>Handles the messages and requests for one key of a topic, or for a page of its subscribers.</summary>
-/// <remarks>Nothing here may fail or wait for a message that Mesh has sent: later events would overtake it.</remarks>
+/// <remarks>A message that Mesh has sent must never fail or wait in this class, because later events would overtake it.</remarks>
 /// <param name="topics">The node's subscribers and recent events.</param>
 /// <param name="outbox">The node's limits and log.</param>
-/// <param name="clock">Dates the first event of a key.</param>
+/// <param name="clock">Provides the time at which a key first gets state.</param>
 /// <param name="text">The key, as requests name it.</param>
 /// <param name="isDurable">Whether state and messages are stored.</param>
 internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, TimeProvider clock, string text, bool isDurable)
@@ -26,7 +26,7 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, Ti
     private readonly TopicKey? _key = TopicKey.Parse(text);
     private readonly RecentEvents.Feed _feed = topics.Recent.NewFeed();
     private volatile bool _hasSubscribers;
-    private long _announced = long.MaxValue; // the number of the last event that has reached the feed, once this node has numbered one
+    private long _announced = long.MaxValue; // the last event number in the feed, once this node has numbered an event
 
     /// <inheritdoc/>
     public ServiceClass? Class => null;
@@ -37,7 +37,7 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, Ti
     /// <inheritdoc/>
     public bool MayForget => !_hasSubscribers;
 
-    /// <summary>A topic key must not expire while keys subscribe to it.</summary>
+    /// <summary>Returns whether the key may expire. A topic key must not expire while keys subscribe to it.</summary>
     public bool MayExpire(KeyState state)
     {
         var access = state.Begin(isReadOnly: true);
@@ -77,11 +77,11 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, Ti
         var access = state!.Begin(isReadOnly);
         try
         {
-            var kept = (IState<TopicState>)access;
+            var topicState = (IState<TopicState>)access;
             if (isReadOnly)
             {
                 var maxWait = request.Payload.Span.StartsWith(Listen) ? request.TimeLeft / 2 : TimeSpan.Zero;
-                return ListenAsync(message, kept.Value, maxWait, cancellation);
+                return ListenAsync(message, topicState.Value, maxWait, cancellation);
             }
 
             return new(Apply(key, [(Encoding.UTF8.GetString(name), message)], request.Context, state, access));
@@ -96,7 +96,7 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, Ti
         }
     }
 
-    /// <summary>Sends the nodes that listen to the key's next owner.</summary>
+    /// <summary>Closes the feed, so that listening nodes switch to the key's next owner.</summary>
     public Task StopAsync(Deactivate order)
     {
         _feed.Close();
@@ -138,8 +138,8 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, Ti
     private Reply Apply(
         TopicKey key, ReadOnlySpan<(string, TopicMessage)> calls, RequestContext? context, KeyState state, RequestState access)
     {
-        var kept = (IState<TopicState>)access;
-        var before = kept.Value;
+        var topicState = (IState<TopicState>)access;
+        var before = topicState.Value;
         var (sent, published) = (new List<OutgoingMessage>(), new List<LiveEvent>());
         TopicState? after = null;
         foreach (var (method, message) in calls)
@@ -150,7 +150,7 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, Ti
                 continue; // the page's subscribers belong to another generation of the topic key
             }
 
-            after = Step(key, method, message, Begin(key, current, message), context, sent);
+            after = ApplyMessage(key, method, message, PrepareState(key, current, message), context, sent);
             if (after is null)
             {
                 return Malformed;
@@ -169,11 +169,11 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, Ti
 
         if (after.Number == 0 && !after.HasSubscribers())
         {
-            kept.Clear();
+            topicState.Clear();
         }
         else if (!ReferenceEquals(after, before))
         {
-            kept.Value = after;
+            topicState.Value = after;
         }
 
         Volatile.Write(ref _announced, Math.Min(_announced, before.Number)); // numbers restart after the key has expired
@@ -189,13 +189,13 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, Ti
     }
 
     /// <summary>Returns the state to which a message applies. A page forgets subscribers that its topic's key has lost.</summary>
-    private TopicState Begin(in TopicKey key, TopicState state, in TopicMessage message) =>
+    private TopicState PrepareState(in TopicKey key, TopicState state, in TopicMessage message) =>
         key.Page.Length > 0 ? (state.Since == message.Since ? state : new() { Since = message.Since })
         : state.Since == 0 ? state with { Since = Math.Max(1, clock.GetUtcNow().ToUnixTimeMilliseconds()) }
         : state;
 
     /// <summary>Applies a message, and adds the messages that it causes. Returns null if the message is invalid for this key.</summary>
-    private TopicState? Step(
+    private TopicState? ApplyMessage(
         in TopicKey key, string method, in TopicMessage message, TopicState state, RequestContext? context, List<OutgoingMessage> sent)
     {
         switch (method, message)
@@ -256,7 +256,7 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, Ti
     {
         var subscribers = topics.Subscribers;
         return !subscribers.IsRetired(topic, service)
-            && (!isDurable || outbox.ValidateReceiver(service) is null || subscribers.IsTaken(topic, service));
+            && (!isDurable || outbox.ValidateReceiver(service) is null || subscribers.MayHandle(topic, service));
     }
 
     private void Announce(in TopicKey key, long since, LiveEvent live)
@@ -271,22 +271,23 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, Ti
         }
     }
 
-    private async ValueTask<Reply> ListenAsync(TopicMessage asked, TopicState state, TimeSpan maxWait, CancellationToken cancellation)
+    private async ValueTask<Reply> ListenAsync(
+        TopicMessage position, TopicState state, TimeSpan maxWait, CancellationToken cancellationToken)
     {
         // A listener can be ahead of the key if the numbers have restarted, or if the database was restored.
-        if (asked.Since == state.Since && asked.Number > state.Number)
+        if (position.Since == state.Since && position.Number > state.Number)
         {
             _feed.DropAfter(state.Number); // otherwise the listener would get these events repeatedly
         }
 
         // A new listener starts before events that are committed but not in the feed yet, because it could not fetch them later.
         var announced = Math.Min(Volatile.Read(ref _announced), state.Number);
-        var from = asked.Since != 0 && asked.Since != state.Since ? 0 : Math.Min(asked.Number ?? announced, state.Number);
-        var wait = from == asked.Number && from >= announced ? maxWait : TimeSpan.Zero;
-        var page = await _feed.ReadAsync(state.Since, from, wait, cancellation).ConfigureAwait(false);
+        var from = position.Since != 0 && position.Since != state.Since ? 0 : Math.Min(position.Number ?? announced, state.Number);
+        var wait = from == position.Number && from >= announced ? maxWait : TimeSpan.Zero;
+        var page = await _feed.ReadAsync(state.Since, from, wait, cancellationToken).ConfigureAwait(false);
         if (page is { Events: [] } && page.Since == state.Since && page.From < announced)
         {
-            page = page with { From = announced }; // these events were lost with an earlier owner, or have made room for others
+            page = page with { From = announced }; // these events were lost with an earlier owner, or were evicted by newer events
         }
 
         return page is null

@@ -12,13 +12,13 @@ internal sealed class CommitCounts
     private readonly ConcurrentDictionary<string, long[]> _services = new(); // by outcome
     private readonly ConcurrentDictionary<string, long> _sharingCalls = new();
 
-    /// <summary>Measures how long commits take; null for nothing.</summary>
+    /// <summary>Measures how long commits take; null to record nothing.</summary>
     public Histogram<double>? Durations { get; set; }
 
-    /// <summary>Measures the size of commits; null for nothing.</summary>
+    /// <summary>Measures the size of commits; null to record nothing.</summary>
     public Histogram<long>? Sizes { get; set; }
 
-    /// <summary>What was counted.</summary>
+    /// <summary>The number of commits, by service and outcome.</summary>
     public IEnumerable<(string Service, CommitOutcome Outcome, long Count)> All => _services.SelectMany(service =>
         Enum.GetValues<CommitOutcome>().Select(outcome => (service.Key, outcome, Volatile.Read(ref service.Value[(int)outcome]))));
 
@@ -28,10 +28,10 @@ internal sealed class CommitCounts
     public void AddShared(string service, int calls) =>
         _sharingCalls.AddOrUpdate(service, static (_, calls) => calls, static (_, before, calls) => before + calls, (long)calls);
 
-    public void Add(string service, CommitOutcome outcome, TimeSpan took, int bytes)
+    public void Add(string service, CommitOutcome outcome, TimeSpan duration, int bytes)
     {
         Interlocked.Increment(ref _services.GetOrAdd(service, _ => new long[Outcomes])[(int)outcome]);
-        Durations?.Record(took.TotalSeconds);
+        Durations?.Record(duration.TotalSeconds);
         Sizes?.Record(bytes);
     }
 }

@@ -3,8 +3,8 @@ using Mesh.Storage;
 namespace Mesh.Persistence;
 
 /// <summary>
-/// Answers whether a key's state in memory is current. With seeds, the node's lease does (<see cref="LeaseAuthority"/>). With
-/// <c>mesh.cluster.postgres</c>, only the database does (<see cref="DatabaseAuthority"/>). Thread-safe.
+/// Answers whether a key's state in memory is current. With seeds, the node's lease decides (<see cref="LeaseAuthority"/>). With
+/// <c>mesh.cluster.postgres</c>, only the database decides (<see cref="DatabaseAuthority"/>). Thread-safe.
 /// </summary>
 internal interface IStateAuthority
 {
@@ -14,7 +14,7 @@ internal interface IStateAuthority
     /// </summary>
     bool TrustsLease { get; }
 
-    /// <summary>Returns whether a key's row has a claim and a version.</summary>
+    /// <summary>Returns whether a key's row has the given claim and version.</summary>
     /// <exception cref="StoreUnavailableException">The store gave no reliable answer in time.</exception>
     Task<bool> IsCurrentAsync(KeyVersion version, CancellationToken cancellationToken);
 

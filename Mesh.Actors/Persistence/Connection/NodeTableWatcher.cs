@@ -11,7 +11,7 @@ namespace Mesh.Persistence;
 /// <param name="sharing">Receives the listings, and decides how the node treats its keys.</param>
 /// <param name="node">The node's safeguards.</param>
 /// <param name="membership">Describes the node, and receives the listings in replica mode.</param>
-/// <param name="clock">Must run at the pace of the database's clock.</param>
+/// <param name="clock">The clock of the rounds. It must run at the pace of the database's clock.</param>
 internal sealed class NodeTableWatcher(
     INodeTable table, JobMonitor jobs, SharingMonitor sharing, NodeContext node, TableMembership membership, TimeProvider clock) : IAsyncDisposable
 {
@@ -95,7 +95,7 @@ internal sealed class NodeTableWatcher(
             var pause = Interval;
             if (_self is { IsReplica: false } && _listedAt is null)
             {
-                // The table may be missing for good, and each attempt adds an error to the server's log.
+                // The table may be missing permanently, and each attempt adds an error to the server's log.
                 pause = retryInterval;
                 retryInterval = 2 * retryInterval < MaxRetryInterval ? 2 * retryInterval : MaxRetryInterval;
             }
@@ -104,7 +104,10 @@ internal sealed class NodeTableWatcher(
         }
     }
 
-    /// <summary>Ends early when the node gets its row or joins a cluster, because the node serves no key before the next round.</summary>
+    /// <summary>
+    /// Waits for the next round. Ends early when the node gets its row or joins a cluster, because the node serves no key before the next
+    /// round.
+    /// </summary>
     private async Task PauseAsync(TimeSpan pause, CancellationToken stop)
     {
         if (_self?.Cluster is not null)
@@ -169,7 +172,10 @@ internal sealed class NodeTableWatcher(
         sharing.OnWritten(self, _writtenAt);
     }
 
-    /// <summary>Only then does any node need to know which rows are live. A node that is in no cluster is on no side, not even its own.</summary>
+    /// <summary>
+    /// Returns whether a replica's row is on another side of a partition. Only in that case does any node need to know which rows are live.
+    /// A node that is in no cluster counts as being on another side, even for its own row.
+    /// </summary>
     private static bool IsOnOtherSide(NodeRow row, NodeRow self) =>
         self.IsReplica && row.IsReplica && (row.Cluster is null || !IsUnchanged(row, self));
 

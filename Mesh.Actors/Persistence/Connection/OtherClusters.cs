@@ -21,11 +21,16 @@ internal sealed class OtherClusters(NodeRow self, IReadOnlyList<NodeRow> rows)
     /// <summary>Whether another cluster may be running that answers from memory until it notices this node. Replicas never do.</summary>
     public bool MayAnswerFromMemory => Rows.Any(row => row.Age < NodeListing.RecentFor && !row.IsReplica);
 
-    /// <summary>Returns the nodes of other clusters that have written their row since this node wrote its first one, and are not leaving.</summary>
+    /// <summary>
+    /// Returns the nodes of other clusters that have written their row since this node first wrote its own row, and are not leaving.
+    /// </summary>
     public IEnumerable<NodeRow> FindRunningNodes(TimeSpan sinceFirstWrite) =>
         Rows.Where(row => NodeListing.IsLive(row) && row.Age < sinceFirstWrite && !row.IsLeaving);
 
-    /// <summary>Whether another cluster runs the messages and reminders of a service: the one with the most nodes, or else with the oldest node.</summary>
+    /// <summary>
+    /// Whether another cluster runs the messages and reminders of a service. The cluster with the most nodes runs them, and the oldest node
+    /// breaks a tie.
+    /// </summary>
     /// <remarks>Two clusters would count each other's runs of a slow reminder as crashes, and park the reminder.</remarks>
     public bool RunsMailElsewhere(string service)
     {

@@ -3,7 +3,7 @@ using Mesh.Transport;
 
 namespace Mesh.Persistence;
 
-/// <summary>Replaces a database when it is opened. The fault suite registers one, to make the database deliberately wrong.</summary>
+/// <summary>Replaces a database when it is opened. The fault suite registers a decorator to make the database deliberately wrong.</summary>
 internal delegate IStateDatabase DatabaseDecorator(IStateDatabase database);
 
 /// <summary>A store that all nodes of this process share. It stays open while at least one node uses it. Thread-safe.</summary>
@@ -25,7 +25,7 @@ internal sealed class SharedStore
     /// <summary>Opens a store, or joins the nodes that have it open.</summary>
     /// <param name="provider">The store.</param>
     /// <param name="mustExist">Whether to refuse a store that no node has used, instead of creating it.</param>
-    /// <param name="decorator">Null outside of the fault suite.</param>
+    /// <param name="decorator">Replaces the database; null outside of the fault suite.</param>
     /// <param name="dueClock">The clock by which the node sets due times. Nodes that share a store have the same date.</param>
     /// <param name="cancellationToken">Ends the attempts to reach the store.</param>
     /// <exception cref="StoreRefusedException">The store cannot be used.</exception>

@@ -27,7 +27,7 @@ internal sealed class SharingMonitor(StoreSharing sharing, NodeContext node)
 
     private bool _hasStatus;
 
-    // Monotonic times, of rows that have a cluster.
+    // Monotonic times of this node's writes of a row that has a cluster.
     private TimeSpan? _writtenAt;
     private TimeSpan _announcedAt; // the first write, or the first after the row had become too old to count
 

@@ -31,7 +31,9 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
     /// <summary>Whether the store is the default SQLite file.</summary>
     public bool IsDefault => options.IsDefault;
 
-    /// <summary>Equal for all nodes that have this store; null if state is in memory. Set by <see cref="Identify"/>.</summary>
+    /// <summary>
+    /// The store's ID, which is equal for all nodes that have this store; null if state is in memory. Set by <see cref="Identify"/>.
+    /// </summary>
     public string? Id => _identity?.Id;
 
     public bool IsOpen => _shared is not null;
@@ -52,7 +54,7 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
     /// <summary>Describes this node for the node table. If this is null, the node has no row, and does not detect other clusters.</summary>
     public TableMembership? Membership { get; init; }
 
-    /// <summary>Null outside of the fault suite.</summary>
+    /// <summary>Replaces the database when it is opened; null outside of the fault suite.</summary>
     public DatabaseDecorator? Decorator { get; init; }
 
     /// <summary>Determines and returns <see cref="Id"/>.</summary>
@@ -168,7 +170,7 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
         }
     }
 
-    /// <summary>Returns null if the store is open, and otherwise the reason for the failure.</summary>
+    /// <summary>Tries to open the store. Returns null on success, and otherwise the reason for the failure.</summary>
     private async Task<Exception?> TryOpenAsync(IStoreProvider provider, TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -196,7 +198,10 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
         shared.Store.Older.Ask(HasOlderNodes);
     }
 
-    /// <summary>The default directory is named after the cluster's seed, so no other cluster uses it.</summary>
+    /// <summary>
+    /// Starts watching the node table. The default store needs no watcher: its directory is named after the cluster's seed, so no other
+    /// cluster uses it.
+    /// </summary>
     private void WatchForOtherClusters()
     {
         if (IsDefault || Membership is not { } membership || Store.Nodes is not { } table)

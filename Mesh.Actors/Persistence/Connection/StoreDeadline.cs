@@ -7,14 +7,14 @@ namespace Mesh.Persistence;
 /// </summary>
 /// <param name="clock">The clock of the deadline.</param>
 /// <param name="timeLeft">The time to the deadline.</param>
-/// <param name="stopping">Cancelled when the key is to be served elsewhere.</param>
-/// <param name="shared">The deadlines of many requests; null for a timer of its own.</param>
+/// <param name="stopping">Cancelled when the key must move to another node.</param>
+/// <param name="shared">The timers that many requests share; null to use a separate timer.</param>
 internal sealed class StoreDeadline(TimeProvider clock, TimeSpan timeLeft, CancellationToken stopping, SharedDeadlines? shared = null)
     : IDisposable
 {
     private static readonly TimeSpan Margin = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(1);
-    private static readonly TimeSpan Ample = TimeSpan.FromSeconds(1); // then a few milliseconds less do not matter
+    private static readonly TimeSpan MinTimeout = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan SharedTimerThreshold = TimeSpan.FromSeconds(1); // above this, a few milliseconds less do not matter
 
     private readonly TimeSpan _deadline = clock.Monotonic() + timeLeft;
     private CancellationTokenSource? _source;
@@ -24,14 +24,14 @@ internal sealed class StoreDeadline(TimeProvider clock, TimeSpan timeLeft, Cance
     public TimeSpan At => _deadline;
 
     /// <summary>The time to the deadline.</summary>
-    public TimeSpan TimeLeft => AtLeast(Shortest, _deadline - clock.Monotonic());
+    public TimeSpan TimeLeft => AtLeast(MinTimeout, _deadline - clock.Monotonic());
 
-    /// <summary>For work that must finish on this node, even if the key moves.</summary>
-    public CancellationToken Token => shared is not null && TimeLeft > Ample
+    /// <summary>The token for work that must finish on this node, even if the key moves.</summary>
+    public CancellationToken Token => shared is not null && TimeLeft > SharedTimerThreshold
         ? shared.At(_deadline - Margin)
-        : (_source ??= new(AtLeast(Shortest, TimeLeft - Margin), clock)).Token;
+        : (_source ??= new(AtLeast(MinTimeout, TimeLeft - Margin), clock)).Token;
 
-    /// <summary>For work that another node can take over: also cancelled when the key moves.</summary>
+    /// <summary>The token for work that another node can take over. It is also cancelled when the key moves.</summary>
     public CancellationToken OrStopped => (_orStopped ??= CancellationTokenSource.CreateLinkedTokenSource(Token, stopping)).Token;
 
     public void Dispose()
@@ -40,5 +40,5 @@ internal sealed class StoreDeadline(TimeProvider clock, TimeSpan timeLeft, Cance
         _source?.Dispose();
     }
 
-    private static TimeSpan AtLeast(TimeSpan least, TimeSpan time) => time > least ? time : least;
+    private static TimeSpan AtLeast(TimeSpan minimum, TimeSpan time) => time > minimum ? time : minimum;
 }

@@ -10,10 +10,10 @@ namespace Mesh.Persistence;
 /// <param name="node">The node's clock and log.</param>
 internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
 {
-    /// <summary>A store that takes longer for a check may no longer accept writes.</summary>
+    /// <summary>The duration above which a check is slow. A store that takes longer for a check may no longer accept writes.</summary>
     private static readonly TimeSpan SlowCheck = TimeSpan.FromSeconds(2);
 
-    /// <summary>Without further requests, nothing else would clear the error of a request.</summary>
+    /// <summary>How long the error of a request is reported. Without further requests, nothing else would clear the error.</summary>
     private static readonly TimeSpan RequestErrorLifetime = TimeSpan.FromSeconds(30);
 
     private volatile string? _checkError;

@@ -27,7 +27,8 @@ internal sealed class StorePeers(StoreConnection connection, NodeContext node, F
     }
 
     /// <summary>
-    /// Returns an error if a service is offered only by members with another store; otherwise null. They would never see a message.
+    /// Returns an error if a service is offered only by members with another store; otherwise null. Those members would never see a
+    /// message.
     /// </summary>
     public string? ValidateSharedStore(string service) =>
         getView().Services.TryGetValue(service, out var offered) && offered.Members.All(member => member.Store != connection.Id)

@@ -8,7 +8,7 @@ namespace Mesh.Persistence;
 /// <remarks>Counting is expensive, so the probe runs only from the start of a node until the number has stopped growing.</remarks>
 internal sealed class UnlistedNodeProbe(INodeTable table)
 {
-    /// <summary>A running node checks its store every second.</summary>
+    /// <summary>The time between two counts. A running node checks its store every second.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(3);
 
     private (long Checks, TimeSpan At)? _last;

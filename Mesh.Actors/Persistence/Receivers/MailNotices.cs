@@ -7,8 +7,8 @@ namespace Mesh.Persistence;
 internal delegate Task CheckMailbox(DurableKey key);
 
 /// <summary>
-/// Notifies keys of their mail, many at a time and each once. Notifications that overflow or get lost are left to the next round of the
-/// <see cref="MailDelivery.MailSweep"/>. Thread-safe.
+/// Notifies keys of their mail, many keys at a time and without duplicates. Notifications that overflow or get lost are left to the next
+/// round of the <see cref="MailDelivery.MailSweep"/>. Thread-safe.
 /// </summary>
 internal sealed class MailNotices(CheckMailbox checkMailbox)
 {

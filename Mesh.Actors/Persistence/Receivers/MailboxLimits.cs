@@ -4,7 +4,7 @@ using Mesh.Storage;
 
 namespace Mesh.Persistence;
 
-/// <summary>Keeps the mailboxes of keys bounded: sending to a full one is refused. Thread-safe.</summary>
+/// <summary>Keeps the mailboxes of keys bounded: sending to a full mailbox is refused. Thread-safe.</summary>
 /// <remarks>
 /// Counting on each send would cost more than the send. So the mailbox is counted for one message in 64; crowded mailboxes are remembered,
 /// and then counted once a second.
@@ -16,8 +16,8 @@ internal sealed class MailboxLimits(TimeProvider clock)
     public const int ForCalls = 10_000;
 
     /// <summary>
-    /// The mailbox limit for messages that a message or a reminder sends. It is higher, so that two mailboxes which callers have filled
-    /// never deadlock.
+    /// The mailbox limit for messages that a message or a reminder sends. The limit is higher, so that two mailboxes which callers have
+    /// filled never deadlock.
     /// </summary>
     public const int ForMail = 10 * ForCalls;
 
@@ -107,7 +107,7 @@ internal sealed class MailboxLimits(TimeProvider clock)
                 return known.Waiting;
             }
 
-            _crowded[key] = known with { CountedAt = now }; // until this count is done, others use the old one
+            _crowded[key] = known with { CountedAt = now }; // until this count is done, other senders use the previous count
         }
 
         try

@@ -9,7 +9,7 @@ using Mesh.Telemetry;
 namespace Mesh.Persistence;
 
 /// <summary>What the processors of one stored key share: the key, and the steps before and after a method.</summary>
-/// <remarks><see cref="DurableKeyContextFactory"/> creates one for each activation of a key.</remarks>
+/// <remarks><see cref="DurableKeyContextFactory"/> creates a context for each activation of a key.</remarks>
 internal sealed class DurableKeyContext<TState>(
     IKeyRequests service,
     NodeContext node,
@@ -41,10 +41,10 @@ internal sealed class DurableKeyContext<TState>(
 
     public required StoreHealth Health { get; init; }
 
-    /// <summary>Null if the service has no collections.</summary>
+    /// <summary>Lets reads of collections delay commits; null if the service has no collections.</summary>
     public required CommitGate? CommitGate { get; init; }
 
-    /// <summary>Null unless a feature of the service takes part in commits.</summary>
+    /// <summary>The participants of the key's commits; null unless a feature of the service takes part in commits.</summary>
     public required CommitParticipants? Participants { get; init; }
 
     /// <summary>Whether the key's methods can have a transaction on the application's tables.</summary>
@@ -71,7 +71,7 @@ internal sealed class DurableKeyContext<TState>(
         set => _isRunningMethod = value;
     }
 
-    /// <summary>Limits a wait for the store. The deadline shares its timer with those of other keys.</summary>
+    /// <summary>Limits a wait for the store. The deadline shares its timer with the deadlines of other keys.</summary>
     public StoreDeadline CreateDeadline(TimeSpan timeLeft) => new(Clock, timeLeft, Stopping, deadlines);
 
     /// <summary>Returns whether voters have confirmed that the state in memory is current for a request.</summary>

@@ -45,7 +45,7 @@ internal sealed class KeyChanges<T>(
     /// <summary>Reads the committed entries; null if the service has no collections.</summary>
     public StoredEntries? Entries { get; set; }
 
-    /// <summary>Set only for a read-only call.</summary>
+    /// <summary>Reports whether this node still serves the key. Set only for a read-only call.</summary>
     public Services.ServedKey? Served { get; set; }
 
     /// <inheritdoc/>
@@ -124,7 +124,7 @@ internal sealed class KeyChanges<T>(
         set => Metadata = Metadata with { Expiry = value };
     }
 
-    /// <summary>Returns one copy with the changes of a sequence of copies, each of which continues the one before it.</summary>
+    /// <summary>Returns one copy with the changes of a sequence of copies, each of which continues the previous copy.</summary>
     public static KeyChanges<T> Merge(IReadOnlyList<KeyChanges<T>> copies)
     {
         var merged = copies[^1].Continue();

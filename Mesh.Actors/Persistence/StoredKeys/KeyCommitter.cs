@@ -143,7 +143,10 @@ internal sealed class KeyCommitter<TState>(DurableKeyContext<TState> context, Me
         return new(CommitOutcome.Refused, error) { IsMailboxFull = true };
     }
 
-    /// <summary>The commit is not brief, because participants may run the application's code when it has ended.</summary>
+    /// <summary>
+    /// Stores a commit that has participants. The commit is not brief, because participants may run the application's code when it has
+    /// ended.
+    /// </summary>
     private Task<CommitResult> StoreWithParticipantsAsync(
         LoadedState<TState> before, KeyChanges<TState> changes, KeyCommit commit, CancellationToken cancellationToken)
     {

@@ -7,7 +7,7 @@ namespace Mesh.Persistence;
 internal readonly struct KeyExpirer<T>(DurableKeyContext<T> context, WorkingCopySupport support)
     where T : class, new()
 {
-    /// <summary>Zero if keys do not expire.</summary>
+    /// <summary>The service's <c>expire-after</c>; zero if keys do not expire.</summary>
     private TimeSpan ExpireAfter => context.Served.Definition.ExpireAfter;
 
     /// <summary>Restarts the key's expiry period. Called before every commit.</summary>

@@ -18,7 +18,10 @@ internal sealed class StoredEntries(
     KeyVersion version, TimeSpan? timeLeft, NodeContext node, StoreConnection connection, StoreHealth health, SharedDeadlines deadlines)
     : ICommittedEntries
 {
-    /// <summary>During a backlog, a read waits behind those of all other keys that run background work.</summary>
+    /// <summary>
+    /// The time limit of a read in background work. During a backlog, a read waits behind the reads of all other keys that run background
+    /// work.
+    /// </summary>
     private static readonly TimeSpan BackgroundReadTime = TimeSpan.FromSeconds(15);
 
     private readonly TimeSpan? _deadline = node.RequestClock.Monotonic() + timeLeft;
@@ -102,7 +105,8 @@ internal sealed class StoredEntries(
         _deadline is null ? connection.Store.Collections.RunInBackgroundAsync(read, cancellationToken) : read(cancellationToken);
 
     /// <summary>
-    /// The request overlays what it reads with the changes of the earlier calls, so their commit makes no difference to it.
+    /// Returns whether a read has found the request's version, or the version that the earlier calls have committed. The request overlays
+    /// what it reads with the changes of the earlier calls, so their commit makes no difference to it.
     /// </summary>
     private bool IsExpected(RowVersion found) =>
         found.Matches(version)

@@ -16,7 +16,10 @@ internal sealed class WorkingCopySupport(
 {
     public OutboxSettings Outbox => outbox;
 
-    /// <summary>A node of release 1.2 would show metadata as a reminder, so a key gets none while such a node may load it.</summary>
+    /// <summary>
+    /// Returns whether keys of a service may get metadata. A node of release 1.2 would show metadata as a reminder, so a key gets none
+    /// while such a node may load it.
+    /// </summary>
     public bool MayAddMetadata(string service) => versions.AllNodesKnowKeyMetadata(service);
 
     public IReadOnlyList<IndexValue> GetIndexValues<T>(string service, T state)

@@ -23,7 +23,7 @@ internal sealed class ConnectionBudget(Func<int?, int> getLimit)
     private int _running;
     private long _grants;
 
-    /// <summary>The number of places in use, and of all places.</summary>
+    /// <summary>The number of places in use, and the total number of places.</summary>
     public (int Running, int Limit) Count
     {
         get

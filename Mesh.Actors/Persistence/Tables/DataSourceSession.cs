@@ -5,7 +5,9 @@ using Npgsql;
 namespace Mesh.Persistence;
 
 /// <summary>A connection from the application's data source. A scoped service.</summary>
-/// <param name="services">Supplies the data source. It is no constructor parameter, because most applications register none.</param>
+/// <param name="services">
+/// Supplies the data source. The data source is not a constructor parameter, because most applications do not register one.
+/// </param>
 internal sealed class DataSourceSession(IServiceProvider services) : ITableSession, IAsyncDisposable
 {
     private NpgsqlConnection? _connection;

@@ -3,7 +3,9 @@ using Mesh.Storage;
 
 namespace Mesh.Persistence;
 
-/// <summary>The application's way to its tables in one call: a data source or a <c>DbContext</c>. It lives in the call's scope.</summary>
+/// <summary>
+/// The application's access to its tables in one call: a data source or a <c>DbContext</c>. It lives in the call's scope.
+/// </summary>
 internal interface ITableSession
 {
     /// <summary>Whether there are changes that <see cref="SaveAsync"/> would write.</summary>

@@ -9,6 +9,8 @@ internal sealed class SharedConnections
 
     public bool IsAllowed(string service) => !_excluded.ContainsKey(service);
 
-    /// <summary>Called when a method has started a statement during such a read. A connection runs one statement at a time.</summary>
+    /// <summary>
+    /// Excludes a service whose method has started a statement during a read of a collection. A connection runs one statement at a time.
+    /// </summary>
     public void Exclude(string service) => _excluded[service] = true;
 }

@@ -12,7 +12,10 @@ internal sealed class TableFeature : IKeyFeature
 
     public IEnumerable<ParameterBinding> Bindings => [new(typeof(IMeshTransaction), ServiceNeeds.Tables, Bind)];
 
-    /// <summary>Without its feature, <c>IMeshDb</c> would only be reported as a service that the container lacks.</summary>
+    /// <summary>
+    /// Reports an <c>IMeshDb</c> whose context was not added to Mesh. Otherwise it would only be reported as a service that the container
+    /// lacks.
+    /// </summary>
     public IEnumerable<string> Validate(ServiceParameters service) => service.All.Any(parameter => IsMeshDb(parameter.ParameterType))
         ? []
         : service.Class.GetConstructors()

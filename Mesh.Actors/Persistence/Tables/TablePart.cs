@@ -49,7 +49,10 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// <summary>The services of the call's scope.</summary>
     public IServiceProvider Services => _scope.Services;
 
-    /// <summary>An activation hook shares its commit with a method, and a commit has only one transaction.</summary>
+    /// <summary>
+    /// Whether the call may write tables. A hook may not, because an activation hook shares its commit with a method, and a commit has only
+    /// one transaction.
+    /// </summary>
     public bool CanWrite => !_work.Access.IsReadOnly && _kind != MeshCallKind.Hook;
 
     public DurableKey Key => new(_work.Contract.Name, _work.Key);
@@ -64,7 +67,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     public static TablePart? FindOwner(DbTransaction? transaction) =>
         RunningCall.Own?.Part is TablePart { _hasEnded: false, _transaction: { } own } part && own.Transaction == transaction ? part : null;
 
-    /// <summary>Requires <see cref="ServiceNeeds.Tables"/>.</summary>
+    /// <summary>Returns the call's part, and creates it on first use. Requires <see cref="ServiceNeeds.Tables"/>.</summary>
     public static TablePart Get(in MethodContext call)
     {
         var kind = call.Kind;
@@ -107,7 +110,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         return await beginning.ConfigureAwait(false);
     }
 
-    /// <summary>Notes messages that an outbox has inserted in the transaction.</summary>
+    /// <summary>Records messages that an outbox has inserted in the transaction.</summary>
     public void OnInserted(IEnumerable<OutgoingMessage> messages) => _inserted.AddRange(messages);
 
     /// <inheritdoc cref="UnitOfWork.MarkSends"/>
@@ -119,7 +122,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// <summary>Returns the exception for a misuse. The call then stores nothing, even if the method catches the exception.</summary>
     public Exception Refuse(string message, Exception? cause = null) => Fail(new InvalidOperationException(message, cause));
 
-    /// <summary>Notes an error of the call's connection, so that the method cannot turn a deadlock into a stored refusal.</summary>
+    /// <summary>Records an error of the call's connection, so that the method cannot turn a deadlock into a stored refusal.</summary>
     public void OnDatabaseError(Exception exception)
     {
         if (!_hasEnded && ApplicationErrors.IsTransient(exception))
@@ -144,7 +147,9 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         }
     }
 
-    /// <summary>Notes that the call's connection could not be opened. An unreachable server or a full pool uses no attempt.</summary>
+    /// <summary>
+    /// Records that the call's connection could not be opened. An unreachable server or a full pool does not count as an attempt.
+    /// </summary>
     public void OnOpenFailed(Exception exception)
     {
         if (!_hasEnded && exception is DbException { IsTransient: true })
@@ -334,11 +339,17 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         _ => null,
     };
 
-    /// <summary>If the method's own statement has made Npgsql close the connection, the method has failed like any other.</summary>
+    /// <summary>
+    /// Fails the call after its connection was lost. If the method's own statement has made Npgsql close the connection, this counts as an
+    /// ordinary failure of the method.
+    /// </summary>
     private Exception OnConnectionLost(Exception? cause) =>
         cause is not null && ApplicationErrors.IsCausedByStatement(cause) ? Fail(cause) : RollBack(cause);
 
-    /// <summary>A method may read a collection and run SQL concurrently. It then runs again with two connections, and uses no attempt.</summary>
+    /// <summary>
+    /// Detects that a method has read a collection and run SQL concurrently on one connection. The method then runs again with two
+    /// connections, and the failed run does not count as an attempt.
+    /// </summary>
     private void CheckForCollision(Exception exception)
     {
         if (_borrowed is { WasUsed: true } && ApplicationErrors.Find<NpgsqlOperationInProgressException>(exception) is not null)
@@ -360,7 +371,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
             $"Failed to use the tables for {_work.Contract.Name}/{_work.Key}: {reason}. Nothing was stored.", cause));
     }
 
-    /// <summary>Returns the call's first failure, because later ones are its consequences.</summary>
+    /// <summary>Records a failure. Returns the call's first failure, because later failures are its consequences.</summary>
     private Exception Fail(Exception failure) => Interlocked.CompareExchange(ref _failure, failure, null) ?? failure;
 
     /// <summary>Rolls back unless the transaction is committed, and returns the connection to its pool.</summary>

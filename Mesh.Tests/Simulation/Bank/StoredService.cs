@@ -30,7 +30,7 @@ internal sealed record StoredService(string Name, Type Host, Func<TestKeys, Acti
     [
         NodeRoles.DurablePrefix + Name,
         NodeRoles.MailPrefix + Name,
-        .. Typed is null ? [] : Subscription.Of(Typed.Contract).Select(subscription => subscription.ToRole()),
+        .. Typed is null ? [] : Subscription.FromContract(Typed.Contract).Select(subscription => subscription.ToRole()),
     ];
 
     public static StoredService Of<TContract, TService, TState>()

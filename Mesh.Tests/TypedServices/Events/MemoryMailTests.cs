@@ -70,43 +70,45 @@ public sealed class MemoryMailTests
     [Fact]
     public void AKeyIsHeldUpOnlyByWhatWaitsForLaterStages()
     {
-        var (topic, page, subscriber) = (StageOf(News), StageOf(News.Next(1)), MemoryMail.StageOf(Anna));
+        var (topic, page, subscriber) = (StageOf(News), StageOf(News.Next(1)), MemoryMail.GetStage(Anna));
         var much = new byte[MemoryMail.MaxBytes];
 
         _mail.Add([new(News.Next(1).ToDurable(), TopicMessage.Forward, much)]);
-        Assert.Equal([false, true, false], new[] { subscriber, topic, page }.Select(stage => _mail.FaultOf(stage, false) is not null));
+        Assert.Equal(
+            [false, true, false], new[] { subscriber, topic, page }.Select(stage => _mail.CheckCapacity(stage, false) is not null));
 
         _mail.Add([new(News.ToDurable(), TopicMessage.Publish, much)]);
-        Assert.NotNull(_mail.FaultOf(subscriber, isForEvent: false));
-        Assert.Null(_mail.FaultOf(subscriber, isForEvent: true));
+        Assert.NotNull(_mail.CheckCapacity(subscriber, isForEvent: false));
+        Assert.Null(_mail.CheckCapacity(subscriber, isForEvent: true));
 
-        static int StageOf(TopicKey key) => MemoryMail.StageOf(key.ToDurable());
+        static int StageOf(TopicKey key) => MemoryMail.GetStage(key.ToDurable());
     }
 
     [Fact]
     public async Task ASubscriberThatStaysOverloadedCountsAsOneThatFails()
     {
-        var topic = MemoryMail.StageOf(News.ToDurable());
+        var topic = MemoryMail.GetStage(News.ToDurable());
         _mail.Add([new(Anna, "one", []), new(Anna, "much", new byte[MemoryMail.MaxBytes])]);
 
         for (var tries = 0; tries < 200; tries++)
         {
-            Assert.NotNull(_mail.FaultOf(topic, isForEvent: false));
+            Assert.NotNull(_mail.CheckCapacity(topic, isForEvent: false));
             await AnswerAsync("one", Outcome.Rejected, Reason.Overloaded);
         }
 
-        await Eventually.Async(() => _mail.FaultOf(topic, isForEvent: false) is null, () => "the topic is held up", TimeSpan.FromSeconds(20));
+        await Eventually.Async(
+            () => _mail.CheckCapacity(topic, isForEvent: false) is null, () => "the topic is held up", TimeSpan.FromSeconds(20));
     }
 
     [Fact]
     public async Task ASubscriberThatFailsHoldsUpNobodyAndLosesWhatIsTooMuch()
     {
-        var topic = MemoryMail.StageOf(News.ToDurable());
+        var topic = MemoryMail.GetStage(News.ToDurable());
         _mail.Add([new(Anna, "one", []), new(Anna, "much", new byte[MemoryMail.MaxBytes])]);
-        Assert.NotNull(_mail.FaultOf(topic, isForEvent: false));
+        Assert.NotNull(_mail.CheckCapacity(topic, isForEvent: false));
 
         await AnswerAsync("one", Outcome.HandlerFailed, Reason.HandlerThrew);
-        await Eventually.Async(() => _mail.FaultOf(topic, isForEvent: false) is null, () => "the topic is held up", Patience);
+        await Eventually.Async(() => _mail.CheckCapacity(topic, isForEvent: false) is null, () => "the topic is held up", Patience);
         _mail.Add([new(Anna, "lost", [])]);
 
         await AnswerAsync("one", Outcome.Replied, Reason.None);

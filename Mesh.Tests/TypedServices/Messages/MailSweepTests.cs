@@ -96,7 +96,8 @@ public sealed class MailSweepTests : IAsyncLifetime
     [InlineData("node3", 10)]
     [InlineData("node9", null)] // it is not there
     public void TheFurtherBehindANodeIsTheLaterIsTheWorkThatItDoes(string node, int? seconds) =>
-        Assert.Equal(seconds, SweepRules.LateFor("account", node, ViewOf(Member("node3"), Member("node1"), Member("node2")))?.TotalSeconds);
+        Assert.Equal(
+            seconds, SweepRules.GetMinOverdue("account", node, ViewOf(Member("node3"), Member("node1"), Member("node2")))?.TotalSeconds);
 
     /// <summary>It has lost the store, for example.</summary>
     [Fact]

@@ -85,14 +85,17 @@ internal sealed class ClusterNodes(NodeFactory factory, ClusterWaits waits, Mesh
         }
     }
 
-    /// <summary>Nodes block threads while they start. Above its minimum, the thread pool adds only one or two a second.</summary>
+    /// <summary>
+    /// Raises the thread pool's minimum. Nodes block threads while they start, and above its minimum the pool adds only one or two threads
+    /// a second.
+    /// </summary>
     private static void RaiseMinThreads()
     {
         ThreadPool.GetMinThreads(out var workers, out var completions);
         ThreadPool.SetMinThreads(Math.Max(workers, MinThreads), completions);
     }
 
-    /// <summary>The client's node has no store, so a running node stores its durable messages.</summary>
+    /// <summary>Returns the sender of a running node, which stores the client's durable messages. The client's node has no store.</summary>
     private InboxSender GetSender() => Running is [var first, ..]
         ? first.Services.GetRequiredService<InboxSender>()
         : throw new InvalidOperationException("Cannot send durable messages, because no node is running. Call StartNode first.");

@@ -83,7 +83,10 @@ internal sealed class ClusterWaits : IDisposable
         }
     }
 
-    /// <summary>A node's thread may still be firing the timers of the last advance, with no work queued between two of them.</summary>
+    /// <summary>
+    /// Waits for timers, and then for work. A node's thread may still be firing the timers of the last advance, with no work queued between
+    /// two timers.
+    /// </summary>
     private bool WaitUntilSettled() =>
         SpinWait.SpinUntil(() => _testTime is not { IsSettingTimer: true }, _timeout) && _work.WaitUntilQuiet(_timeout);
 

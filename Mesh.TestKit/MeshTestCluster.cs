@@ -35,7 +35,7 @@ namespace Mesh;
 [SuppressMessage("Naming", "CA1716", Justification = "Get is a keyword of Visual Basic only inside of properties.")]
 public sealed class MeshTestCluster : IAsyncDisposable
 {
-    /// <summary>Long enough for nodes to suspect a peer, but too short for the cluster to remove a member.</summary>
+    /// <summary>A time that is long enough for nodes to suspect a peer, but too short for the cluster to remove a member.</summary>
     private static readonly TimeSpan PartitionDetectionTime = TimeSpan.FromSeconds(2);
 
     private readonly MeshTestOptions _options;

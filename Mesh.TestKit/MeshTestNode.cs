@@ -45,7 +45,7 @@ public sealed class MeshTestNode
 
     internal MeshRuntime Runtime => Services.GetRequiredService<MeshRuntime>();
 
-    /// <summary>Whether events wait in its memory, since there is no store.</summary>
+    /// <summary>Whether undelivered events wait in the node's memory instead of in a store.</summary>
     internal bool HasEventsInMemory =>
         _hasEnded == 0 && _topics is { Mail.IsEmpty: false } or { Transient.HasUnsentEvents: true };
 
@@ -85,10 +85,10 @@ public sealed class MeshTestNode
         Disconnect();
     }
 
-    /// <summary>Finishes the requests that run, and lets the actors of keys save their state.</summary>
+    /// <summary>Finishes the running requests, and lets keyed actors save their state.</summary>
     internal Task DrainAsync() => _hasEnded == 0 ? Runtime.ManagedNode.Drain.RunAsync("asked to stop") : Task.CompletedTask;
 
-    /// <summary>Stops the node as SIGTERM does. The cluster's time must pass meanwhile.</summary>
+    /// <summary>Stops the node as SIGTERM does. The caller must advance the cluster clock meanwhile.</summary>
     internal async Task StopAsync()
     {
         if (Interlocked.Exchange(ref _hasEnded, 1) == 0)

@@ -11,28 +11,32 @@ namespace Mesh.Hosting;
 
 /// <summary>The configuration of a node's actor system.</summary>
 /// <remarks>
-/// Needed before the host starts anything if the constructor of a hosted service takes the actor system: the host constructs all of them first.
+/// The host constructs all hosted services before it starts any. If one of those constructors takes the actor system, this configuration is
+/// therefore needed before anything has started.
 /// </remarks>
 internal sealed class ActorSystemSettings(
     MeshRuntime runtime, Deployment deployment, IServiceProvider provider, NodeSubstitutes? substitutes = null)
 {
-    /// <summary>No network, and none of the files that a running node may have open.</summary>
+    /// <summary>Settings that disable the network, and avoid the files that a running node may have open.</summary>
     private static readonly string Closed = $"""
         akka.remote.dot-netty.tcp.transport-class = "{typeof(ClosedTransport).FullName}, Mesh.Actors"
         akka.cluster.distributed-data.durable.keys = []
         akka.coordinated-shutdown.run-by-actor-system-terminate = off # there is no cluster to leave
         """;
 
-    /// <summary>Whether the node is only checked, beside one that may run. Its services find the cluster extension and its tools all the same.</summary>
+    /// <summary>
+    /// Whether the node is only being checked, possibly beside a running node. Its services can still use the cluster extension and the
+    /// cluster tools.
+    /// </summary>
     public bool IsClosed { get; set; }
 
-    /// <exception cref="MeshConfigurationException">A port can't be used, or the store of typed services.</exception>
+    /// <exception cref="MeshConfigurationException">A port or the store of typed services cannot be used.</exception>
     public Config Build()
     {
         var dataPort = IsClosed ? 1 : provider.GetRequiredService<DataPlaneSocket>().EndPoint.Port;
         var options = runtime.Options with
         {
-            StoreId = IsClosed ? null : EnterStore(),
+            StoreId = IsClosed ? null : IdentifyStore(),
             ApplicationName = provider.GetService<IHostEnvironment>()?.ApplicationName,
         };
         var config = AkkaConfig.Build(options, runtime.Services.All.Select(host => host.Definition.Name), dataPort, deployment.Hocon);
@@ -47,7 +51,7 @@ internal sealed class ActorSystemSettings(
         return MergedConfig.Create(ConfigurationFactory.ParseString(string.Join('\n', changes)), config);
     }
 
-    private string? EnterStore()
+    private string? IdentifyStore()
     {
         var store = provider.GetRequiredService<StoreConnection>();
         try

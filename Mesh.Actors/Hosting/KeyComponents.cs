@@ -15,6 +15,7 @@ namespace Mesh.Hosting;
 internal static class KeyComponents
 {
     /// <summary>
+    /// Adds the components to a container.
     /// The container must also have a <see cref="NodeContext"/>, <see cref="KeySettings"/>, <see cref="StoreConnection"/>,
     /// <see cref="MailNotices"/>, <see cref="CrashPolicy"/>, <see cref="CallPipeline"/>, <see cref="EventTypeCheck"/>,
     /// <see cref="TopicCounts"/> and <see cref="TransientPublisher"/>.

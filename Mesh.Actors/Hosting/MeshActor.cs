@@ -52,7 +52,7 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
         Timers.StartPeriodicTimer("alarms", PollAlarms.Instance, AlarmInterval);
         _runtime.Node.Alarms.Observe(AlarmPublisher("raised"));
         var services = Context.ActorOf(
-            ActorProps.Create(() => new ServicesActor(_runtime.Services, _runtime.HandlerFactoryOf, () => _runtime.View)), "services");
+            ActorProps.Create(() => new ServicesActor(_runtime.Services, _runtime.CreateHandlerFactory, () => _runtime.View)), "services");
         _router = Context.ActorOf(
             ActorProps.Create(() => new RouterActor(
                 _runtime.Router, _runtime.Routes, _runtime.Plane, _runtime.LinkFactory, _runtime.Links, () => _runtime.View)),

@@ -8,15 +8,15 @@ namespace Mesh;
 /// <summary>Adds the health checks of a Mesh node to ASP.NET Core health checks.</summary>
 public static class MeshHealthChecks
 {
-    /// <summary>The name and the tag of the check whether the node accepts requests.</summary>
+    /// <summary>The name of the check that reports whether the node accepts requests.</summary>
     private const string Readiness = "mesh";
     private const string ReadyTag = "ready";
 
-    /// <summary>The name and the tag of the check whether the process should go on.</summary>
+    /// <summary>The name of the check that reports whether the process should keep running.</summary>
     private const string Liveness = "mesh-live";
     private const string LiveTag = "live";
 
-    /// <summary>The name and the tag of the check whether the state of typed services can be stored.</summary>
+    /// <summary>The name of the check that reports whether the state of typed services can be stored.</summary>
     private const string Storage = "mesh-state";
     private const string StateTag = "state";
 
@@ -40,12 +40,12 @@ public static class MeshHealthChecks
         ArgumentNullException.ThrowIfNull(builder);
 
         return builder
-            .Add(new(Readiness, provider => new Check(() => ReadyOf(provider.GetRequiredService<IMeshState>())), null, [ReadyTag]))
-            .Add(new(Liveness, provider => new Check(() => LiveOf(provider.GetRequiredService<MeshRuntime>())), null, [LiveTag]))
+            .Add(new(Readiness, provider => new Check(() => CheckReadiness(provider.GetRequiredService<IMeshState>())), null, [ReadyTag]))
+            .Add(new(Liveness, provider => new Check(() => CheckLiveness(provider.GetRequiredService<MeshRuntime>())), null, [LiveTag]))
             .Add(new(Storage, provider => new Check(() => CheckStore(provider)), null, [StateTag]));
     }
 
-    private static HealthCheckResult ReadyOf(IMeshState state)
+    private static HealthCheckResult CheckReadiness(IMeshState state)
     {
         var readiness = state.Readiness;
         var data = readiness.Checks.ToDictionary(check => check.Name, object (check) => check.Reason ?? check.Warning ?? "ok");
@@ -55,7 +55,7 @@ public static class MeshHealthChecks
                 $"{state.NodeName} is not ready to accept requests: {string.Join(' ', readiness.Faults)}", data: data);
     }
 
-    private static HealthCheckResult LiveOf(MeshRuntime runtime) => runtime.Lifecycle.HasEnded
+    private static HealthCheckResult CheckLiveness(MeshRuntime runtime) => runtime.Lifecycle.HasEnded
         ? HealthCheckResult.Unhealthy($"{runtime.Node.Name} has exited{(runtime.Lifecycle.Ending is { } end ? $": {end.Why}" : ".")}")
         : HealthCheckResult.Healthy();
 
@@ -63,13 +63,13 @@ public static class MeshHealthChecks
         CheckStore(provider.GetRequiredService<StoreConnection>(), provider.GetRequiredService<StoreHealth>());
 
     private static HealthCheckResult CheckStore(StoreConnection connection, StoreHealth health) =>
-        (connection.WaitReason ?? health.CheckError ?? health.RequestError) is { } trouble
-        ? HealthCheckResult.Degraded($"The state of typed services cannot be loaded or stored: {trouble}")
+        (connection.WaitReason ?? health.CheckError ?? health.RequestError) is { } error
+        ? HealthCheckResult.Degraded($"The state of typed services cannot be loaded or stored: {error}")
         : HealthCheckResult.Healthy();
 
-    private sealed class Check(Func<HealthCheckResult> judge) : IHealthCheck
+    private sealed class Check(Func<HealthCheckResult> evaluate) : IHealthCheck
     {
         public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-            Task.FromResult(judge());
+            Task.FromResult(evaluate());
     }
 }

@@ -110,8 +110,8 @@ public static class MeshHosting
         ImmutableArray<string> unfit =
         [
             .. options.Services.SelectMany(service => ServiceDefinitionReader.FaultsOf(service, options.Json)),
-            .. options.MissingStores(builder.Typed),
-            .. options.TopicFaults(builder.Typed),
+            .. options.ValidateStores(builder.Typed),
+            .. options.ValidateTopics(builder.Typed),
             .. options.ValidateTransientTopics(),
             .. ReplicaHosting.ValidateServices(options, builder.HasSeedsOfTest, safeguards),
         ];

@@ -30,7 +30,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     private static readonly TimeSpan BusyTick = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan IdleTick = TimeSpan.FromMilliseconds(500);
 
-    private const int SweepEvery = 5; // ticks
+    private const int TicksPerSweep = 5;
     private const int TicksUntilIdle = 100;
 
     private readonly IServiceProvider _provider;
@@ -53,13 +53,13 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         _provider = provider;
         Node = new NodeContext(options.Node.Name, clock, logs.CreateLogger("Mesh"), safeguards)
         {
-            Seed = SeedOf(options.Node),
+            Seed = ComputeSeed(options.Node),
             RequestClock = requestClock,
         };
         var random = new Random((int)Node.Seed);
         _running = new RunningRequests(requestClock, options.Requests.MaxDeadline);
         Services = new ServiceHosts(
-            options.Services.Where(service => service.Type is not null).Select(service => HostOf(service, substitutes?.Pool)),
+            options.Services.Where(service => service.Type is not null).Select(service => CreateHost(service, substitutes?.Pool)),
             _running,
             safeguards.IsOn(Safeguard.Deduplication) ? new Deduplicator(requestClock, options.Dedup, _running) : null)
         {
@@ -113,7 +113,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Features = NodeFeatures.Of(ManagedNode, options, provider);
         State.FeatureChecks = () => Features.Select(feature => feature.Readiness).OfType<ReadinessCheck>();
         Queries = new NodeQueryHandler(
-            clock, LocalNodeQueries.Of(ManagedNode, Certificates, provider.GetRequiredService<Audit>, DescribeStore, options.Json));
+            clock,
+            LocalNodeQueries.Create(ManagedNode, GetCertificates, provider.GetRequiredService<Audit>, DescribeStore, options.Json));
         Plane.Batches.ChecksItself = true;
         Plane.States.NodeReceived += OnPeerState;
         Plane.OnRemoved = why => End(ExitCode.Removed, $"{why}. The node must be restarted to join the cluster again.");
@@ -131,10 +132,10 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
 
     public DataPlane Plane { get; }
 
-    /// <summary>What the node knows from the node table; null unless it runs in replica mode.</summary>
+    /// <summary>The node's view of the node table; null unless the node runs in replica mode.</summary>
     public NodeDirectory? Directory { get; }
 
-    /// <summary>What decides which side of a network partition keeps running.</summary>
+    /// <summary>The setup of the resolver that decides which side of a network partition keeps running.</summary>
     public Setup DowningSetup => Directory is null ? new VoterSetup(Plane.Leases.Voters) : new ReplicaSetup(Directory, Node);
 
     public PeerLinks Links { get; } = new();
@@ -145,7 +146,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
 
     public RouteTableBuilder Routes { get; }
 
-    /// <summary>This node as a candidate of its own routes.</summary>
+    /// <summary>The peer that represents this node in its own routes.</summary>
     public IPeer Self { get; }
 
     /// <summary>The load of each node for each service, as this node measures it.</summary>
@@ -158,7 +159,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     /// <summary>The parts that operators inspect and control.</summary>
     public ManagedNode ManagedNode { get; }
 
-    /// <summary>The voters, as this node has agreed to them.</summary>
+    /// <summary>The set of voters that this node has accepted.</summary>
     public VoterRegister Voters { get; }
 
     /// <summary>Answers the queries of other nodes.</summary>
@@ -188,15 +189,15 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     public bool IsSuspect(MeshMember member) =>
         Links.All.TryGetValue(member.Identity, out var link) && (!link.EnsureMonitored() || link.IsSuspect);
 
-    /// <summary>Called when the actor system runs: gives this node its incarnation, and allows it to end.</summary>
+    /// <summary>Sets this node's incarnation, and enables its shutdown. Called when the actor system has started.</summary>
     public void Identify(ActorSystem system)
     {
         Lifecycle.Start(system);
-        LinkAwareFailureDetector.UseLinks(system.EventStream, SilenceOf, IsToleratedDispute);
+        LinkAwareFailureDetector.UseLinks(system.EventStream, GetSilenceDuration, IsToleratedDispute);
         Identify(Cluster.Get(system).SelfUniqueAddress.Uid);
     }
 
-    /// <summary>Gives this node its incarnation.</summary>
+    /// <summary>Sets this node's incarnation.</summary>
     public void Identify(int incarnation)
     {
         var identity = new NodeIdentity(Node.Name, incarnation);
@@ -221,7 +222,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         }
     }
 
-    /// <summary>Sets the cluster that this node is in or joins. From then on it answers hellos.</summary>
+    /// <summary>Sets the cluster that this node is in or joins. The node then answers the handshakes of its peers.</summary>
     public void Enter(ClusterId cluster)
     {
         var (identity, shared) = (State.Identity, XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(Options.Shared)));
@@ -254,16 +255,16 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     public void End(int exitCode, string why) => Lifecycle.End(exitCode, why);
 
     /// <summary>Creates the props of a service's keyed actors, whose constructor gets its parameters from the service provider.</summary>
-    public Props PropsOf(ServiceDefinition service) =>
+    public Props CreateProps(ServiceDefinition service) =>
         KeyedMailbox.Use(
             Props.CreateBy(ActorStates.CreateProducer(service, _provider)).WithDispatcher(DirectExecutorConfigurator.Dispatcher));
 
     /// <summary>Creates the factory for the key handlers of a service.</summary>
-    public IKeyHandlerFactory HandlerFactoryOf(ServiceDefinition service)
+    public IKeyHandlerFactory CreateHandlerFactory(ServiceDefinition service)
     {
         if (!service.Type!.IsAssignableTo(typeof(IKeyedService)))
         {
-            return ActorStates.CreateHandlerFactory(service, PropsOf(service), _provider);
+            return ActorStates.CreateHandlerFactory(service, CreateProps(service), _provider);
         }
 
         var keys = _provider.GetRequiredService<StatefulKeys>();
@@ -282,9 +283,9 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     private bool IsAbsent(NodeIdentity peer) =>
         Node.Safeguards.IsOn(Safeguard.StandInWhenAbsent) && (Links.IsAbsent(peer) ?? Plane.Leases.Removed.Contains(peer));
 
-    private IEnumerable<CertificateExpiry> Certificates() => _provider.GetService<CertificateInventory>()?.Certificates ?? [];
+    private IEnumerable<CertificateExpiry> GetCertificates() => _provider.GetService<CertificateInventory>()?.Certificates ?? [];
 
-    private TimeSpan? SilenceOf(string address) =>
+    private TimeSpan? GetSilenceDuration(string address) =>
         Links.Active.FirstOrDefault(link => link.Member.Address.ToString() == address)?.HeardAt is { } heard
             ? Node.Clock.Monotonic() - heard
             : null;
@@ -295,7 +296,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     private bool Tick()
     {
         Router.EndOverdue();
-        if (!Node.Busy.IsBusy || Interlocked.Increment(ref _ticks) % SweepEvery == 0)
+        if (!Node.Busy.IsBusy || Interlocked.Increment(ref _ticks) % TicksPerSweep == 0)
         {
             Services.Sweep(Node.RequestClock.Monotonic());
         }
@@ -324,23 +325,23 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
 
         if (state.Voters?.Voters.IsNewerThan(Voters.Voters) == true)
         {
-            _ = Task.Run(() => Voters.Learn(state)); // it writes to the disk, and this thread reads a connection
+            _ = Task.Run(() => Voters.Learn(state)); // Learn writes to disk, and this thread reads a connection
         }
     }
 
-    private ServiceHost HostOf(ServiceDefinition service, Action<IThreadPoolWorkItem>? pool) =>
+    private ServiceHost CreateHost(ServiceDefinition service, Action<IThreadPoolWorkItem>? pool) =>
         service.IsKeyed
             ? new KeyedHost(service, Options.Requests.MaxPayloadBytes, Node.RequestClock, _running)
             {
                 Node = Node.Name,
                 Log = Node.ThrottledLog,
                 Pool = pool,
-                KeyedServices = Math.Max(1, Options.Services.Count(one => one.IsKeyed)),
+                KeyedServices = Math.Max(1, Options.Services.Count(other => other.IsKeyed)),
                 AnswerWithoutActivation = service.IsDurable ? KeyCalls.AnswerWithoutActivation : null,
             }
             : new HandlerHost(
                 service,
-                handler: null, // set by ServiceFactory: its constructor may need this runtime
+                handler: null, // set by ServiceFactory, because the handler's constructor may need this runtime
                 Options.Requests.MaxPayloadBytes,
                 Node.RequestClock,
                 Node.Log,
@@ -348,12 +349,12 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             {
                 Node = Node.Name,
                 Mailboxes = service.Mailboxes is { } keys
-                    ? new((KeyedHost)HostOf(keys, pool), static payload => KeyCalls.Classify(payload.Span) is not null)
+                    ? new((KeyedHost)CreateHost(keys, pool), static payload => KeyCalls.Classify(payload.Span) is not null)
                     : null,
             };
 
-    /// <summary>The seed of random choices: different for each node, and the same when a node runs again.</summary>
-    private static ulong SeedOf(NodeOptions node) => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes($"{node.Name}:{node.Port}"));
+    /// <summary>Returns the random seed, which differs between nodes, and stays the same when a node restarts.</summary>
+    private static ulong ComputeSeed(NodeOptions node) => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes($"{node.Name}:{node.Port}"));
 
     private StoreAnswer DescribeStore() =>
         _provider.GetRequiredService<StoreHealth>().MayBeLost ? new(IsLost: true) : new(IsLost: false, TakesWrites: Connection.IsOpen);

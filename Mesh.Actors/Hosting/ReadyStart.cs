@@ -4,7 +4,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Mesh.Hosting;
 
-/// <summary>Lets the start of a host end when its node runs requests and messages, so that a test can begin at once.</summary>
+/// <summary>Delays the host's startup until its node runs requests and messages, so that a test can begin at once.</summary>
 internal sealed class ReadyStart(IMeshState state, StoreConnection connection, StoreHealth health, IHostApplicationLifetime lifetime)
     : IHostedService
 {

@@ -106,7 +106,7 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
     private Task<Exception?> TryActorAsync(ServiceDefinition service)
     {
         var ended = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var props = runtime.PropsOf(service);
+        var props = runtime.CreateProps(service);
         provider.GetRequiredService<ActorSystem>().ActorOf(ActorProps.Create(() => new KeyedActorCheck(props, ended)));
         return ended.Task;
     }

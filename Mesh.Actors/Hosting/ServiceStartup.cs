@@ -15,10 +15,10 @@ namespace Mesh.Hosting;
 
 /// <summary>
 /// Creates this node's services once everything that their constructors may need exists. Only then does the node look for its
-/// cluster, so that it gets no requests before.
+/// cluster, so that no request arrives before the services exist.
 /// </summary>
 /// <remarks>
-/// While their store is away the host starts without them: then the process can say that it lives, and what it waits for.
+/// If the store is unavailable, the host starts without the services. The process can then report that it is alive, and what it waits for.
 /// </remarks>
 internal sealed class ServiceStartup(
     MeshRuntime runtime,
@@ -34,27 +34,29 @@ internal sealed class ServiceStartup(
 
     private readonly TaskCompletionSource<IActorRef> _mesh = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _abandoned = new();
-    private Task _rest = Task.CompletedTask; // of a start that waits for the store
+    private Task _remainingStartup = Task.CompletedTask; // the rest of a startup that waits for the store
     private volatile ServiceFactory? _factory;
 
     /// <summary>The name of the service that is being created; null or empty before the first one.</summary>
     public string? ServiceBeingCreated => _factory?.Current;
 
-    /// <summary>Called when the node's actors run, and its routing actor can be resolved.</summary>
+    /// <summary>Called when the node's actors have started, and its routing actor can be resolved.</summary>
     /// <param name="mesh">The supervisor of the node's actors.</param>
     public void OnActorsStarted(IActorRef mesh) => _mesh.TrySetResult(mesh);
 
-    /// <summary>Called when the node is to stop: it stops waiting for its store and for constructors, and joins no cluster.</summary>
+    /// <summary>
+    /// Cancels the startup of a stopping node. The node stops waiting for its store and for constructors, and joins no cluster.
+    /// </summary>
     public void Abandon() => _abandoned.Cancel();
 
-    /// <exception cref="MeshConfigurationException">Services can't be created; lists the reason for each.</exception>
+    /// <exception cref="MeshConfigurationException">Services cannot be created. The exception lists the reason for each.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         var stop = CancellationTokenSource.CreateLinkedTokenSource(lifetime.ApplicationStopping, _abandoned.Token);
         using var hostGivesUp = cancellationToken.Register(Abandon);
-        var isAwaited = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var start = StartAsync(() => isAwaited.TrySetResult(), stop);
-        if (await Task.WhenAny(start, isAwaited.Task).ConfigureAwait(false) == start)
+        var waitingForStore = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var start = StartAsync(() => waitingForStore.TrySetResult(), stop);
+        if (await Task.WhenAny(start, waitingForStore.Task).ConfigureAwait(false) == start)
         {
             await start.ConfigureAwait(false);
             if (!lifetime.ApplicationStopping.IsCancellationRequested) // a stop is not a failed start
@@ -64,19 +66,19 @@ internal sealed class ServiceStartup(
         }
         else
         {
-            _rest = EndOnFaultAsync(start);
+            _remainingStartup = ExitOnFailureAsync(start);
         }
     }
 
     public Task StopAsync(CancellationToken cancellationToken)
     {
         Abandon();
-        return _rest.WaitAsync(cancellationToken); // nothing opens a store that its node has closed
+        return _remainingStartup.WaitAsync(cancellationToken); // so that the startup cannot open the store after the node has closed it
     }
 
     public void Dispose() => _abandoned.Dispose();
 
-    private async Task StartAsync(Action onAwaited, CancellationTokenSource stop)
+    private async Task StartAsync(Action onWaitingForStore, CancellationTokenSource stop)
     {
         using (stop)
         {
@@ -85,7 +87,7 @@ internal sealed class ServiceStartup(
                 var mesh = await _mesh.Task.WaitAsync(stop.Token).ConfigureAwait(false);
                 if (runtime.Lifecycle.Ending is null)
                 {
-                    await OpenStoreAsync(onAwaited, stop.Token).ConfigureAwait(false);
+                    await OpenStoreAsync(onWaitingForStore, stop.Token).ConfigureAwait(false);
                     await runtime.StartTopicsAsync(topics, provider.GetRequiredService<MeshClient>(), stop.Token).ConfigureAwait(false);
                     HideInternalMethods();
                     runtime.StartQueries(provider, lifetime.ApplicationStopping);
@@ -100,7 +102,7 @@ internal sealed class ServiceStartup(
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested)
             {
-                // The host ends as usual.
+                // The host shuts down normally.
             }
         }
     }
@@ -136,7 +138,7 @@ internal sealed class ServiceStartup(
         _ = new EmptyKeySweep([.. hosts], connection, runtime.Node.RequestClock).RunAsync(lifetime.ApplicationStopping);
     }
 
-    private async Task OpenStoreAsync(Action onAwaited, CancellationToken cancellation)
+    private async Task OpenStoreAsync(Action onWaitingForStore, CancellationToken cancellation)
     {
         provider.GetRequiredService<IStateAuthority>(); // created now, because it must see the store's first health check
         try
@@ -157,10 +159,10 @@ internal sealed class ServiceStartup(
 
         void ReportWaiting(string reason)
         {
-            var why = $"startup is waiting for the state store: {reason}.";
-            runtime.WaitsFor = why.TrimEnd('.');
-            runtime.State.StoreFault = new(why, OthersDoBetter: true);
-            onAwaited();
+            var message = $"startup is waiting for the state store: {reason}.";
+            runtime.WaitsFor = message.TrimEnd('.');
+            runtime.State.StoreFault = new(message, OthersDoBetter: true);
+            onWaitingForStore();
         }
 
         void ClearWaiting()
@@ -170,24 +172,24 @@ internal sealed class ServiceStartup(
         }
     }
 
-    /// <summary>Ends the node if its start fails after that of the host, which can no longer fail because of it.</summary>
-    private async Task EndOnFaultAsync(Task start)
+    /// <summary>Exits the node if its startup fails after the host has started, when the exception can no longer fail the host.</summary>
+    private async Task ExitOnFailureAsync(Task start)
     {
         try
         {
             await start.ConfigureAwait(false);
         }
-        catch (MeshConfigurationException fault)
+        catch (MeshConfigurationException exception)
         {
-            runtime.End(ExitCode.BadConfiguration, string.Join(' ', fault.Faults));
+            runtime.End(ExitCode.BadConfiguration, string.Join(' ', exception.Faults));
         }
-        catch (Exception fault) // as it would end the start of the host
+        catch (Exception exception) // any exception would also have failed the host's startup
         {
-            runtime.End(ExitCode.Removed, $"The node's services failed to start: {fault}");
+            runtime.End(ExitCode.Removed, $"The node's services failed to start: {exception}");
         }
     }
 
-    /// <summary>Runs constructors on a thread of their own, so that one that never returns does not delay a stop.</summary>
+    /// <summary>Runs constructors on a dedicated thread, so that a constructor that never returns does not delay a shutdown.</summary>
     private async Task CreateServicesAsync(CancellationToken cancellation)
     {
         var log = logs.CreateLogger("Mesh");
@@ -200,10 +202,10 @@ internal sealed class ServiceStartup(
             log.ServiceTakesLong(factory.Current);
         }
 
-        var faults = await creation.ConfigureAwait(false);
-        if (!faults.IsEmpty)
+        var errors = await creation.ConfigureAwait(false);
+        if (!errors.IsEmpty)
         {
-            throw new MeshConfigurationException(faults);
+            throw new MeshConfigurationException(errors);
         }
     }
 }

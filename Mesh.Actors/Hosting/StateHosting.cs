@@ -29,20 +29,20 @@ internal static class StateHosting
             return options with { State = StateOptions.InMemory };
         }
 
-        options = options with { State = options.State.OrMemory() };
+        options = options with { State = options.State.FallBackToMemory() };
         return options.State.Provider is null
             ? options
             : options with { Services = [.. options.Services.Select(DurableServices.Store)] };
     }
 
     /// <summary>Falls back to memory if the default store cannot be used.</summary>
-    private static StateOptions OrMemory(this StateOptions state) =>
+    private static StateOptions FallBackToMemory(this StateOptions state) =>
         state is { IsDefault: true, Provider: SqliteStoreProvider { Directory: var directory } }
-        && WritableFolder.FaultOf(directory, () => RefuseNetwork(directory)) is { } error
+        && WritableFolder.FaultOf(directory, () => ThrowIfOnNetworkDrive(directory)) is { } error
             ? StateOptions.Without($"the directory {directory} cannot be used: {error}")
             : state;
 
-    private static void RefuseNetwork(string directory)
+    private static void ThrowIfOnNetworkDrive(string directory)
     {
         // DriveInfo does not accept the UNC path of a redirected Windows profile.
         if (directory.StartsWith(@"\\", StringComparison.Ordinal) || new DriveInfo(directory).DriveType == DriveType.Network)
@@ -52,7 +52,7 @@ internal static class StateHosting
     }
 
     /// <summary>Returns an error for each service that lacks the store that it needs.</summary>
-    internal static IEnumerable<string> MissingStores(this MeshOptions options, IEnumerable<ServiceClass> services) =>
+    internal static IEnumerable<string> ValidateStores(this MeshOptions options, IEnumerable<ServiceClass> services) =>
         services.Select(options.FindMissingStore).OfType<string>();
 
     private static string? FindMissingStore(this MeshOptions options, ServiceClass service)

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Mesh.Hosting;
 
-/// <summary>Lets a node run topics if one of its services has to do with events, and lets any node listen.</summary>
+/// <summary>Runs topics on a node whose services publish or subscribe to events, and registers listeners on every node.</summary>
 internal static class TopicHosting
 {
     /// <summary>Adds the service that runs topics, if it is needed.</summary>
@@ -20,7 +20,7 @@ internal static class TopicHosting
             return options;
         }
 
-        // Whatever the defaults of services are: a key has one owner, and nodes that wait for events leave room for publishers.
+        // Override the service defaults: a topic key needs one owner, and waiting listeners must leave room in the queue for publishers.
         var topics = options.DefinitionOf(TopicKey.Service);
         return options with
         {
@@ -43,8 +43,8 @@ internal static class TopicHosting
         };
     }
 
-    /// <summary>Returns a sentence for each thing that keeps events from working.</summary>
-    internal static IEnumerable<string> TopicFaults(this MeshOptions options, IReadOnlyList<ServiceClass> services)
+    /// <summary>Returns an error for each problem that prevents the delivery of events.</summary>
+    internal static IEnumerable<string> ValidateTopics(this MeshOptions options, IReadOnlyList<ServiceClass> services)
     {
         var topics = options.DefinitionOf(TopicKey.Service);
         foreach (var service in services.Where(service => service.UsesEvents))
@@ -65,11 +65,11 @@ internal static class TopicHosting
 
         var named = services.SelectMany(service => service.Contract.Methods).Select(method => method.On?.Topic).OfType<Topic>()
             .DistinctBy(topic => topic.Type)
-            .Where(topic => !topic.Type.IsDefined(typeof(MeshTopicAttribute), inherit: false)) // otherwise they are meant to be the same
+            .Where(topic => !topic.Type.IsDefined(typeof(MeshTopicAttribute), inherit: false)) // such types share a name on purpose
             .GroupBy(topic => topic.Name, topic => topic.Type.FullName);
-        foreach (var same in named.Where(same => same.Count() > 1))
+        foreach (var types in named.Where(types => types.Count() > 1))
         {
-            yield return $"The event types {string.Join(" and ", same)} have the same topic name, '{same.Key}'. "
+            yield return $"The event types {string.Join(" and ", types)} have the same topic name, '{types.Key}'. "
                 + "Give one type a different topic name with [MeshTopic(\"name\")].";
         }
     }
@@ -91,7 +91,7 @@ internal static class TopicHosting
     });
 
     /// <summary>Starts the topics of a node whose store is open, if it runs any.</summary>
-    /// <exception cref="OperationCanceledException">The start was abandoned.</exception>
+    /// <exception cref="OperationCanceledException">The startup was canceled.</exception>
     internal static async Task StartTopicsAsync(
         this MeshRuntime runtime, NodeTopics nodeTopics, MeshClient client, CancellationToken cancellation)
     {

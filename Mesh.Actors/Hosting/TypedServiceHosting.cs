@@ -15,9 +15,9 @@ namespace Mesh.Hosting;
 /// <summary>Registers what typed services and their callers need.</summary>
 internal static class TypedServiceHosting
 {
-    /// <param name="services">The collection of the host.</param>
+    /// <param name="services">The host's service collection.</param>
     /// <param name="classes">The services that this node offers.</param>
-    /// <param name="options">The node's name, deadlines and sizes, and how JSON has the types of contracts.</param>
+    /// <param name="options">The node's name, deadlines and sizes, and the JSON options for the types of contracts.</param>
     /// <param name="features">The features that services can use.</param>
     internal static void AddTypedServices(
         this IServiceCollection services, IReadOnlyList<ServiceClass> classes, MeshOptions options, KeyFeatures features)
@@ -72,7 +72,7 @@ internal static class TypedServiceHosting
         return new(service, new(service, provider, client, clock, node.Log), check, maxReplyBytes, clock, node);
     }
 
-    /// <summary>Lets the dependencies of a service resolve what belongs to its request.</summary>
+    /// <summary>Registers the request's objects, so that the dependencies of a service can resolve them.</summary>
     private static void AddRequestServices(
         this IServiceCollection services, IReadOnlyList<ServiceClass> classes, MeshOptions options, KeyFeatures features)
     {
@@ -89,16 +89,18 @@ internal static class TypedServiceHosting
             .Select(state => typeof(IState<>).MakeGenericType(state));
         var declared = classes.SelectMany(service => service.RequestTypes);
         var closed = features.Bindings.Select(binding => binding.Type).Where(type => !type.IsGenericTypeDefinition);
-        var ofContracts = features.Bindings
+        var contractTypes = features.Bindings
             .Where(binding => binding.NamesOwnContract)
             .SelectMany(binding => classes.Select(service => binding.Type.MakeGenericType(service.Contract.Type)));
-        foreach (var type in states.Concat(declared).Concat(closed).Concat(ofContracts))
+        foreach (var type in states.Concat(declared).Concat(closed).Concat(contractTypes))
         {
             services.TryAddScoped(type, provider => ResolveRequestType(provider, type)!);
         }
     }
 
-    /// <summary>Returns null for a class that takes the type optionally, where the scope's request has no such object.</summary>
+    /// <summary>
+    /// Resolves an object of the scope's request. Returns null if the request has no such object, and a class takes the type optionally.
+    /// </summary>
     private static object? ResolveRequestType(IServiceProvider provider, Type type)
     {
         var scope = provider.GetRequiredService<RequestScope>();

@@ -38,7 +38,10 @@ internal static class IdleWait
     private static IEnumerable<KeyedHost> GetHosts(IServiceProvider node) =>
         node.GetRequiredService<MeshRuntime>().Services.Keyed;
 
-    /// <summary>Leaves out read-only calls, because listeners and callers that await a workflow always have one running.</summary>
+    /// <summary>
+    /// Describes the running work. Read-only calls are excluded, because listeners and callers that await a workflow always have such a
+    /// call running.
+    /// </summary>
     private static IEnumerable<string> DescribeRunning(IServiceProvider node)
     {
         var running = GetHosts(node)

@@ -14,7 +14,10 @@ namespace Mesh.TestKit.Fixtures;
 /// <summary>The steps of one reset on one node. <see cref="ClusterReset"/> takes all nodes through each step together.</summary>
 internal sealed class NodeReset(IServiceProvider services)
 {
-    /// <summary>An index of an empty service needs a step to be registered and scanned, after a step that may be in progress.</summary>
+    /// <summary>
+    /// The number of builder steps after a reset. One step registers and scans the index of an empty service, but another step may still be
+    /// in progress.
+    /// </summary>
     private const int IndexSteps = 2;
 
     private readonly IBackgroundWork[] _background = [.. services.GetServices<IBackgroundWork>()];
@@ -101,7 +104,10 @@ internal sealed class NodeReset(IServiceProvider services)
 
     public void RewindListeners() => services.GetRequiredService<Listeners>().Rewind();
 
-    /// <summary>Transient events are delivered and then dropped, because a lost batch would show as a gap in the next test.</summary>
+    /// <summary>
+    /// Returns whether a reset suspends a service. Transient events are delivered and then dropped, because a lost batch would show as a
+    /// gap in the next test.
+    /// </summary>
     private static bool IsSuspended(string service) => service != TopicKey.TransientService;
 
     private bool TryUnload(KeyedHost host)

@@ -47,7 +47,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
 
     private void ExpireLeases()
     {
-        // The replay has recorded the others.
+        // The replay has already recorded the late operations that have an outcome.
         foreach (var operation in before.Open.Where(open => open.LateAfter is null || open.Outcome is null))
         {
             var isExpired = Leases.HasExpired(operation, facts.Now);
@@ -79,7 +79,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
         foreach (var other in _open.Values
             .Where(other => other is { LateAfter: not null, IsIdle: true } && other.Name != late.Name).ToArray())
         {
-            _open.Remove(other.Name); // an earlier build has added it, and it will be added again if this build has it
+            _open.Remove(other.Name); // added by an earlier build; added again if this build has the operation
         }
 
         foreach (var other in _open.Values.Where(other => other.QueuedAt is not null && other.Name != late.Name).ToArray())
@@ -87,7 +87,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
             _open[other.Name] = other with { QueuedAt = null }; // it could not use a worker yet
         }
 
-        _instance = _instance with { Build = "" }; // no build replays exactly until all is caught up
+        _instance = _instance with { Build = "" }; // no build replays exactly until all late operations have run
         return CreateResult(execution);
     }
 
@@ -164,7 +164,10 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
         return CreateResult(execution);
     }
 
-    /// <summary>A method that is catching up has not reached its latest view, so only a turn that advances takes the view.</summary>
+    /// <summary>
+    /// Copies the method's view into the instance. Only a turn that advances does so, because a method that is catching up has not reached
+    /// its latest view.
+    /// </summary>
     private void TakeView(Execution execution)
     {
         if (execution.Output.View is { } view && view != _instance.View)
@@ -174,6 +177,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
     }
 
     /// <summary>
+    /// Returns whether an operation must not begin another attempt.
     /// After the method has thrown, its compensation may be over, so no attempt begins. The exception is work that the method itself has
     /// asked for just before, which in ordinary C# would already be running. The same holds for a step that has never run and
     /// only lacks a worker, so that the load of a node does not decide which steps run.
@@ -209,7 +213,8 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
     }
 
     /// <summary>
-    /// A wait begins when it is stored. If it began at the method's time, it could be over before a blocked instance is repaired.
+    /// Creates the stored form of an operation. A wait begins when it is stored. If it began at the method's time, it could be over before
+    /// a blocked instance is repaired.
     /// </summary>
     private OpenOperation CreateOpen(Operation operation) => new(operation.Name, operation.Kind, Now)
     {

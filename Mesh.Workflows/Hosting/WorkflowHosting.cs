@@ -130,9 +130,9 @@ internal sealed class WorkflowHosting : IMeshExtension
                     "Mesh calls the constructor of a workflow itself. Register its dependencies instead, such as a typed HttpClient.");
             }
 
-            foreach (var (member, why) in engines.SelectMany(engine => IgnoredMembers.Find(engine.Definition.Shape)))
+            foreach (var (member, reason) in engines.SelectMany(engine => IgnoredMembers.Find(engine.Definition.Shape)))
             {
-                log.SettingHasNoEffect(member, why);
+                log.SettingHasNoEffect(member, reason);
             }
 
             if (engines.Length == 0 && provider.GetRequiredService<StepFilters>().All.Count > 0)

@@ -15,7 +15,7 @@ internal sealed class WorkflowOperations(
     NodeContext node)
     : IWorkflowOperations
 {
-    /// <summary>The number of pages that one search for retried steps reads at most.</summary>
+    /// <summary>The maximum number of pages that one search for retried steps reads.</summary>
     private const int MaxSearchedPages = 20;
 
     private const int SearchPageSize = 500;

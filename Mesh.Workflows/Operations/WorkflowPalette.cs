@@ -110,7 +110,7 @@ internal static class WorkflowPalette
 
         IAsyncEnumerable<Output> Run(CommandContext context)
         {
-            StoreAccess.StoreOf(context);
+            StoreAccess.GetStore(context);
             var operations = context.Services.GetRequiredService<WorkflowOperations>();
             var change = getChange(operations, context.Arguments);
             if (context.Arguments.Has("key"))
@@ -147,7 +147,7 @@ internal static class WorkflowPalette
     {
         var (arguments, service) = (context.Arguments, context.Arguments.Required("service"));
         var phase = InstanceFilter.ParsePhase(arguments.Value("phase"), Phases);
-        var (prefix, count) = (arguments.Value("prefix"), arguments.CountOf(MaxCount));
+        var (prefix, count) = (arguments.Value("prefix"), arguments.ParseCount(MaxCount));
         if (arguments.Has("retrying") && phase is not (null or WorkflowPhase.Running))
         {
             throw new CommandFailedException("--retrying shows only running instances. Leave --phase out.");
@@ -163,7 +163,7 @@ internal static class WorkflowPalette
     {
         if (context.Arguments.Value("limit") is { } name)
         {
-            var count = context.Arguments.CountOf(MaxLimitUsers);
+            var count = context.Arguments.ParseCount(MaxLimitUsers);
             return WorkflowOutput.DescribeLimit(await operations.GetLimitAsync(name, count, context.Cancellation).ConfigureAwait(false));
         }
 
@@ -173,7 +173,8 @@ internal static class WorkflowPalette
 
     private static async Task<Output> ShowAsync(WorkflowOperations operations, CommandContext context)
     {
-        var (service, key, count) = (context.Arguments.Required("service"), context.Arguments.Required("key"), context.Arguments.CountOf(MaxCount));
+        var (service, key, count) =
+            (context.Arguments.Required("service"), context.Arguments.Required("key"), context.Arguments.ParseCount(MaxCount));
         if (!long.TryParse(context.Arguments.Required("after"), NumberStyles.None, CultureInfo.InvariantCulture, out var after))
         {
             throw new CommandFailedException($"--after is \"{context.Arguments.Required("after")}\"; it must be the number of an event.");

@@ -332,7 +332,10 @@ internal sealed class Execution : IDisposable
         Disposed?.Invoke();
     }
 
-    /// <summary>A refusal fails the turn. The method must not see it, because a filter may decide differently in a replay.</summary>
+    /// <summary>
+    /// Runs the send filters. A refusal fails the turn. The method must not see the refusal, because a filter may decide differently in a
+    /// replay.
+    /// </summary>
     private bool PassesFilters(Operation operation, DurableKey to, StoredCall call, TurnEvent? published = null)
     {
         try

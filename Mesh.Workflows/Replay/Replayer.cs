@@ -51,7 +51,7 @@ internal sealed class Replayer(
                 return new(execution, []);
             }
 
-            // A trial passes over added operations. Only if all that is recorded is then asked for are they new, and not renamed.
+            // A trial run skips added operations. They are new, and not renamed, only if the method then asks for all recorded operations.
             var skipped = new List<string>();
             while (FindAdded(execution, stored) is { } added && skipped.Count < WorkflowLimits.MaxOpenOperations)
             {
@@ -131,10 +131,10 @@ internal sealed class Replayer(
     {
         while (true)
         {
-            var isHeldUp = execution.Recorded.FirstRequired is { } next
+            var isStalled = execution.Recorded.FirstRequired is { } next
                 ? next.Kind != WorkflowOperationKind.Cancel && !execution.Open.ContainsKey(next.Name)
                 : FindMissing(execution, stored).Any();
-            var candidates = isHeldUp
+            var candidates = isStalled
                 ? execution.Open.Values.Where(open => open.CanCatchUp && execution.Recorded.Find(open.Name) is null).ToArray()
                 : [];
             if (candidates.FirstOrDefault(open => stored.GetValueOrDefault(open.Name) is not { LateAfter: null }) is { } added)
@@ -150,6 +150,7 @@ internal sealed class Replayer(
     }
 
     /// <summary>
+    /// Returns the stored open operations that the method no longer asks for.
     /// An operation that was being caught up and is not in progress has had no recorded effect, so the code may drop it again.
     /// </summary>
     private IEnumerable<string> FindMissing(Execution execution, Dictionary<string, OpenOperation> stored) => stored.Values

@@ -4,16 +4,16 @@ using Mesh.TypedServices;
 namespace Mesh.Workflows;
 
 /// <summary>
-/// Turns the method's requests into operations of its execution. There is one for the method, and one for each round of a loop.
+/// Turns the method's requests into operations of its execution. The method has a context, and so does each round of a loop.
 /// </summary>
 /// <remarks>
 /// A request that breaks a rule fails the turn and returns a task that never completes, so that no catch block compensates for it.
 /// </remarks>
 internal sealed class WorkflowContext(Execution execution, WorkflowContext? outer = null, string prefix = "") : IWorkflowContext
 {
-    private readonly HashSet<string> _ids = []; // of all entries that this context and those within it may have added
+    private readonly HashSet<string> _ids = []; // the IDs of all entries that this context and its nested contexts may have added
     private Dictionary<string, bool>? _changes;
-    private List<ReceivedRequest>? _requests; // of a round
+    private List<ReceivedRequest>? _requests; // the requests that a round has received
     private bool _hasEnded;
 
     public string Key => execution.Key;
@@ -127,7 +127,7 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
     }
 
     /// <remarks>
-    /// A stored format. The ID of the instance keeps a key that is started again from finding its predecessor's children.
+    /// The child's key is a stored format. It contains the instance's ID, so that a restarted key does not find its predecessor's children.
     /// </remarks>
     public IWorkflowTarget<T> NewChild<T>()
         where T : class =>

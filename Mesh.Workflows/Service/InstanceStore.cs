@@ -15,7 +15,10 @@ internal sealed class InstanceStore(
 {
     private const string Reminder = "wake";
 
-    /// <summary>The method of an instance with a longer history stays in memory in a queue, because its replay is expensive.</summary>
+    /// <summary>
+    /// The maximum number of history entries for a cheap replay. With a longer history, the method stays in memory while its instance waits
+    /// in a queue.
+    /// </summary>
     private const int MaxCheapHistory = 100;
 
     private readonly TimeSpan _beganAt = engine.Clock.Monotonic();
@@ -347,7 +350,10 @@ internal sealed class InstanceStore(
         }
     }
 
-    /// <summary>Steps on other nodes learn that they must stop when they next renew their leases.</summary>
+    /// <summary>
+    /// Stops obsolete local steps, and reports the commit. Steps on other nodes learn that they must stop when they next renew their
+    /// leases.
+    /// </summary>
     private void OnCommitted(Instance before, TurnResult result)
     {
         var after = result.Instance;

@@ -44,8 +44,8 @@ internal sealed class RequestRelay(WorkflowDefinition definition, NodeContext no
         return answer.Value;
     }
 
-    private static RelayException CreateUnknown(string why, Reason reason = Reason.StoreUnavailable) =>
-        new(Reply.Unknown(reason, $"the workflow has not answered, and {why}. It may still act on the request."));
+    private static RelayException CreateUnknown(string cause, Reason reason = Reason.StoreUnavailable) =>
+        new(Reply.Unknown(reason, $"the workflow has not answered, and {cause}. It may still act on the request."));
 
     /// <summary>Stores the request in the key's turn. The receipt has the answer if the same commit has produced it.</summary>
     private async ValueTask<RequestReceipt> StoreAsync(RelayedCall call, SignalDelivery request)
@@ -55,7 +55,10 @@ internal sealed class RequestRelay(WorkflowDefinition definition, NodeContext no
         return ReadReceipt(await SendAsync(call, payload, CreateStoreOptions(call.Request)).ConfigureAwait(false));
     }
 
-    /// <summary>Long polling: each poll waits in <see cref="CommitWaiters{T}"/>, and returns as soon as the answer is committed.</summary>
+    /// <summary>
+    /// Waits for the answer by long polling. Each poll waits in <see cref="CommitWaiters{T}"/>, and returns as soon as the answer is
+    /// committed.
+    /// </summary>
     private async ValueTask<OperationOutcome> WaitForAnswerAsync(RelayedCall call, RequestReceipt receipt, TimeSpan deadline)
     {
         var poll = TypedCall.ToPayload("$awaitAnswer", RawJson.ToArguments("id", receipt.Id));

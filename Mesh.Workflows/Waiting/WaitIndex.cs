@@ -88,7 +88,9 @@ internal sealed class WaitIndex(StoreConnection connection, NodeContext node, Fu
             await connection.Store.Indexes.CountAsync(query with { AllowsIncomplete = false }, 1, token).ConfigureAwait(false) is not null,
         cancellationToken);
 
-    /// <summary>Returns null if the state is unreadable, or if a node without the index has changed the state since.</summary>
+    /// <summary>
+    /// Parses an instance. Returns null if the state is unreadable, or if a node without the index has changed the state since.
+    /// </summary>
     private static WaitingInstance? Parse(FoundKey found)
     {
         try

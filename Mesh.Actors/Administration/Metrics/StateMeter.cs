@@ -14,12 +14,12 @@ internal static class StateMeter
         meter.CreateObservableCounter(
             "mesh.state.commits",
             () => health.Commits.All.Select(
-                one => Labels.Of(one.Count, Labels.Service, one.Service, Labels.Outcome, EnumNames.Of(one.Outcome))),
+                entry => Labels.Of(entry.Count, Labels.Service, entry.Service, Labels.Outcome, EnumNames.Of(entry.Outcome))),
             "{commit}",
             "Attempts by this node to commit a request's changes to the state store, by outcome.");
         meter.CreateObservableCounter(
             "mesh.state.calls.shared",
-            () => health.Commits.SharingCalls.Select(one => Labels.Of(one.Value, Labels.Service, one.Key)),
+            () => health.Commits.SharingCalls.Select(entry => Labels.Of(entry.Value, Labels.Service, entry.Key)),
             "{call}",
             "Calls that have shared a successful commit with other calls to the same key.");
         health.Commits.Durations = meter.CreateHistogram(
@@ -33,33 +33,33 @@ internal static class StateMeter
         meter.CreateObservableCounter(
             "mesh.state.sends",
             () => sends.All.Select(
-                one => Labels.Of(one.Count, Labels.Service, one.Service, Labels.Outcome, EnumNames.Of(one.Outcome))),
+                entry => Labels.Of(entry.Count, Labels.Service, entry.Service, Labels.Outcome, EnumNames.Of(entry.Outcome))),
             "{send}",
             "Durable sends from this node, counted for each receiving key, by outcome.");
         meter.CreateObservableUpDownCounter(
             "mesh.state.messages",
-            () => backlog.Current.SelectMany(one => new[]
+            () => backlog.Current.SelectMany(entry => new[]
             {
-                Labels.Of(one.Waiting, Labels.Service, one.Service, Labels.State, "waiting"),
-                Labels.Of(one.Parked, Labels.Service, one.Service, Labels.State, "parked"),
+                Labels.Of(entry.Waiting, Labels.Service, entry.Service, Labels.State, "waiting"),
+                Labels.Of(entry.Parked, Labels.Service, entry.Service, Labels.State, "parked"),
             }),
             "{message}",
             "Stored messages that are waiting for delivery or are parked (dead letters).");
         meter.CreateObservableUpDownCounter(
             "mesh.state.reminders.late",
-            () => backlog.Current.Select(one => Labels.Of(one.Late, Labels.Service, one.Service)),
+            () => backlog.Current.Select(entry => Labels.Of(entry.Late, Labels.Service, entry.Service)),
             "{key}",
             "Keys with a reminder that is at least 10 seconds overdue.");
         meter.CreateObservableGauge(
             "mesh.state.messages.age",
             () => backlog.Current
-                .Where(one => one.MessageAge is not null)
-                .Select(one => Labels.Of(one.MessageAge!.Value.TotalSeconds, Labels.Service, one.Service)),
+                .Where(entry => entry.MessageAge is not null)
+                .Select(entry => Labels.Of(entry.MessageAge!.Value.TotalSeconds, Labels.Service, entry.Service)),
             "s",
             "Time since the oldest waiting message was sent.");
         meter.CreateObservableGauge(
             "mesh.state.reminders.age",
-            () => backlog.Current.Select(one => Labels.Of(one.ReminderAge.TotalSeconds, Labels.Service, one.Service)),
+            () => backlog.Current.Select(entry => Labels.Of(entry.ReminderAge.TotalSeconds, Labels.Service, entry.Service)),
             "s",
             "Time since the oldest late reminder was due.");
         meter.CreateObservableGauge(

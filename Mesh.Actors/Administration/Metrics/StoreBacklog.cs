@@ -8,8 +8,8 @@ using Mesh.Telemetry;
 namespace Mesh.Administration;
 
 /// <summary>
-/// The messages and reminders that wait in the store, counted when somebody asks for them, and at most every 10 s. The nodes that sweep for a
-/// service count for it: most of the time that is one. Thread-safe.
+/// Counts the messages and reminders that wait in the store, on demand and at most every 10 s. The nodes that sweep a service report its
+/// counts. That is usually a single node. Thread-safe.
 /// </summary>
 internal sealed class StoreBacklog(NodeContext node, StoreConnection connection, SweepTakeovers takeovers, Func<MeshView> view)
 {
@@ -17,21 +17,23 @@ internal sealed class StoreBacklog(NodeContext node, StoreConnection connection,
     private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(1);
 
     private volatile Count _last = new([], TimeSpan.MinValue);
-    private long _askedAt = long.MinValue;
+    private long _requestedAt = long.MinValue;
 
-    /// <summary>The last count, for the services that this node counts for; none before the first count, and while the store does not answer.</summary>
+    /// <summary>
+    /// The last count for the services that this node sweeps; empty before the first count, and while the store does not answer.
+    /// </summary>
     public IEnumerable<Backlog> Current
     {
         get
         {
-            var services = Services().ToArray();
+            var services = GetSweptServices().ToArray();
             if (services.Length == 0)
             {
                 return [];
             }
 
             return GetRecentCounts() is { } counts
-                ? services.Select(service => counts.FirstOrDefault(one => one.Service == service) ?? new(service, 0, 0, 0))
+                ? services.Select(service => counts.FirstOrDefault(backlog => backlog.Service == service) ?? new(service, 0, 0, 0))
                 : [];
         }
     }
@@ -42,9 +44,9 @@ internal sealed class StoreBacklog(NodeContext node, StoreConnection connection,
     /// <summary>Returns the last count unless it is too old, and starts the next count if that is due.</summary>
     private IReadOnlyList<Backlog>? GetRecentCounts()
     {
-        var (now, askedAt) = (node.Clock.Monotonic(), Volatile.Read(ref _askedAt));
-        if (connection.IsOpen && (askedAt == long.MinValue || now.Ticks - askedAt >= Interval.Ticks)
-            && Interlocked.CompareExchange(ref _askedAt, now.Ticks, askedAt) == askedAt)
+        var (now, requestedAt) = (node.Clock.Monotonic(), Volatile.Read(ref _requestedAt));
+        if (connection.IsOpen && (requestedAt == long.MinValue || now.Ticks - requestedAt >= Interval.Ticks)
+            && Interlocked.CompareExchange(ref _requestedAt, now.Ticks, requestedAt) == requestedAt)
         {
             _ = CountAsync(now);
         }
@@ -53,8 +55,8 @@ internal sealed class StoreBacklog(NodeContext node, StoreConnection connection,
         return last.At == TimeSpan.MinValue || now - last.At > MaxAge ? null : last.Services;
     }
 
-    /// <summary>The services whose mail this node looks after.</summary>
-    private IEnumerable<string> Services()
+    /// <summary>Returns the services whose messages and reminders this node sweeps.</summary>
+    private IEnumerable<string> GetSweptServices()
     {
         var members = view();
         return members.Self?.Services.Where(service => SweepRules.IsFirst(service, node.Name, members) || takeovers.IsActive(service))
@@ -70,9 +72,9 @@ internal sealed class StoreBacklog(NodeContext node, StoreConnection connection,
                 .ConfigureAwait(false);
             _last = new(counts, now);
         }
-        catch (Exception fault) when (fault is DatabaseException or InvalidOperationException)
+        catch (Exception exception) when (exception is DatabaseException or InvalidOperationException)
         {
-            // The store does not answer, or was closed: the next question counts again.
+            // The store does not answer, or was closed. A later read starts another count.
         }
     }
 

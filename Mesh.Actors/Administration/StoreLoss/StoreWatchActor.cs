@@ -11,14 +11,14 @@ using Mesh.Telemetry;
 namespace Mesh.Administration;
 
 /// <summary>
-/// Checks whether the store of this node takes writes, and makes a node leave if others do better.
+/// Checks whether the store accepts this node's writes, and makes the node leave if only other nodes can write. The actor's path is
 /// <c>/user/mesh/store</c>. <see cref="StoreLossPolicy"/> makes the decisions.
 /// </summary>
 internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
 {
     private const string AlarmKind = "store-lost";
 
-    /// <summary>Longer than a connection may take: it may have to try several hosts.</summary>
+    /// <summary>The time limit of a check. It is longer than one connection attempt, because several hosts may have to be tried.</summary>
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(6);
 
     private readonly NodeContext _node;
@@ -33,10 +33,10 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
     private readonly Action<ImmutableArray<Alarm>> _publish;
     private readonly StoreFindingsReporter _findings;
     private MeshView _view = MeshView.Empty;
-    private TimeSpan? _worseSince;
+    private TimeSpan? _failingAloneSince;
     private StoreFault? _published;
-    private StateStore? _checked; // set by each check: the store may be closed when the result arrives
-    private bool _isAsking;
+    private StateStore? _checkedStore; // set by each check: the store may be closed when the result arrives
+    private bool _isChecking;
 
     /// <param name="node">The node's name, clock and log.</param>
     /// <param name="connection">The store.</param>
@@ -68,7 +68,7 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
         Receive<Check>(_ => OnCheck());
         Receive<Reached>(_ => OnReached());
         Receive<Lost>(lost => OnLost(lost.Since, lost.Facts));
-        Receive<Status.Failure>(_ => _isAsking = false); // the next check asks again
+        Receive<Status.Failure>(_ => _isChecking = false); // the next check retries
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -77,17 +77,17 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
 
     private void OnCheck()
     {
-        if (!_isAsking && _connection.IsOpen)
+        if (!_isChecking && _connection.IsOpen)
         {
-            _isAsking = true;
-            _checked = _connection.Store;
-            AskAsync(_view).PipeTo(Self);
+            _isChecking = true;
+            _checkedStore = _connection.Store;
+            CheckStoreAsync(_view).PipeTo(Self);
         }
     }
 
-    private async Task<object> AskAsync(MeshView view)
+    private async Task<object> CheckStoreAsync(MeshView view)
     {
-        var began = _node.Clock.Monotonic();
+        var startedAt = _node.Clock.Monotonic();
         using var timeout = new CancellationTokenSource(CheckTimeout, _node.Clock);
         if (await _health.CheckAsync(timeout.Token).ConfigureAwait(false))
         {
@@ -98,43 +98,44 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
             .Where(node => node != _node.Name)
             .Select(node => _queryClient.AskAsync(node, NodeQueryKinds.Store, Nothing.Instance, CancellationToken.None)))
             .ConfigureAwait(false);
-        return new Lost(began, new StoreLossFacts(view, _voters, [.. answers]));
+        return new Lost(startedAt, new StoreLossFacts(view, _voters, [.. answers]));
     }
 
     private void OnReached()
     {
-        _isAsking = false;
-        _worseSince = null;
+        _isChecking = false;
+        _failingAloneSince = null;
         Publish(null);
-        if (_checked is not null)
+        if (_checkedStore is not null)
         {
-            MaintenanceAlarms.Update(_node, _checked.Jobs);
-            _findings.Update(_checked.Findings);
+            MaintenanceAlarms.Update(_node, _checkedStore.Jobs);
+            _findings.Update(_checkedStore.Findings);
         }
     }
 
     private void OnLost(TimeSpan since, StoreLossFacts facts)
     {
-        _isAsking = false;
-        _checked?.Jobs.Reset();
+        _isChecking = false;
+        _checkedStore?.Jobs.Reset();
         var reason = _health.CheckError?.TrimEnd('.');
         if (!facts.OthersDoBetter)
         {
-            _worseSince = null; // its keys would be no better off elsewhere
+            _failingAloneSince = null; // moving this node's keys to other nodes would not help
             var requests = _trustsLease ? "change" : "read or change";
             Publish(new($"the state store is not accepting writes: {reason}. Requests that {requests} state fail.", OthersDoBetter: false));
             return;
         }
 
-        // The first failure alone proves nothing: this node may have been frozen while it asked.
-        var step = StoreLossPolicy.Judge(facts with { WorseFor = _worseSince is { } before ? _node.Clock.Monotonic() - before : TimeSpan.Zero });
-        _worseSince ??= since;
-        var why = $"this node cannot write to the state store, but other nodes can: {reason}."
+        // The first failure alone proves nothing: this node may have been frozen during the check.
+        var step = StoreLossPolicy.Judge(
+            facts with { WorseFor = _failingAloneSince is { } before ? _node.Clock.Monotonic() - before : TimeSpan.Zero });
+        _failingAloneSince ??= since;
+        var message = $"this node cannot write to the state store, but other nodes can: {reason}."
             + (step == StoreLossStep.Stay ? " The node stays in the cluster, because the cluster would otherwise lose its quorum." : "");
-        Publish(new(why, OthersDoBetter: true));
+        Publish(new(message, OthersDoBetter: true));
         if (step == StoreLossStep.Leave)
         {
-            _leave(ExitCode.Removed, why);
+            _leave(ExitCode.Removed, message);
         }
     }
 

@@ -19,7 +19,7 @@ internal static class StateBacklogCommand
 
     private static async IAsyncEnumerable<Output> RunAsync(CommandContext context)
     {
-        var archive = StoreAccess.StoreOf(context).Archive;
+        var archive = StoreAccess.GetStore(context).Archive;
         var services = await archive.CountAsync(context.Services.GetRequiredService<NodeContext>().RequestClock.GetUtcNow());
         var workflows = new Dictionary<string, WorkflowBacklog>();
         var errors = new List<string>(); // they must not hide the other counts

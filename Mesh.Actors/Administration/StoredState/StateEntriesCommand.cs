@@ -28,7 +28,7 @@ internal static class StateEntriesCommand
     {
         var arguments = context.Arguments;
         var key = new DurableKey(arguments.Required("service"), arguments.Required("key"));
-        var (count, isDescending, after) = (arguments.CountOf(MaxEntries), arguments.Has("descending"), arguments.Value("after"));
+        var (count, isDescending, after) = (arguments.ParseCount(MaxEntries), arguments.Has("descending"), arguments.Value("after"));
         if (after is not null && EntryKeys.Validate(after) is { } error)
         {
             throw new CommandFailedException($"--after is not the key of an entry: {error}.");

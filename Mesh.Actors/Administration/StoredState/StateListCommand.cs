@@ -36,7 +36,7 @@ internal static class StateListCommand
             KeyPrefix = arguments.Value("prefix"),
             OrderBy = arguments.Value("order-by"),
             Descending = arguments.Has("descending"),
-            Limit = arguments.CountOf(QueryDocument.MaxLimit),
+            Limit = arguments.ParseCount(QueryDocument.MaxLimit),
             ContinuationToken = arguments.Value("after"),
             Count = arguments.Has("total"),
         };
@@ -60,7 +60,8 @@ internal static class StateListCommand
     {
         var offered = context.Services.GetRequiredService<IMeshState>().View.Services;
         if (!offered.ContainsKey(service)
-            && !await context.ReadStoreAsync(service, key: null, mostMessages: 1, includesEntries: true, context.Cancellation).AnyAsync(context.Cancellation))
+            && !await context.ReadStoreAsync(service, key: null, maxMessages: 1, includesEntries: true, context.Cancellation)
+                .AnyAsync(context.Cancellation))
         {
             throw new CommandFailedException(
                 $"No data is stored for \"{TerminalText.Escape(service)}\", and no member offers that service. "

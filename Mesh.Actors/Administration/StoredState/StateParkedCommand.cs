@@ -24,9 +24,9 @@ internal static class StateParkedCommand
 
     private static async IAsyncEnumerable<Output> RunAsync(CommandContext context)
     {
-        var (service, count) = (context.Arguments.Value("service"), context.Arguments.CountOf(MostMessages));
+        var (service, count) = (context.Arguments.Value("service"), context.Arguments.ParseCount(MostMessages));
         var filter = ParkedArguments.ParseFilter(context.Arguments, service);
-        var parked = StoreAccess.StoreOf(context).Archive.Parked;
+        var parked = StoreAccess.GetStore(context).Archive.Parked;
         var limit = Math.Max(count, MinSorted) + 1; // one more, to know whether there are more
         var numbers = await parked.FindAsync(filter, limit, context.Cancellation).Order().ToArrayAsync(context.Cancellation);
         foreach (var page in numbers.Take(count).Chunk(PageSize))

@@ -21,7 +21,7 @@ internal static class StateShowCommand
     private static async IAsyncEnumerable<Output> Run(CommandContext context)
     {
         var key = new DurableKey(context.Arguments.Required("service"), context.Arguments.Required("key"));
-        var count = context.Arguments.CountOf(MostMessages);
+        var count = context.Arguments.ParseCount(MostMessages);
         var view = await context.UseStoreAsync(store => StoredKeyView.ReadAsync(store, key, count, context.Cancellation));
         yield return StoredKeyOutput.Of(view ?? throw new CommandFailedException($"Nothing is stored for {key}."));
     }

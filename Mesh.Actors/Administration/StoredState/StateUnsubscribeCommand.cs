@@ -33,7 +33,7 @@ internal static class StateUnsubscribeCommand
                 $"\"{invalid}\" is not a valid name; it must be 1 to 63 lowercase letters, digits and hyphens.");
         }
 
-        StoreAccess.StoreOf(context);
+        StoreAccess.GetStore(context);
         if (Subscription.FromView(context.Services.GetRequiredService<IMeshState>().View)
             .Any(one => one with { ByRequest = false } == gone))
         {

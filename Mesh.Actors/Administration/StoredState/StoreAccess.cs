@@ -7,46 +7,46 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Administration;
 
-/// <summary>Gives commands the store of the node that they run on. What goes wrong there ends them with its reason.</summary>
+/// <summary>Gives commands access to the store of their node, and converts the store's failures into command errors.</summary>
 internal static class StoreAccess
 {
-    /// <summary>The argument with a service's name.</summary>
+    /// <summary>Defines the argument for a service's name.</summary>
     public static ArgumentDefinition Service(string description) =>
         ArgumentDefinition.Positional("service", description) with { Kind = ValueKinds.Service };
 
     /// <summary>Returns the store.</summary>
-    /// <exception cref="CommandFailedException">The node has none, or has not opened it yet.</exception>
-    public static StateStore StoreOf(CommandContext context) =>
+    /// <exception cref="CommandFailedException">The node has no store, or has not opened the store yet.</exception>
+    public static StateStore GetStore(CommandContext context) =>
         context.Services.GetService<StoreConnection>() is { IsOpen: true } connection
             ? connection.Store
             : throw new CommandFailedException(DescribeMissingStore(context.Services, "run the command on"));
 
-    /// <summary>Asks the store once, and waits for its answer whatever the client does: it may have changed something.</summary>
-    public static Task<T> AskStoreAsync<T>(this CommandContext context, Func<IStateArchive, Task<T>> ask) =>
-        context.UseStoreAsync(store => ask(store.Archive));
+    /// <summary>Runs one operation on the store. The client cannot cancel the wait, because the operation may have changed data.</summary>
+    public static Task<T> AskStoreAsync<T>(this CommandContext context, Func<IStateArchive, Task<T>> operation) =>
+        context.UseStoreAsync(store => operation(store.Archive));
 
     /// <summary>Uses the store, and converts its failures into errors of the command.</summary>
-    public static async Task<T> UseStoreAsync<T>(this CommandContext context, Func<StateStore, Task<T>> ask)
+    public static async Task<T> UseStoreAsync<T>(this CommandContext context, Func<StateStore, Task<T>> operation)
     {
         try
         {
-            return await ask(StoreOf(context));
+            return await operation(GetStore(context));
         }
-        catch (Exception fault) when (Explain(fault) is { } explained)
+        catch (Exception exception) when (ToCommandError(exception) is { } commandError)
         {
-            throw explained;
+            throw commandError;
         }
     }
 
-    /// <summary>Reads from the store what belongs to a service or a key.</summary>
+    /// <summary>Reads the stored items of a service or a key.</summary>
     public static IAsyncEnumerable<StoredItem> ReadStoreAsync(
-        this CommandContext context, string? service, string? key, long mostMessages, bool includesEntries,
+        this CommandContext context, string? service, string? key, long maxMessages, bool includesEntries,
         CancellationToken cancellation) =>
-        StoreOf(context).Archive.ExportAsync(service, key, mostMessages, includesEntries, cancellation).ExplainFailuresAsync();
+        GetStore(context).Archive.ExportAsync(service, key, maxMessages, includesEntries, cancellation).ExplainFailuresAsync();
 
     /// <summary>Selects the parked messages of a service that match the command's filter.</summary>
     public static ParkedSelection SelectParked(this CommandContext context, string service) => new(
-        StoreOf(context).Archive.Parked,
+        GetStore(context).Archive.Parked,
         ParkedArguments.ParseFilter(context.Arguments, service),
         context.Services.GetRequiredService<NodeContext>().RequestClock);
 
@@ -60,12 +60,13 @@ internal static class StoreAccess
         }
     }
 
-    /// <summary>Reads a switch with a number of messages.</summary>
-    /// <exception cref="CommandFailedException">It is none, or too large.</exception>
-    public static int CountOf(this CommandArguments arguments, int most) =>
-        int.TryParse(arguments.Required("count"), NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count >= 1 && count <= most
+    /// <summary>Parses the argument <c>count</c>.</summary>
+    /// <exception cref="CommandFailedException">The value is not a whole number from 1 to the maximum.</exception>
+    public static int ParseCount(this CommandArguments arguments, int max) =>
+        int.TryParse(arguments.Required("count"), NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+        && count >= 1 && count <= max
             ? count
-            : throw new CommandFailedException($"-n is \"{arguments.Required("count")}\"; it must be a whole number from 1 to {most}.");
+            : throw new CommandFailedException($"-n is \"{arguments.Required("count")}\"; it must be a whole number from 1 to {max}.");
 
     /// <summary>Explains why a node has no open store.</summary>
     /// <param name="services">The node's services.</param>
@@ -73,9 +74,9 @@ internal static class StoreAccess
     public static string DescribeMissingStore(IServiceProvider services, string remedy)
     {
         var state = services.GetRequiredService<IMeshState>();
-        if (services.GetService<StoreConnection>()?.WaitReason is { } why)
+        if (services.GetService<StoreConnection>()?.WaitReason is { } reason)
         {
-            return $"{state.NodeName} is waiting for its store: {why}.";
+            return $"{state.NodeName} is waiting for its store: {reason}.";
         }
 
         string[] others = [.. state.View.Members.Where(member => member.Services.Any(member.StoresStateOf)).Select(member => member.Name).Distinct()];
@@ -90,18 +91,18 @@ internal static class StoreAccess
         {
             return await items.MoveNextAsync();
         }
-        catch (Exception fault) when (Explain(fault) is { } explained)
+        catch (Exception exception) when (ToCommandError(exception) is { } commandError)
         {
-            throw explained;
+            throw commandError;
         }
     }
 
-    private static CommandFailedException? Explain(Exception fault) => fault switch
+    private static CommandFailedException? ToCommandError(Exception exception) => exception switch
     {
         DatabaseException { Fault: DatabaseFault.InDoubt } =>
-            new($"The store did not confirm the command, which may have taken effect: {fault.Message}"),
-        DatabaseException => new($"The store could not run the command: {fault.Message}"),
-        StoreRefusedException or StoreUnavailableException or MeshException => new(fault.Message),
+            new($"The store did not confirm the command, which may have taken effect: {exception.Message}"),
+        DatabaseException => new($"The store could not run the command: {exception.Message}"),
+        StoreRefusedException or StoreUnavailableException or MeshException => new(exception.Message),
         _ => null,
     };
 }

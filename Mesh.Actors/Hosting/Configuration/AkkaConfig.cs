@@ -73,7 +73,7 @@ public static class AkkaConfig
             ? deployment.GetConfig("akka").Root.AtKey("akka")
             : Config.Empty;
         return MergedConfig.Create(
-            ConfigurationFactory.ParseString(OfThisNode(options, [.. services], dataPort, own)),
+            ConfigurationFactory.ParseString(BuildNodeHocon(options, [.. services], dataPort, own)),
             EmbeddedConfig.Read("akka-owned.conf"),
             options.Node.IsReplica ? EmbeddedConfig.Read("akka-replica.conf") : null,
             EmbeddedConfig.Read("serializers.conf"),
@@ -88,7 +88,7 @@ public static class AkkaConfig
         {
             return MergedConfig.Create(deployment, EmbeddedConfig.Read("akka-defaults.conf")).GetTimeSpan(StableAfterKey);
         }
-        catch (Exception fault) when (fault is FormatException or OverflowException or ArgumentException)
+        catch (Exception exception) when (exception is FormatException or OverflowException or ArgumentException)
         {
             return null;
         }
@@ -107,7 +107,9 @@ public static class AkkaConfig
     internal static string GetClassName(Type type) =>
         type == typeof(TopicService) || type == typeof(TransientTopicService) ? $"Mesh.TypedServices.{type.Name}" : type.ToString();
 
-    /// <summary>Only replicas need these roles, because a node with seeds names the cluster that it joins.</summary>
+    /// <summary>
+    /// Returns the roles that identify the application. Only replicas need them, because a node with seeds names the cluster that it joins.
+    /// </summary>
     private static IEnumerable<string> GetApplicationRoles(MeshOptions options, string[] services)
     {
         if (!options.Node.IsReplica || options.ApplicationName is not { Length: > 0 } application)
@@ -121,7 +123,7 @@ public static class AkkaConfig
         return ApplicationMonitor.GetRoles(application, classes);
     }
 
-    private static string OfThisNode(MeshOptions options, string[] services, int dataPort, Config own)
+    private static string BuildNodeHocon(MeshOptions options, string[] services, int dataPort, Config own)
     {
         var node = options.Node;
         var keyed = services.Where(service => options.DefinitionOf(service).IsKeyed);
@@ -129,7 +131,7 @@ public static class AkkaConfig
         var strict = services.Where(service => options.DefinitionOf(service).IsStrict);
         string[] durable = [.. services.Where(service => options.DefinitionOf(service).IsDurable)];
         string[] receiving = [.. services.Where(service => options.DefinitionOf(service).ReceivesMessages)];
-        string[] more =
+        string[] additionalRoles =
         [
             .. typed.Select(service => NodeRoles.TypedPrefix + service),
             .. durable.Select(service => NodeRoles.DurablePrefix + service),
@@ -140,7 +142,9 @@ public static class AkkaConfig
             .. options.Subscriptions.Select(subscription => subscription.ToRole()),
             .. options.TransientTopics.Select(topic => NodeRoles.TransientTopicPrefix + topic),
             .. options.StoreId is { } store ? [NodeRoles.StorePrefix + store] : Array.Empty<string>(),
-            .. durable.Length == 0 ? Array.Empty<string>() : [$"{NodeRoles.TablesPrefix}{StateStore.TablesVersion}", RoleOf(options.Lease.ReadDuration)],
+            .. durable.Length == 0
+                ? Array.Empty<string>()
+                : [$"{NodeRoles.TablesPrefix}{StateStore.TablesVersion}", GetReadLeaseRole(options.Lease.ReadDuration)],
             .. durable.Length > 0 ? [NodeRoles.KeyMetadata, NodeRoles.QueryTokens, NodeRoles.WorkflowQueues] : Array.Empty<string>(),
             .. receiving.Length > 0 && options.CrashLimit > MailRules.MinCrashLimit ? [NodeRoles.Suspects] : Array.Empty<string>(),
             .. durable.Length > 0 && options.Lease.ConfirmReads ? [NodeRoles.ConfirmsReads] : Array.Empty<string>(),
@@ -149,7 +153,7 @@ public static class AkkaConfig
         ];
         return string.Create(CultureInfo.InvariantCulture, $$"""
             akka {
-              {{Refused(options.Serializers)}}
+              {{BuildRefusedSerializers(options.Serializers)}}
               remote.trusted-selection-paths = {{List(SelectionPaths.Union(own.GetStringList("akka.remote.trusted-selection-paths")))}}
               remote.dot-netty.tcp {
                 hostname = {{SettingsTree.Quote(node.BindHostname)}}
@@ -159,21 +163,23 @@ public static class AkkaConfig
               }
               cluster {
                 app-version = {{SettingsTree.Quote(MemberVersion.Write(own.GetString(AppVersion), node.Name))}}
-                roles = {{List([.. NodeRoles.Of(node, services, keyed, strict, dataPort), .. more])}}
+                roles = {{List([.. NodeRoles.Of(node, services, keyed, strict, dataPort), .. additionalRoles])}}
                 {{(node.IsReplica ? "" : $"role.voter.min-nr-of-members = {Voters.Majority(Voters.Of(node).Length)}")}}
-                distributed-data.durable {{Durable(options.Http.Store)}}
+                distributed-data.durable {{BuildDurableSettings(options.Http.Store)}}
               }
-              coordinated-shutdown.phases.before-service-unbind.timeout = {{DrainPhase(options.Drain)}}
+              coordinated-shutdown.phases.before-service-unbind.timeout = {{GetDrainPhaseTimeout(options.Drain)}}
               extensions = {{List(Extensions.Union(own.GetStringList("akka.extensions")))}}
             }
             """);
     }
 
-    private static string RoleOf(TimeSpan readLease) =>
+    private static string GetReadLeaseRole(TimeSpan readLease) =>
         string.Create(CultureInfo.InvariantCulture, $"{NodeRoles.ReadLeasePrefix}{Math.Ceiling(readLease.TotalMilliseconds)}");
 
-    /// <summary>Refuses those of Akka's serializers that create types by name, unless the deployment names them.</summary>
-    private static string Refused(ImmutableArray<string> named) => string.Concat(KnownSerializers.OptIn
+    /// <summary>
+    /// Returns HOCON that disables the Akka serializers that create types by name, except those that the deployment lists.
+    /// </summary>
+    private static string BuildRefusedSerializers(ImmutableArray<string> named) => string.Concat(KnownSerializers.OptIn
         .Where(serializer => !named.Contains(serializer.Type))
         .Select(serializer => $$"""
             actor.serializers.{{serializer.Alias}} = "Mesh.Serialization.RefusingSerializer, Mesh.Actors"
@@ -181,11 +187,13 @@ public static class AkkaConfig
 
             """));
 
-    /// <summary>A drain ends by itself at its timeout; Akka's phase lasts a little longer.</summary>
-    private static string DrainPhase(DrainOptions drain) =>
+    /// <summary>
+    /// Returns the timeout of Akka's shutdown phase. It is slightly longer than the drain, which ends at its own timeout.
+    /// </summary>
+    private static string GetDrainPhaseTimeout(DrainOptions drain) =>
         $"{(int)drain.Timeout.TotalMilliseconds + 250}ms";
 
-    private static string Durable(string store) => store.Length == 0
+    private static string BuildDurableSettings(string store) => store.Length == 0
         ? "{}"
         : $$"""
             {

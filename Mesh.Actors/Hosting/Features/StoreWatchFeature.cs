@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Hosting;
 
-/// <summary>Takes a node out of service while its store takes no writes and the stores of other nodes do.</summary>
+/// <summary>Takes a node out of service while it cannot write to the store and other nodes can.</summary>
 internal sealed class StoreWatchFeature(ManagedNode node, IServiceProvider services) : INodeFeature
 {
     public string Name => "store";

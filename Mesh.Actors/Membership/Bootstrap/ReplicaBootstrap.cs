@@ -30,7 +30,9 @@ internal sealed class ReplicaBootstrap(
 
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Akka needs several replies to join a cluster, and an earlier second attempt would restart the join.</summary>
+    /// <summary>
+    /// The time between join attempts. Akka needs several replies to join a cluster, and an earlier retry would restart the join.
+    /// </summary>
     private static readonly TimeSpan JoinInterval = TimeSpan.FromSeconds(1);
 
     private readonly PauseDetector _pauses = new(TimeSpan.FromSeconds(1));
@@ -192,7 +194,10 @@ internal sealed class ReplicaBootstrap(
         }
     }
 
-    /// <summary>Akka's resolver ends most partitions. This check also ends one after which both sides have removed each other.</summary>
+    /// <summary>
+    /// Exits if this node stays on a smaller side. Akka's resolver ends most partitions, but this check also ends a partition after which
+    /// both sides have removed each other.
+    /// </summary>
     private void CheckSide()
     {
         // If two other members cannot reach each other, the cluster reports both as unreachable, although both answer this node.
@@ -212,7 +217,10 @@ internal sealed class ReplicaBootstrap(
         }
     }
 
-    /// <summary>Akka cannot merge clusters. Without an answer the node stays, because a restart would only form another cluster.</summary>
+    /// <summary>
+    /// Queries a larger cluster, because Akka cannot merge clusters. Without an answer the node stays, because a restart would only form
+    /// another cluster.
+    /// </summary>
     private void CheckCluster()
     {
         var larger = FindLargerCluster();

@@ -84,9 +84,10 @@ internal sealed record ReplicaFormation(Safeguards Safeguards)
             return offer;
         }
 
-        if (Safeguards.IsOn(Safeguard.WaitForNodesAhead) && FindReasonToWait([.. listing.ContactsAhead], now - unansweredSince) is { } why)
+        if (Safeguards.IsOn(Safeguard.WaitForNodesAhead)
+            && FindReasonToWait([.. listing.ContactsAhead], now - unansweredSince) is { } reason)
         {
-            return new BootstrapDecision.Waits(why);
+            return new BootstrapDecision.Waits(reason);
         }
 
         if (Safeguards.IsOn(Safeguard.AskSimultaneousNodes) && now - unansweredSince < WaitForStoppedNodes && MayHaveFormed(listing))

@@ -11,15 +11,15 @@ namespace Mesh.Analyzers;
 /// </remarks>
 internal sealed class CodeWalker
 {
-    /// <summary>Bounds the time for one entry point.</summary>
+    /// <summary>The maximum number of operations, which bounds the time for one entry point.</summary>
     private const int MaxOperations = 200_000;
 
     /// <summary>
-    /// Steps may call much of the application. They get a budget of their own, so that the code after them is still walked.
+    /// The separate budget of steps. Steps may call much of the application, and the code after them must still be walked.
     /// </summary>
     private const int MaxStepOperations = 100_000;
 
-    /// <summary>Bounds the stack.</summary>
+    /// <summary>The maximum recursion depth, which bounds the stack.</summary>
     private const int MaxDepth = 250;
 
     private readonly Walk _walk;

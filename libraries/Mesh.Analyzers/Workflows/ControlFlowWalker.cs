@@ -7,7 +7,7 @@ namespace Mesh.Analyzers;
 /// <remarks>It takes every branch once and every loop twice.</remarks>
 internal sealed class ControlFlowWalker(Walk walk, CodeWalker code, VariableWalker variables)
 {
-    /// <summary>Loops that are nested deeper are walked once.</summary>
+    /// <summary>The maximum nesting depth of loops that are walked twice. Deeper loops are walked once.</summary>
     private const int MaxRepeatedLoops = 3;
 
     private int _loops;

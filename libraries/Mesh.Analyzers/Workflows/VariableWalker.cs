@@ -183,7 +183,9 @@ internal sealed class VariableWalker(Walk walk, CodeWalker code, CallWalker call
 
     private bool BelongsToWorkflow(Value token) => token.Region != Region && token is { IsService: false, IsStatic: false };
 
-    /// <summary>Static members are initialized again in each process, and the workflow's members in each replay.</summary>
+    /// <summary>
+    /// Walks the initializers of a member. Static members are initialized again in each process, and the workflow's members in each replay.
+    /// </summary>
     private void EvaluateInitialValues(IMemberReferenceOperation reference, Slot slot)
     {
         // Creating a logger or a disposable resource does not affect the workflow's decisions.

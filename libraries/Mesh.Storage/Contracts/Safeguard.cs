@@ -15,7 +15,7 @@ internal enum Safeguard
     /// <summary>Strict work starts only while a majority of voters answers.</summary>
     Lease,
 
-    /// <summary>A node learns from the voters, and not from its own clock, whether others may have served its stored keys.</summary>
+    /// <summary>A node learns from the voters, and not from its own clock, whether other nodes may have served its stored keys.</summary>
     ConfirmedReads,
 
     /// <summary>A node finishes its requests before it leaves.</summary>
@@ -32,7 +32,7 @@ internal enum Safeguard
     /// <summary>A repeated request gets its stored reply, and changes nothing.</summary>
     StoredReplies,
 
-    /// <summary>Methods that only read don't see a key as it was before a commit that others may have seen.</summary>
+    /// <summary>Read-only methods do not see a key as it was before a commit that other callers may have seen.</summary>
     ReadsAwaitCommits,
 
     /// <summary>A key's live objects are dropped when its state is reloaded, or when changes that they saw are not stored.</summary>
@@ -49,16 +49,16 @@ internal enum Safeguard
     /// <summary>Only the holder of a key's latest claim may write it.</summary>
     CheckClaim,
 
-    /// <summary>A commit follows the one that its state was read from, and takes place once.</summary>
+    /// <summary>A commit succeeds only on the version that its state was read from, and takes effect once.</summary>
     CheckVersion,
 
-    /// <summary>What a commit changes is stored in one transaction.</summary>
+    /// <summary>All changes of a commit are stored in one transaction.</summary>
     OneTransaction,
 
     /// <summary>A message is identified by its receiver and its id, not by its number alone, which may be reused.</summary>
     MessageIds,
 
-    /// <summary>The calls of a message or a reminder get their first replies again for as long as it exists.</summary>
+    /// <summary>The stored replies to the calls of a message or a reminder are kept while that message or reminder exists.</summary>
     KeepRepliesForMessages,
 
     /// <summary>Messages are returned in the order in which they were sent.</summary>
@@ -244,10 +244,10 @@ internal enum Safeguard
     /// <summary>An instance is not retried if it has acted on its failure.</summary>
     RetriesRespectCompensation,
 
-    /// <summary>Only the current attempt of a step can store a checkpoint, and only a later one.</summary>
+    /// <summary>Only the current attempt of a step can store a checkpoint, and the checkpoint must be newer than the stored one.</summary>
     OnlyCurrentCheckpointsCount,
 
-    /// <summary>A step that makes progress is not taken for the cause of crashes.</summary>
+    /// <summary>A step that makes progress is not treated as the cause of crashes.</summary>
     ProgressResetsLostAttempts,
 
     /// <summary>Every commit that ends an attempt releases its slot.</summary>

@@ -4,7 +4,7 @@ namespace Mesh;
 /// <remarks>Only tests and the fault suite call <see cref="Without"/>. No setting or public API switches a safeguard off.</remarks>
 internal sealed class Safeguards
 {
-    /// <summary>Null outside tests, so that <see cref="IsOn"/> costs one comparison.</summary>
+    /// <summary>The disabled safeguards. Null outside tests, so that <see cref="IsOn"/> costs one comparison.</summary>
     private readonly HashSet<Safeguard>? _disabled;
 
     private Safeguards(HashSet<Safeguard>? disabled) => _disabled = disabled;

@@ -3,18 +3,18 @@ using System.Text.Json;
 namespace Mesh.Storage.Memory;
 
 /// <summary>
-/// Durable keys in the memory of a test: they outlive the nodes of a cluster, and end with the process. Any number of connections may share
-/// the tables of one. Thread-safe, and each call has ended when it returns.
+/// An in-memory database for tests. Its data outlives the nodes of a cluster, and ends with the process. Any number of connections may
+/// share one database. Thread-safe, and each call completes synchronously.
 /// </summary>
 /// <param name="safeguards">The safeguards that are on.</param>
 internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateDatabase
 {
-    private static readonly JsonReaderOptions Json = new() { MaxDepth = 1_000 }; // as deep as SQLite accepts it
+    private static readonly JsonReaderOptions Json = new() { MaxDepth = 1_000 }; // SQLite's maximum depth
 
     private readonly Lock _lock = new();
     private readonly Safeguards _safeguards = safeguards ?? Safeguards.All;
 
-    /// <summary>What is stored. A test may keep it, and set it again later, as a database that is restored from a backup.</summary>
+    /// <summary>The stored data. A test can keep the value and set it again later, to simulate a restore from a backup.</summary>
     public MemoryTables Tables
     {
         get;
@@ -62,7 +62,7 @@ internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateData
     });
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<bool>> CommitAsync(IReadOnlyList<KeyCommit> commits) => commits.Any(HasFault)
+    public Task<IReadOnlyList<bool>> CommitAsync(IReadOnlyList<KeyCommit> commits) => commits.Any(HasInvalidJson)
         ? Task.FromException<IReadOnlyList<bool>>(new DatabaseException(DatabaseFault.Refused, "the data is not valid JSON"))
         : RunAsync<IReadOnlyList<bool>>(tables =>
         {
@@ -159,7 +159,7 @@ internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateData
     /// <summary>Runs a transaction that changes nothing.</summary>
     public Task<T> ReadAsync<T>(Func<MemoryTables, T> read) => RunAsync(tables => (tables, read(tables)));
 
-    private static bool HasFault(KeyCommit commit) =>
+    private static bool HasInvalidJson(KeyCommit commit) =>
         !(IsJson(commit.State) && IsJson(commit.Reminders) && commit.Sent.All(message => IsJson(message.Body)));
 
     private static bool IsJson(byte[]? text)

@@ -57,7 +57,7 @@ internal sealed partial record MemoryTables
         && System.Text.Encoding.UTF8.GetString(json).Contains(reminder.Mark, StringComparison.Ordinal);
 
     /// <summary>Whether a reminder became a message.</summary>
-    private bool IsMessage(DurableKey key, Guid id) => MailOf(key).Exists(mail => mail.Message.Id == id);
+    private bool IsMessage(DurableKey key, Guid id) => GetMailbox(key).Exists(mail => mail.Message.Id == id);
 
     private sealed record KeptReply(StoredReply Reply, long Period);
 }

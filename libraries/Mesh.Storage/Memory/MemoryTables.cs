@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Mesh.Storage.Memory;
 
 /// <summary>
-/// The tables of durable keys at one moment. Immutable: each change returns others, so that a transaction is one assignment.
+/// A snapshot of the tables of durable keys. Immutable: each change returns a new snapshot, so that a transaction is one assignment.
 /// </summary>
 internal sealed partial record MemoryTables
 {
@@ -24,15 +24,15 @@ internal sealed partial record MemoryTables
 
     public ImmutableDictionary<Guid, InboxRow> Inbox { get; init; } = ImmutableDictionary<Guid, InboxRow>.Empty;
 
-    /// <summary>Every key that has a row, with it.</summary>
+    /// <summary>All rows, with their keys.</summary>
     public IEnumerable<KeyValuePair<DurableKey, StoredRow>> AllRows => Rows;
 
-    /// <summary>Every message, including postponed and parked ones, with the key that it is for.</summary>
+    /// <summary>Every message, including postponed and parked ones, with the key of its receiver.</summary>
     public IEnumerable<(DurableKey Key, Mail Mail)> AllMail => Mailboxes.SelectMany(box => box.Value.Select(mail => (box.Key, mail)));
 
-    /// <summary>Whether a message waits for its turn, or something is due.</summary>
+    /// <summary>Whether a message waits for its turn, or a wake time or a retry is due.</summary>
     public bool HasWork(DateTimeOffset now) =>
-        AllMail.Any(one => !one.Mail.IsParked || one.Mail.Due <= now)
+        AllMail.Any(entry => !entry.Mail.IsParked || entry.Mail.Due <= now)
         || Rows.Any(row => row.Value.Stored.Wake is { } wake && wake <= now && wake != KeyWake.KeptActive);
 
     /// <inheritdoc cref="IStateDatabase.ReadAsync"/>
@@ -47,7 +47,7 @@ internal sealed partial record MemoryTables
         Indexes = Indexes.ConvertAll(index => new MemoryIndex(index.Id, index.Service, index.Definition, index.UsedAt)),
     };
 
-    /// <summary>Writes a claim, and makes the row if it is missing.</summary>
+    /// <summary>Writes a claim, and creates the row if it is missing.</summary>
     public MemoryTables Claim(KeyClaim claim) =>
         this with { Rows = Rows.SetItem(claim.Key, new StoredRow(claim.Claim, Read(claim.Key)?.Stored ?? StoredState.None)) };
 
@@ -90,7 +90,7 @@ internal sealed partial record MemoryTables
     public MemoryTables CommitRest(KeyCommit commit, Safeguards safeguards)
     {
         var tables = commit.Consumed.Aggregate(this, (before, message) => before.Find(commit.Before.Key, message, safeguards) is { } found
-            ? before.WithMail(found.Key, before.MailOf(found.Key).Remove(found.Mail))
+            ? before.WithMail(found.Key, before.GetMailbox(found.Key).Remove(found.Mail))
             : before);
         tables = commit.Sent.Aggregate(tables, (before, message) => before.Send(message));
         return commit.AllReplies.Aggregate(tables, (before, reply) => before.Keep(reply, safeguards));
@@ -101,7 +101,7 @@ internal sealed partial record MemoryTables
     {
         var mail = new Mail(
             new StoredMessage(LastSeq + 1, message.Method, message.Body, message.Tries) { Id = message.Id }, Due: null, IsParked: false);
-        return WithMail(message.To, MailOf(message.To).Add(mail)) with { LastSeq = LastSeq + 1 };
+        return WithMail(message.To, GetMailbox(message.To).Add(mail)) with { LastSeq = LastSeq + 1 };
     }
 
     /// <summary>Stores the entries and the index values of a commit whose state is stored.</summary>
@@ -116,7 +116,7 @@ internal sealed partial record MemoryTables
     /// <summary>Returns the messages that are ready in a mailbox; see <see cref="IStateDatabase.TakeAsync"/>.</summary>
     public (MemoryTables Tables, IReadOnlyList<StoredMessage> Messages) Take(DurableKey key, DateTimeOffset now, int limit)
     {
-        var mailbox = MailOf(key);
+        var mailbox = GetMailbox(key);
         var (messages, bytes) = (new List<StoredMessage>(), 0L);
         foreach (var mail in mailbox.Where(mail => !mail.IsParked || mail.Due <= now).Take(limit))
         {
@@ -141,10 +141,10 @@ internal sealed partial record MemoryTables
 
     /// <inheritdoc cref="IStateDatabase.FindPostponedAsync"/>
     public long? FindPostponed(DurableKey key, DateTimeOffset now) =>
-        MailOf(key).Find(mail => mail.IsParked && (mail.Due is null || mail.Due > now) && !mail.Message.Tried.IsForbidden)?.Message.Seq;
+        GetMailbox(key).Find(mail => mail.IsParked && (mail.Due is null || mail.Due > now) && !mail.Message.Tried.IsForbidden)?.Message.Seq;
 
     /// <inheritdoc cref="IStateDatabase.CountMailAsync"/>
-    public int CountMail(DurableKey key, int most) => Math.Min(MailOf(key).Count, most);
+    public int CountMail(DurableKey key, int max) => Math.Min(GetMailbox(key).Count, max);
 
     /// <inheritdoc cref="IStateDatabase.FindMailAsync"/>
     public MailFound FindMail(string service, string from) => MailFound.Of(
@@ -161,30 +161,30 @@ internal sealed partial record MemoryTables
     public DueFound FindDue(string service, DuePlace from, DateTimeOffset until)
     {
         var wakes = Rows.Select(row => (row.Key, Due: row.Value.Stored.Wake));
-        var postponed = AllMail.Select(one => (one.Key, one.Mail.Due));
+        var postponed = AllMail.Select(entry => (entry.Key, entry.Mail.Due));
         var places = wakes.Concat(postponed)
-            .Where(one => one.Due <= until && one.Key.Service == service)
-            .Select(one => new DuePlace(one.Due!.Value, one.Key.Key))
+            .Where(entry => entry.Due <= until && entry.Key.Service == service)
+            .Select(entry => new DuePlace(entry.Due!.Value, entry.Key.Key))
             .Where(place => place.Due > from.Due || (place.Due == from.Due && string.CompareOrdinal(place.Key, from.Key) >= 0))
             .OrderBy(place => place.Due).ThenBy(place => place.Key, StringComparer.Ordinal);
         return DueFound.Of(service, [.. places.Take(DueFound.PageSize + 1)]);
     }
 
-    /// <summary>As exact as in SQLite.</summary>
+    /// <summary>Truncates a time to milliseconds, which is the precision of the SQLite store.</summary>
     private static DateTimeOffset? ToMilliseconds(DateTimeOffset? time) =>
         time is { } exact ? DateTimeOffset.FromUnixTimeMilliseconds(exact.ToUnixTimeMilliseconds()) : null;
 
-    private ImmutableList<Mail> MailOf(DurableKey key) => Mailboxes.GetValueOrDefault(key) ?? [];
+    private ImmutableList<Mail> GetMailbox(DurableKey key) => Mailboxes.GetValueOrDefault(key) ?? [];
 
-    /// <summary>Finds a message by its identity; without the guard by its number alone, in any mailbox.</summary>
+    /// <summary>Finds a message by its identity. If the safeguard is off, finds the message by its number alone, in any mailbox.</summary>
     private (DurableKey Key, Mail Mail)? Find(DurableKey key, MessageName name, Safeguards safeguards)
     {
         if (!safeguards.IsOn(Safeguard.MessageIds))
         {
-            return AllMail.FirstOrDefault(one => one.Mail.Message.Seq == name.Seq) is { Mail: not null } found ? found : null;
+            return AllMail.FirstOrDefault(entry => entry.Mail.Message.Seq == name.Seq) is { Mail: not null } found ? found : null;
         }
 
-        return MailOf(key).Find(mail => mail.Message.Name == name) is { } own ? (key, own) : null;
+        return GetMailbox(key).Find(mail => mail.Message.Name == name) is { } own ? (key, own) : null;
     }
 
     private MemoryTables WithMail(DurableKey key, ImmutableList<Mail> mailbox) =>
@@ -192,14 +192,14 @@ internal sealed partial record MemoryTables
 
     private MemoryTables Change(DurableKey key, long seq, Func<Mail, Mail> change)
     {
-        var mailbox = MailOf(key);
+        var mailbox = GetMailbox(key);
         var index = mailbox.FindIndex(mail => mail.Message.Seq == seq);
         return WithMail(key, mailbox.SetItem(index, change(mailbox[index])));
     }
 
     /// <summary>A message in its mailbox.</summary>
     /// <param name="Message">The message.</param>
-    /// <param name="Due">When it is retried; null if it is not postponed, or waits for an operator.</param>
-    /// <param name="IsParked">Whether it is postponed or parked.</param>
+    /// <param name="Due">The time of the retry; null if the message is not postponed, or waits for an operator.</param>
+    /// <param name="IsParked">Whether the message is postponed or parked.</param>
     internal sealed record Mail(StoredMessage Message, DateTimeOffset? Due, bool IsParked);
 }

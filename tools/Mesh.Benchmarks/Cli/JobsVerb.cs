@@ -15,7 +15,7 @@ internal static class JobsVerb
     private const int QuickJobs = 60;
     private const int MaxJobMilliseconds = 1_000;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan MeasurementTimeout = TimeSpan.FromMinutes(10);
 
     private static readonly Option<string> Contenders = Options.List(
         "--contenders",
@@ -94,7 +94,8 @@ internal static class JobsVerb
         BenchmarkServer.SetLatency(TimeSpan.FromMilliseconds(load.LatencyMilliseconds));
         var watch = Stopwatch.StartNew();
         var before = ReadProcessorSeconds(node);
-        var results = await node.AskAsync<JobResults>(new RunJobs(count, load.JobMilliseconds), Patience).WaitAsync(cancellationToken);
+        var results = await node.AskAsync<JobResults>(new RunJobs(count, load.JobMilliseconds), MeasurementTimeout)
+            .WaitAsync(cancellationToken);
         var after = ReadProcessorSeconds(node);
         var (own, database) = (after.Node - before.Node, after.Database - before.Database);
         var sample = new JobSample(name, load, count, results)

@@ -67,7 +67,9 @@ internal sealed class Deployment
     /// <summary>The database of a service whose state is stored; null for none.</summary>
     public StoreServer? Store { get; init; }
 
-    /// <summary>How long nodes answer from memory when no voter answers them; null for the usual time, which is what others expect.</summary>
+    /// <summary>
+    /// How long nodes answer from memory when no voter answers them; null for the default. A node's roles always announce the default.
+    /// </summary>
     public TimeSpan? ReadDuration { get; init; }
 
     public ImmutableArray<Machine> Machines { get; }
@@ -79,7 +81,7 @@ internal sealed class Deployment
 
     public Machine MachineNamed(string name) => Machines.First(machine => machine.Name == name);
 
-    public MeshOptions OptionsOf(Machine machine) => Defaults with
+    public MeshOptions CreateOptions(Machine machine) => Defaults with
     {
         Node = Defaults.Node with
         {
@@ -99,7 +101,7 @@ internal sealed class Deployment
     };
 
     /// <summary>Returns the roles of a node.</summary>
-    public ImmutableArray<string> RolesOf(NodeOptions node)
+    public ImmutableArray<string> GetRoles(NodeOptions node)
     {
         string[] keyed = Store is null ? [Counter] : [Counter, BankNode.Service];
         return

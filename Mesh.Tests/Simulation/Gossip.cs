@@ -263,7 +263,7 @@ internal sealed class Gossip
         process.Address,
         status,
         reachable: true,
-        _deployment.RolesOf(process.Runtime.Options.Node),
+        _deployment.GetRoles(process.Runtime.Options.Node),
         MemberVersion.Write("1.0.0", process.Runtime.Options.Node.Name));
 
     private sealed record Change(MeshMember Member, bool IsRemoval)

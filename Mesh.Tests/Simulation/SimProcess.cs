@@ -38,7 +38,7 @@ internal sealed class SimProcess : WorldProcess
         Identity = new NodeIdentity(machine.Name, incarnation);
         Clock = new VirtualClock(world, this, _random.Seconds(1, 1_000_000), (_random.NextDouble() - 0.5) * 200e-6);
         Handlers = new SimHandlers(world, this);
-        var options = deployment.OptionsOf(machine);
+        var options = deployment.CreateOptions(machine);
         Runtime = new MeshRuntime(options, Handlers, Clock, world.Trace, deployment.Safeguards);
         foreach (var host in Runtime.Services.All.OfType<HandlerHost>())
         {

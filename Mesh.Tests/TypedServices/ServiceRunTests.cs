@@ -7,16 +7,16 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Tests.TypedServices;
 
-/// <summary>One request of a typed service, from its payload to what it leaves.</summary>
+/// <summary>Tests one request to a typed service, from its payload to its effects.</summary>
 public sealed class ServiceRunTests
 {
     private readonly ServiceCollection _services = new();
     private readonly StateInMemory<Total> _state = new();
 
     [Fact]
-    public async Task ACancelledRequestChangesNothingAlsoIfItsMethodDoesNotNotice()
+    public async Task Request_CanceledButMethodIgnoresIt_ChangesNothing()
     {
-        var service = ServiceOf<Counter>();
+        var service = CreateService<Counter>();
         await service.HandleAsync(Call("add"), _state, CancellationToken.None);
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
@@ -26,30 +26,31 @@ public sealed class ServiceRunTests
     }
 
     [Fact]
-    public async Task AConstructorThatThrowsIsNamedAndItsDependenciesAreDisposedOf()
+    public async Task Request_ConstructorThrows_PropagatesTheExceptionAndDisposesDependencies()
     {
         var connection = new Connection();
         _services.AddScoped<RequestScope>().AddScoped(_ => connection);
 
-        var fault = await Assert.ThrowsAsync<TimeoutException>(
-            () => ServiceOf<Broken>().HandleAsync(Call("add"), _state, CancellationToken.None).AsTask());
+        var exception = await Assert.ThrowsAsync<TimeoutException>(
+            () => CreateService<Broken>().HandleAsync(Call("add"), _state, CancellationToken.None).AsTask());
 
-        Assert.Equal("as asked", fault.Message);
+        Assert.Equal("as asked", exception.Message);
         Assert.True(connection.IsDisposed);
     }
 
     [Theory]
     [InlineData("add")]
     [InlineData("addAll")]
-    public async Task AReaderThatChangesAListInItsStateFails(string method)
+    public async Task ReadOnlyMethod_ChangesAListInItsState_Fails(string method)
     {
         var service = ServiceClass.Read(BuiltInFeatures.All, typeof(INotes), typeof(Notes)).Class!;
         var notes = TestServices.Create(service, _services.BuildServiceProvider(), 1_000, TimeProvider.System);
         var state = new StateInMemory<List<string>>();
 
-        var fault = await Assert.ThrowsAsync<InvalidOperationException>(() => notes.HandleAsync(Call(method), state, default).AsTask());
+        var exception = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => notes.HandleAsync(Call(method), state, default).AsTask());
 
-        Mentions.All(fault.Message, "state cannot be changed", "[ReadOnly]");
+        Mentions.All(exception.Message, "state cannot be changed", "[ReadOnly]");
         Assert.Equal("0", System.Text.Encoding.UTF8.GetString((await notes.HandleAsync(Call("count"), state, default)).Payload.Span));
     }
 
@@ -64,7 +65,7 @@ public sealed class ServiceRunTests
 
     private static Request Call(string method) => new("counter", "a", TypedCall.ToPayload(method, default), TimeSpan.FromSeconds(5));
 
-    private TypedService ServiceOf<T>()
+    private TypedService CreateService<T>()
     {
         var service = ServiceClass.Read(BuiltInFeatures.All, typeof(ICounter), typeof(T)).Class!;
         return TestServices.Create(service, _services.BuildServiceProvider(), 1_000, TimeProvider.System);

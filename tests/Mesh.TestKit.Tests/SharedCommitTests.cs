@@ -88,7 +88,7 @@ public sealed class SharedCommitTests(ITestOutputHelper output)
         Assert.Equal(Enumerable.Range(1, 200), (await Task.WhenAll(calls)).Order());
     }
 
-    /// <summary>The deadline of a later call could leave the commit in doubt, and nobody would repeat the first call.</summary>
+    /// <summary>The deadline of a later call could leave the commit in doubt, and the first call would not be retried.</summary>
     [Fact]
     public async Task Call_NotIdempotent_CommitsAlone()
     {

@@ -4,7 +4,8 @@ using Xunit.Abstractions;
 namespace Mesh.Workflows.Tests;
 
 /// <summary>
-/// Switches each rule off, and runs a test that passes with it. The simulation does the same for the rules that need a paused node or the core.
+/// Switches each workflow safeguard off, and checks that a test which needs the safeguard then fails. The simulation does the same for the
+/// safeguards that need a paused node or the core.
 /// </summary>
 [Slow]
 public sealed class RuleTests(ITestOutputHelper output)
@@ -60,18 +61,19 @@ public sealed class RuleTests(ITestOutputHelper output)
             (typeof(LifeTests), nameof(LifeTests.Restart_OfAChildBeforeItsParentAsksForTheResult_FailsTheOperation)),
     };
 
-    public static TheoryData<string> Rules => [.. Tests.Keys.Select(safeguard => safeguard.ToString())];
+    public static TheoryData<string> SafeguardsUnderTest => [.. Tests.Keys.Select(safeguard => safeguard.ToString())];
 
     [Theory]
-    [MemberData(nameof(Rules))]
-    public async Task Test_WithItsRuleSwitchedOff_Fails(string name)
+    [MemberData(nameof(SafeguardsUnderTest))]
+    public async Task Test_WithItsSafeguardSwitchedOff_Fails(string name)
     {
-        var rule = Enum.Parse<Safeguard>(name);
-        var test = (WorkflowTest)Activator.CreateInstance(Tests[rule].Class, output)!;
-        test.SwitchOff(rule);
+        var safeguard = Enum.Parse<Safeguard>(name);
+        var test = (WorkflowTest)Activator.CreateInstance(Tests[safeguard].Class, output)!;
+        test.SwitchOff(safeguard);
         try
         {
-            var failure = await Record.ExceptionAsync(() => (Task)Tests[rule].Class.GetMethod(Tests[rule].Test)!.Invoke(test, null)!);
+            var failure = await Record.ExceptionAsync(
+                () => (Task)Tests[safeguard].Class.GetMethod(Tests[safeguard].Test)!.Invoke(test, null)!);
 
             // A timeout would say nothing about the rule.
             output.WriteLine($"{failure}");

@@ -13,7 +13,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.Administration;
 
-/// <summary>The <c>state</c> commands over a store that nobody else uses.</summary>
+/// <summary>Tests the <c>state</c> commands on a store that no running service uses.</summary>
 public sealed class StateCommandTests : IAsyncLifetime
 {
     private static readonly DateTimeOffset Due = new(2027, 1, 2, 12, 0, 0, TimeSpan.Zero);
@@ -43,7 +43,7 @@ public sealed class StateCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task AKeyAndParkedMessagesAreShownForPeopleAndForPrograms()
+    public async Task ShowAndParked_StoredData_PrintTextAndJson()
     {
         await FillAsync();
 
@@ -58,14 +58,14 @@ public sealed class StateCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task AParkedMessageIsTriedAgainOrDropped()
+    public async Task DropAndRetry_ParkedMessages_DeleteOrRetryThem()
     {
         await FillAsync();
 
         (await RunAsync("drop 1")).AssertFailed(1, "permanently delete", "deposit {\"cents\":1}", "account/ben", "--yes");
         Assert.Equal("Message 1 to account/ben was deleted.\n", await OutputAsync("drop 1 --yes"));
         Assert.Equal(new(1, "", "pbm: There is no parked message 1.\n"), await RunAsync("drop 1 --yes"));
-        Assert.Equal(new(1, "", "pbm: There is no parked message 3.\n"), await RunAsync("retry 3")); // it waits for its turn
+        Assert.Equal(new(1, "", "pbm: There is no parked message 3.\n"), await RunAsync("retry 3")); // message 3 is waiting
         Assert.Equal(new(1, "", "pbm: No message to cart is parked.\n"), await RunAsync("retry cart"));
         Assert.Equal("1 message will be retried within seconds.\n", await OutputAsync("retry account"));
         Assert.Equal("No message is parked.\n", await OutputAsync("parked"));
@@ -114,7 +114,7 @@ public sealed class StateCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task TheStateOfAKeyIsDropped()
+    public async Task Drop_Key_DeletesStateAndKeepsReminders()
     {
         await FillAsync();
 
@@ -127,7 +127,7 @@ public sealed class StateCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task WhatWasExportedCanBeImported()
+    public async Task Import_ExportedFile_RestoresTheSameData()
     {
         await FillAsync();
         var all = await OutputAsync("export");
@@ -145,7 +145,7 @@ public sealed class StateCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task AFileThatIsNoUnicodeIsRefused()
+    public async Task Import_FileIsNotUtf8_IsRefused()
     {
         using var file = new TemporaryFile("");
         await File.WriteAllTextAsync(file.Path, """{"service":"account","key":"a","state":{"name":"Müller"}}""", System.Text.Encoding.Latin1);
@@ -155,7 +155,7 @@ public sealed class StateCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task AFileOfAnyLengthIsImportedInPartsOfWholeLines()
+    public async Task Import_LargeFileWithInvalidLastLine_KeepsEarlierParts()
     {
         var state = new string('x', 1_000_000);
         var lines = Enumerable.Range(1, 5).Select(number => $$$"""{"service":"account","key":"k{{{number}}}","state":{"text":"{{{state}}}"}}""");
@@ -171,7 +171,7 @@ public sealed class StateCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task AnImportThatEndsInItsFirstPartSaysThatOthersWereNotSent()
+    public async Task Import_FirstPartFails_ReportsThatLaterPartsWereNotSent()
     {
         var state = new string('x', 1_000_000);
         var lines = Enumerable.Range(1, 5).Select(number => $$$"""{"service":"account","key":"k{{{number}}}","state":{"text":"{{{state}}}"}}""");
@@ -193,7 +193,7 @@ public sealed class StateCommandTests : IAsyncLifetime
     [InlineData("retry account --key a --prefix a", 1, "--key and --prefix cannot be combined")]
     [InlineData("export Sessions", 1, "Nothing was exported: no data is stored for", "\"Sessions\"", "echo, sessions")]
     [InlineData("import none.jsonl", 2, "Cannot read", "\"none.jsonl\"", "Could not find file")]
-    public async Task BadInputIsExplained(string line, int exitCode, params string[] error)
+    public async Task Command_InvalidInput_ExplainsTheError(string line, int exitCode, params string[] error)
     {
         var run = await RunAsync(line);
 
@@ -203,7 +203,7 @@ public sealed class StateCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task ANodeWithoutAStoreSaysSo()
+    public async Task Show_NodeWithoutStore_ReportsTheMissingStore()
     {
         await using var other = await InspectionNode.StartAsync();
 

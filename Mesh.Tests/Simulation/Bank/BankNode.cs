@@ -13,7 +13,8 @@ using Mesh.Tests.Support;
 namespace Mesh.Tests.Simulation.Bank;
 
 /// <summary>
-/// One process of a node: what runs the requests, messages and reminders of durable keys in a real one, and what does the work of its actors.
+/// One process of a simulated node. Real components run the requests, messages and reminders of durable keys, and this class does the work
+/// of the node's actors.
 /// </summary>
 internal sealed class BankNode : WorldProcess
 {
@@ -25,17 +26,17 @@ internal sealed class BankNode : WorldProcess
 
     private readonly List<KeyHolders> _holders = [];
     private readonly ServiceHosts _services;
-    private readonly HashSet<string> _keys = []; // that this node was told to serve
+    private readonly HashSet<string> _keys = []; // the keys that are assigned to this node
     private readonly World _world;
-    private long _epoch; // changes when somebody else may have served a key of this node
+    private long _epoch; // changes when another node may have served a key of this node
 
-    /// <param name="world">The world that it is in.</param>
+    /// <param name="world">The simulated world.</param>
     /// <param name="member">The node as a member of the cluster.</param>
     /// <param name="server">The database.</param>
     /// <param name="safeguards">The safeguards that are on.</param>
     /// <param name="view">Returns the members of the cluster.</param>
-    /// <param name="look">Tells a key of its mail.</param>
-    /// <param name="services">What it offers; null for the accounts.</param>
+    /// <param name="notify">Notifies a key of its messages.</param>
+    /// <param name="services">The services that the node offers; null for the account service.</param>
     /// <param name="isReplica">Whether only the store can confirm reads, as in replica mode.</param>
     public BankNode(
         World world,
@@ -43,7 +44,7 @@ internal sealed class BankNode : WorldProcess
         StoreServer server,
         Safeguards safeguards,
         Func<MeshView> view,
-        Func<BankNode, DurableKey, Task> look,
+        Func<BankNode, DurableKey, Task> notify,
         IReadOnlyList<StoredService>? services = null,
         bool isReplica = false)
         : base(world)
@@ -59,9 +60,9 @@ internal sealed class BankNode : WorldProcess
 
         // The simulated database has no standby, and no health checks for which a replica's reads could wait.
         var context = new NodeContext(member.Name, Clock, world.Trace, safeguards.Without(Safeguard.RequireWritableStore));
-        CheckMailbox tell = key => look(this, key);
+        CheckMailbox checkMailbox = key => notify(this, key);
         var settings = new KeySettings(MaxPayloadBytes) { TrustsLease = !isReplica };
-        var store = new TestKeys(new PostgresStoreProvider(""), context, settings, view, tell);
+        var store = new TestKeys(new PostgresStoreProvider(""), context, settings, view, checkMailbox);
         Store = store;
         Commits = store.Get<StoreHealth>().Commits;
         var options = new StoreOptions { Clock = Clock, Resumption = TaskCreationOptions.None, NewClaim = random.NextInt64 };
@@ -77,7 +78,7 @@ internal sealed class BankNode : WorldProcess
                 Type = service.Host,
                 IsDurable = true,
                 SharedCommits = service == Accounts ? SharedCommits.On : SharedCommits.Auto, // accounts have a live object
-                Affinity = Affinity.Preferred, // the world decides who has a key, and may give it to two
+                Affinity = Affinity.Preferred, // the simulation assigns keys, and may assign a key to two nodes
             };
             var host = new KeyedHost(definition, MaxPayloadBytes, Clock, running) { Node = member.Name, Log = context.ThrottledLog };
             _holders.Add(new KeyHolders(
@@ -88,7 +89,7 @@ internal sealed class BankNode : WorldProcess
 
         _services = new ServiceHosts(hosts, running, new Deduplicator(Clock, Options.Dedup, running));
         Queries = store.Get<ServiceQueriesFactory>().Create(Service, typeof(Account));
-        Schedule(TimeSpan.Zero, store.CreateSweep(context, member.Services, view, tell).Start);
+        Schedule(TimeSpan.Zero, store.CreateSweep(context, member.Services, view, checkMailbox).Start);
         Schedule(SweepInterval, Sweep);
     }
 
@@ -109,7 +110,7 @@ internal sealed class BankNode : WorldProcess
     /// <summary>The queries of the accounts. The first query of any node registers the index.</summary>
     public ServiceQueries Queries { get; }
 
-    /// <summary>Makes a member that offers some services; null for the accounts.</summary>
+    /// <summary>Creates a member that offers the given services, or the account service if they are null.</summary>
     public static MeshMember NewMember(string name, int incarnation, IReadOnlyList<StoredService>? services = null) =>
         Members.Of(name, incarnation) with
         {
@@ -118,10 +119,10 @@ internal sealed class BankNode : WorldProcess
                 [.. (services ?? [Accounts]).SelectMany(service => service.Roles), $"{NodeRoles.TablesPrefix}{StateStore.TablesVersion}"],
         };
 
-    /// <summary>Until when the node may serve its keys.</summary>
+    /// <summary>The time until which the node may serve its keys.</summary>
     public TimeSpan LeaseEnd { get; private set; }
 
-    /// <summary>Lets the node serve its keys until then.</summary>
+    /// <summary>Extends the node's lease to the given time.</summary>
     public void Renew(TimeSpan leaseEnd)
     {
         _epoch += _world.Now < LeaseEnd ? 0 : 1;
@@ -135,14 +136,14 @@ internal sealed class BankNode : WorldProcess
         _epoch++;
     }
 
-    /// <summary>Lets the node serve a key no longer. Completes when it has stopped.</summary>
+    /// <summary>Takes a key away from the node. Completes when the key has stopped.</summary>
     public Task LoseAsync(string key) =>
         _keys.Remove(key) ? Task.WhenAll(_holders.Select(holders => holders.StopAsync(key))) : Task.CompletedTask;
 
-    /// <summary>Stops the keys that have nothing to do. The next request loads them again.</summary>
+    /// <summary>Stops the idle keys. The next request loads them again.</summary>
     public void StopIdle() => _holders.ForEach(holders => holders.StopIdle());
 
-    /// <summary>Takes a request from the network.</summary>
+    /// <summary>Accepts a request from the network.</summary>
     /// <param name="letter">The request.</param>
     /// <param name="sink">Receives the answer.</param>
     public void Accept(Letter letter, IReplySink sink)

@@ -3,17 +3,18 @@ using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation.Bank;
 
-/// <summary>Simulates banks in virtual time, each with the faults that its seed draws.</summary>
+/// <summary>Simulates banks in virtual time, with random faults that depend on the seed.</summary>
 [Slow]
 public sealed class BankTests(ITestOutputHelper output)
 {
-    private const ulong Enough = 1_000; // the first one that breaks ends the search
+    private const ulong MaxSeeds = 1_000; // the search ends at the first seed that fails
 
     [Fact]
-    public void NoSeedLosesACentOrARequest() => SeedRange.SlowTier(lastSeed: 100).Check(seed => BankRun.Run(seed), output);
+    public void Bank_AnySeed_LosesNoMoneyOrRequest() => SeedRange.SlowTier(lastSeed: 100).Check(seed => BankRun.Run(seed), output);
 
     [Fact]
-    public void NoSeedLosesACentOrARequestInReplicaMode() => SeedRange.SlowTier(lastSeed: 30).Check(seed => BankRun.Run(seed, isReplica: true), output);
+    public void Bank_AnySeedInReplicaMode_LosesNoMoneyOrRequest() =>
+        SeedRange.SlowTier(lastSeed: 30).Check(seed => BankRun.Run(seed, isReplica: true), output);
 
     [Theory]
     [InlineData(false)]
@@ -27,62 +28,62 @@ public sealed class BankTests(ITestOutputHelper output)
 
     [Fact]
     public void BusyAccount_WithoutHoldingAnswers_ACallerSeesAChangeThatIsLost() => Assert.Contains(
-        new SeedRange(1, Enough).All,
+        new SeedRange(1, MaxSeeds).All,
         seed => BankRun.Run(seed, Safeguards.All.Without(Safeguard.RepliesAwaitBatch), hasBusyAccount: true).Broken
             .Any(broken => broken.Contains("that were not committed", StringComparison.Ordinal)));
 
     [Fact]
-    public void OneSeedIsReplayedWithItsLog() => SeedRange.Replay(seed => BankRun.Run(seed, traced: true), output);
+    public void OneSeed_Replayed_WritesItsLog() => SeedRange.Replay(seed => BankRun.Run(seed, traced: true), output);
 
     [Fact]
-    public void TheSameSeedGivesTheSameRun() => Assert.Equal(BankRun.Run(7, traced: true).Log, BankRun.Run(7, traced: true).Log);
+    public void Bank_SameSeed_GivesTheSameRun() => Assert.Equal(BankRun.Run(7, traced: true).Log, BankRun.Run(7, traced: true).Log);
 
     [Fact]
-    public void WithoutTheVersionACommitTakesPlaceTwice() => AssertBreaks(Safeguard.CheckVersion, "are on their way");
+    public void Commit_WithoutVersionCheck_TakesEffectTwice() => AssertBreaks(Safeguard.CheckVersion, "are on their way");
 
     [Fact]
-    public void WithoutOneTransactionMoneyIsLostOnItsWay() => AssertBreaks(Safeguard.OneTransaction, "are on their way");
+    public void Transfer_WithoutOneTransaction_LosesMoney() => AssertBreaks(Safeguard.OneTransaction, "are on their way");
 
     [Fact]
-    public void WithoutOrderMessagesOvertakeEachOther() => AssertBreaks(Safeguard.MessageOrder, "which has got");
+    public void Messages_WithoutMessageOrder_ArriveOutOfOrder() => AssertBreaks(Safeguard.MessageOrder, "which has got");
 
     [Fact]
-    public void WithoutStoredRepliesARepeatedRequestTakesEffectTwice() =>
+    public void RepeatedRequest_WithoutStoredReplies_TakesEffectTwice() =>
         AssertBreaks(Safeguard.StoredReplies, "took effect 2 times");
 
     [Fact]
-    public void WithoutMessageIdsATransferIsTakenForOneThatADatabaseHasForgotten() =>
+    public void Transfer_WithoutMessageIds_IsMistakenForALostMessage() =>
         AssertBreaks(Safeguard.MessageIds, "are on their way");
 
     [Fact]
-    public void WithoutKeptAnswersAReminderThatFailsForLongChargesTwice() =>
+    public void LongFailingReminder_WithoutKeptReplies_ChargesTwice() =>
         AssertBreaks(Safeguard.KeepRepliesForMessages, "charged the card 2 times");
 
     [Fact]
-    public void WithoutDroppingLiveObjectsOneIsUsedWithOtherState() =>
+    public void StaleLiveObject_NotDropped_IsUsedWithOtherState() =>
         AssertBreaks(Safeguard.DropStaleLiveObjects, "a live object with");
 
     [Fact]
-    public void WithoutEntriesInTheCommitABalanceDiffersFromItsLedger() =>
+    public void Balance_WithoutEntriesInTheCommit_DiffersFromItsLedger() =>
         AssertBreaks(Safeguard.RowsInCommit, "its stored ledger gives");
 
     [Fact]
-    public void WithoutReadingOneCommitAReaderSeesABalanceThatDiffersFromItsLedger() =>
+    public void Reader_WithoutReadingOneCommit_SeesBalanceAndLedgerDiffer() =>
         AssertBreaks(Safeguard.ReadsOneCommit, "a reader saw a balance");
 
     [Fact]
-    public void WithoutTheBacklogAQueryMissesTheChangesOfAnOlderBuild() => AssertBreaks(Safeguard.IndexBacklog, "a query found");
+    public void Query_WithoutIndexBacklog_MissesChangesOfAnOlderBuild() => AssertBreaks(Safeguard.IndexBacklog, "a query found");
 
     [Fact]
-    public void WithoutWaitingForCompleteIndexesAQueryReturnsAPartialResult() =>
+    public void Query_WithoutWaitingForCompleteIndexes_ReturnsAPartialResult() =>
         AssertBreaks(Safeguard.CompleteIndexes, "a query found");
 
     [Fact]
-    public void WithoutComparingTheStateTheBuilderOverwritesANewerValue() =>
+    public void IndexBuilder_WithoutComparingState_OverwritesANewerValue() =>
         AssertBreaks(Safeguard.IndexComparesState, "a query found");
 
-    private static void AssertBreaks(Safeguard disabled, string promise) => Assert.Contains(
-        new SeedRange(1, Enough).All,
+    private static void AssertBreaks(Safeguard disabled, string violation) => Assert.Contains(
+        new SeedRange(1, MaxSeeds).All,
         seed => BankRun.Run(seed, Safeguards.All.Without(disabled)).Broken
-            .Any(broken => broken.Contains(promise, StringComparison.Ordinal)));
+            .Any(broken => broken.Contains(violation, StringComparison.Ordinal)));
 }

@@ -5,7 +5,7 @@ using Mesh.TypedServices;
 
 namespace Mesh.Tests.Simulation.Bank;
 
-/// <summary>A node freezes in the middle of a request, and goes on when another one has read its key from the store.</summary>
+/// <summary>A node freezes in the middle of a request, and resumes after another node has read its key from the store.</summary>
 public sealed class FrozenOwnerTests
 {
     private const string Key = "anna";
@@ -15,20 +15,20 @@ public sealed class FrozenOwnerTests
         Assert.Equal("Unknown, and change 0 is read", Run(Safeguards.All));
 
     [Fact]
-    public void WithoutTheClaimItsSuccessorAnswersWhatIsNoLongerTrue() =>
+    public void FrozenOwner_WithoutClaimCheck_CommitsAndItsSuccessorReadsStaleState() =>
         Assert.Equal("Replied, and change 0 is read", Run(Safeguards.All.Without(Safeguard.CheckClaim)));
 
-    /// <summary>Returns what the caller of the frozen node hears, and what the other one answers a reader afterwards.</summary>
+    /// <summary>Returns the outcome of the call to the frozen node, and the result of a later read on the other node.</summary>
     private static string Run(Safeguards safeguards)
     {
-        var heard = "";
-        var thread = new Thread(() => heard = RunHere(safeguards)); // without a context on which continuations would run
+        var result = "";
+        var thread = new Thread(() => result = RunOnCurrentThread(safeguards)); // has no synchronization context
         thread.Start();
         thread.Join();
-        return heard;
+        return result;
     }
 
-    private static string RunHere(Safeguards safeguards)
+    private static string RunOnCurrentThread(Safeguards safeguards)
     {
         var trace = new Trace(isOn: false);
         var world = new World(1, trace);
@@ -36,8 +36,8 @@ public sealed class FrozenOwnerTests
         AccountService.Enter(new Surroundings(world));
         var server = new StoreServer(world, safeguards);
         var (transfer, reader) = (new Answer(), new Answer());
-        var transferring = LetterOf("transfer", """{"number":100,"receiver":"ben","cents":1}"""); // takes 100 ms
-        var reading = LetterOf("changes", "");
+        var transferring = CreateLetter("transfer", """{"number":100,"receiver":"ben","cents":1}"""); // takes 100 ms
+        var reading = CreateLetter("changes", "");
         world.After(TimeSpan.Zero, () =>
         {
             var (first, second) = (NewNode("node1"), NewNode("node2"));
@@ -69,7 +69,7 @@ public sealed class FrozenOwnerTests
         static void At(int milliseconds, BankNode node, Action work) => node.Schedule(TimeSpan.FromMilliseconds(milliseconds), work);
     }
 
-    private static Letter LetterOf(string method, string arguments) => new(
+    private static Letter CreateLetter(string method, string arguments) => new(
         Key, TypedCall.ToPayload(method, Encoding.UTF8.GetBytes(arguments)), Id: null, MayHaveRun: false, TimeSpan.FromSeconds(5));
 
     private sealed class Answer : IReplySink

@@ -9,15 +9,15 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
     private static readonly TimeSpan ConnectTime = TimeSpan.FromMilliseconds(5);
 
     private readonly SeededRandom _random = world.Random.Fork();
-    private readonly HashSet<Action> _underWay = []; // each fails its transaction
+    private readonly HashSet<Action> _inFlight = []; // each action fails one running transaction
     private bool _isCut;
 
     public int Writers => 3;
 
-    /// <summary>Who has it.</summary>
+    /// <summary>The process that owns the connections.</summary>
     public WorldProcess Process => process;
 
-    /// <summary>Answers don't arrive before that.</summary>
+    /// <summary>The earliest time at which answers arrive.</summary>
     public TimeSpan AnswersFrom { get; set; }
 
     public long LostConnections { get; private set; }
@@ -61,7 +61,7 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
             return committed;
         }
 
-        var stored = await RunAsync(database => CommitAsync(database, [.. commits.Select(StateOf)]), isSynced: true);
+        var stored = await RunAsync(database => CommitAsync(database, [.. commits.Select(KeepOnlyState)]), isSynced: true);
         await RunAsync(_ => Task.FromResult(server.RunRest(commits.Where((_, index) => stored[index]))), isSynced: true);
         return stored;
     }
@@ -97,22 +97,24 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    /// <summary>Cuts the connections. Transactions that are under way may take place all the same, now or later.</summary>
+    /// <summary>Breaks the connections. Transactions in flight may still take effect, now or later.</summary>
     public void Cut()
     {
         _isCut = true;
-        foreach (var fail in _underWay.ToArray())
+        foreach (var fail in _inFlight.ToArray())
         {
             process.Schedule(TimeSpan.Zero, fail);
         }
 
-        _underWay.Clear();
+        _inFlight.Clear();
     }
 
     private IReadOnlyList<KeyCommit> AsSentByBuild(IReadOnlyList<KeyCommit> commits) =>
         server.LacksIndexes(process) ? [.. commits.Select(commit => commit with { IndexValues = [] })] : commits;
 
-    /// <summary>Other transactions and faults can come between the two transactions.</summary>
+    /// <summary>
+    /// Runs a transaction, and then a second one that takes messages. Other transactions and faults can come between the two.
+    /// </summary>
     private async Task<(T, IReadOnlyList<IReadOnlyList<StoredMessage>>)> RunAndTakeAsync<T>(
         Func<IStateDatabase, Task<T>> first, bool isSynced, IReadOnlyList<MailboxTake> takes, DateTimeOffset now)
     {
@@ -158,7 +160,7 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
 
     private static string Text(byte[]? json) => json is null ? "" : Encoding.UTF8.GetString(json);
 
-    private static KeyCommit StateOf(KeyCommit commit) => new()
+    private static KeyCommit KeepOnlyState(KeyCommit commit) => new()
     {
         Before = commit.Before,
         Shape = commit.Shape,
@@ -188,19 +190,19 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
         void Fail() => result.TrySetException(new DatabaseException(DatabaseFault.InDoubt, "the connection was cut"));
 
         var start = server.Starts;
-        _underWay.Add(Fail);
+        _inFlight.Add(Fail);
         world.After(_random.SecondsByScale(0.0001, 0.003) + (server.Slowness * _random.NextDouble()), Begin);
         return result.Task;
 
         void Begin()
         {
-            if (_underWay.Contains(Fail) || _random.Chance(0.3))
+            if (_inFlight.Contains(Fail) || _random.Chance(0.3))
             {
                 Run();
             }
             else if (_random.Chance(0.5))
             {
-                world.After(_random.SecondsByScale(0.001, 1), Run); // it had been sent, and waited for a lock
+                world.After(_random.SecondsByScale(0.001, 1), Run); // the transaction was already sent, and waited for a lock
             }
         }
 
@@ -215,7 +217,7 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
             var held = AnswersFrom > world.Now ? AnswersFrom - world.Now : TimeSpan.Zero;
             world.After(held + _random.SecondsByScale(0.0001, 0.003), () =>
             {
-                if (_underWay.Remove(Fail))
+                if (_inFlight.Remove(Fail))
                 {
                     process.Schedule(TimeSpan.Zero, () => Answer(done));
                 }
@@ -224,7 +226,7 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
 
         void Answer(T done)
         {
-            LostConnections += _isCut ? 1 : 0; // not before: nobody could check a key meanwhile
+            LostConnections += _isCut ? 1 : 0; // counted only now, because no key could be checked during the outage
             _isCut = false;
             result.TrySetResult(done);
         }

@@ -11,9 +11,9 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Mesh.Tests.Simulation.Bank;
 
 /// <summary>A service of simulated nodes whose state is in their store.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Host">The class that hosts it.</param>
-/// <param name="Create">Makes what runs the requests of a key.</param>
+/// <param name="Name">The service's name.</param>
+/// <param name="Host">The class that hosts the service.</param>
+/// <param name="Create">Creates the handler of a key.</param>
 internal sealed record StoredService(string Name, Type Host, Func<TestKeys, Activation, ServedKey, IKeyHandler> Create)
 {
     /// <summary>The service that runs topics.</summary>
@@ -22,10 +22,13 @@ internal sealed record StoredService(string Name, Type Host, Func<TestKeys, Acti
         typeof(TopicService),
         (store, key, served) => store.Handlers.CreateTopic(isDurable: true, key, served));
 
-    /// <summary>Its own clock is for streams and calls of other services, which it has none of.</summary>
+    /// <summary>
+    /// The typed service, if any. Its clock is the system's, which only streams and calls to other services would use. The service has
+    /// neither.
+    /// </summary>
     public TypedService? Typed { get; private init; }
 
-    /// <summary>What the roles of its nodes say of it.</summary>
+    /// <summary>The roles that a node with this service announces.</summary>
     public ImmutableArray<string> Roles =>
     [
         NodeRoles.DurablePrefix + Name,

@@ -101,7 +101,7 @@ public sealed class TakeAheadTests
         public const int TransfersOfEachSender = 20;
 
         private StoreServer _server = null!;
-        private BankNode? _owner; // of the receiver
+        private BankNode? _owner; // the node that owns the receiver's key
         private int _takes;
 
         public World World { get; private set; } = null!;

@@ -2,19 +2,21 @@ using Mesh.Persistence;
 
 namespace Mesh.Tests.Simulation.Replicas;
 
-/// <summary>How replicas find each other, in virtual time. A theory runs its scenario with a rule, and again with the rule switched off.</summary>
+/// <summary>
+/// Tests how replicas find each other, in virtual time. A theory runs its scenario with a safeguard, and again without the safeguard.
+/// </summary>
 public sealed class ReplicaRuleTests
 {
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Start_ManyAtOnce_FormOneClusterWithoutRestarts(bool hasRule)
+    public async Task Start_ManyAtOnce_FormOneClusterWithoutRestarts(bool hasSafeguard)
     {
-        var world = CreateWorld(Safeguard.WaitForNodesAhead, hasRule);
+        var world = CreateWorld(Safeguard.WaitForNodesAhead, hasSafeguard);
 
         await world.StartClusterAsync(nodes: 50);
 
-        Assert.Equal(hasRule, world is { ClusterSizes: [50], Exits: [] });
+        Assert.Equal(hasSafeguard, world is { ClusterSizes: [50], Exits: [] });
     }
 
     [Fact]
@@ -31,9 +33,9 @@ public sealed class ReplicaRuleTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Start_OlderRowAppearsAfterASlowNodeFoundItselfAlone_FormsOneCluster(bool hasRule)
+    public async Task Start_OlderRowAppearsAfterASlowNodeFoundItselfAlone_FormsOneCluster(bool hasSafeguard)
     {
-        var world = CreateWorld(Safeguard.AskSimultaneousNodes, hasRule);
+        var world = CreateWorld(Safeguard.AskSimultaneousNodes, hasSafeguard);
         var younger = world.Start();
         world.Start().Table.CommitsLate = true;
         await world.RunAsync(seconds: 0.25);
@@ -44,7 +46,7 @@ public sealed class ReplicaRuleTests
         await world.RunAsync(seconds: 30);
 
         Assert.Equal([2], world.ClusterSizes);
-        Assert.Equal(hasRule, world.Exits.Count == 0);
+        Assert.Equal(hasSafeguard, world.Exits.Count == 0);
     }
 
     [Fact]
@@ -97,9 +99,9 @@ public sealed class ReplicaRuleTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Start_AfterALongOutageBeforeMembersReconnect_JoinsTheirCluster(bool hasRule)
+    public async Task Start_AfterALongOutageBeforeMembersReconnect_JoinsTheirCluster(bool hasSafeguard)
     {
-        var world = CreateWorld(Safeguard.WaitUntilSettled, hasRule);
+        var world = CreateWorld(Safeguard.WaitUntilSettled, hasSafeguard);
         var members = await world.StartClusterAsync(nodes: 2);
         Array.ForEach(members, node => node.Table.IsDown = true);
         await world.RunAsync(seconds: 120);
@@ -110,29 +112,29 @@ public sealed class ReplicaRuleTests
         await world.RunAsync(seconds: 30);
 
         Assert.Equal([3], world.ClusterSizes);
-        Assert.Equal(hasRule, world.Exits.Count == 0);
+        Assert.Equal(hasSafeguard, world.Exits.Count == 0);
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Start_OnACopyOfTheDatabase_DoesNotJoinTheOriginalCluster(bool hasRule)
+    public async Task Start_OnACopyOfTheDatabase_DoesNotJoinTheOriginalCluster(bool hasSafeguard)
     {
-        var world = CreateWorld(Safeguard.TrustOnlyListedNodes, hasRule);
+        var world = CreateWorld(Safeguard.TrustOnlyListedNodes, hasSafeguard);
         await world.StartClusterAsync(nodes: 2);
 
         world.Start(world.Database.Copy());
         await world.RunAsync(seconds: 10);
 
-        Assert.Equal(hasRule ? [2, 1] : [3], world.ClusterSizes);
+        Assert.Equal(hasSafeguard ? [2, 1] : [3], world.ClusterSizes);
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Start_NodesOfAnEarlierReleaseRun_FormsNoClusterUntilTheyStop(bool hasRule)
+    public async Task Start_NodesOfAnEarlierReleaseRun_FormsNoClusterUntilTheyStop(bool hasSafeguard)
     {
-        var world = CreateWorld(Safeguard.WaitForUnlistedNodes, hasRule);
+        var world = CreateWorld(Safeguard.WaitForUnlistedNodes, hasSafeguard);
         var node = world.Start();
         for (var second = 0; second < 30; second++)
         {
@@ -140,7 +142,7 @@ public sealed class ReplicaRuleTests
             await world.RunAsync(seconds: 1);
         }
 
-        Assert.Equal(!hasRule, node.IsUp);
+        Assert.Equal(!hasSafeguard, node.IsUp);
         await world.RunAsync(seconds: 7);
         Assert.True(node.IsUp);
     }
@@ -148,9 +150,9 @@ public sealed class ReplicaRuleTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Kill_NewNodesKeepCrashing_DoNotDelayTheRemoval(bool hasRule)
+    public async Task Kill_NewNodesKeepCrashing_DoNotDelayTheRemoval(bool hasSafeguard)
     {
-        var world = CreateWorld(Safeguard.AdmitOnlyWhenStable, hasRule);
+        var world = CreateWorld(Safeguard.AdmitOnlyWhenStable, hasSafeguard);
         var nodes = await world.StartClusterAsync(nodes: 3);
         world.Kill(nodes[2]);
         await world.RunAsync(seconds: 4);
@@ -162,7 +164,7 @@ public sealed class ReplicaRuleTests
             world.Kill(crashing);
         }
 
-        Assert.Equal(hasRule, nodes[0].View.Members.All(member => member.Node != nodes[2].Member.Node));
+        Assert.Equal(hasSafeguard, nodes[0].View.Members.All(member => member.Node != nodes[2].Member.Node));
     }
 
     [Fact]
@@ -199,11 +201,11 @@ public sealed class ReplicaRuleTests
     [InlineData(2, 3, true)]
     [InlineData(1, 2, false)]
     [InlineData(2, 3, false)]
-    public async Task Partition_BetweenTwoOfThreeForEightSeconds_EndsNoNode(int first, int second, bool hasRule)
+    public async Task Partition_BetweenTwoOfThreeForEightSeconds_EndsNoNode(int first, int second, bool hasSafeguard)
     {
         // Linux retransmits 7.4 s and 13.8 s after the first loss, so the connections stay silent long after the repair.
         const double SilentSeconds = 14;
-        var world = CreateWorld(Safeguard.WaitForRunningMembers, hasRule);
+        var world = CreateWorld(Safeguard.WaitForRunningMembers, hasSafeguard);
         var nodes = await world.StartClusterAsync(nodes: 3);
 
         for (var partition = 0; partition < 2; partition++)
@@ -215,7 +217,7 @@ public sealed class ReplicaRuleTests
         }
 
         Assert.Equal([3], world.ClusterSizes);
-        Assert.Equal(hasRule ? [] : [first, second], nodes.Except(world.Running).Select(node => node.Host));
+        Assert.Equal(hasSafeguard ? [] : [first, second], nodes.Except(world.Running).Select(node => node.Host));
     }
 
     [Theory]
@@ -251,9 +253,9 @@ public sealed class ReplicaRuleTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Partition_BothSidesHaveRemovedEachOther_EndsWithOneCluster(bool hasRule)
+    public async Task Partition_BothSidesHaveRemovedEachOther_EndsWithOneCluster(bool hasSafeguard)
     {
-        var world = CreateWorld(Safeguard.KeepLargestSide, hasRule);
+        var world = CreateWorld(Safeguard.KeepLargestSide, hasSafeguard);
         var nodes = await world.StartClusterAsync(nodes: 2);
         world.IsPartitioned = (_, _) => true;
         foreach (var paused in nodes)
@@ -266,15 +268,15 @@ public sealed class ReplicaRuleTests
         world.IsPartitioned = (_, _) => false;
         await world.RunAsync(seconds: 30);
 
-        Assert.Equal(hasRule ? [2] : [1, 1], world.ClusterSizes);
+        Assert.Equal(hasSafeguard ? [2] : [1, 1], world.ClusterSizes);
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Partition_FromTheStart_RaisesAnAlarmAndMergesAfterTheRepair(bool hasRule)
+    public async Task Partition_FromTheStart_RaisesAnAlarmAndMergesAfterTheRepair(bool hasSafeguard)
     {
-        var world = CreateWorld(Safeguard.MergeClusters, hasRule);
+        var world = CreateWorld(Safeguard.MergeClusters, hasSafeguard);
         await StartTwoClustersAsync(world);
         Assert.All(world.Running, node => Assert.Equal(SharingMonitor.MultipleClustersAlarm, Assert.Single(node.Context.Alarms.All).Kind));
         Assert.Empty(world.Exits);
@@ -282,20 +284,20 @@ public sealed class ReplicaRuleTests
         world.IsPartitioned = (_, _) => false;
         await world.RunAsync(seconds: 20);
 
-        Assert.Equal(hasRule ? [3] : [2, 1], world.ClusterSizes);
-        Assert.All(world.Running, node => Assert.Equal(hasRule, node.Context.Alarms.All.IsEmpty));
+        Assert.Equal(hasSafeguard ? [3] : [2, 1], world.ClusterSizes);
+        Assert.All(world.Running, node => Assert.Equal(hasSafeguard, node.Context.Alarms.All.IsEmpty));
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task TwoClusters_OnlyTheLargerOneRunsMessagesAndReminders(bool hasRule)
+    public async Task TwoClusters_OnlyTheLargerOneRunsMessagesAndReminders(bool hasSafeguard)
     {
-        var world = CreateWorld(Safeguard.OneClusterRunsMessages, hasRule);
+        var world = CreateWorld(Safeguard.OneClusterRunsMessages, hasSafeguard);
 
         await StartTwoClustersAsync(world);
 
-        Assert.Equal([!hasRule, true, true], world.Running.Select(node => node.Sharing.RunsMail(SimReplica.Service)));
+        Assert.Equal([!hasSafeguard, true, true], world.Running.Select(node => node.Sharing.RunsMail(SimReplica.Service)));
     }
 
     [Fact]
@@ -341,7 +343,8 @@ public sealed class ReplicaRuleTests
         Assert.Equal(60, node.Table.Writes - before);
     }
 
-    private static ReplicaWorld CreateWorld(Safeguard rule, bool hasRule) => new(hasRule ? Safeguards.All : Safeguards.All.Without(rule));
+    private static ReplicaWorld CreateWorld(Safeguard safeguard, bool hasSafeguard) =>
+        new(hasSafeguard ? Safeguards.All : Safeguards.All.Without(safeguard));
 
     /// <summary>Starts one node, and two younger nodes that cannot reach it.</summary>
     private static async Task StartTwoClustersAsync(ReplicaWorld world)

@@ -3,25 +3,25 @@ using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation.Topics;
 
-/// <summary>Simulates topics in virtual time, each with the faults that its seed draws.</summary>
+/// <summary>Simulates topics in virtual time, with random faults that depend on the seed.</summary>
 [Slow]
 public sealed class TopicTests(ITestOutputHelper output)
 {
     private const int Many = 1_000;
     internal const int Few = 10;
-    private const ulong Enough = 300; // the first one that breaks ends the search
+    private const ulong MaxSeeds = 300; // the search ends at the first seed that fails
 
     [Fact]
-    public void AThousandSubscribersGetEachEventOnceAndInOrder() =>
+    public void ThousandSubscribers_AnySeed_GetEachEventOnceAndInOrder() =>
         SeedRange.FromEnvironment(new SeedRange(1, 1)).Check(seed => NewsRun.Run(seed, Many), output);
 
     [Fact]
     public void FewSubscribers_AnySeed_GetEachEventOnceAndInOrder() =>
         SeedRange.SlowTier(lastSeed: 40).Check(seed => NewsRun.Run(seed, Few), output);
 
-    /// <summary>With few subscribers, or with many if <c>MESH_SIMULATION_MANY</c> is set.</summary>
+    /// <summary>Replays one seed with few subscribers, or with many if <c>MESH_SIMULATION_MANY</c> is set.</summary>
     [Fact]
-    public void OneSeedIsReplayedWithItsLog() => SeedRange.Replay(
+    public void OneSeed_Replayed_WritesItsLog() => SeedRange.Replay(
         seed => NewsRun.Run(seed, Environment.GetEnvironmentVariable("MESH_SIMULATION_MANY") is null ? Few : Many, traced: true), output);
 
     [Fact]
@@ -29,18 +29,18 @@ public sealed class TopicTests(ITestOutputHelper output)
         Assert.Equal(NewsRun.Run(7, Few, traced: true).Log, NewsRun.Run(7, Few, traced: true).Log);
 
     [Fact]
-    public void WithoutOrderEventsOvertakeEachOther() => AssertBreaks(Safeguard.MessageOrder, "out of order");
+    public void Events_WithoutMessageOrder_ArriveOutOfOrder() => AssertBreaks(Safeguard.MessageOrder, "out of order");
 
     [Fact]
-    public void WithoutOneTransactionEventsAreLostOrComeTwice() =>
+    public void Events_WithoutOneTransaction_AreLostOrDuplicated() =>
         AssertBreaks(Safeguard.OneTransaction, "not once");
 
     [Fact]
-    public void WithoutStoredRepliesARepeatedRequestPublishesTwice() =>
+    public void RepeatedRequest_WithoutStoredReplies_PublishesTwice() =>
         AssertBreaks(Safeguard.StoredReplies, "not once");
 
-    private static void AssertBreaks(Safeguard disabled, string promise) => Assert.Contains(
-        new SeedRange(1, Enough).All,
+    private static void AssertBreaks(Safeguard disabled, string violation) => Assert.Contains(
+        new SeedRange(1, MaxSeeds).All,
         seed => NewsRun.Run(seed, Few, Safeguards.All.Without(disabled)).Broken
-            .Any(broken => broken.StartsWith(promise, StringComparison.Ordinal)));
+            .Any(broken => broken.StartsWith(violation, StringComparison.Ordinal)));
 }

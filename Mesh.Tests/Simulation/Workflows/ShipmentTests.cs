@@ -3,14 +3,14 @@ using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation.Workflows;
 
-/// <summary>Simulates workflows in virtual time, each run with the faults that its seed draws.</summary>
+/// <summary>Simulates workflows in virtual time, with random faults that depend on the seed.</summary>
 [Slow]
 public sealed class ShipmentTests(ITestOutputHelper output)
 {
     internal const int Few = 30;
 
     private const int Many = 1_000;
-    private const ulong Enough = 300; // the first seed that breaks ends the search
+    private const ulong MaxSeeds = 300; // the search ends at the first seed that fails
 
     [Fact]
     public void ThousandWorkflows_WithAndWithoutSeeds_CompleteAndCallOnce() =>
@@ -24,25 +24,26 @@ public sealed class ShipmentTests(ITestOutputHelper output)
         SeedRange.SlowTier(lastSeed: 10).Check(seed => ShipmentRun.RunWithQueuedSteps(seed, Few, Safeguards.All), output);
 
     [Fact]
-    public void OneSeedIsReplayedWithItsLog() => SeedRange.Replay(seed => ShipmentRun.Run(seed, Few, traced: true), output);
+    public void OneSeed_Replayed_WritesItsLog() => SeedRange.Replay(seed => ShipmentRun.Run(seed, Few, traced: true), output);
 
     [Fact]
-    public void SameSeed_GivesTheSameRun() => Assert.Equal(ShipmentRun.Run(7, Few, traced: true).Log, ShipmentRun.Run(7, Few, traced: true).Log);
+    public void Simulation_SameSeed_GivesTheSameRun() =>
+        Assert.Equal(ShipmentRun.Run(7, Few, traced: true).Log, ShipmentRun.Run(7, Few, traced: true).Log);
 
     [Fact]
-    public void WithoutOneTransaction_ACallIsLostOrRepeated() =>
+    public void Call_WithoutOneTransaction_IsLostOrRepeated() =>
         AssertBreaks("a call has not taken effect once", Safeguards.All.Without(Safeguard.OneTransaction));
 
     [Fact]
-    public void WithoutDroppingTheMethodsObject_AnInstanceGetsAheadOfItsHistory() =>
+    public void Instance_WithoutDroppingStaleLiveObjects_GetsAheadOfItsHistory() =>
         AssertBreaks("an instance has not completed", Safeguards.All.Without(Safeguard.DropStaleLiveObjects));
 
     [Fact]
-    public void WithoutWaitingForTheCommit_AStepRunsThatIsNotStored() =>
+    public void Step_WithoutWaitingForTheCommit_RunsWithoutBeingStored() =>
         AssertBreaks("a step ran while", Safeguards.All.Without(Safeguard.StepsBeginAfterCommit));
 
     [Fact]
-    public void WithoutCheckingTheLease_APausedNodeRunsAStepAfterItsResultWasRecorded()
+    public void PausedNode_WithoutLeaseCheck_RunsAStepAfterItsResultWasRecorded()
     {
         var breaking = FindBreakingSeed(
             "a step ran while", seed => ShipmentRun.RunWithQueuedSteps(seed, Few, Safeguards.All.Without(Safeguard.StepsBeginWithinLease)));
@@ -50,13 +51,13 @@ public sealed class ShipmentTests(ITestOutputHelper output)
         Assert.Empty(ShipmentRun.RunWithQueuedSteps(breaking, Few, Safeguards.All).Broken);
     }
 
-    private void AssertBreaks(string promise, Safeguards safeguards) =>
-        FindBreakingSeed(promise, seed => ShipmentRun.Run(seed, Few, safeguards));
+    private void AssertBreaks(string violation, Safeguards safeguards) =>
+        FindBreakingSeed(violation, seed => ShipmentRun.Run(seed, Few, safeguards));
 
-    private ulong FindBreakingSeed(string promise, Func<ulong, Verdict> run) =>
-        Assert.Single(new SeedRange(1, Enough).All.Where(seed =>
+    private ulong FindBreakingSeed(string violation, Func<ulong, Verdict> run) =>
+        Assert.Single(new SeedRange(1, MaxSeeds).All.Where(seed =>
         {
-            var broken = run(seed).Broken.FirstOrDefault(line => line.StartsWith(promise, StringComparison.Ordinal));
+            var broken = run(seed).Broken.FirstOrDefault(line => line.StartsWith(violation, StringComparison.Ordinal));
             output.WriteLine($"seed {seed}: {broken}");
             return broken is not null;
         }).Take(1));

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation.Workflows;
 
-/// <summary>Simulates <see cref="TabRun"/> in virtual time, each run with the faults that its seed draws.</summary>
+/// <summary>Simulates <see cref="TabRun"/> in virtual time, with random faults that depend on the seed.</summary>
 [Slow]
 public sealed class TabTests(ITestOutputHelper output)
 {
@@ -14,21 +14,22 @@ public sealed class TabTests(ITestOutputHelper output)
         SeedRange.SlowTier(lastSeed: 10).Check(seed => TabRun.Run(seed, Few), output);
 
     [Fact]
-    public void OneSeedIsReplayedWithItsLog() => SeedRange.Replay(seed => TabRun.Run(seed, Few, traced: true), output);
+    public void OneSeed_Replayed_WritesItsLog() => SeedRange.Replay(seed => TabRun.Run(seed, Few, traced: true), output);
 
     [Fact]
-    public void SameSeed_GivesTheSameRun() => Assert.Equal(TabRun.Run(7, Few, traced: true).Log, TabRun.Run(7, Few, traced: true).Log);
+    public void Simulation_SameSeed_GivesTheSameRun() =>
+        Assert.Equal(TabRun.Run(7, Few, traced: true).Log, TabRun.Run(7, Few, traced: true).Log);
 
     [Fact]
-    public void WithoutStoringARequestOnce_ARepeatedCallCountsTwice() => AssertBreaks("two answers", Safeguard.RequestsAreStoredOnce);
+    public void RepeatedCall_WithoutStoringRequestsOnce_CountsTwice() => AssertBreaks("two answers", Safeguard.RequestsAreStoredOnce);
 
     [Fact]
-    public void WithoutSeparateRuns_AStepOfTheSecondRunHasTheIdOfTheFirst() => AssertBreaks("share the ID", Safeguard.RunsAreSeparate);
+    public void Steps_WithoutSeparateRuns_ShareAnIdAcrossRuns() => AssertBreaks("share the ID", Safeguard.RunsAreSeparate);
 
     [Fact]
-    public void WithoutReleases_ASlotLeaks() =>
+    public void Slot_WithoutReleases_Leaks() =>
         AssertBreaks("still has a holder", Safeguard.EndedAttemptsRelease, Safeguard.HoldersAreChecked);
 
-    private static void AssertBreaks(string promise, params Safeguard[] disabled) =>
-        Assert.Contains(TabRun.Run(seed: 1, instances: 1, Safeguards.All.Without(disabled)).Broken, line => Mentions.Has(line, promise));
+    private static void AssertBreaks(string violation, params Safeguard[] disabled) =>
+        Assert.Contains(TabRun.Run(seed: 1, instances: 1, Safeguards.All.Without(disabled)).Broken, line => Mentions.Has(line, violation));
 }

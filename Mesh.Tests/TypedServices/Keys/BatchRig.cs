@@ -59,7 +59,7 @@ internal sealed class BatchRig : IAsyncDisposable
     /// <summary>The method <c>slow</c> waits here.</summary>
     public Stop Slow { get; } = new();
 
-    /// <summary>What has left the key: the balances that <c>export</c> has seen.</summary>
+    /// <summary>The balances that the method <c>export</c> has exposed outside the key.</summary>
     public ConcurrentQueue<int> Exported { get; } = [];
 
     /// <summary>The commits since the key was activated.</summary>
@@ -99,7 +99,7 @@ internal sealed class BatchRig : IAsyncDisposable
     }
 
     /// <summary>
-    /// Starts <c>first</c>, which adds one cent, and queues calls behind it. Nothing goes on until <see cref="First"/> is released.
+    /// Starts <c>first</c>, which adds one cent, and queues calls behind it. No call continues until <see cref="First"/> is released.
     /// </summary>
     public async Task<Task<string>[]> QueueAsync(params string[] calls)
     {

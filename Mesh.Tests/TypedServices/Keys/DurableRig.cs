@@ -17,19 +17,19 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Mesh.Tests.TypedServices.Durable;
 
-/// <summary>The key <c>a</c> of a service with state in an SQLite file, as its owners run its requests.</summary>
+/// <summary>Runs requests for the key <c>a</c> of a service with state in an SQLite file. The key can have several owners.</summary>
 internal sealed class DurableRig : IAsyncDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("mesh-state-").FullName;
     private readonly TestKeys _store;
     private StateStore _open = null!;
 
-    private DurableRig(Safeguards? replicaRules, IStoreProvider? provider, TimeProvider clock)
+    private DurableRig(Safeguards? replicaSafeguards, IStoreProvider? provider, TimeProvider clock)
     {
         Database = new(new SqliteDatabase(_directory));
-        var node = new NodeContext("node1", clock, NullLogger.Instance, replicaRules);
-        provider ??= replicaRules is null ? new SqliteStoreProvider("a file") : new MemoryStoreProvider(Database);
-        var trustsLease = replicaRules?.IsOn(Safeguard.CompareWithStore) != true;
+        var node = new NodeContext("node1", clock, NullLogger.Instance, replicaSafeguards);
+        provider ??= replicaSafeguards is null ? new SqliteStoreProvider("a file") : new MemoryStoreProvider(Database);
+        var trustsLease = replicaSafeguards?.IsOn(Safeguard.CompareWithStore) != true;
         _store = new(provider, node, new(MaxPayloadBytes: 1_000) { TrustsLease = trustsLease }, () => View);
     }
 
@@ -45,15 +45,16 @@ internal sealed class DurableRig : IAsyncDisposable
     /// <summary>The cluster as the node sees it.</summary>
     public MeshView View { get; set; } = MeshView.Empty;
 
-    /// <summary>What the method <c>wait</c> waits for.</summary>
+    /// <summary>Awaited inside the methods <c>addAndWait</c> and <c>lookAndWait</c>.</summary>
     public Func<Task> Inside { get; set; } = () => Task.CompletedTask;
 
-    /// <param name="replicaRules">Runs the key as in replica mode; null for a node with seeds.</param>
+    /// <param name="replicaSafeguards">Runs the key as in replica mode; null for a node with seeds.</param>
     /// <param name="provider">Decides whether the store has health checks. The state is in an SQLite file in any case.</param>
     /// <param name="clock">The node's clock; null for the system's.</param>
-    public static async Task<DurableRig> StartAsync(Safeguards? replicaRules = null, IStoreProvider? provider = null, TimeProvider? clock = null)
+    public static async Task<DurableRig> StartAsync(
+        Safeguards? replicaSafeguards = null, IStoreProvider? provider = null, TimeProvider? clock = null)
     {
-        var rig = new DurableRig(replicaRules, provider, clock ?? TimeProvider.System);
+        var rig = new DurableRig(replicaSafeguards, provider, clock ?? TimeProvider.System);
         rig._open = await StateStore.OpenAsync(rig.Database, new StoreOptions { MaxStateBytes = 10_000 }, default);
         rig._store.Connection.Use(rig._open, "here");
         return rig;
@@ -67,7 +68,7 @@ internal sealed class DurableRig : IAsyncDisposable
             Settings with { Name = "counter", Type = typeof(KeyedActor) }, 1_000, TimeProvider.System, new(TimeProvider.System, TimeSpan.FromMinutes(1)));
         var activation = host.NewActivation("a");
         var served = serve?.Invoke(host, activation) ?? new ServedKey(host, activation);
-        return new(host, _store.Handlers.CreateDurable<T>(ServiceOf<T>(), new DurableKey("counter", "a"), served, stopping));
+        return new(host, _store.Handlers.CreateDurable<T>(CreateService<T>(), new DurableKey("counter", "a"), served, stopping));
     }
 
     public async ValueTask DisposeAsync()
@@ -77,7 +78,7 @@ internal sealed class DurableRig : IAsyncDisposable
         Directory.Delete(_directory, recursive: true);
     }
 
-    private TypedService ServiceOf<T>()
+    private TypedService CreateService<T>()
         where T : class, ICounted, new()
     {
         var service = ServiceClass.Read(BuiltInFeatures.All, typeof(ICounter), typeof(Counter<T>)).Class!;
@@ -90,7 +91,9 @@ internal sealed class DurableRig : IAsyncDisposable
 internal sealed record Owner<T>(KeyedHost Host, DurableKeyHandler<T> Content)
     where T : class, ICounted, new()
 {
-    /// <summary>Sends a request, and returns its reply as text: <c>Rejected Moved</c> if it is no payload.</summary>
+    /// <summary>
+    /// Sends a request, and returns its reply as text: the payload, or an outcome and a reason such as <c>Rejected Moved</c>.
+    /// </summary>
     public async Task<string> Ask(
         string method,
         string arguments = "",
@@ -122,7 +125,7 @@ public sealed class Total : ICounted
     public string Text { get; set; } = "";
 }
 
-/// <summary>The same in a version that has another member.</summary>
+/// <summary>A later version of <see cref="Total"/>, with a different member.</summary>
 public sealed class LaterTotal : ICounted
 {
     public int Count { get; set; }

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Mesh.Tests.TypedServices.Durable;
 
 /// <summary>A stored key in replica mode, which any other node may change at any time.</summary>
-/// <remarks>A test with a rule as its parameter also shows what happens when that rule is switched off.</remarks>
+/// <remarks>A test with a safeguard as its parameter also shows what happens when that safeguard is switched off.</remarks>
 public sealed class ReplicaKeyTests
 {
     private const string Unavailable = "Rejected StoreUnavailable";
@@ -18,7 +18,7 @@ public sealed class ReplicaKeyTests
     [InlineData(false, "1")]
     public async Task Read_AnotherNodeHasChangedTheKey_IsCurrentOnlyWithComparisons(bool compares, string expected)
     {
-        await using var rig = await DurableRig.StartAsync(Rules(Safeguard.CompareWithStore, compares));
+        await using var rig = await DurableRig.StartAsync(Configure(Safeguard.CompareWithStore, compares));
         var owner = rig.Activate<Total>();
         await owner.Ask("add");
         await rig.Activate<Total>().Ask("add");
@@ -31,7 +31,7 @@ public sealed class ReplicaKeyTests
     [InlineData(false, "1")]
     public async Task Read_ArrivesDuringAComparison_IsCurrentOnlyWithItsOwnComparison(bool comparesAfterArrival, string expected)
     {
-        await using var rig = await DurableRig.StartAsync(Rules(Safeguard.CompareAfterArrival, comparesAfterArrival));
+        await using var rig = await DurableRig.StartAsync(Configure(Safeguard.CompareAfterArrival, comparesAfterArrival));
         var owner = rig.Activate<Total>();
         await owner.Ask("add");
         var (hasRead, mayAnswer) = (new TaskCompletionSource(), new TaskCompletionSource());
@@ -68,7 +68,8 @@ public sealed class ReplicaKeyTests
     public async Task Read_StoreAnswersButAcceptsNoWrites_FailsOnlyIfWritesAreRequired(bool requiresWrites, string expected)
     {
         var withHealthChecks = new PostgresStoreProvider("Host=unused");
-        await using var rig = await DurableRig.StartAsync(Rules(Safeguard.RequireWritableStore, requiresWrites), withHealthChecks, _clock);
+        await using var rig = await DurableRig.StartAsync(
+            Configure(Safeguard.RequireWritableStore, requiresWrites), withHealthChecks, _clock);
         var owner = rig.Activate<Total>();
         await rig.Health.CheckAsync(default);
         await owner.Ask("add");
@@ -100,7 +101,7 @@ public sealed class ReplicaKeyTests
     [InlineData(false, "Unknown StoreUnavailable")]
     public async Task Read_OtherClusterRunsASlowMethod_LetsItCommitOnlyWithoutAClaim(bool readsWithoutClaim, string expected)
     {
-        await using var rig = await DurableRig.StartAsync(Rules(Safeguard.ReadWithoutClaim, readsWithoutClaim));
+        await using var rig = await DurableRig.StartAsync(Configure(Safeguard.ReadWithoutClaim, readsWithoutClaim));
         var (reader, writer) = (rig.Activate<Total>(), rig.Activate<Total>());
         await reader.Ask("add");
         rig.Sharing.Update(new() { MustCompare = true });
@@ -181,5 +182,5 @@ public sealed class ReplicaKeyTests
         Assert.StartsWith(expected, await owner.Ask("count", seconds: 0.5), StringComparison.Ordinal);
     }
 
-    private static Safeguards Rules(Safeguard rule, bool isOn) => isOn ? Safeguards.All : Safeguards.All.Without(rule);
+    private static Safeguards Configure(Safeguard safeguard, bool isOn) => isOn ? Safeguards.All : Safeguards.All.Without(safeguard);
 }

@@ -205,7 +205,7 @@ public sealed class SharedCommitTests
     public void MailboxLimit_AfterACommit_GrowsOnlyWhileWholeBatchesAreConsumed(int limit, int consumed, bool isSlow, int expected) =>
         Assert.Equal(expected, MailboxBatch.GetNextLimit(limit, consumed, isSlow));
 
-    private static Safeguards Without(Safeguard rule) => Safeguards.All.Without(rule);
+    private static Safeguards Without(Safeguard safeguard) => Safeguards.All.Without(safeguard);
 
     /// <summary>The second withdrawal is refused only because of the first one, which is never stored.</summary>
     private static async Task AnswersWaitForACommitThatFailsAsync(BatchRig rig)

@@ -54,7 +54,7 @@ internal sealed class MailRig : IAsyncDisposable
     /// <summary>The cluster as the node sees it.</summary>
     public MeshView View { get; set; } = MeshView.Empty;
 
-    /// <summary>Called when a key is told of its mail.</summary>
+    /// <summary>Called when a key is notified of its messages.</summary>
     public Func<DurableKey, Task> OnNotice { get; set; } = _ => Task.CompletedTask;
 
     /// <summary>Called in the method <c>deposit</c>.</summary>
@@ -71,7 +71,7 @@ internal sealed class MailRig : IAsyncDisposable
         return rig;
     }
 
-    /// <summary>Stores what another version of the service might have stored of a key.</summary>
+    /// <summary>Writes a key's row directly, as another version of the service might have stored it.</summary>
     public async Task StoreAsync(string key, string? state, string? reminders = null, DateTimeOffset? wake = null)
     {
         var claimed = await _open.ClaimAsync(new("account", key), default);
@@ -92,7 +92,7 @@ internal sealed class MailRig : IAsyncDisposable
         Store.Connection.Use(_open);
     }
 
-    /// <summary>Lets a node have a key.</summary>
+    /// <summary>Activates a key on a new owner.</summary>
     public Account Activate(string key, CancellationToken stopping = default)
     {
         var host = new KeyedHost(Settings, 1_000, Clock, new(Clock, TimeSpan.FromMinutes(1)));
@@ -125,7 +125,7 @@ internal sealed record Account(string Key, DurableKeyHandler<Balance> Content)
         return Show(await (request.Kind.IsReadOnly() ? Content.ReadAsync(request, default) : Content.HandleAsync(request, default)));
     }
 
-    /// <summary>Lets the key look at its mail.</summary>
+    /// <summary>Runs one mailbox turn.</summary>
     public async Task<string> Look(CancellationToken cancellation = default) =>
         Show(await Content.HandleAsync(CreateRequest(KeyCalls.Mail, RequestKind.MailboxTurn), cancellation));
 
@@ -141,13 +141,13 @@ public sealed record Balance
 {
     public int Cents { get; init; }
 
-    /// <summary>What was deposited, in its order.</summary>
+    /// <summary>The deposited amounts, in order.</summary>
     public string Deposits { get; init; } = "";
 
-    /// <summary>The last one.</summary>
+    /// <summary>The last deposit.</summary>
     public ImmutableList<Entry> Last { get; init; } = [];
 
-    /// <summary>Infinite after a deposit of nothing, for which JSON has no place.</summary>
+    /// <summary>Infinite after a deposit of zero cents. JSON cannot represent that value.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public double Ratio { get; init; }
 }

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.TypedServices.Durable;
 
-/// <summary>How keys hear of their mail.</summary>
+/// <summary>Tests how keys are notified of their messages and reminders.</summary>
 public sealed class MailSweepTests : IAsyncLifetime
 {
     private readonly ConcurrentQueue<string> _woken = new();
@@ -20,36 +20,36 @@ public sealed class MailSweepTests : IAsyncLifetime
     public async Task DisposeAsync() => await _rig.DisposeAsync();
 
     [Fact]
-    public async Task AKeyIsToldOnceWhileItLooksAndAgainIfThereWasMoreMeanwhile()
+    public async Task Notification_MoreMessagesArriveWhileItIsPending_IsRepeatedOnceAfterward()
     {
-        var (looks, told) = (new ConcurrentQueue<TaskCompletionSource>(), new SemaphoreSlim(0));
+        var (pending, notified) = (new ConcurrentQueue<TaskCompletionSource>(), new SemaphoreSlim(0));
         _rig.OnNotice = key =>
         {
             _woken.Enqueue(key.Key);
-            looks.Enqueue(new());
-            told.Release();
-            return looks.Last().Task;
+            pending.Enqueue(new());
+            notified.Release();
+            return pending.Last().Task;
         };
         var a = _rig.Activate("a");
         foreach (var cents in new[] { 1, 2, 3 })
         {
             await a.Ask("transfer", $$"""{"to":"b","cents":{{cents}}}""");
-            await (cents == 1 ? told.WaitAsync() : Task.CompletedTask);
+            await (cents == 1 ? notified.WaitAsync() : Task.CompletedTask);
         }
 
         Assert.Equal(["b"], _woken);
-        looks.First().SetResult();
-        await told.WaitAsync();
-        looks.Last().SetResult();
+        pending.First().SetResult();
+        await notified.WaitAsync();
+        pending.Last().SetResult();
         Assert.Equal(["b", "b"], _woken);
     }
 
     [Fact]
-    public async Task RemindersAndMailThatWasLeftWakeTheirKeys()
+    public async Task Sweep_DueRemindersAndStrandedMessages_WakesTheirKeys()
     {
         var a = _rig.Activate("a");
         await a.Ask("transfer", """{"to":"left","cents":1}""");
-        await a.Ask("save", """{"cents":1,"inSeconds":600}"""); // more than one wait lets pass
+        await a.Ask("save", """{"cents":1,"inSeconds":600}"""); // later than one PassUntilAsync advances the clock
 
         using var sweep = Start("node1", Member("node1"));
 
@@ -64,7 +64,7 @@ public sealed class MailSweepTests : IAsyncLifetime
     {
         await _rig.Activate("a").Ask("transfer", """{"to":"left","cents":1}""");
         var (clock, woken) = (new TimerSignalingClock(), new TaskCompletionSource<string>());
-        var view = ViewOf(Member("node1"));
+        var view = CreateView(Member("node1"));
         using var sweep = _rig.Store.CreateSweep(
             new("node1", clock, _rig.Node.Log), ["account"], () => view, key => Task.FromResult(woken.TrySetResult(key.Key)));
         sweep.Start();
@@ -76,7 +76,7 @@ public sealed class MailSweepTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task TheFirstNodeDoesItForAServiceAndNoneOfAnEarlierVersion()
+    public async Task Sweep_OlderAndUnreachableNodesComeFirst_RunsOnTheFirstEligibleNode()
     {
         var old = Member("node0") with { Roles = [NodeRoles.DurablePrefix + "account"] };
         MeshMember[] members = [old, Member("node1") with { Reachable = false }, .. Enumerable.Range(2, 8).Select(number => Member($"node{number}"))];
@@ -94,14 +94,15 @@ public sealed class MailSweepTests : IAsyncLifetime
     [InlineData("node1", 0)]
     [InlineData("node2", 5)]
     [InlineData("node3", 10)]
-    [InlineData("node9", null)] // it is not there
-    public void TheFurtherBehindANodeIsTheLaterIsTheWorkThatItDoes(string node, int? seconds) =>
+    [InlineData("node9", null)] // not a member
+    public void GetMinOverdue_LaterPositionOfTheNode_ReturnsALongerDelay(string node, int? seconds) =>
         Assert.Equal(
-            seconds, SweepRules.GetMinOverdue("account", node, ViewOf(Member("node3"), Member("node1"), Member("node2")))?.TotalSeconds);
+            seconds,
+            SweepRules.GetMinOverdue("account", node, CreateView(Member("node3"), Member("node1"), Member("node2")))?.TotalSeconds);
 
-    /// <summary>It has lost the store, for example.</summary>
+    /// <summary>The first node may have lost its connection to the store, for example.</summary>
     [Fact]
-    public async Task WhatTheFirstNodeLeavesLyingAnotherOneFinds()
+    public async Task Sweep_FirstNodeDoesNotSweep_AnotherNodeTakesOver()
     {
         var a = _rig.Activate("a");
         await a.Ask("save", """{"cents":1,"inSeconds":0}""");
@@ -119,7 +120,7 @@ public sealed class MailSweepTests : IAsyncLifetime
     {
         string[] services = ["account", .. Enumerable.Range(0, 100).Select(number => $"idle{number}")];
         var member = Members.Of("node1") with { Roles = [.. services.Select(service => NodeRoles.MailPrefix + service)] };
-        var offered = ViewOf(member).Services["account"];
+        var offered = CreateView(member).Services["account"];
         var view = MeshView.Empty with { Services = services.ToFrozenDictionary(service => service, _ => offered) };
         await _rig.Activate("a").Ask("save", """{"cents":1,"inSeconds":3}""");
         var (began, statements) = (_rig.Clock.GetUtcNow(), 0);
@@ -163,7 +164,7 @@ public sealed class MailSweepTests : IAsyncLifetime
 
     private MailSweep Start(string node, MeshMember[] members, ConcurrentQueue<string> woken)
     {
-        var view = ViewOf(members);
+        var view = CreateView(members);
         var sweep = _rig.Store.CreateSweep(new(node, _rig.Clock, _rig.Node.Log), ["account"], () => view, Wake);
         sweep.Start();
         return sweep;
@@ -175,7 +176,7 @@ public sealed class MailSweepTests : IAsyncLifetime
         }
     }
 
-    private static MeshView ViewOf(params MeshMember[] members)
+    private static MeshView CreateView(params MeshMember[] members)
     {
         var ring = Ring.Build(members.Select(member => new RingMember(member.Name, 1)), 16);
         return MeshView.Empty with
@@ -184,7 +185,7 @@ public sealed class MailSweepTests : IAsyncLifetime
         };
     }
 
-    /// <summary>Lets time pass until a key was woken.</summary>
+    /// <summary>Advances the clock until a key has been woken.</summary>
     private Task PassUntilAsync(string key) => PassUntilAsync(() => _woken.Contains(key));
 
     private Task PassUntilAsync(Func<bool> condition) => Eventually.Async(

@@ -3,7 +3,7 @@ using Mesh.Storage;
 
 namespace Mesh.Tests.TypedServices.Durable;
 
-/// <summary>Messages that were under way when their node ended: which of them may have caused that, and which have not.</summary>
+/// <summary>Tests which of the messages that were in flight when their node ended are suspected of causing a crash.</summary>
 public sealed class SuspectMessageTests : MailTest
 {
     [Theory]
@@ -16,7 +16,7 @@ public sealed class SuspectMessageTests : MailTest
         var crashes = 0;
         for (var node = 0; node < 8; node++)
         {
-            crashes += await LookAndDieAsync(of: 1) ? 1 : 0;
+            crashes += await RunTurnAndCrashAsync(crashAtCents: 1) ? 1 : 0;
         }
 
         Assert.Equal(crashLimit, crashes);
@@ -28,8 +28,8 @@ public sealed class SuspectMessageTests : MailTest
     {
         await PayAsync(1);
         await Sender.Ask("transfer", """{"to":"c","cents":1}""");
-        await LookAndDieAsync(of: 1);
-        await LookAndDieAsync(of: 1, key: "c");
+        await RunTurnAndCrashAsync(crashAtCents: 1);
+        await RunTurnAndCrashAsync(crashAtCents: 1, key: "c");
         var (begun, bothRun) = (0, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
         Rig.OnDeposit = (_, _) =>
         {
@@ -70,13 +70,13 @@ public sealed class SuspectMessageTests : MailTest
     }
 
     [Fact]
-    public async Task ASuspectThatStillRunsOnTheFormerOwnerIsNotParked()
+    public async Task Suspect_StillRunsOnTheFormerOwner_IsNotParked()
     {
         await PayAsync(1, 2);
-        await LookAndDieAsync(of: 1);
-        await LookAndDieAsync(of: 1);
-        var (running, go) = (new TaskCompletionSource(), new TaskCompletionSource());
-        Rig.OnDeposit = (_, _) => running.TrySetResult() ? go.Task : Task.CompletedTask;
+        await RunTurnAndCrashAsync(crashAtCents: 1);
+        await RunTurnAndCrashAsync(crashAtCents: 1);
+        var (running, release) = (new TaskCompletionSource(), new TaskCompletionSource());
+        Rig.OnDeposit = (_, _) => running.TrySetResult() ? release.Task : Task.CompletedTask;
         var former = Task.Run(() => Receiver.Look());
         await running.Task;
 
@@ -84,9 +84,9 @@ public sealed class SuspectMessageTests : MailTest
         await next.Look();
         Assert.Empty(await Rig.Store.Store.Archive.ListParkedAsync("account", 0, 10));
 
-        go.SetResult();
+        release.SetResult();
         await former;
-        await next.Content.StopAsync( // it must not undo that end
+        await next.Content.StopAsync( // must not undo the end of the former owner's attempt
             new(DeactivationReason.Idle, TimeSpan.FromMinutes(1), TimeProvider.System));
         var last = Rig.Activate("b");
         await last.Look();
@@ -99,7 +99,7 @@ public sealed class SuspectMessageTests : MailTest
         await PayAsync(1, 2, 3);
         for (var node = 0; node < 5; node++)
         {
-            await LookAndDieAsync(of: 2);
+            await RunTurnAndCrashAsync(crashAtCents: 2);
         }
 
         Assert.Equal("\"4: 1 3\"", await Rig.Activate("b").Ask("show"));
@@ -113,14 +113,14 @@ public sealed class SuspectMessageTests : MailTest
         Rig.CrashLimit = crashLimit;
         await PayAsync(1);
         await Sender.Ask("transfer", """{"to":"c","cents":1}""");
-        await LookAndDieAsync(of: 1);
-        await LookAndDieAsync(of: 1, key: "c");
+        await RunTurnAndCrashAsync(crashAtCents: 1);
+        await RunTurnAndCrashAsync(crashAtCents: 1, key: "c");
         Rig.View = hasOlderMembers ? NewerVersionTests.ViewOf("5-1", "5-1", "account") : Rig.View;
-        var (running, go) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var (running, release) = (new TaskCompletionSource(), new TaskCompletionSource());
         Rig.OnDeposit = (_, _) =>
         {
             running.TrySetResult();
-            return go.Task;
+            return release.Task;
         };
         var first = Task.Run(() => Rig.Activate("b").Look());
         await running.Task;
@@ -128,14 +128,14 @@ public sealed class SuspectMessageTests : MailTest
 
         await c.Look();
         Assert.Equal("\"0:\"", await c.Ask("show"));
-        go.SetResult();
+        release.SetResult();
         await first;
         await c.Look();
         Assert.Equal("\"1: 1\"", await c.Ask("show"));
     }
 
     [Fact]
-    public async Task WhatATurnHasTakenAndHadNoTimeForIsNoSuspect()
+    public async Task Messages_TakenButTheTurnRanOutOfTime_AreNotSuspects()
     {
         await PayAsync(1, 2, 3, 4);
         Assert.True(Rig.Store.Get<Suspects>().TryBegin(MailStep.RunAlone, wasInvited: false)); // so that no suspect could run
@@ -152,7 +152,7 @@ public sealed class SuspectMessageTests : MailTest
     }
 
     [Fact]
-    public async Task WhatANodeLeavesToTheNextOwnerIsNoSuspect()
+    public async Task Messages_ReleasedToTheNextOwner_AreNotSuspects()
     {
         await PayAsync(1, 2);
         Rig.OnDeposit = (_, _) =>
@@ -170,7 +170,7 @@ public sealed class SuspectMessageTests : MailTest
     }
 
     [Fact]
-    public void WhatIsLeftIsReturnedInItsOrder()
+    public void Unfinished_AfterEarlierMessagesWereRemoved_KeepsTheOrder()
     {
         var taken = new TakenMessages();
         StoredMessage[] messages = [.. Enumerable.Range(1, 6).Select(seq => new StoredMessage(seq, "deposit", [], Tries: 0))];
@@ -178,11 +178,11 @@ public sealed class SuspectMessageTests : MailTest
         Array.ForEach(messages[..3], message => taken.Remove(message.Name));
         Array.ForEach(messages[3..], message => taken.Track(message));
 
-        Assert.Equal([4, 5, 6], taken.Unfinished.Select(one => one.Message.Seq));
+        Assert.Equal([4, 5, 6], taken.Unfinished.Select(entry => entry.Message.Seq));
     }
 
     [Fact]
-    public async Task WhatAnInterruptedNodeHasNotDoneIsNoFailure()
+    public async Task Message_TurnIsCanceledRepeatedly_DoesNotCountAsFailed()
     {
         await PayAsync(1);
         for (var node = 0; node < 8; node++)
@@ -201,27 +201,27 @@ public sealed class SuspectMessageTests : MailTest
         Assert.Equal("\"1: 1\"", await Receiver.Ask("show"));
     }
 
-    /// <summary>Lets a new owner of a key look at its mail, and end when it runs a deposit of so many cents.</summary>
-    private async Task<bool> LookAndDieAsync(int of, string key = "b")
+    /// <summary>Runs a mailbox turn on a new owner, which crashes in a deposit of the given amount. Returns whether it crashed.</summary>
+    private async Task<bool> RunTurnAndCrashAsync(int crashAtCents, string key = "b")
     {
-        var died = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var crashed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Rig.OnDeposit = (cents, _) =>
         {
-            if (cents != of)
+            if (cents != crashAtCents)
             {
                 return Task.CompletedTask;
             }
 
-            died.TrySetResult();
+            crashed.TrySetResult();
             return new TaskCompletionSource().Task;
         };
-        await Task.WhenAny(Rig.Activate(key).Look(), died.Task);
-        if (died.Task.IsCompleted)
+        await Task.WhenAny(Rig.Activate(key).Look(), crashed.Task);
+        if (crashed.Task.IsCompleted)
         {
             Rig.EndProcess();
         }
 
         Rig.Clock.Advance(MailRules.ParkGracePeriod);
-        return died.Task.IsCompleted;
+        return crashed.Task.IsCompleted;
     }
 }

@@ -8,19 +8,19 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.TypedServices.Durable;
 
-/// <summary>Whether somebody in the cluster knows members of stored state that this node's version does not have.</summary>
+/// <summary>Tests the detection of nodes whose version of the stored state has members that this node's version lacks.</summary>
 public sealed class NewerVersionTests
 {
     private readonly FakeTimeProvider _clock = new();
 
     [Theory]
     [InlineData("5-1", false)]
-    [InlineData("4-2", false)] // built before
-    [InlineData("5-2", true)] // nobody knows which is the newer: files may have no times
+    [InlineData("4-2", false)] // an earlier build
+    [InlineData("5-2", true)] // the order is unknown, because files may have no timestamps
     [InlineData("6-2", true)]
     [InlineData("6-1", false)] // the same members
     [InlineData(null, false)]
-    public void OnlyANodeWithANewerVersionCounts(string? other, bool counts)
+    public void HasNewerVersion_OtherNode_IsTrueOnlyIfItsVersionMayBeNewer(string? other, bool counts)
     {
         var versions = CreateVersions(() => ViewOf("5-1", other));
 
@@ -43,7 +43,7 @@ public sealed class NewerVersionTests
 
     private ServiceVersions CreateVersions(Func<MeshView> getView) => new(new("node1", _clock, NullLogger.Instance), getView);
 
-    /// <summary>A cluster of <c>node1</c> and <c>node2</c> with these versions of a service.</summary>
+    /// <summary>Returns a cluster of <c>node1</c> and <c>node2</c> with these versions of a service.</summary>
     internal static MeshView ViewOf(string own, string? other, string service = "cart")
     {
         MeshMember[] members = [Member("node1", service, own), Member("node2", service, other)];

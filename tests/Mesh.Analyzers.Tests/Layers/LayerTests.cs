@@ -7,7 +7,7 @@ public sealed class LayerTests
     private static readonly string[] TypedServiceLayers =
         ["Broadcasting", "Capabilities", "Invoking", "Persistence", "MailDelivery", "Querying", "KeyHandlers"];
 
-    /// <summary>From the lowest layer up, as <c>docs/internals/architecture.md</c> describes them.</summary>
+    /// <summary>The layers from the lowest up, as <c>docs/internals/architecture.md</c> describes them.</summary>
     private static readonly string[] Layers =
     [
         "Primitives",

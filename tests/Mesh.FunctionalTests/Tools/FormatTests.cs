@@ -15,16 +15,16 @@ public sealed class FormatTests
         17, "counter", "key-3", true, "10.99.0.1:8080", 123, 456, 1_000, OutcomeNames.Unknown, "connection-lost", "node1", 2, "4711/2 9");
 
     [Fact]
-    public void AnExecutionIsReadAsItWasWritten() => Assert.Equal(Run, Execution.Parse(Run.ToString()));
+    public void Execution_WrittenAndParsed_RoundTrips() => Assert.Equal(Run, Execution.Parse(Run.ToString()));
 
     [Fact]
-    public void ALineThatADyingProcessLeftIncompleteIsPassedOver() => Assert.Null(Execution.Parse("Start 17 coun"));
+    public void Execution_IncompleteLine_ParsesAsNull() => Assert.Null(Execution.Parse("Start 17 coun"));
 
     [Fact]
-    public void AnAnswerIsReadAsItWasWritten() => Assert.Equal(Answer, RequestRecord.Parse(Answer.ToString()));
+    public void RequestRecord_WrittenAndParsed_RoundTrips() => Assert.Equal(Answer, RequestRecord.Parse(Answer.ToString()));
 
     [Fact]
-    public void AHistoryIsReadWithItsStallsAndWhatWasOffered()
+    public void History_Read_HasRequestsStallsAndOfferedLoad()
     {
         var history = History.Read([$"{Answer}", History.StallLine(new(3, 9)), History.Summary(200, 1, 5)]);
 
@@ -34,7 +34,7 @@ public sealed class FormatTests
     }
 
     [Fact]
-    public void RecordsOfProcessesThatEndAndStartAgainStandInOneFile()
+    public void RecordFile_ProcessRestarts_KeepsTheRecordsOfBothProcesses()
     {
         var path = Path.Combine(Path.GetTempPath(), $"{Guid.NewGuid():N}.record");
         try
@@ -56,16 +56,16 @@ public sealed class FormatTests
     }
 
     [Fact]
-    public void ALoadGivesEachNumberItsServiceKeyAndKind()
+    public void Plan_ManyRequests_SpreadsServicesKeysAndKinds()
     {
         var options = new LoadOptions([new("http://127.0.0.1:1")], 1, ["echo", "counter"], "-") { Keys = 10, IdempotentPercent = 30 };
         var planned = Enumerable.Range(1, 10_000).Select(number => options.Plan(number)).ToArray();
 
-        Assert.Equal(5_000, planned.Count(one => one.Service == "echo"));
-        Assert.Equal(20, planned.Select(one => (one.Service, one.Key)).Distinct().Count());
-        Assert.InRange(planned.Count(one => one.Idempotent), 2_800, 3_200);
-        Assert.InRange(planned.Count(one => one.Service == "echo" && one.Turn % 2 == 0), 2_300, 2_700);
-        Assert.All(planned, one => Assert.True(one.Turn >= 0));
+        Assert.Equal(5_000, planned.Count(request => request.Service == "echo"));
+        Assert.Equal(20, planned.Select(request => (request.Service, request.Key)).Distinct().Count());
+        Assert.InRange(planned.Count(request => request.Idempotent), 2_800, 3_200);
+        Assert.InRange(planned.Count(request => request.Service == "echo" && request.Turn % 2 == 0), 2_300, 2_700);
+        Assert.All(planned, request => Assert.True(request.Turn >= 0));
     }
 
     [Fact]
@@ -80,13 +80,13 @@ public sealed class FormatTests
     }
 
     [Fact]
-    public void TheTableKeepsTheRowsThatWereNotToldAgain()
+    public void ReliabilityTable_PartialRun_KeepsTheOtherRows()
     {
         var (first, second) = (ScenarioCatalog.All[0], ScenarioCatalog.All[1]);
         var document = $"before\n{ReliabilityTable.Begin}\n{ReliabilityTable.End}\nafter\n";
 
-        var once = ReliabilityTable.Write(document, [ResultOf(first, "1 s"), ResultOf(second, "2 s")], new(2026, 1, 2));
-        var twice = ReliabilityTable.Write(once, [ResultOf(second, "3 | 4")], new(2026, 1, 3));
+        var once = ReliabilityTable.Write(document, [CreateResult(first, "1 s"), CreateResult(second, "2 s")], new(2026, 1, 2));
+        var twice = ReliabilityTable.Write(once, [CreateResult(second, "3 | 4")], new(2026, 1, 3));
 
         Assert.StartsWith("before\n", twice);
         Assert.EndsWith("after\n", twice);
@@ -96,24 +96,24 @@ public sealed class FormatTests
     }
 
     [Fact]
-    public void AStoryIsSaidInEightyColumns() => Assert.All(ScenarioCatalog.All, scenario =>
+    public void Report_AnyScenario_FitsInEightyColumns() => Assert.All(ScenarioCatalog.All, scenario =>
     {
         Assert.InRange(Report.Listed(scenario).Length, 1, 80);
-        Assert.InRange(Report.Line(ResultOf(scenario, "")).Length, 1, 80);
+        Assert.InRange(Report.Line(CreateResult(scenario, "")).Length, 1, 80);
         Assert.InRange(Report.Skipped(scenario, Needs.Network).Length, 1, 80);
     });
 
     [Fact]
-    public void EveryStoryHasARowOfItsOwn() =>
+    public void ScenarioCatalog_AllScenarios_HaveDistinctRows() =>
         Assert.Equal(ScenarioCatalog.All.Length, ScenarioCatalog.All.Select(scenario => scenario.Row).Distinct().Count());
 
     [Fact]
-    public void EachMechanismHasAStoryThatMissesIt()
+    public void SafeguardProof_EachNamedSafeguard_HasAScenario()
     {
         Assert.Equal(SafeguardNames.All, SafeguardProof.All.Select(proof => proof.Safeguard).Distinct());
         Assert.All(SafeguardProof.All, proof => Assert.Single(ScenarioCatalog.Find([proof.Row])));
     }
 
-    private static ScenarioResult ResultOf(Scenario scenario, string measured) =>
+    private static ScenarioResult CreateResult(Scenario scenario, string measured) =>
         new(scenario, [new("fast", measured, true)], TimeSpan.FromSeconds(12), null);
 }

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 
-namespace Mesh.Tests.TypedServices;
+namespace Mesh.Tests.Abstractions;
 
 /// <summary>What an interface promises, and why some promise too much.</summary>
 public sealed class ContractReaderTests

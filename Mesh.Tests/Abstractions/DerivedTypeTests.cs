@@ -7,7 +7,7 @@ using Mesh.Capabilities;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 
-namespace Mesh.Tests.TypedServices;
+namespace Mesh.Tests.Abstractions;
 
 /// <summary>Objects whose type the JSON of their base can't name.</summary>
 public sealed class DerivedTypeTests

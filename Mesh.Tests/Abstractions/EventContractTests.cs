@@ -3,7 +3,7 @@ using Mesh.Invoking;
 using Mesh.KeyHandlers;
 using Mesh.TypedServices;
 
-namespace Mesh.Tests.TypedServices.Events;
+namespace Mesh.Tests.Abstractions;
 
 public sealed class EventContractTests
 {

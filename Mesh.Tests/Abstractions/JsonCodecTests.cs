@@ -7,7 +7,7 @@ using CsCheck;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 
-namespace Mesh.Tests.TypedServices;
+namespace Mesh.Tests.Abstractions;
 
 /// <summary>The fast path of JSON beside its slow twin, the serializer: nobody can tell which of them was at work.</summary>
 public sealed class JsonCodecTests

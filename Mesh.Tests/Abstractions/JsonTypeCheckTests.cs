@@ -5,7 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Mesh.TypedServices;
 
-namespace Mesh.Tests.TypedServices;
+namespace Mesh.Tests.Abstractions;
 
 /// <summary>Types that lose something on their way through JSON, most of them without an error.</summary>
 public sealed class JsonTypeCheckTests

@@ -8,7 +8,7 @@ using Mesh.TypedServices;
 using MessagePack;
 using MessagePack.Formatters;
 
-namespace Mesh.Tests.TypedServices;
+namespace Mesh.Tests.Abstractions;
 
 /// <summary>Values as MessagePack, and types that it can't carry though JSON can.</summary>
 public sealed class MessagePackTests

@@ -6,7 +6,7 @@ using System.Text.Json.Nodes;
 using Mesh.Contracts;
 using Mesh.TypedServices;
 
-namespace Mesh.Tests.TypedServices;
+namespace Mesh.Tests.Abstractions;
 
 public sealed class RequestContextTests
 {

@@ -4,7 +4,7 @@ using Mesh.Invoking;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 
-namespace Mesh.Tests.TypedServices;
+namespace Mesh.Tests.Abstractions;
 
 /// <summary>Calls as bytes: from a caller's arguments to those of the service.</summary>
 public sealed class TypedCallTests

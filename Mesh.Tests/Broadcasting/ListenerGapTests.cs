@@ -4,7 +4,7 @@ using Mesh.Telemetry;
 using Mesh.TypedServices;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Mesh.Tests.TypedServices.Events;
+namespace Mesh.Tests.Broadcasting;
 
 /// <summary>A node's listeners, whose topic key is played by the test.</summary>
 public sealed class ListenerGapTests : IDisposable

@@ -1,7 +1,7 @@
 using Mesh.Broadcasting;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.TypedServices.Events;
+namespace Mesh.Tests.Broadcasting;
 
 public sealed class RecentEventsTests
 {

@@ -2,7 +2,7 @@ using System.Text;
 using Mesh.Broadcasting;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.TypedServices.Events;
+namespace Mesh.Tests.Broadcasting;
 
 public sealed class TransientFeedTests
 {

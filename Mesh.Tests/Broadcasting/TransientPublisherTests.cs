@@ -7,7 +7,7 @@ using Mesh.Tests.Support;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.TypedServices.Events;
+namespace Mesh.Tests.Broadcasting;
 
 public sealed class TransientPublisherTests
 {

@@ -3,7 +3,7 @@ using System.Text;
 using Cronos;
 using Mesh.Capabilities;
 
-namespace Mesh.Tests.TypedServices.Reminders;
+namespace Mesh.Tests.Capabilities;
 
 public sealed class CronScheduleTests
 {

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 using Mesh.Capabilities;
 using Mesh.TypedServices;
 
-namespace Mesh.Tests.TypedServices;
+namespace Mesh.Tests.Capabilities;
 
 public sealed class MemberComparisonTests
 {

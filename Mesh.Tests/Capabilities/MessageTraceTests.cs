@@ -3,8 +3,9 @@ using System.Diagnostics;
 using System.Text;
 using Mesh.Capabilities;
 using Mesh.Storage;
+using Mesh.Tests.MailDelivery;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.Capabilities;
 
 /// <summary>The spans of messages that were sent by a recorded request.</summary>
 public sealed class MessageTraceTests : IAsyncLifetime, IDisposable

@@ -1,7 +1,8 @@
 using System.Text;
 using Mesh.Capabilities;
+using Mesh.Tests.MailDelivery;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.Capabilities;
 
 public sealed class RecordedCallTests
 {

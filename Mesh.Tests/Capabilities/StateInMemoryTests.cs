@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using Mesh.Capabilities;
 using Mesh.TypedServices;
 
-namespace Mesh.Tests.TypedServices;
+namespace Mesh.Tests.Capabilities;
 
 /// <summary>A key's state, whatever its requests do to the objects that they get.</summary>
 public sealed class StateInMemoryTests

@@ -3,7 +3,7 @@ using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.KeyHandlers;
 
-namespace Mesh.Tests.TypedServices.Messages;
+namespace Mesh.Tests.Capabilities;
 
 public sealed class StoredCallTests
 {

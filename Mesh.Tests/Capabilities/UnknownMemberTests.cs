@@ -8,7 +8,7 @@ using Mesh.Storage;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.Capabilities;
 
 /// <summary>What becomes of members that a newer version has stored in the objects of some state, when this one changes it.</summary>
 public sealed class UnknownMemberTests

@@ -2,8 +2,9 @@ using Akka.Configuration;
 using Mesh.Invoking;
 using Mesh.KeyHandlers;
 using Mesh.Persistence;
+using Mesh.Tests.KeyHandlers;
+using Mesh.Tests.MailDelivery;
 using Mesh.Tests.Support;
-using Mesh.Tests.TypedServices.Durable;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Tests.Hosting;

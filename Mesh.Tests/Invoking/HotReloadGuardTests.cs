@@ -9,7 +9,7 @@ using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.Tests.TypedServices;
+namespace Mesh.Tests.Invoking;
 
 public sealed class HotReloadGuardTests
 {

@@ -8,7 +8,7 @@ using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.TypedServices;
+namespace Mesh.Tests.Invoking;
 
 /// <summary>A stream on the node that makes its items, whatever its caller does.</summary>
 public sealed class OpenStreamTests

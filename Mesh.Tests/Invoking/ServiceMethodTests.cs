@@ -3,7 +3,7 @@ using Mesh.Invoking;
 using Mesh.KeyHandlers;
 using Mesh.Tests.Support;
 
-namespace Mesh.Tests.TypedServices;
+namespace Mesh.Tests.Invoking;
 
 public sealed class ServiceMethodTests
 {

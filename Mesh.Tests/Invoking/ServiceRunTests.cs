@@ -5,7 +5,7 @@ using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.Tests.TypedServices;
+namespace Mesh.Tests.Invoking;
 
 /// <summary>Tests one request to a typed service, from its payload to its effects.</summary>
 public sealed class ServiceRunTests

@@ -1,7 +1,7 @@
 using Mesh.Capabilities;
 using Mesh.Invoking;
 
-namespace Mesh.Tests.TypedServices.Live;
+namespace Mesh.Tests.Invoking;
 
 public sealed class TimerTableTests
 {

@@ -15,7 +15,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.KeyHandlers;
 
 /// <summary>One wallet with a real queue, stored in an SQLite file. Time stands still until the test moves it.</summary>
 internal sealed class BatchRig : IAsyncDisposable

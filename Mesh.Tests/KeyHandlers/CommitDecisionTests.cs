@@ -1,7 +1,7 @@
 using Mesh.Contracts;
 using Mesh.KeyHandlers;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.KeyHandlers;
 
 public sealed class CommitDecisionTests
 {

@@ -15,7 +15,7 @@ using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.KeyHandlers;
 
 /// <summary>Runs requests for the key <c>a</c> of a service with state in an SQLite file. The key can have several owners.</summary>
 internal sealed class DurableRig : IAsyncDisposable

@@ -1,6 +1,6 @@
 using Mesh.Services;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.KeyHandlers;
 
 /// <summary>A key whose owner was paused with its clock, while another node has changed the key. Only the voters can tell the owner.</summary>
 public sealed class PausedOwnerTests

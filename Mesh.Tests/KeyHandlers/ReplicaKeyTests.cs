@@ -3,7 +3,7 @@ using Mesh.Persistence;
 using Mesh.Storage.Postgres;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.KeyHandlers;
 
 /// <summary>A stored key in replica mode, which any other node may change at any time.</summary>
 /// <remarks>A test with a safeguard as its parameter also shows what happens when that safeguard is switched off.</remarks>

@@ -2,7 +2,7 @@ using Mesh.Contracts;
 using Mesh.KeyHandlers;
 using Mesh.Storage;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.KeyHandlers;
 
 /// <summary>Stored replies are found by request id, so the ids and their hashes must be the same in every version.</summary>
 public sealed class RequestIdFormatTests

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Xunit.Sdk;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.KeyHandlers;
 
 /// <summary>Calls that wait for a wallet with 100 cents. The first call of each batch adds one cent.</summary>
 public sealed class SharedCommitTests

@@ -1,6 +1,7 @@
 using Mesh.Persistence;
+using Mesh.Tests.MailDelivery;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.KeyHandlers;
 
 /// <summary>A key that two clusters serve from one store.</summary>
 public sealed class SharedStoreKeyTests

@@ -18,7 +18,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.MailDelivery;
 
 /// <summary>Accounts in an SQLite file that send messages to each other, and remind themselves. Time stands still until the test moves it.</summary>
 internal sealed class MailRig : IAsyncDisposable

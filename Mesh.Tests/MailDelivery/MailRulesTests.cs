@@ -1,7 +1,7 @@
 using Mesh.MailDelivery;
 using Mesh.Storage;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.MailDelivery;
 
 /// <summary>When messages and reminders run, and when people have to decide.</summary>
 public sealed class MailRulesTests

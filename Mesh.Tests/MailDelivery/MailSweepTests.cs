@@ -7,7 +7,7 @@ using Mesh.Storage;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.MailDelivery;
 
 /// <summary>Tests how keys are notified of their messages and reminders.</summary>
 public sealed class MailSweepTests : IAsyncLifetime

@@ -11,7 +11,7 @@ using Mesh.TypedServices;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.TypedServices.Events;
+namespace Mesh.Tests.MailDelivery;
 
 public sealed class MemoryMailTests
 {

@@ -1,7 +1,8 @@
 using Mesh.MailDelivery;
 using Mesh.Storage;
+using Mesh.Tests.Persistence;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.MailDelivery;
 
 /// <summary>Messages between keys with a store: their order, their failures, and owners that follow each other.</summary>
 public sealed class MessageTests : MailTest

@@ -4,7 +4,7 @@ using Mesh.Capabilities;
 using Mesh.MailDelivery;
 using Mesh.Storage;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.MailDelivery;
 
 /// <summary>What a reminder is called after it became a message.</summary>
 public sealed class ParkedReminderTests

@@ -2,7 +2,7 @@ using System.Text;
 using Mesh.Storage;
 using Mesh.Tests.Support;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.MailDelivery;
 
 /// <summary>Reminders of keys with a store.</summary>
 public sealed class ReminderTests : IAsyncLifetime

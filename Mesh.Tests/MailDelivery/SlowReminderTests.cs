@@ -1,6 +1,6 @@
 using Mesh.MailDelivery;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.MailDelivery;
 
 public sealed class SlowReminderTests : MailTest
 {

@@ -2,7 +2,7 @@ using Mesh.Configuration;
 using Mesh.MailDelivery;
 using Mesh.Services;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.MailDelivery;
 
 public sealed class StrictOrderTests : MailTest
 {

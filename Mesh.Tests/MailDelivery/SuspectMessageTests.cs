@@ -1,7 +1,8 @@
 using Mesh.MailDelivery;
 using Mesh.Storage;
+using Mesh.Tests.Persistence;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.MailDelivery;
 
 /// <summary>Tests which of the messages that were in flight when their node ended are suspected of causing a crash.</summary>
 public sealed class SuspectMessageTests : MailTest

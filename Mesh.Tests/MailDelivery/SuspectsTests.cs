@@ -3,7 +3,7 @@ using Mesh.Tests.Support;
 using Mesh.Tests.Transport;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.MailDelivery;
 
 /// <summary>How many suspects run on a node. The tests have no synchronization context, so each wait ends on the test's thread.</summary>
 public sealed class SuspectsTests : IDisposable

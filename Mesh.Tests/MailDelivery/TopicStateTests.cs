@@ -4,7 +4,7 @@ using Mesh.Broadcasting;
 using Mesh.MailDelivery;
 using Mesh.TypedServices;
 
-namespace Mesh.Tests.TypedServices.Events;
+namespace Mesh.Tests.MailDelivery;
 
 public sealed class TopicStateTests
 {

@@ -1,7 +1,7 @@
 using Mesh.Persistence;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.Persistence;
 
 public sealed class ConnectionBudgetTests
 {

@@ -3,8 +3,9 @@ using System.Text.Json;
 using Mesh.Capabilities;
 using Mesh.Persistence;
 using Mesh.Storage;
+using Mesh.Tests.MailDelivery;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.Persistence;
 
 public sealed class KeyExpiryTests : MailTest
 {

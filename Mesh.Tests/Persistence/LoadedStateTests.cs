@@ -4,7 +4,7 @@ using Mesh.Capabilities;
 using Mesh.Persistence;
 using Mesh.Storage;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.Persistence;
 
 /// <summary>What is written back of a key that another version of its service has stored.</summary>
 public sealed class LoadedStateTests

@@ -1,8 +1,9 @@
 using System.Text;
 using Mesh.Storage;
+using Mesh.Tests.MailDelivery;
 using Mesh.Tests.Support;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.Persistence;
 
 /// <summary>What happens to those who send to a key for which too many messages wait.</summary>
 public sealed class MailboxLimitTests : IAsyncLifetime

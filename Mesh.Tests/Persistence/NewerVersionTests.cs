@@ -6,7 +6,7 @@ using Mesh.Tests.Support;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.Persistence;
 
 /// <summary>Tests the detection of nodes whose version of the stored state has members that this node's version lacks.</summary>
 public sealed class NewerVersionTests

@@ -6,7 +6,7 @@ using Mesh.Tests.Support;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.Persistence;
 
 /// <summary>Nodes that find each other through the node table, in virtual time.</summary>
 public sealed class NodeTableWatcherTests

@@ -1,6 +1,7 @@
 using Mesh.Persistence;
+using Mesh.Tests.MailDelivery;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.Persistence;
 
 /// <summary>What methods that only read see while a commit of their key is under way.</summary>
 public sealed class ReadRulesTests : IAsyncLifetime

@@ -4,8 +4,8 @@ using Mesh.Hosting;
 using Mesh.Invoking;
 using Mesh.KeyHandlers;
 using Mesh.Primitives;
+using Mesh.Tests.MailDelivery;
 using Mesh.Tests.Support;
-using Mesh.Tests.TypedServices.Durable;
 
 namespace Mesh.Tests.Hosting.Configuration;
 

@@ -3,8 +3,8 @@ using Akka.Configuration;
 using Mesh.Configuration;
 using Mesh.Hosting;
 using Mesh.Membership;
+using Mesh.Tests.KeyHandlers;
 using Mesh.Tests.Support;
-using Mesh.Tests.TypedServices.Durable;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Tests.Hosting;

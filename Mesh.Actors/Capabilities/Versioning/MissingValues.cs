@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Mesh.TypedServices;
@@ -35,7 +37,7 @@ internal static class MissingValues
     }
 
     private static string? Validate(JsonElement arguments, ContractParameter parameter, JsonSerializerOptions options) =>
-        Find(arguments, parameter.Name) is { } value ? Validate(value, parameter.Type, parameter.Name, options) : null;
+        FindIgnoringCase(arguments, parameter.Name) is { } value ? Validate(value, parameter.Type, parameter.Name, options) : null;
 
     private static string? Validate(JsonElement json, Type declared, string path, JsonSerializerOptions options)
     {
@@ -64,7 +66,8 @@ internal static class MissingValues
     private static string? Validate(JsonElement owner, JsonPropertyInfo member, string path, JsonSerializerOptions options)
     {
         var allowsNull = member.PropertyType.IsValueType || member.IsSetNullable; // a value type has its default
-        return Find(owner, member.Name) switch
+        var found = options.PropertyNameCaseInsensitive ? FindIgnoringCase(owner, member.Name) : Find(owner, member.Name);
+        return found switch
         {
             null when !allowsNull && member.AssociatedParameter is { HasDefaultValue: false } => $"{path} is missing. {DescribeExpected()}",
             { ValueKind: JsonValueKind.Null } when !allowsNull => $"{path} is null. {DescribeExpected()}",
@@ -75,10 +78,23 @@ internal static class MissingValues
         string DescribeExpected() => $"It must be a value of type {TypeNames.Of(member.PropertyType)}.";
     }
 
-    /// <summary>Finds a member by its name, in any case, as the serializer does. The last duplicate wins.</summary>
-    private static JsonElement? Find(JsonElement owner, string name) =>
-        owner.TryGetProperty(name, out var value) ? value : owner.EnumerateObject()
-        .Where(member => member.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
-        .Select(member => (JsonElement?)member.Value)
-        .LastOrDefault();
+    private static JsonElement? Find(JsonElement owner, string name) => owner.TryGetProperty(name, out var value) ? value : null;
+
+    /// <summary>Returns the last member that has a name in any case, because the serializer also takes the last one.</summary>
+    private static JsonElement? FindIgnoringCase(JsonElement owner, string name)
+    {
+        JsonElement? found = null;
+        foreach (var member in owner.EnumerateObject())
+        {
+            // Plain ASCII names are compared without allocating a string.
+            var raw = JsonMarshal.GetRawUtf8PropertyName(member);
+            var isPlain = Ascii.IsValid(raw) && !raw.Contains((byte)'\\');
+            if (isPlain ? Ascii.EqualsIgnoreCase(raw, name) : member.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
+            {
+                found = member.Value;
+            }
+        }
+
+        return found;
+    }
 }

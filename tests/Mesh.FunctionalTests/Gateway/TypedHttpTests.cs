@@ -96,6 +96,9 @@ public sealed class TypedHttpTests(TypedGateway gateway) : IClassFixture<TypedGa
     [InlineData("{}", "the argument person is missing.")]
     [InlineData("""{"person":{}}""", "person.name is missing. It must be a value of type String.")]
     [InlineData("""{"person":{"Name":null}}""", "person.name is null. It must be a value of type String.")]
+    [InlineData("""{"person":{"name":"Anna","Name":null}}""", "person.name is null.")] // the serializer takes the last one
+    [InlineData("""{"person":{"name":"Anna","N\u0061me":null}}""", "person.name is null.")]
+    [InlineData("""{"person":{"name":"Anna"},"Person":{}}""", "person.name is missing.")]
     [InlineData("""{"person":{"name":"Anna","address":{}}}""", "person.address.street is missing.")]
     [InlineData("""{"person":{"name":"Anna"},"payment":{"amount":5,"$type":"card"}}""", "payment.number is missing.")]
     public async Task WhatTheTypeWantsMustBeThere(string arguments, string text)

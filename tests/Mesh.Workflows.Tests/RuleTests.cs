@@ -61,7 +61,14 @@ public sealed class RuleTests(ITestOutputHelper output)
             (typeof(LifeTests), nameof(LifeTests.Restart_OfAChildBeforeItsParentAsksForTheResult_FailsTheOperation)),
     };
 
-    public static TheoryData<string> SafeguardsUnderTest => [.. Tests.Keys.Select(safeguard => safeguard.ToString())];
+    /// <summary>The workflow safeguards, which end the enum. A new one fails here until it has a test.</summary>
+    /// <remarks>Only the simulation can pause a node between a step's lease and its start.</remarks>
+    public static TheoryData<string> SafeguardsUnderTest =>
+    [
+        .. Enum.GetValues<Safeguard>()
+            .Where(safeguard => safeguard is >= Safeguard.OpenOperationsMatch and not Safeguard.StepsBeginWithinLease)
+            .Select(safeguard => safeguard.ToString()),
+    ];
 
     [Theory]
     [MemberData(nameof(SafeguardsUnderTest))]

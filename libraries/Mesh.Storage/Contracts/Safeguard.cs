@@ -155,7 +155,7 @@ internal enum Safeguard
     /// <summary>A node forms no cluster before the younger nodes in its first listing have answered.</summary>
     AskSimultaneousNodes,
 
-    // Workflows
+    // Workflows. Keep this group last, because RuleTests requires a test for each member from here on.
 
     /// <summary>A replay must arrive at the stored open operations.</summary>
     OpenOperationsMatch,

@@ -16,11 +16,14 @@ public sealed partial class SafeguardCoverageTests
         var withoutScenario = SafeguardNames.Without(string.Join(',', SafeguardProof.All.Select(proof => proof.Safeguard)));
         var named = TestProjects.SelectMany(SourceUses.Read)
             .Where(file => file.Key.EndsWith("Tests.cs", StringComparison.Ordinal))
-            .SelectMany(file => SafeguardName().Matches(file.Value))
+            .SelectMany(file => SafeguardName().Matches(Comment().Replace(file.Value, "")))
             .Select(match => Enum.Parse<Safeguard>(match.Groups[1].Value));
 
         Assert.Empty(Enum.GetValues<Safeguard>().Where(withoutScenario.IsOn).Except(named));
     }
+
+    [GeneratedRegex("//.*")]
+    private static partial Regex Comment();
 
     [GeneratedRegex(@"\bSafeguard\.(\w+)")]
     private static partial Regex SafeguardName();

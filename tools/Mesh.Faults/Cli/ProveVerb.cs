@@ -60,11 +60,9 @@ internal static class ProveVerb
             var run = await runner.RunAsync(scenario).ConfigureAwait(false);
             var isShown = proof.IsShownBy(run);
             (shown, missing) = isShown ? (shown + 1, missing) : (shown, missing + 1);
-            Console.Out.WriteLine(
-                $"{(isShown ? "ok    " : "FAILED")} without {proof.Safeguard}, scenario {proof.Row} fails the check \"{proof.Promise}\"");
-            foreach (var promise in run.Promises.Where(promise => promise.What == proof.Promise))
+            foreach (var line in Report.Proof(proof, run))
             {
-                Console.Out.WriteLine($"             {promise.Measured}");
+                Console.Out.WriteLine(line);
             }
         }
 

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Mesh.Storage;
 
 namespace Mesh.Faults.Databases;
@@ -9,11 +8,7 @@ namespace Mesh.Faults.Databases;
 /// <param name="safeguards">The safeguards that stay in effect.</param>
 internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards) : IStateDatabase
 {
-    /// <summary>If all nodes write the same claim, no node excludes another.</summary>
-    private const long CommonClaim = 1;
-
-    /// <summary>The claims that this node believes it has written.</summary>
-    private readonly ConcurrentDictionary<DurableKey, long> _claims = new();
+    private readonly CommonClaim _claims = new(isUsed: !safeguards.IsOn(Safeguard.CheckClaim));
 
     public int Writers => inner.Writers;
 
@@ -31,7 +26,7 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
 
     public IInboxTable? Inbox => inner.Inbox;
 
-    public ICollectionTables Collections => inner.Collections;
+    public ICollectionTables Collections => new CommonClaimCollections(inner.Collections, _claims);
 
     public IIndexTables Indexes => inner.Indexes;
 
@@ -48,24 +43,13 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
         return !ofStore.All(safeguards.IsOn);
     }
 
-    public Task<StoredRow?> ReadFromPrimaryAsync(DurableKey key) => inner.ReadFromPrimaryAsync(key);
+    public async Task<StoredRow?> ReadFromPrimaryAsync(DurableKey key) =>
+        _claims.Restore(key, await inner.ReadFromPrimaryAsync(key).ConfigureAwait(false));
 
-    public Task<IReadOnlyList<bool>> CompareAsync(IReadOnlyList<KeyVersion> keys) => inner.CompareAsync(keys);
+    public Task<IReadOnlyList<bool>> CompareAsync(IReadOnlyList<KeyVersion> keys) => inner.CompareAsync([.. keys.Select(_claims.Replace)]);
 
-    public Task<IReadOnlyList<StoredState>> ClaimAsync(IReadOnlyList<KeyClaim> keys)
-    {
-        if (safeguards.IsOn(Safeguard.CheckClaim))
-        {
-            return inner.ClaimAsync(keys);
-        }
-
-        foreach (var (key, claim) in keys)
-        {
-            _claims[key] = claim;
-        }
-
-        return inner.ClaimAsync([.. keys.Select(key => key with { Claim = CommonClaim })]);
-    }
+    public Task<IReadOnlyList<StoredState>> ClaimAsync(IReadOnlyList<KeyClaim> keys) =>
+        inner.ClaimAsync([.. keys.Select(_claims.Replace)]);
 
     public async Task<IReadOnlyList<bool>> CommitAsync(IReadOnlyList<KeyCommit> commits)
     {
@@ -84,9 +68,10 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
         return stored;
     }
 
-    public async Task<StoredRow?> ReadAsync(DurableKey key) => RestoreClaim(key, await inner.ReadAsync(key).ConfigureAwait(false));
+    public async Task<StoredRow?> ReadAsync(DurableKey key) => _claims.Restore(key, await inner.ReadAsync(key).ConfigureAwait(false));
 
-    public async Task<StoredRow?> ReadConfirmedAsync(DurableKey key) => RestoreClaim(key, await inner.ReadConfirmedAsync(key).ConfigureAwait(false));
+    public async Task<StoredRow?> ReadConfirmedAsync(DurableKey key) =>
+        _claims.Restore(key, await inner.ReadConfirmedAsync(key).ConfigureAwait(false));
 
     public async Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
         IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits)
@@ -99,7 +84,7 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
 
     public Task<StoredReply?> FindReplyAsync(Guid id) => inner.FindReplyAsync(id);
 
-    public Task ReleaseAsync(IReadOnlyList<KeyVersion> keys) => inner.ReleaseAsync(keys);
+    public Task ReleaseAsync(IReadOnlyList<KeyVersion> keys) => inner.ReleaseAsync([.. keys.Select(_claims.Replace)]);
 
     public Task<EmptyKeyPage> FindEmptyKeysAsync(string service, string from) => inner.FindEmptyKeysAsync(service, from);
 
@@ -121,7 +106,7 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
 
     private KeyCommit Weaken(KeyCommit commit) => commit with
     {
-        Before = safeguards.IsOn(Safeguard.CheckClaim) ? commit.Before : commit.Before with { Claim = CommonClaim },
+        Before = _claims.Replace(commit.Before),
         Reply = safeguards.IsOn(Safeguard.StoredReplies) ? commit.Reply : null,
         MoreReplies = safeguards.IsOn(Safeguard.StoredReplies) ? commit.MoreReplies : [],
         Sent = safeguards.IsOn(Safeguard.OneTransaction) ? commit.Sent : [],
@@ -157,10 +142,7 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
         }
 
         var sender = new DurableKey("unsafe-sender", Guid.NewGuid().ToString("N"));
-        await inner.ClaimAsync([new(sender, CommonClaim)]).ConfigureAwait(false);
-        await inner.CommitAsync([new KeyCommit { Before = new(sender, CommonClaim, 0), Sent = messages }]).ConfigureAwait(false);
+        await inner.ClaimAsync([new(sender, CommonClaim.Value)]).ConfigureAwait(false);
+        await inner.CommitAsync([new KeyCommit { Before = new(sender, CommonClaim.Value, 0), Sent = messages }]).ConfigureAwait(false);
     }
-
-    private StoredRow? RestoreClaim(DurableKey key, StoredRow? row) =>
-        row is not null && _claims.TryGetValue(key, out var claim) ? row with { Claim = claim } : row;
 }

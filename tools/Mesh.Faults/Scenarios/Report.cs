@@ -21,6 +21,33 @@ internal static class Report
     internal static IEnumerable<string> Promises(ScenarioResult result) => result.Promises.Select(promise =>
         $"         {(promise.IsKept ? "    " : "NOT ")}{promise.What}: {promise.Measured}");
 
+    /// <summary>The verdict on a safeguard and its evidence. A failed proof also lists the other broken promises and the files.</summary>
+    internal static IEnumerable<string> Proof(SafeguardProof proof, ScenarioResult result)
+    {
+        var isShown = proof.IsShownBy(result);
+        var verdict = isShown ? "ok    " : "FAILED";
+        yield return $"{verdict} without {proof.Safeguard}, scenario {proof.Row} fails the check \"{proof.Promise}\"";
+        foreach (var promise in result.Promises.Where(promise => promise.What == proof.Promise))
+        {
+            yield return $"             {promise.Measured}";
+        }
+
+        if (isShown)
+        {
+            yield break;
+        }
+
+        foreach (var promise in result.Promises.Where(promise => !promise.IsKept))
+        {
+            yield return $"             NOT {promise.What}: {promise.Measured}";
+        }
+
+        if (result.Folder is { } folder)
+        {
+            yield return $"             files are in {folder}";
+        }
+    }
+
     /// <summary>The line for a scenario that can't run here.</summary>
     internal static string Skipped(Scenario scenario, Needs missing) =>
         Fit($"SKIPPED {scenario.Row,-4}{Short(scenario.Fault, 44)}: no {NameOf(missing)}");

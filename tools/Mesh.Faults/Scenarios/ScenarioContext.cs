@@ -287,11 +287,25 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
     /// <inheritdoc cref="ReportFigure(string, TimeSpan?)"/>
     internal void ReportFigure(string what, string measured) => Promise($"{what} (informational)", isKept: true, measured);
 
+    /// <summary>Reports an exception as a broken promise, and appends its stack trace to <c>fault.txt</c>.</summary>
+    internal async Task ReportExceptionAsync(string what, Exception exception)
+    {
+        Promise(what, isKept: false, exception.Message);
+        await File.AppendAllLinesAsync(Path.Combine(folder, "fault.txt"), [exception.ToString()]).ConfigureAwait(false);
+    }
+
     public async ValueTask DisposeAsync()
     {
         while (_made.TryPop(out var made))
         {
-            await made.DisposeAsync().ConfigureAwait(false);
+            try
+            {
+                await made.DisposeAsync().ConfigureAwait(false);
+            }
+            catch (Exception exception) // a load throws its callers' errors when it ends, and the nodes must still be stopped
+            {
+                await ReportExceptionAsync("the scenario stops cleanly", exception).ConfigureAwait(false);
+            }
         }
 
         if (nodeNetwork.Network is { } network)

@@ -57,10 +57,9 @@ internal sealed class ScenarioRunner(string? network, string without, bool isSho
             {
                 await scenario.Run(context).ConfigureAwait(false);
             }
-            catch (Exception fault) // reported as a broken promise, so that the next scenario can run
+            catch (Exception exception) // reported as a broken promise, so that the next scenario can run
             {
-                await File.WriteAllTextAsync(Path.Combine(own, "fault.txt"), fault.ToString()).ConfigureAwait(false);
-                context.Promise("the scenario runs to completion", false, fault.Message);
+                await context.ReportExceptionAsync("the scenario runs to completion", exception).ConfigureAwait(false);
             }
         }
 

@@ -17,6 +17,9 @@ internal sealed record CallResult(string? Json, string? Code, string Node, Span 
 
     /// <summary>Reads the result.</summary>
     /// <exception cref="InvalidOperationException">There is none.</exception>
-    internal T Read<T>() => JsonSerializer.Deserialize<T>(
-        Json ?? throw new InvalidOperationException($"A call was not answered, but refused: {Code ?? "nobody knows why"}."), JsonSerializerOptions.Web)!;
+    internal T Read<T>() => JsonSerializer.Deserialize<T>(Json ?? throw CreateException(), JsonSerializerOptions.Web)!;
+
+    private InvalidOperationException CreateException() => new(Code is null
+        ? $"A call got no result in {Took.TotalSeconds:0} s, and its caller stopped repeating it. See the logs of the nodes."
+        : $"A call was refused with the code {Code}.");
 }

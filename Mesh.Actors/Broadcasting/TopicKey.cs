@@ -23,7 +23,7 @@ internal readonly record struct TopicKey(string Topic, string Key, string Page =
     public const int MaxBytes = 900;
 
     /// <summary>Returns why the topic's name or the key is invalid; null if both are valid.</summary>
-    public string? Fault() =>
+    public string? Validate() =>
         !NameRules.IsService(Topic)
             ? "the topic name is invalid. It must be 1 to 63 lowercase letters, digits and hyphens, starting with a letter."
         : Key.Length == 0 || Encoding.UTF8.GetByteCount(Key) > MaxBytes
@@ -36,7 +36,7 @@ internal readonly record struct TopicKey(string Topic, string Key, string Page =
     {
         ArgumentNullException.ThrowIfNull(key);
         var topicKey = new TopicKey(topic, key);
-        return topicKey.Fault() is { } error
+        return topicKey.Validate() is { } error
             ? throw new ArgumentException($"Invalid key for the topic '{topic}': {error}", nameof(key))
             : topicKey;
     }
@@ -45,7 +45,7 @@ internal readonly record struct TopicKey(string Topic, string Key, string Page =
     public static TopicKey? Parse(string text) => text.Split('/', 2) is [var head, var key]
         && head.Split('~') is { Length: <= 2 } parts
         && new TopicKey(parts[0], key, parts.ElementAtOrDefault(1) ?? "") is var parsed
-        && parsed.Fault() is null && parsed.Page.Length <= MaxDepth && parsed.Page.All(char.IsAsciiHexDigitLower)
+        && parsed.Validate() is null && parsed.Page.Length <= MaxDepth && parsed.Page.All(char.IsAsciiHexDigitLower)
             ? parsed
             : null;
 

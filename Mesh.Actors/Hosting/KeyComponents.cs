@@ -42,6 +42,8 @@ internal static class KeyComponents
         services.AddSingleton<SharedConnections>();
         services.AddSingleton<KeyRowParser>();
         services.AddSingleton<WorkingCopySupport>();
+        services.AddSingleton<StoredKeySupport>();
+        services.AddSingleton<KeyContextSupport>();
         services.AddSingleton<DurableKeyContextFactory>();
 
         // MailDelivery

@@ -23,7 +23,11 @@ internal static class QueryHosting
             var serviceClass = typed.Find(service.Name)?.Class;
             var queries = CreateQueries(runtime, service, serviceClass, provider);
             queries?.Builder.Start(stopping);
-            object[] attributes = [.. serviceClass?.Contract.Type.GetCustomAttributes(inherit: false) ?? [], .. ServiceClass.Of(service.Type!).GetCustomAttributes(inherit: true)];
+            object[] attributes =
+            [
+                .. serviceClass?.Contract.Type.GetCustomAttributes(inherit: false) ?? [],
+                .. ServiceClass.GetUserClass(service.Type!).GetCustomAttributes(inherit: true),
+            ];
             var pipeline = provider.GetRequiredService<CallPipeline>();
             handlers.Add(new(service.Name, queries, [.. attributes], pipeline, runtime.Node, runtime.Options.Json));
         }

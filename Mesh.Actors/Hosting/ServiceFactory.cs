@@ -36,7 +36,7 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
             WarnIfCommitsCannotBeShared(host.Definition);
             if (await TryAsync(host).ConfigureAwait(false) is { } fault)
             {
-                faults.Add($"Cannot create service {_current} from {ServiceClass.Of(host.Definition.Type!)}: "
+                faults.Add($"Cannot create service {_current} from {ServiceClass.GetUserClass(host.Definition.Type!)}: "
                     + $"{WhyNot(host.Definition, fault)}");
             }
         }
@@ -173,7 +173,7 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
     private string WhyNot(ServiceDefinition service, Exception fault)
     {
         var features = provider.GetRequiredService<TypedServiceSet>().Find(service.Name)?.Class.Features ?? BuiltInFeatures.All;
-        if (fault is InvalidOperationException && MissingOf(ServiceClass.Of(service.Type!), features) is { Length: > 0 } missing)
+        if (fault is InvalidOperationException && MissingOf(ServiceClass.GetUserClass(service.Type!), features) is { Length: > 0 } missing)
         {
             return $"its constructor needs {string.Join<Type>(" and ", missing)}, which the dependency injection container does not "
                 + "provide. Register the missing services.";

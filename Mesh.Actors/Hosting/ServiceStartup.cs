@@ -140,10 +140,10 @@ internal sealed class ServiceStartup(
 
     private async Task OpenStoreAsync(Action onWaitingForStore, CancellationToken cancellation)
     {
-        provider.GetRequiredService<IStateAuthority>(); // created now, because it must see the store's first health check
+        var membership = new TableMembership(() => runtime.View, runtime.DescribeRow, runtime.Directory);
         try
         {
-            await connection.OpenAsync(ReportWaiting, cancellation).ConfigureAwait(false);
+            await connection.OpenAsync(membership, ReportWaiting, cancellation).ConfigureAwait(false);
         }
         catch (StoreRefusedException refusal)
         {

@@ -59,7 +59,7 @@ internal sealed class StartupWarnings(NodeContext node)
 
         foreach (var service in options.Services.Where(service => service.Type is not null && service.Name != TopicKey.Service))
         {
-            var (typePath, added) = ($"mesh.services.{service.Name}.type", ServiceClass.Of(service.Type!));
+            var (typePath, added) = ($"mesh.services.{service.Name}.type", ServiceClass.GetUserClass(service.Type!));
             if (deployment.Hocon.HasPath(typePath) && ServiceTypes.Find(deployment.Hocon.GetString(typePath)).Type != added)
             {
                 node.Log.SettingHasNoEffect(typePath, $"the application adds {TypeNames.Of(added)} under that name. Remove one of the two.");

@@ -107,7 +107,6 @@ internal static class StateHosting
         var runtime = GetRuntime(provider);
         var connection = new StoreConnection(postgres.ApplyTo(runtime.Options.State, provider), runtime.Node, BindView(provider))
         {
-            Membership = new(() => runtime.View, runtime.DescribeRow, runtime.Directory),
             Decorator = provider.GetService<DatabaseDecorator>(),
         };
         runtime.Lifecycle.Exited += reason => _ = connection.UnlistAsync();

@@ -30,5 +30,5 @@ internal sealed class ActorState<T> : IState<T>, IActorState
     public void Use(object? state) => _current = (IState<T>?)state;
 
     /// <inheritdoc/>
-    public bool IsOfState(Exception fault) => fault is IncompatibleStateException;
+    public bool IsStateError(Exception exception) => exception is IncompatibleStateException;
 }

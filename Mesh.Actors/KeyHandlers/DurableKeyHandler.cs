@@ -81,7 +81,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     public Reply RefuseForStore()
     {
         const string Detail = "the store is not responding, and an earlier request for this key is still waiting for it.";
-        _context.Health.OnNotReached(_context.Key.Service, $"{_context.Key}: {Detail}");
+        _context.ReportStoreNotReached($"{_context.Key}: {Detail}");
         return StoreReplies.Unavailable(Detail);
     }
 

@@ -47,7 +47,7 @@ internal sealed class StatefulKeys(
 
     /// <summary>Creates the handler of a topic key.</summary>
     public IKeyHandler CreateTopic(bool isDurable, Activation activation, ServedKey served) =>
-        Create<TopicState>(new TopicRequests(topics, outbox, node.RequestClock, activation.Key, isDurable), isDurable, activation, served);
+        Create<TopicState>(new TopicRequests(topics, outbox, node, activation.Key, isDurable), isDurable, activation, served);
 
     /// <summary>Creates the handler of a stored key, without timers and hooks.</summary>
     public DurableKeyHandler<TState> CreateDurable<TState>(

@@ -7,5 +7,5 @@ internal interface IActorState
     void Use(object? state);
 
     /// <summary>Whether an exception reports unreadable stored state, which is not the actor's fault.</summary>
-    bool IsOfState(Exception fault);
+    bool IsStateError(Exception exception);
 }

@@ -107,7 +107,7 @@ public abstract partial class KeyedActor
     {
         State?.Use(null);
         var stays = call.Cancellation.IsCancellationRequested || fault is MeshException { IsRefusal: true }
-            || State?.IsOfState(fault) == true;
+            || State?.IsStateError(fault) == true;
         call.TrySetException(stays ? fault : new ActorCallException(ActorCallEnd.Restarts, fault));
         return stays;
     }

@@ -41,7 +41,7 @@ internal sealed record TopicRequest(TopicKey Key, long? After, TimeSpan Deadline
         var ofQuery = ReadNumber(TopicEndpoint.After, request.Query[TopicEndpoint.After], "invalid-query", out var after);
         var ofHeader = ReadNumber(EventResponse.LastEventId, request.Headers[EventResponse.LastEventId], "invalid-header", out var last);
         var ofOptions = RequestHeaders.ReadOptions(request.Headers, maxDeadline, out var options);
-        fault = key.Fault() is { } why ? GatewayFault.Key($"Cannot listen to the key: {why}") : ofQuery ?? ofHeader ?? ofOptions;
+        fault = key.Validate() is { } why ? GatewayFault.Key($"Cannot listen to the key: {why}") : ofQuery ?? ofHeader ?? ofOptions;
         if (fault is not null)
         {
             return false;

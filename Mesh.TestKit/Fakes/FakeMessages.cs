@@ -3,6 +3,7 @@ using System.Text.Json;
 using Mesh.Capabilities;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Mesh;
 
@@ -33,7 +34,10 @@ public sealed class FakeMessages : IMessages
 
     private FakeMessages(JsonSerializerOptions json)
     {
-        var settings = new OutboxSettings(MaxBytes, static _ => null, json, GetSendFilters: static () => [], ThrottledLog.None);
+        var settings = new OutboxSettings(MaxBytes, static _ => null, json, GetSendFilters: static () => [], ThrottledLog.None)
+        {
+            EventTypes = new(contracts: [], json, NullLogger.Instance),
+        };
         _messages = new(new RequestAccess(isReadOnly: false), settings);
         _recorder = new(settings, _messages);
     }

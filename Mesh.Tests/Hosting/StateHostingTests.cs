@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using Mesh.Invoking;
 using Mesh.KeyHandlers;
+using Mesh.Membership;
 using Mesh.Persistence;
 using Mesh.Tests.KeyHandlers;
 using Mesh.Tests.MailDelivery;
@@ -26,7 +27,7 @@ public sealed class StateHostingTests : IDisposable
             .AddMesh(config, mesh => mesh.AddService<ICounter, Counter<Total>>())
             .BuildServiceProvider();
 
-        await provider.GetRequiredService<StoreConnection>().OpenAsync(_ => { }, default);
+        await provider.GetRequiredService<StoreConnection>().OpenAsync(new(() => MeshView.Empty, () => null), _ => { }, default);
 
         Assert.Equal(opens, _directory.EnumerateFiles().Any());
     }

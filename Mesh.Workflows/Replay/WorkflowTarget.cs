@@ -84,6 +84,6 @@ internal sealed class WorkflowTarget<T>(WorkflowContext context, Execution execu
 
         return kind == WorkflowOperationKind.Child && service == execution.Definition.Service && key == execution.Key
             ? "an instance cannot be its own child. Give the child another key."
-            : RequestKey.FaultOf(key) ?? new DurableKey(service!, key).Fault();
+            : RequestKey.FaultOf(key) ?? new DurableKey(service!, key).Validate();
     }
 }

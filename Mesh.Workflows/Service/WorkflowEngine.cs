@@ -30,8 +30,8 @@ internal sealed class WorkflowEngine : IDisposable
         (Definition, Clock, Host) = (definition, node.RequestClock, host);
         Activator = new(definition, provider, node.ThrottledLog)
         {
-            GetSendFilters = provider.GetService<CallPipeline>() is { } pipeline ? pipeline.GetSendFilters : null,
-            StepFilters = provider.GetService<StepFilters>()?.All ?? [],
+            GetSendFilters = provider.GetRequiredService<CallPipeline>().GetSendFilters,
+            StepFilters = provider.GetRequiredService<StepFilters>().All,
         };
         Faults = new(SendAsync);
         Replayer = new(definition, Activator, Faults.Add);

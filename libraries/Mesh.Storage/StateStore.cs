@@ -134,7 +134,7 @@ internal sealed class StateStore : IAsyncDisposable
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public async Task<ClaimedKey> ClaimAsync(DurableKey key, CancellationToken giveUp, TakeOffer? firstBatch = null)
     {
-        if (key.Fault() is { } fault)
+        if (key.Validate() is { } fault)
         {
             throw new StoreRefusedException(fault);
         }
@@ -321,8 +321,8 @@ internal sealed class StateStore : IAsyncDisposable
     /// <inheritdoc cref="IStateDatabase.CountMailAsync"/>
     /// <remarks>It goes before other reads: a commit waits for it, and after a fault thousands of keys read at once.</remarks>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task<int> CountMailAsync(DurableKey key, int most, CancellationToken giveUp) =>
-        _reads.RunAsync(() => _database.CountMailAsync(key, most), isUrgent: true, giveUp);
+    public Task<int> CountMailAsync(DurableKey key, int limit, CancellationToken giveUp) =>
+        _reads.RunAsync(() => _database.CountMailAsync(key, limit), isUrgent: true, giveUp);
 
     /// <inheritdoc cref="IStateDatabase.FindMailAsync"/>
     /// <param name="service">The service.</param>
@@ -406,7 +406,7 @@ internal sealed class StateStore : IAsyncDisposable
     private Guid? NewMessageId() => NewId() is { } random ? MessageIds.Create(random, DueClock.GetUtcNow()) : null;
 
     private Task<StoredRow?> ReadRowAsync(DurableKey key, Func<DurableKey, Task<StoredRow?>> read, CancellationToken giveUp) =>
-        key.Fault() is null ? _reads.RunAsync(() => read(key), giveUp) : Task.FromResult<StoredRow?>(null);
+        key.Validate() is null ? _reads.RunAsync(() => read(key), giveUp) : Task.FromResult<StoredRow?>(null);
 
     private Task<IReadOnlyList<string>> FindServicesAsync(
         string job, Func<Task<IReadOnlyList<string>>> find, CancellationToken cancellationToken) =>

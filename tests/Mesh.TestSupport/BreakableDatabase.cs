@@ -102,11 +102,11 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
         return await database.FindPostponedAsync(key, now);
     }
 
-    public async Task<int> CountMailAsync(DurableKey key, int most)
+    public async Task<int> CountMailAsync(DurableKey key, int limit)
     {
         await Before();
         MailCounts++;
-        return WaitingMail ?? await database.CountMailAsync(key, most);
+        return WaitingMail ?? await database.CountMailAsync(key, limit);
     }
 
     public async Task<MailFound> FindMailAsync(string service, string from)

@@ -26,7 +26,7 @@ internal static class ListenCommand
     {
         var key = new TopicKey(context.Arguments.Required("topic"), context.Arguments.Required("key"));
         var after = context.Arguments.Required("after");
-        if (key.Fault() is { } fault)
+        if (key.Validate() is { } fault)
         {
             throw new CommandFailedException($"Cannot listen to {key}: {fault}");
         }

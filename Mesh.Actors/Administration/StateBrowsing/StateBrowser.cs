@@ -104,7 +104,7 @@ internal sealed class StateBrowser(IServiceProvider services)
         }
 
         var result = new DurableKey(service, key);
-        return result.Fault() is { } error ? throw BoundQuery.Invalid(error) : result;
+        return result.Validate() is { } error ? throw BoundQuery.Invalid(error) : result;
     }
 
     private StateStore GetStore() => services.GetService<StoreConnection>() is { IsOpen: true, Store: { HasArchive: true } store }

@@ -104,7 +104,7 @@ internal static class StateLine
     private static StoredItem ItemOf(LineMembers members)
     {
         var key = new DurableKey(members.Text("service"), members.Text("key"));
-        if (key.Fault() is { } fault)
+        if (key.Validate() is { } fault)
         {
             throw new FormatException($"has a key that cannot be stored: {fault}");
         }

@@ -17,7 +17,7 @@ internal sealed record StoredKeyView(
     /// <exception cref="StoreUnavailableException">The store did not answer in time.</exception>
     public static async Task<StoredKeyView?> ReadAsync(StateStore store, DurableKey key, int maxMessages, CancellationToken cancellationToken)
     {
-        if (key.Fault() is not null)
+        if (key.Validate() is not null)
         {
             return null;
         }

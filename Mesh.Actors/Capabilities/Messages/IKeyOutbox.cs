@@ -36,8 +36,8 @@ internal sealed record OutboxSettings(
     Func<IMeshSendFilter[]> GetSendFilters,
     ThrottledLog Log)
 {
-    /// <summary>Checks events against the types that subscribers take; null for no check.</summary>
-    public EventTypeCheck? EventTypes { get; init; }
+    /// <summary>Checks events against the types that subscribers take.</summary>
+    public required EventTypeCheck EventTypes { get; init; }
 
     /// <summary>Returns whether a topic is declared transient.</summary>
     public Func<string, bool> IsTransient { get; init; } = static _ => false;

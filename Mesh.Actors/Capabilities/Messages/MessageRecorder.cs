@@ -96,7 +96,7 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         }
 
         var to = new DurableKey(service ?? contract.Name, key);
-        return (RequestKey.FaultOf(key) ?? to.Fault()) is { } error
+        return (RequestKey.FaultOf(key) ?? to.Validate()) is { } error
             ? throw new ArgumentException($"Cannot send a message to this key: {error}", nameof(key))
             : new(this, to);
     }

@@ -119,7 +119,7 @@ public static class AkkaConfig
 
         var classes = options.Services
             .Where(service => service.Type is not null && services.Contains(service.Name))
-            .Select(service => (service.Name, GetClassName(ServiceClass.Of(service.Type!))));
+            .Select(service => (service.Name, GetClassName(ServiceClass.GetUserClass(service.Type!))));
         return ApplicationMonitor.GetRoles(application, classes);
     }
 
@@ -127,7 +127,7 @@ public static class AkkaConfig
     {
         var node = options.Node;
         var keyed = services.Where(service => options.DefinitionOf(service).IsKeyed);
-        var typed = services.Where(service => options.DefinitionOf(service).Type is { } type && ServiceClass.Of(type) != type);
+        var typed = services.Where(service => options.DefinitionOf(service).Type is { } type && ServiceClass.GetUserClass(type) != type);
         var strict = services.Where(service => options.DefinitionOf(service).IsStrict);
         string[] durable = [.. services.Where(service => options.DefinitionOf(service).IsDurable)];
         string[] receiving = [.. services.Where(service => options.DefinitionOf(service).ReceivesMessages)];

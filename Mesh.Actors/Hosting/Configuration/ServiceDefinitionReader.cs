@@ -60,7 +60,8 @@ internal static class ServiceDefinitionReader
         var section = $"{Services}.{service.Name}";
         if (service is { Affinity: Affinity.Strict, IsKeyed: false, Type: not null })
         {
-            yield return $"{section}.affinity is strict; it must be preferred or auto, because {ServiceClass.Of(service.Type)} is a "
+            yield return $"{section}.affinity is strict; it must be preferred or auto, because "
+                + $"{ServiceClass.GetUserClass(service.Type)} is a "
                 + "stateless handler: one instance serves all keys. Strict affinity needs a KeyedActor or a service with state.";
         }
 
@@ -73,9 +74,10 @@ internal static class ServiceDefinitionReader
         }
 
         if (service is { Affinity: Affinity.Preferred, IsKeyed: true }
-            && (ServiceClass.Of(service.Type!) != service.Type || ActorStates.FindStateType(service.Type) is not null))
+            && (ServiceClass.GetUserClass(service.Type!) != service.Type || ActorStates.FindStateType(service.Type) is not null))
         {
-            yield return $"{section}.affinity is preferred; it must be strict or auto, because {ServiceClass.Of(service.Type!)} has state. "
+            yield return $"{section}.affinity is preferred; it must be strict or auto, because "
+                + $"{ServiceClass.GetUserClass(service.Type!)} has state. "
                 + "With preferred affinity, two nodes could each keep a separate copy of a key's state.";
         }
 

@@ -176,7 +176,7 @@ internal sealed record ServiceClass(
     }
 
     /// <summary>Returns the class to show to users: the service that a typed host runs, otherwise the host itself.</summary>
-    public static Type Of(Type host) => IsHost(host) ? host.GenericTypeArguments[1] : host;
+    public static Type GetUserClass(Type host) => IsHost(host) ? host.GenericTypeArguments[1] : host;
 
     /// <summary>Returns the contract of a service; null for a byte-level service.</summary>
     /// <param name="host">The class that handles the service's requests.</param>

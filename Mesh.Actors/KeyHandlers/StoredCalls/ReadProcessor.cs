@@ -52,7 +52,7 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
         }
 
         var staleReads = context.Served.Definition.StaleReads;
-        var mayBeStale = staleReads == StaleReads.Always || (staleReads == StaleReads.DuringOutage && context.Health.MayBeLost);
+        var mayBeStale = staleReads == StaleReads.Always || (staleReads == StaleReads.DuringOutage && context.StoreMayBeLost);
         return mayBeStale ? FindRecentState() : null;
     }
 

@@ -156,7 +156,7 @@ internal sealed class SharedCommit<TState>(DurableKeyContext<TState> context, Ca
         Committed = loaded.Apply(changes);
         if (_members.Count > 1)
         {
-            context.Health.Commits.AddShared(context.Key.Service, _members.Count);
+            context.CountSharedCommit(_members.Count);
         }
 
         _members.ForEach(member => member.AnswerWithOutcome());

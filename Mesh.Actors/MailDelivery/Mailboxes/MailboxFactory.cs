@@ -4,6 +4,7 @@ namespace Mesh.MailDelivery;
 
 /// <summary>Creates the objects that run the messages and reminders of one stored key. Thread-safe.</summary>
 internal sealed class MailboxFactory(
+    StoreConnection connection,
     MessageCall calls,
     MailNotices notices,
     ConnectionBudget budget,
@@ -27,7 +28,12 @@ internal sealed class MailboxFactory(
         where TState : class, new()
     {
         var gate = new SuspectGate(suspects, turns.RequestAsync, context.Clock, context.Store.Resumption, context.Stopping);
-        return new(new(context, gate, turns.Ahead, calls, crashes, parkGrace, versions), new(context, gate, crashes), gate);
+        var mailbox = new StoredMailbox(connection, context.Key, context.Served, context.Clock, context.Log, context.Stopping)
+        {
+            Ahead = turns.Ahead,
+        };
+        var messages = new MessageProcessor<TState>(context, gate, mailbox, turns.Ahead, calls, crashes, parkGrace, versions);
+        return new(messages, new(context, gate, crashes), gate);
     }
 }
 

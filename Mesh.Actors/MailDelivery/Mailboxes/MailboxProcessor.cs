@@ -32,7 +32,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
     public MailboxTake? TryReserveTake()
     {
         var canStart = MayTakeAhead && !context.UsesTables && !IsWaiting && context.Served.IsIdle && context.Served.IsHere
-            && context.Connection.Sharing.RunsMail(context.Key.Service);
+            && context.RunsMail;
         return canStart && context.StoredKey.Loaded is { } loaded
             ? Turns.TryReserve(loaded.Version.Claim, _processors?.Messages.Limit ?? MailboxBatch.FirstLimit)
             : null;
@@ -79,7 +79,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
                     return StoreReplies.Moved;
                 }
 
-                if (!context.Connection.Sharing.RunsMail(context.Key.Service))
+                if (!context.RunsMail)
                 {
                     return Reply.Empty; // another cluster on the same store runs this work, and its sweep finds it
                 }

@@ -11,6 +11,7 @@ namespace Mesh.MailDelivery;
 internal sealed class MessageProcessor<TState>(
     DurableKeyContext<TState> context,
     SuspectGate suspectGate,
+    StoredMailbox mailbox,
     TakeAhead ahead,
     MessageCall calls,
     CrashPolicy crashes,
@@ -18,19 +19,13 @@ internal sealed class MessageProcessor<TState>(
     ServiceVersions versions)
     where TState : class, new()
 {
-    private readonly StoredMailbox _mailbox =
-        new(context.Connection, context.Key, context.Served, context.Clock, context.Log, context.Stopping)
-        {
-            Ahead = ahead,
-        };
-
     // After the store has refused a shared commit, each message up to this sequence number gets its own commit, to find the cause.
     private long _commitSeparatelyUpTo = long.MinValue;
     private MessageName? _suspect; // the suspect that the current batch has run
     private RetryState? _retry;
 
     /// <inheritdoc cref="StoredMailbox.Limit"/>
-    public int Limit => _mailbox.Limit;
+    public int Limit => mailbox.Limit;
 
     private DurableKey Key => context.Key;
 
@@ -47,12 +42,12 @@ internal sealed class MessageProcessor<TState>(
             turn.BeginBatchTakenAhead();
         }
 
-        var messages = await _mailbox.TakeAsync(loaded.Version.Claim, deadline).ConfigureAwait(false);
+        var messages = await mailbox.TakeAsync(loaded.Version.Claim, deadline).ConfigureAwait(false);
 
         // The store has counted a start for each message, including those that this batch does not reach.
         foreach (var message in messages)
         {
-            _mailbox.Track(message);
+            mailbox.Track(message);
         }
 
         if (_retry is not null && await CheckRetryAsync(messages, deadline).ConfigureAwait(false) is { } delayed)
@@ -65,7 +60,7 @@ internal sealed class MessageProcessor<TState>(
             var result = await RunAndCommitAsync(messages, loaded, turn).ConfigureAwait(false);
             if (_suspect is { } suspect)
             {
-                await _mailbox.RecordSuspectEndAsync(suspect).ConfigureAwait(false);
+                await mailbox.RecordSuspectEndAsync(suspect).ConfigureAwait(false);
             }
 
             return result;
@@ -80,17 +75,17 @@ internal sealed class MessageProcessor<TState>(
     /// <summary>Records a failure for each ready message without running it. Under strict order, only the first message fails.</summary>
     public async Task FailWaitingAsync(string detail, StoreDeadline deadline)
     {
-        var messages = await _mailbox.TakeAsync(claim: null, deadline).ConfigureAwait(false);
-        foreach (var message in _mailbox.HasStrictOrder ? messages.Take(1) : messages)
+        var messages = await mailbox.TakeAsync(claim: null, deadline).ConfigureAwait(false);
+        foreach (var message in mailbox.HasStrictOrder ? messages.Take(1) : messages)
         {
             var failure = new DeliveryFailure(detail, NeedsOtherVersion: versions.HasNewerVersion(Key.Service));
-            await _mailbox.RecordFailureAsync(message, failure).ConfigureAwait(false);
+            await mailbox.RecordFailureAsync(message, failure).ConfigureAwait(false);
         }
     }
 
     /// <inheritdoc cref="StoredMailbox.ReleaseTakenAsync"/>
     public Task StopAsync(CancellationToken cancellationToken) =>
-        _mailbox.ReleaseTakenAsync(context.Safeguards.IsOn(Safeguard.ReleasePrefetchedMessages), cancellationToken);
+        mailbox.ReleaseTakenAsync(context.Safeguards.IsOn(Safeguard.ReleasePrefetchedMessages), cancellationToken);
 
     /// <summary>Handles the pending retry of the previous batch. Returns null if the messages may run.</summary>
     private async Task<CommitResult?> CheckRetryAsync(IReadOnlyList<StoredMessage> messages, StoreDeadline deadline)
@@ -150,7 +145,7 @@ internal sealed class MessageProcessor<TState>(
         // A full mailbox of a receiver is not a failure of these messages. They wait, and keep their order.
         var outgoing = changes.GetOutgoing();
         var hasRunAll = messages.Count > 0 && changes.Consumed.Count == messages.Count;
-        var hasMore = !MailboxBatch.IsComplete(messages, _mailbox.Limit)
+        var hasMore = !MailboxBatch.IsComplete(messages, mailbox.Limit)
             || outgoing.Any(message => message.To == Key); // a key that sends to itself continues in this turn
         var nextBatch = hasRunAll && hasMore ? OfferNextBatch(turn, messages.Count, isSlow) : null;
         var result = changes.DiffersFrom(loaded)
@@ -164,7 +159,7 @@ internal sealed class MessageProcessor<TState>(
         if (result.Outcome == CommitOutcome.Committed)
         {
             turn.HasEmptiedMailbox = hasRunAll && !hasMore;
-            _mailbox.OnConsumed(changes.Consumed, isSlow);
+            mailbox.OnConsumed(changes.Consumed, isSlow);
         }
         else if (result.Outcome == CommitOutcome.Refused)
         {
@@ -198,9 +193,9 @@ internal sealed class MessageProcessor<TState>(
     /// caller that waits.
     /// </summary>
     private TakeOffer? OfferNextBatch(RunningTurn turn, int consumed, bool isSlow) =>
-        turn.IsTimeUp || turn.IsStopping || _suspect is not null || _mailbox.HasStrictOrder || context.Served.WaitingCount > 0
+        turn.IsTimeUp || turn.IsStopping || _suspect is not null || mailbox.HasStrictOrder || context.Served.WaitingCount > 0
             ? null
-            : ahead.Offer(MailboxBatch.GetNextLimit(_mailbox.Limit, consumed, isSlow));
+            : ahead.Offer(MailboxBatch.GetNextLimit(mailbox.Limit, consumed, isSlow));
 
     private async Task<CommitResult> PlanRetryAsync(
         KeyChanges<TState> changes, IReadOnlyList<OutgoingMessage> outgoing, CommitResult result, OutageCheck outage)
@@ -224,7 +219,7 @@ internal sealed class MessageProcessor<TState>(
 
     private async Task RecordFailureAsync(StoredMessage message, DeliveryFailure failure)
     {
-        if (await _mailbox.RecordFailureAsync(message, failure).ConfigureAwait(false) is { } pause)
+        if (await mailbox.RecordFailureAsync(message, failure).ConfigureAwait(false) is { } pause)
         {
             Pause(message.Name, pause, failure.Detail);
         }
@@ -252,14 +247,14 @@ internal sealed class MessageProcessor<TState>(
         var isBatchEmpty = true;
         foreach (var message in messages)
         {
-            var tries = _mailbox.Track(message);
+            var tries = mailbox.Track(message);
             var unknownEnds = context.Service.IsTrusted ? 0 : tries.UnknownEnds;
-            var step = crashes.ChooseStep(Key.Service, tries.Failures, unknownEnds, _mailbox.GetRetries(message));
+            var step = crashes.ChooseStep(Key.Service, tries.Failures, unknownEnds, mailbox.GetRetries(message));
             if (context.Settings.HoldsReminders && tries.Failures > 0)
             {
                 var recheckAt = context.Clock.GetUtcNow() + MailRules.HoldRecheckInterval;
-                await _mailbox.ReturnAsync(message.Name, tries, recheckAt).ConfigureAwait(false);
-                if (_mailbox.HasStrictOrder)
+                await mailbox.ReturnAsync(message.Name, tries, recheckAt).ConfigureAwait(false);
+                if (mailbox.HasStrictOrder)
                 {
                     break;
                 }
@@ -280,7 +275,7 @@ internal sealed class MessageProcessor<TState>(
             isBatchEmpty = false;
             if (step is MailStep.RunAsSuspect or MailStep.RunAlone)
             {
-                await _mailbox.RecordSuspectStartAsync(message.Name, tries, isAlone: step == MailStep.RunAlone).ConfigureAwait(false);
+                await mailbox.RecordSuspectStartAsync(message.Name, tries, isAlone: step == MailStep.RunAlone).ConfigureAwait(false);
                 _suspect = message.Name;
             }
 
@@ -306,11 +301,11 @@ internal sealed class MessageProcessor<TState>(
             else // an interrupted attempt proves nothing, so a suspect stays a suspect
             {
                 var due = MailRules.GetImmediateDueTime(context.Clock.GetUtcNow());
-                await _mailbox.ReturnAsync(message.Name, tries, due).ConfigureAwait(false);
+                await mailbox.ReturnAsync(message.Name, tries, due).ConfigureAwait(false);
             }
 
             if (_suspect is not null || message.Seq <= _commitSeparatelyUpTo || changes.HasParticipants
-                || context.UsesTables || (failure is not null && _mailbox.HasStrictOrder))
+                || context.UsesTables || (failure is not null && mailbox.HasStrictOrder))
             {
                 break;
             }

@@ -6,6 +6,7 @@ using Mesh.Identity;
 using Mesh.Invoking;
 using Mesh.Services;
 using Mesh.Storage;
+using Mesh.Telemetry;
 using Mesh.TypedServices;
 
 namespace Mesh.MailDelivery;
@@ -13,11 +14,11 @@ namespace Mesh.MailDelivery;
 /// <summary>Handles the messages and requests for one key of a topic, or for a page of its subscribers.</summary>
 /// <remarks>A message that Mesh has sent must never fail or wait in this class, because later events would overtake it.</remarks>
 /// <param name="topics">The node's subscribers and recent events.</param>
-/// <param name="outbox">The node's limits and log.</param>
-/// <param name="clock">Provides the time at which a key first gets state.</param>
+/// <param name="outbox">The limits of messages.</param>
+/// <param name="node">The node's clock and log.</param>
 /// <param name="text">The key, as requests name it.</param>
 /// <param name="isDurable">Whether state and messages are stored.</param>
-internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, TimeProvider clock, string text, bool isDurable)
+internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, NodeContext node, string text, bool isDurable)
     : IKeyRequests
 {
     private static readonly byte[] Listen = TypedCall.ToPayload(TopicMessage.Listen, default);
@@ -191,7 +192,7 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, Ti
     /// <summary>Returns the state to which a message applies. A page forgets subscribers that its topic's key has lost.</summary>
     private TopicState PrepareState(in TopicKey key, TopicState state, in TopicMessage message) =>
         key.Page.Length > 0 ? (state.Since == message.Since ? state : new() { Since = message.Since })
-        : state.Since == 0 ? state with { Since = Math.Max(1, clock.GetUtcNow().ToUnixTimeMilliseconds()) }
+        : state.Since == 0 ? state with { Since = Math.Max(1, node.RequestClock.GetUtcNow().ToUnixTimeMilliseconds()) }
         : state;
 
     /// <summary>Applies a message, and adds the messages that it causes. Returns null if the message is invalid for this key.</summary>
@@ -209,10 +210,10 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, Ti
                 return state;
             case (TopicMessage.Subscribe or TopicMessage.Unsubscribe, { Service: { } service, Key: { } subscriber })
                 when NameRules.IsService(service)
-                    && (RequestKey.FaultOf(subscriber) ?? new DurableKey(service, subscriber).Fault()) is null:
+                    && (RequestKey.FaultOf(subscriber) ?? new DurableKey(service, subscriber).Validate()) is null:
                 if (method == TopicMessage.Subscribe && key is { Key: "*", Page: "" } && state is { Number: 0, Subscribers.IsEmpty: true })
                 {
-                    outbox.Log.Of(key.Topic).WildcardSubscribed(key.Topic, service);
+                    node.ThrottledLog.Of(key.Topic).WildcardSubscribed(key.Topic, service);
                 }
 
                 (state, var digit) = method == TopicMessage.Subscribe
@@ -266,7 +267,7 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, Ti
         Volatile.Write(ref _announced, live.Number);
         if (topics.Transient.Topics.InCluster.Contains(key.Topic))
         {
-            outbox.Log.Of(key.Topic).TransientTopicHasStoredEvents(key.Topic);
+            node.ThrottledLog.Of(key.Topic).TransientTopicHasStoredEvents(key.Topic);
             topics.Transient.ReportGap(key); // the listeners follow the transient topic
         }
     }

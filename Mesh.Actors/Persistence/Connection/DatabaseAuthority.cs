@@ -1,4 +1,3 @@
-using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
@@ -9,32 +8,15 @@ namespace Mesh.Persistence;
 /// A former primary that is cut off together with this node still answers queries, and would confirm old state indefinitely. Its writes
 /// wait for a standby, so the health checks stop succeeding.
 /// </remarks>
-internal sealed class DatabaseAuthority : IStateAuthority
+internal sealed class DatabaseAuthority(StoreConnection connection, StoreHealth health, NodeContext node) : IStateAuthority
 {
     /// <summary>How long after its start a successful health check counts. A check runs every second.</summary>
     public static readonly TimeSpan CheckValidFor = TimeSpan.FromSeconds(4);
 
-    private readonly StoreConnection _connection;
-    private readonly StoreHealth _health;
-    private readonly TimeProvider _clock;
-    private readonly bool _needsChecks;
-    private long _validUntilTicks = long.MinValue; // monotonic time
-    private TaskCompletionSource _nextCheck;
+    private readonly bool _needsChecks =
+        connection.Provider?.HealthCheckInterval is not null && node.Safeguards.IsOn(Safeguard.RequireWritableStore);
 
-    /// <param name="connection">The store.</param>
-    /// <param name="health">Reports the health checks.</param>
-    /// <param name="node">The node's clock and safeguards.</param>
-    public DatabaseAuthority(StoreConnection connection, StoreHealth health, NodeContext node)
-    {
-        (_connection, _health, _clock) = (connection, health, node.Clock);
-        _needsChecks = connection.Provider?.HealthCheckInterval is not null && node.Safeguards.IsOn(Safeguard.RequireWritableStore);
-        _nextCheck = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        health.CheckSucceeded += OnCheckSucceeded;
-    }
-
-    public bool TrustsLease => false;
-
-    private bool IsWritable => !_needsChecks || _clock.Monotonic().Ticks < Volatile.Read(ref _validUntilTicks);
+    private bool IsWritable => !_needsChecks || health.HasSucceededWithin(CheckValidFor);
 
     public Task<bool> IsCurrentAsync(KeyVersion version, CancellationToken cancellationToken) =>
         AskAsync(static (store, version, token) => store.CompareWithPrimaryAsync(version, token), version, cancellationToken);
@@ -50,7 +32,7 @@ internal sealed class DatabaseAuthority : IStateAuthority
     {
         while (true)
         {
-            var nextCheck = Volatile.Read(ref _nextCheck).Task;
+            var nextCheck = health.NextSuccessfulCheck; // read first, so that a check that succeeds meanwhile is not missed
             if (!IsWritable)
             {
                 await nextCheck.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -58,7 +40,7 @@ internal sealed class DatabaseAuthority : IStateAuthority
                 continue;
             }
 
-            var result = await ask(_connection.Store, argument, cancellationToken).ConfigureAwait(false);
+            var result = await ask(connection.Store, argument, cancellationToken).ConfigureAwait(false);
             if (IsWritable) // checked again, because the process may have been paused
             {
                 return result;
@@ -70,14 +52,8 @@ internal sealed class DatabaseAuthority : IStateAuthority
     {
         if (cancellationToken.IsCancellationRequested)
         {
-            var reason = _health.CheckError?.TrimEnd('.') ?? "its health check has not finished";
+            var reason = health.CheckError?.TrimEnd('.') ?? "its health check has not finished";
             throw new StoreUnavailableException($"Cannot confirm that the state is current, because the database is not accepting writes: {reason}.");
         }
-    }
-
-    private void OnCheckSucceeded(TimeSpan startedAt)
-    {
-        Volatile.Write(ref _validUntilTicks, (startedAt + CheckValidFor).Ticks);
-        Interlocked.Exchange(ref _nextCheck, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
     }
 }

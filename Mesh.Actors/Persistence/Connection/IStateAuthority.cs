@@ -8,12 +8,6 @@ namespace Mesh.Persistence;
 /// </summary>
 internal interface IStateAuthority
 {
-    /// <summary>
-    /// Whether a lease can prove that state in memory is current. Otherwise any method may have seen stale state, and every outcome that
-    /// no commit has confirmed needs <see cref="IsCurrentAsync"/>.
-    /// </summary>
-    bool TrustsLease { get; }
-
     /// <summary>Returns whether a key's row has the given claim and version.</summary>
     /// <exception cref="StoreUnavailableException">The store gave no reliable answer in time.</exception>
     Task<bool> IsCurrentAsync(KeyVersion version, CancellationToken cancellationToken);

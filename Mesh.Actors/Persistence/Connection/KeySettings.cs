@@ -13,7 +13,10 @@ internal sealed record KeySettings(int MaxPayloadBytes)
     /// <summary>Whether reminders and failed messages are held back, so that an operator can inspect them after a restore.</summary>
     public bool HoldsReminders { get; init; }
 
-    /// <inheritdoc cref="IStateAuthority.TrustsLease"/>
+    /// <summary>
+    /// Whether a lease can prove that state in memory is current. Otherwise any method may have seen stale state, and every outcome that
+    /// no commit has confirmed needs <see cref="IStateAuthority.IsCurrentAsync"/>.
+    /// </summary>
     public bool TrustsLease { get; init; } = true;
 
     /// <summary>The value of <c>mesh.state.background-connections</c>; null for auto.</summary>

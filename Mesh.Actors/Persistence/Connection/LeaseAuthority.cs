@@ -5,8 +5,6 @@ namespace Mesh.Persistence;
 /// <summary>Trusts state in memory while the node's lease holds, and asks the store only after a gap in that lease.</summary>
 internal sealed class LeaseAuthority(StoreConnection connection) : IStateAuthority
 {
-    public bool TrustsLease => true;
-
     public Task<bool> IsCurrentAsync(KeyVersion version, CancellationToken cancellationToken) =>
         connection.Store.IsCurrentAsync(version, cancellationToken);
 

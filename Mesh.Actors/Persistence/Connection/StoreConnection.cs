@@ -51,9 +51,6 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
     /// <summary>Whether other clusters use the store.</summary>
     public StoreSharing Sharing { get; } = new();
 
-    /// <summary>Describes this node for the node table. If this is null, the node has no row, and does not detect other clusters.</summary>
-    public TableMembership? Membership { get; init; }
-
     /// <summary>Replaces the database when it is opened; null outside of the fault suite.</summary>
     public DatabaseDecorator? Decorator { get; init; }
 
@@ -62,10 +59,11 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
     public string? Identify() => (_identity ??= Provider?.Identify())?.Id;
 
     /// <summary>Opens the store, and waits without a limit until it accepts writes. Does nothing if state is in memory.</summary>
+    /// <param name="membership">Describes this node for the node table.</param>
     /// <param name="onWaiting">Called after each failed attempt, with <see cref="WaitReason"/>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="StoreRefusedException">The store cannot be used.</exception>
-    public async Task OpenAsync(Action<string> onWaiting, CancellationToken cancellationToken)
+    public async Task OpenAsync(TableMembership membership, Action<string> onWaiting, CancellationToken cancellationToken)
     {
         if (options.WhyInMemory is { } why)
         {
@@ -108,7 +106,7 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
         }
 
         _waitReason = null;
-        WatchForOtherClusters();
+        WatchForOtherClusters(membership);
         node.Log.StoreOpened(provider.DisplayName);
     }
 
@@ -202,9 +200,9 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
     /// Starts watching the node table. The default store needs no watcher: its directory is named after the cluster's seed, so no other
     /// cluster uses it.
     /// </summary>
-    private void WatchForOtherClusters()
+    private void WatchForOtherClusters(TableMembership membership)
     {
-        if (IsDefault || Membership is not { } membership || Store.Nodes is not { } table)
+        if (IsDefault || Store.Nodes is not { } table)
         {
             return;
         }

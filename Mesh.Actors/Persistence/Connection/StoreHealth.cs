@@ -19,9 +19,11 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
     private volatile string? _checkError;
     private volatile TimedError? _requestError;
     private long _checkStartTicks = long.MaxValue; // MaxValue while no check is running
+    private long _lastSuccessTicks = long.MinValue; // the monotonic time at which the last successful check began
+    private TaskCompletionSource _nextSuccess = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Raised after a check has succeeded, with the monotonic time at which the check began.</summary>
-    public event Action<TimeSpan>? CheckSucceeded;
+    /// <summary>Completes when the next check has succeeded.</summary>
+    public Task NextSuccessfulCheck => Volatile.Read(ref _nextSuccess).Task;
 
     /// <summary>Counts the commits.</summary>
     public CommitCounts Commits { get; } = new();
@@ -36,6 +38,9 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
     /// <summary>Whether the last check failed, or the current check is slow.</summary>
     public bool MayBeLost => _checkError is not null || node.Clock.Monotonic().Ticks - Volatile.Read(ref _checkStartTicks) > SlowCheck.Ticks;
 
+    /// <summary>Returns whether a check that began less than a given time ago has succeeded.</summary>
+    public bool HasSucceededWithin(TimeSpan maxAge) => (node.Clock.Monotonic() - maxAge).Ticks < Volatile.Read(ref _lastSuccessTicks);
+
     /// <summary>Checks whether the store accepts the writes of requests.</summary>
     public async Task<bool> CheckAsync(CancellationToken cancellationToken)
     {
@@ -45,7 +50,8 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
         {
             await connection.Store.Archive.PingAsync(cancellationToken).ConfigureAwait(false);
             _checkError = null;
-            CheckSucceeded?.Invoke(startedAt);
+            Volatile.Write(ref _lastSuccessTicks, startedAt.Ticks);
+            Interlocked.Exchange(ref _nextSuccess, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
         }
         catch (DatabaseException exception)
         {

@@ -1,7 +1,6 @@
 using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Invoking;
-using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
@@ -10,14 +9,7 @@ namespace Mesh.Persistence;
 
 /// <summary>What the processors of one stored key share: the key, and the steps before and after a method.</summary>
 /// <remarks><see cref="DurableKeyContextFactory"/> creates a context for each activation of a key.</remarks>
-internal sealed class DurableKeyContext<TState>(
-    IKeyRequests service,
-    NodeContext node,
-    StorePeers peers,
-    SharedDeadlines deadlines,
-    WorkingCopySupport support,
-    MessageReceivers receivers,
-    FailingReminders failingReminders)
+internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContextSupport support)
     where TState : class, new()
 {
     private volatile bool _isRunningMethod;
@@ -35,12 +27,6 @@ internal sealed class DurableKeyContext<TState>(
 
     public required StoredKey<TState> StoredKey { get; init; }
 
-    public required KeySettings Settings { get; init; }
-
-    public required StoreConnection Connection { get; init; }
-
-    public required StoreHealth Health { get; init; }
-
     /// <summary>Lets reads of collections delay commits; null if the service has no collections.</summary>
     public required CommitGate? CommitGate { get; init; }
 
@@ -50,17 +36,25 @@ internal sealed class DurableKeyContext<TState>(
     /// <summary>Whether the key's methods can have a transaction on the application's tables.</summary>
     public required bool UsesTables { get; init; }
 
-    public StateStore Store => Connection.Store;
+    public KeySettings Settings => support.Settings;
 
-    public TimeProvider Clock => node.RequestClock;
+    public StateStore Store => support.Connection.Store;
 
-    public ThrottledLog Log => node.ThrottledLog;
+    /// <summary>Whether this cluster runs the key's messages and reminders. If not, another cluster on the same store runs them.</summary>
+    public bool RunsMail => support.Connection.Sharing.RunsMail(Key.Service);
 
-    public Safeguards Safeguards => node.Safeguards;
+    /// <inheritdoc cref="StoreHealth.MayBeLost"/>
+    public bool StoreMayBeLost => support.Health.MayBeLost;
 
-    public KeyCommitter<TState> Committer => field ??= new(this, receivers, failingReminders);
+    public TimeProvider Clock => support.Node.RequestClock;
 
-    public KeyExpirer<TState> Expirer => new(this, support);
+    public ThrottledLog Log => support.Node.ThrottledLog;
+
+    public Safeguards Safeguards => support.Node.Safeguards;
+
+    public KeyCommitter<TState> Committer => new(this, support.Receivers, support.FailingReminders);
+
+    public KeyExpirer<TState> Expirer => new(this, support.WorkingCopies);
 
     /// <summary>
     /// Whether the request that has the key's turn is inside its method. All other steps of a request wait for the store.
@@ -72,7 +66,7 @@ internal sealed class DurableKeyContext<TState>(
     }
 
     /// <summary>Limits a wait for the store. The deadline shares its timer with the deadlines of other keys.</summary>
-    public StoreDeadline CreateDeadline(TimeSpan timeLeft) => new(Clock, timeLeft, Stopping, deadlines);
+    public StoreDeadline CreateDeadline(TimeSpan timeLeft) => new(Clock, timeLeft, Stopping, support.Deadlines);
 
     /// <summary>Returns whether voters have confirmed that the state in memory is current for a request.</summary>
     public bool IsConfirmed(in Request request) => request.IsConfirmed && Settings.TrustsLease;
@@ -82,8 +76,8 @@ internal sealed class DurableKeyContext<TState>(
     /// <param name="deadline">Limits the reads of collections; null for work without a caller.</param>
     public KeyChanges<TState> BeginChanges(LoadedState<TState> loaded, StoreDeadline? deadline = null)
     {
-        var changes = loaded.BeginChanges(Service.Class, support);
-        changes.Entries = CommitGate is null ? null : new(loaded.Version, deadline?.TimeLeft, node, Connection, Health, deadlines);
+        var changes = loaded.BeginChanges(Service.Class, support.WorkingCopies);
+        changes.Entries = CreateEntries(loaded, deadline, earlierCalls: null);
         changes.Participants = Participants;
         if (changes.KeepsActive && Service.Class is not { CanKeepActive: true })
         {
@@ -98,9 +92,7 @@ internal sealed class DurableKeyContext<TState>(
         LoadedState<TState> loaded, KeyChanges<TState> latest, IEarlierCalls earlierCalls, StoreDeadline deadline)
     {
         var changes = latest.Continue();
-        changes.Entries = CommitGate is null
-            ? null
-            : new(loaded.Version, deadline.TimeLeft, node, Connection, Health, deadlines) { EarlierCalls = earlierCalls };
+        changes.Entries = CreateEntries(loaded, deadline, earlierCalls);
         return changes;
     }
 
@@ -126,7 +118,7 @@ internal sealed class DurableKeyContext<TState>(
                 return (loaded, default);
             }
 
-            if (peers.FindMemberWithoutStore(Key.Service) is { } member)
+            if (support.Peers.FindMemberWithoutStore(Key.Service) is { } member)
             {
                 var detail =
                     $"the state of '{Key.Service}' is in an SQLite file that {member} does not use. Give all nodes on one machine the same "
@@ -160,7 +152,21 @@ internal sealed class DurableKeyContext<TState>(
             return StoreReplies.Moved;
         }
 
-        Health.OnNotReached(Key.Service, exception.Message);
+        ReportStoreNotReached(exception.Message);
         return StoreReplies.Unavailable(exception.Message);
     }
+
+    /// <inheritdoc cref="StoreHealth.OnNotReached"/>
+    public void ReportStoreNotReached(string reason) => support.Health.OnNotReached(Key.Service, reason);
+
+    /// <summary>Counts the calls that have shared one commit, for the metrics.</summary>
+    public void CountSharedCommit(int calls) => support.Health.Commits.AddShared(Key.Service, calls);
+
+    private StoredEntries? CreateEntries(LoadedState<TState> loaded, StoreDeadline? deadline, IEarlierCalls? earlierCalls) =>
+        CommitGate is null
+            ? null
+            : new(loaded.Version, deadline?.TimeLeft, support.Node, support.Connection, support.Health, support.Deadlines)
+            {
+                EarlierCalls = earlierCalls,
+            };
 }

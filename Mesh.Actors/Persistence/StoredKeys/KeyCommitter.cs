@@ -8,7 +8,9 @@ namespace Mesh.Persistence;
 /// Runs every commit of a stored key: renews the expiry, builds the commit, checks the receivers' mailboxes, stores the commit, and then
 /// notifies the receivers and runs the callbacks.
 /// </summary>
-internal sealed class KeyCommitter<TState>(DurableKeyContext<TState> context, MessageReceivers receivers, FailingReminders failingReminders)
+/// <remarks>This is a struct, so that an active key needs no object for it.</remarks>
+internal readonly struct KeyCommitter<TState>(
+    DurableKeyContext<TState> context, MessageReceivers receivers, FailingReminders failingReminders)
     where TState : class, new()
 {
     /// <summary>Commits the changes of one call or of several calls, with their replies.</summary>
@@ -48,7 +50,8 @@ internal sealed class KeyCommitter<TState>(DurableKeyContext<TState> context, Me
     /// <summary>Returns whether the key's messages must keep waiting, because the mailbox of a key that they send to is full.</summary>
     public async Task<bool> IsHeldUpAsync(IEnumerable<DurableKey> keys, StoreDeadline deadline)
     {
-        var otherKeys = keys.Where(receiver => receiver != context.Key);
+        var own = context.Key;
+        var otherKeys = keys.Where(receiver => receiver != own);
         var limitError = await receivers.Limits.ValidateAsync(context.Store, otherKeys, MailboxLimits.ForMail, deadline.Token)
             .ConfigureAwait(false);
         if (limitError is not null)

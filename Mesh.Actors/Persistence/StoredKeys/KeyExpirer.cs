@@ -41,7 +41,7 @@ internal readonly struct KeyExpirer<T>(DurableKeyContext<T> context, WorkingCopy
             changes.Expiry = expiry.Postpone(ExpireAfter);
         }
         else if (step == ExpiryStep.Delete
-            && await context.Store.CountMailAsync(key, most: 1, deadline.OrStopped).ConfigureAwait(false) == 0)
+            && await context.Store.CountMailAsync(key, limit: 1, deadline.OrStopped).ConfigureAwait(false) == 0)
         {
             var (log, time) = (context.Log, ExpireAfter);
             changes.DeleteKey();

@@ -1,28 +1,17 @@
-using Mesh.Capabilities;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
-using Mesh.Telemetry;
 
 namespace Mesh.Persistence;
 
 /// <summary>Claims, loads and commits one key that this node owns, and caches its last committed state. Thread-safe.</summary>
-internal sealed class StoredKey<T>(
-    DurableKey key,
-    ServedKey served,
-    NodeContext node,
-    StoreConnection connection,
-    StoreHealth health,
-    IStateAuthority authority,
-    UnclaimedReads unclaimedReads,
-    KeyRowParser parser,
-    StateWarnings warnings)
+internal sealed class StoredKey<T>(DurableKey key, ServedKey served, StoredKeySupport support)
     where T : class, new()
 {
     /// <summary>A key that is read twice within this time is claimed, so that further reads come from memory.</summary>
     private static readonly TimeSpan UnclaimedReadWindow = TimeSpan.FromMinutes(1);
 
-    private readonly FifoSemaphore _storeLock = connection.Store.NewSemaphore(1); // allows one claim or commit at a time
+    private readonly FifoSemaphore _storeLock = support.Connection.Store.NewSemaphore(1); // allows one claim or commit at a time
     private volatile LoadedState<T>? _loaded; // null before the key is claimed, and when the last commit is in doubt
     private ClaimedKey? _unreadableClaim; // the last claim, if it could not be read; guarded by _storeLock
     private volatile bool _hasCommitted;
@@ -39,7 +28,7 @@ internal sealed class StoredKey<T>(
     public bool UsesTables { private get; init; }
 
     /// <summary>Whether a transaction of the key can hold a connection of a pooler for which Mesh's own statements wait.</summary>
-    public bool SharesPooler => UsesTables && connection.Store.ApplicationTables is { IsPooled: true };
+    public bool SharesPooler => UsesTables && Store.ApplicationTables is { IsPooled: true };
 
     /// <summary>The last committed state; null if <see cref="LoadAsync"/> must get or verify it first.</summary>
     public LoadedState<T>? Loaded =>
@@ -49,19 +38,23 @@ internal sealed class StoredKey<T>(
     /// <summary>The state that this node has last loaded or committed, without a check that it is current; null if there is none.</summary>
     public LoadedState<T>? LastKnown => _loaded;
 
+    private StateStore Store => support.Connection.Store;
+
+    private StoreSharing Sharing => support.Connection.Sharing;
+
     /// <summary>Whether no commit is in progress whose effects other keys or callers may already have seen.</summary>
     private bool IsSettled => _commitInProgress is not { } commit
         || ReadRules.MaySeeStateBefore(
             commit.MayBeSeen,
             commit.Sent.Count > 0 || commit.Transaction is not null,
-            node.RequestClock.Monotonic() - new TimeSpan(Volatile.Read(ref _commitStartedAt)));
+            support.Clock.Monotonic() - new TimeSpan(Volatile.Read(ref _commitStartedAt)));
 
     private StoreCheck CurrentCheck
     {
         get
         {
-            var sharing = connection.Sharing.Status;
-            return new(connection.Store.LostConnections, sharing.MustCompare ? null : served.Epoch)
+            var sharing = Sharing.Status;
+            return new(Store.LostConnections, sharing.MustCompare ? null : served.Epoch)
             {
                 SharingGeneration = sharing.Generation,
             };
@@ -74,7 +67,7 @@ internal sealed class StoredKey<T>(
     /// </summary>
     public ValueTask<bool> IsNewestAsync(LoadedState<T> loaded)
     {
-        if (!authority.TrustsLease || !loaded.LastCheck.HoldsAt(CurrentCheck))
+        if (!support.Settings.TrustsLease || !loaded.LastCheck.HoldsAt(CurrentCheck))
         {
             return new(false);
         }
@@ -84,14 +77,14 @@ internal sealed class StoredKey<T>(
 
     /// <summary>Returns the state in memory if the store has confirmed it within a time; otherwise null. The state may be stale.</summary>
     public LoadedState<T>? FindConfirmedWithin(TimeSpan maxAge) =>
-        node.RequestClock.Monotonic().Ticks - Volatile.Read(ref _confirmedAt) < maxAge.Ticks ? _loaded : null;
+        support.Clock.Monotonic().Ticks - Volatile.Read(ref _confirmedAt) < maxAge.Ticks ? _loaded : null;
 
     /// <summary>Returns the last committed state, and claims the key if necessary; null if this node has lost the key.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
     /// <exception cref="StoreRefusedException">The store does not accept the key.</exception>
     public async Task<LoadedState<T>?> LoadAsync(CancellationToken cancellationToken, TakeOffer? firstBatch = null)
     {
-        var checksBefore = node.Safeguards.IsOn(Safeguard.CompareAfterArrival) ? Volatile.Read(ref _checkCount) : _lastMatchingCheck;
+        var checksBefore = support.Safeguards.IsOn(Safeguard.CompareAfterArrival) ? Volatile.Read(ref _checkCount) : _lastMatchingCheck;
         await LockAsync(cancellationToken).ConfigureAwait(false);
         try
         {
@@ -109,7 +102,7 @@ internal sealed class StoredKey<T>(
             }
 
             var now = CurrentCheck; // read before the store is asked, because the conditions may change meanwhile
-            var askedAt = node.RequestClock.Monotonic().Ticks;
+            var askedAt = support.Clock.Monotonic().Ticks;
             if (_loaded is { } loaded)
             {
                 if (await CompareAsync(loaded, cancellationToken).ConfigureAwait(false))
@@ -122,16 +115,16 @@ internal sealed class StoredKey<T>(
                 _loaded = null;
             }
 
-            await connection.Sharing.WaitUntilClaimsAreAllowedAsync(cancellationToken).ConfigureAwait(false);
+            await Sharing.WaitUntilClaimsAreAllowedAsync(cancellationToken).ConfigureAwait(false);
             if (!served.IsHere)
             {
                 return null;
             }
 
-            var claimed = await connection.Store.ClaimAsync(key, cancellationToken, served.IsOwner ? firstBatch : null)
+            var claimed = await Store.ClaimAsync(key, cancellationToken, served.IsOwner ? firstBatch : null)
                 .ConfigureAwait(false);
             _isInDoubt = false;
-            health.OnReached();
+            support.Health.OnReached();
 
             // The previous owner may answer from memory until it knows that it has lost the key. Until then, this node must not commit
             // or answer.
@@ -139,7 +132,7 @@ internal sealed class StoredKey<T>(
             {
                 _lastMatchingCheck = check;
                 _unreadableClaim = claimed;
-                _loaded = parser.Parse<T>(key, claimed, now) with { LoadNumber = ++_loadCount };
+                _loaded = support.Parser.Parse<T>(key, claimed, now) with { LoadNumber = ++_loadCount };
                 _unreadableClaim = null;
                 Volatile.Write(ref _confirmedAt, askedAt);
             }
@@ -164,15 +157,15 @@ internal sealed class StoredKey<T>(
         }
 
         // A claim would fail the change that another cluster is making, so a client that polls could block all slow methods of the key.
-        if (connection.Sharing.Status.MustCompare && !_isInDoubt && served.Epoch is not null && key.Fault() is null
-            && node.Safeguards.IsOn(Safeguard.ReadWithoutClaim))
+        if (Sharing.Status.MustCompare && !_isInDoubt && served.Epoch is not null && key.Validate() is null
+            && support.Safeguards.IsOn(Safeguard.ReadWithoutClaim))
         {
             return await ReadAsync(CurrentCheck, cancellationToken).ConfigureAwait(false);
         }
 
         // Compare without the lock. A commit waits for the lock, and its transaction may hold the connection that the comparison needs.
-        var now = node.RequestClock.Monotonic();
-        if (SharesPooler && !authority.TrustsLease && Loaded is { } known
+        var now = support.Clock.Monotonic();
+        if (SharesPooler && !support.Settings.TrustsLease && Loaded is { } known
             && await CompareAsync(known, cancellationToken).ConfigureAwait(false))
         {
             Volatile.Write(ref _confirmedAt, now.Ticks);
@@ -183,8 +176,8 @@ internal sealed class StoredKey<T>(
         var check = CurrentCheck;
 
         // Without an epoch, other nodes may answer from memory or commit.
-        if (_loaded is not null || _hasCommitted || now - last < UnclaimedReadWindow || check.Epoch is null || key.Fault() is not null
-            || !unclaimedReads.TryBegin())
+        if (_loaded is not null || _hasCommitted || now - last < UnclaimedReadWindow || check.Epoch is null || key.Validate() is not null
+            || !support.UnclaimedReads.TryBegin())
         {
             return await LoadAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -195,7 +188,7 @@ internal sealed class StoredKey<T>(
         }
         finally
         {
-            unclaimedReads.End();
+            support.UnclaimedReads.End();
         }
     }
 
@@ -218,15 +211,15 @@ internal sealed class StoredKey<T>(
             return new(CommitOutcome.Unavailable, exception.Message);
         }
 
-        var (startedAt, outcome) = (node.RequestClock.Monotonic(), CommitOutcome.InDoubt);
+        var (startedAt, outcome) = (support.Clock.Monotonic(), CommitOutcome.InDoubt);
         Volatile.Write(ref _commitStartedAt, startedAt.Ticks);
-        _commitInProgress = node.Safeguards.IsOn(Safeguard.ReadsAwaitCommits) ? commit : null;
+        _commitInProgress = support.Safeguards.IsOn(Safeguard.ReadsAwaitCommits) ? commit : null;
         try
         {
-            var result = await connection.Store.CommitAsync(commit, cancellationToken, isBrief).ConfigureAwait(false);
+            var result = await Store.CommitAsync(commit, cancellationToken, isBrief).ConfigureAwait(false);
             outcome = result.Outcome;
-            health.OnCommitted(key.Service, result, node.RequestClock.Monotonic() - startedAt, commit.Bytes);
-            warnings.OnCommitted(commit, result);
+            support.Health.OnCommitted(key.Service, result, support.Clock.Monotonic() - startedAt, commit.Bytes);
+            support.Warnings.OnCommitted(commit, result);
             return result;
         }
         finally
@@ -298,7 +291,7 @@ internal sealed class StoredKey<T>(
                     UncountedBytes = stored.Reminders?.Length ?? 0, // unparsed, so the size of their retry counts is unknown
                     Wake = now + pause,
                 };
-                await connection.Store.CommitAsync(commit, cancellationToken).ConfigureAwait(false);
+                await Store.CommitAsync(commit, cancellationToken).ConfigureAwait(false);
             }
         }
         finally
@@ -312,12 +305,12 @@ internal sealed class StoredKey<T>(
     {
         if (_loaded is { IsEmpty: true } loaded)
         {
-            _ = connection.Store.ReleaseAsync(loaded.Version, CancellationToken.None);
+            _ = Store.ReleaseAsync(loaded.Version, CancellationToken.None);
         }
     }
 
     private Task<bool> CompareAsync(LoadedState<T> loaded, CancellationToken cancellationToken) =>
-        authority.IsCurrentAsync(loaded.Version, cancellationToken);
+        support.Authority.IsCurrentAsync(loaded.Version, cancellationToken);
 
     private async ValueTask<bool> ConfirmAsync(LoadedState<T> loaded) =>
         await served.ConfirmAsync().ConfigureAwait(false) && loaded.LastCheck.HoldsAt(CurrentCheck);
@@ -327,7 +320,7 @@ internal sealed class StoredKey<T>(
     /// </summary>
     private async Task<LoadedState<T>?> LoadDuringCommitAsync(CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(ReadRules.LongCommit, node.RequestClock);
+        using var timeout = new CancellationTokenSource(ReadRules.LongCommit, support.Clock);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
@@ -345,9 +338,9 @@ internal sealed class StoredKey<T>(
     /// <summary>Reads the stored state without a claim, concurrently with a commit.</summary>
     private async Task<LoadedState<T>?> ReadAsync(StoreCheck check, CancellationToken cancellationToken)
     {
-        var stored = await authority.ReadAsync(key, cancellationToken).ConfigureAwait(false);
-        health.OnReached();
-        return served.IsHere ? parser.Parse<T>(key, new ClaimedKey(0, stored), check) : null;
+        var stored = await support.Authority.ReadAsync(key, cancellationToken).ConfigureAwait(false);
+        support.Health.OnReached();
+        return served.IsHere ? support.Parser.Parse<T>(key, new ClaimedKey(0, stored), check) : null;
     }
 
     private async Task LockAsync(CancellationToken cancellationToken)

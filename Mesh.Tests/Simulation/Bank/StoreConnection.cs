@@ -86,7 +86,7 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
 
     public Task<long?> FindPostponedAsync(DurableKey key, DateTimeOffset now) => RunAsync(database => database.FindPostponedAsync(key, now));
 
-    public Task<int> CountMailAsync(DurableKey key, int most) => RunAsync(database => database.CountMailAsync(key, most));
+    public Task<int> CountMailAsync(DurableKey key, int limit) => RunAsync(database => database.CountMailAsync(key, limit));
 
     public Task<MailFound> FindMailAsync(string service, string from) => RunAsync(database => database.FindMailAsync(service, from));
 

@@ -8,6 +8,7 @@ using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Mesh.Workflows;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Mesh.Tests.Simulation.Workflows;
 
@@ -43,6 +44,8 @@ internal sealed class EngineNode(World world, KeyOwners owners, Letters letters,
         {
             var (process, contract) = (world.Running!, ServiceContract.Of(typeof(TContract)).Contract!);
             var settings = Settings with { Safeguards = node.Safeguards, Limits = LimitSettings.ToJson(Limits) };
+            dependencies.TryAddSingleton(CallPipeline.Empty);
+            dependencies.TryAddSingleton(new StepFilters([]));
             var provider = dependencies.AddCallServices().AddSingleton(_ => new WorkflowEngine<TContract>(Engine!))
                 .BuildServiceProvider();
             RelayToInstance relay = (key, payload, options, _) => SendAsync(process, contract.Name, key, payload, options);

@@ -15,7 +15,7 @@ internal readonly record struct DurableKey(string Service, string Key) : ICompar
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     /// <summary>Returns the reason why the key cannot be stored, or null if the key is valid.</summary>
-    public string? Fault()
+    public string? Validate()
     {
         if (Service.Contains('\0') || Key.Contains('\0'))
         {

@@ -147,7 +147,7 @@ internal interface IStateDatabase : IAsyncDisposable
     Task<long?> FindPostponedAsync(DurableKey key, DateTimeOffset now);
 
     /// <summary>Counts the messages to a key, including postponed and parked ones, up to a limit.</summary>
-    Task<int> CountMailAsync(DurableKey key, int most);
+    Task<int> CountMailAsync(DurableKey key, int limit);
 
     /// <summary>
     /// Finds the keys of a service that have messages that are neither postponed nor parked. Returns at most 1,000 keys in order, starting

@@ -85,7 +85,7 @@ internal sealed record KeyCommit
         CountedBytes > maxStateBytes
             ? $"State and reminders of {Before.Key} have {CountedBytes} bytes; the maximum is {maxStateBytes}, which is not configurable. "
                 + "Remove old data, or move data that grows into an IStateMap."
-            : Sent.Select(message => message.To.Fault()).FirstOrDefault(fault => fault is not null);
+            : Sent.Select(message => message.To.Validate()).FirstOrDefault(fault => fault is not null);
 }
 
 /// <summary>A message to the mailbox of a key.</summary>

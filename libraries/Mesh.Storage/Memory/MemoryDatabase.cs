@@ -118,7 +118,7 @@ internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateData
     public Task<long?> FindPostponedAsync(DurableKey key, DateTimeOffset now) => RunAsync(tables => (tables, tables.FindPostponed(key, now)));
 
     /// <inheritdoc/>
-    public Task<int> CountMailAsync(DurableKey key, int most) => RunAsync(tables => (tables, tables.CountMail(key, most)));
+    public Task<int> CountMailAsync(DurableKey key, int limit) => RunAsync(tables => (tables, tables.CountMail(key, limit)));
 
     /// <inheritdoc/>
     public Task<MailFound> FindMailAsync(string service, string from) => RunAsync(tables => (tables, tables.FindMail(service, from)));

@@ -177,7 +177,7 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     public Task<long?> FindPostponedAsync(DurableKey key, DateTimeOffset now) => _mailboxes.FindPostponedAsync(key, now);
 
     /// <inheritdoc/>
-    public Task<int> CountMailAsync(DurableKey key, int most) => _mailboxes.CountMailAsync(key, most);
+    public Task<int> CountMailAsync(DurableKey key, int limit) => _mailboxes.CountMailAsync(key, limit);
 
     /// <inheritdoc/>
     public Task<MailFound> FindMailAsync(string service, string from) => _mailboxes.FindMailAsync(service, from);

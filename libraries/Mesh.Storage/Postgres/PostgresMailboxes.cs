@@ -166,13 +166,13 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
         async rows => await rows.ReadAsync().ConfigureAwait(false) ? rows.GetInt64(0) : (long?)null);
 
     /// <inheritdoc cref="IStateDatabase.CountMailAsync"/>
-    public Task<int> CountMailAsync(DurableKey key, int most) => connections.RunAsync(
+    public Task<int> CountMailAsync(DurableKey key, int limit) => connections.RunAsync(
         Count,
         parameters =>
         {
             Add(parameters, key.Service);
             Add(parameters, key.Key);
-            parameters.Add(new NpgsqlParameter<long> { TypedValue = most });
+            parameters.Add(new NpgsqlParameter<long> { TypedValue = limit });
         },
         async rows => await rows.ReadAsync().ConfigureAwait(false) ? (int)rows.GetInt64(0) : 0);
 

@@ -104,7 +104,7 @@ internal sealed class SqliteDatabase : IStateDatabase
         _reader!.RunAsync(session => SqliteMailboxes.FindPostponed(session, key, now));
 
     /// <inheritdoc/>
-    public Task<int> CountMailAsync(DurableKey key, int most) => _reader!.RunAsync(session => SqliteMailboxes.Count(session, key, most));
+    public Task<int> CountMailAsync(DurableKey key, int limit) => _reader!.RunAsync(session => SqliteMailboxes.Count(session, key, limit));
 
     /// <inheritdoc/>
     public Task<MailFound> FindMailAsync(string service, string from) =>

@@ -21,7 +21,7 @@ public sealed class UrgentReadTests
             return Task.CompletedTask;
         };
 
-        var count = store.CountMailAsync(new DurableKey("account", "a"), most: 10, default);
+        var count = store.CountMailAsync(new DurableKey("account", "a"), limit: 10, default);
         first.SetResult(); // with one place, the others run one after the other
         await Task.WhenAll([count, .. waiting]);
         second.SetResult();

@@ -94,7 +94,7 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
 
     public Task<long?> FindPostponedAsync(DurableKey key, DateTimeOffset now) => inner.FindPostponedAsync(key, now);
 
-    public Task<int> CountMailAsync(DurableKey key, int most) => inner.CountMailAsync(key, most);
+    public Task<int> CountMailAsync(DurableKey key, int limit) => inner.CountMailAsync(key, limit);
 
     public Task<MailFound> FindMailAsync(string service, string from) => inner.FindMailAsync(service, from);
 

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using System.Text.Unicode;
 using Mesh.TypedServices;
 
 namespace Mesh.Capabilities;
@@ -86,15 +87,24 @@ internal static class MissingValues
         JsonElement? found = null;
         foreach (var member in owner.EnumerateObject())
         {
-            // Plain ASCII names are compared without allocating a string.
-            var raw = JsonMarshal.GetRawUtf8PropertyName(member);
-            var isPlain = Ascii.IsValid(raw) && !raw.Contains((byte)'\\');
-            if (isPlain ? Ascii.EqualsIgnoreCase(raw, name) : member.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
+            if (HasNameIgnoringCase(member, name))
             {
                 found = member.Value;
             }
         }
 
         return found;
+    }
+
+    private static bool HasNameIgnoringCase(JsonProperty member, string name)
+    {
+        var raw = JsonMarshal.GetRawUtf8PropertyName(member);
+        if (Ascii.IsValid(raw) && !raw.Contains((byte)'\\'))
+        {
+            return Ascii.EqualsIgnoreCase(raw, name); // allocates no string
+        }
+
+        // The serializer skips a name that is not valid UTF-8, whereas reading that name here would throw and end the whole check.
+        return Utf8.IsValid(raw) && member.Name.Equals(name, StringComparison.OrdinalIgnoreCase);
     }
 }

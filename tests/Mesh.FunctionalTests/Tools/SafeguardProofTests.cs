@@ -47,6 +47,7 @@ public sealed class SafeguardProofTests
             var report = Report.Proof(SafeguardProof.All[0], result).ToArray();
 
             Assert.False(cluster.CanRead);
+            Assert.True(result.HasThrown);
             Assert.StartsWith("FAILED", report[0], StringComparison.Ordinal);
             Assert.Contains(report, line => line.Contains("no answer", StringComparison.Ordinal));
             Assert.Contains(nameof(TimeoutException), await File.ReadAllTextAsync(Path.Combine(result.Folder!, "fault.txt")));

@@ -21,7 +21,9 @@ internal static class Report
     internal static IEnumerable<string> Promises(ScenarioResult result) => result.Promises.Select(promise =>
         $"         {(promise.IsKept ? "    " : "NOT ")}{promise.What}: {promise.Measured}");
 
-    /// <summary>The verdict on a safeguard and its evidence. A failed proof also lists the other broken promises and the files.</summary>
+    /// <summary>
+    /// The verdict on a safeguard, and its evidence. After a failed proof or an exception, all broken promises and the folder follow.
+    /// </summary>
     internal static IEnumerable<string> Proof(SafeguardProof proof, ScenarioResult result)
     {
         var isShown = proof.IsShownBy(result);
@@ -32,7 +34,7 @@ internal static class Report
             yield return $"             {promise.Measured}";
         }
 
-        if (isShown)
+        if (isShown && !result.HasThrown)
         {
             yield break;
         }

@@ -39,6 +39,9 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
 
     internal bool IsShort => isShort;
 
+    /// <summary>Whether the scenario or its cleanup has thrown an exception.</summary>
+    internal bool HasThrown { get; private set; }
+
     /// <summary>The nodes as they were before the fault.</summary>
     internal Baseline Baseline { get; private set; } = Baseline.None;
 
@@ -291,6 +294,7 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
     internal async Task ReportExceptionAsync(string what, Exception exception)
     {
         Promise(what, isKept: false, exception.Message);
+        HasThrown = true;
         await File.AppendAllLinesAsync(Path.Combine(folder, "fault.txt"), [exception.ToString()]).ConfigureAwait(false);
     }
 

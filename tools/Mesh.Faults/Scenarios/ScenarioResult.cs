@@ -9,6 +9,9 @@ namespace Mesh.Faults.Scenarios;
 /// <param name="Folder">The folder with records, histories and logs; null if they were deleted.</param>
 internal sealed record ScenarioResult(Scenario Scenario, ImmutableArray<Expectation> Promises, TimeSpan Took, string? Folder)
 {
+    /// <inheritdoc cref="ScenarioContext.HasThrown"/>
+    internal bool HasThrown { get; init; }
+
     /// <summary>Whether every promise was kept. A scenario without promises proves nothing.</summary>
     internal bool IsGood => !Promises.IsEmpty && Promises.All(promise => promise.IsKept);
 }

@@ -63,7 +63,7 @@ internal sealed class ScenarioRunner(string? network, string without, bool isSho
             }
         }
 
-        var result = new ScenarioResult(scenario, context.Promises, time.Elapsed, own);
+        var result = new ScenarioResult(scenario, context.Promises, time.Elapsed, own) { HasThrown = context.HasThrown };
         if (!result.IsGood || keepsAll)
         {
             return result;

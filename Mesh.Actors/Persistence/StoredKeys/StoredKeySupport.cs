@@ -3,7 +3,7 @@ using Mesh.Telemetry;
 
 namespace Mesh.Persistence;
 
-/// <summary>The components of a node that <see cref="StoredKey{T}"/> uses. No other class takes this object.</summary>
+/// <summary>The components of a node that <see cref="StoredKey{T}"/> uses. The key keeps this object private.</summary>
 /// <remarks>A node can have millions of active keys, so each key holds one reference instead of one for each component.</remarks>
 internal sealed class StoredKeySupport(
     NodeContext node,

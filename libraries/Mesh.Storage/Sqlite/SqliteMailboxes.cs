@@ -60,8 +60,8 @@ internal static class SqliteMailboxes
         row => row.GetInt64(0),
         key.Service, key.Key, now.ToUnixTimeMilliseconds(), MessageTries.StoredIfForbidden);
 
-    /// <summary>Counts the messages to a key, as far as wanted.</summary>
-    public static int Count(SqliteSession session, DurableKey key, int most) => (int)session.First(
+    /// <summary>Counts the messages to a key, up to a limit.</summary>
+    public static int Count(SqliteSession session, DurableKey key, int limit) => (int)session.First(
         """
         select count(*) from (
           select 1 from mesh_message where service = $0 and key = $1 and not parked
@@ -70,7 +70,7 @@ internal static class SqliteMailboxes
           limit $2)
         """,
         row => row.GetInt64(0),
-        key.Service, key.Key, most);
+        key.Service, key.Key, limit);
 
     /// <summary>Goes from key to key in the index, however many messages each of them has.</summary>
     public static MailFound FindMail(SqliteSession session, string service, string from)

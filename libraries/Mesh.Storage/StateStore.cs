@@ -109,11 +109,11 @@ internal sealed class StateStore : IAsyncDisposable
     /// <summary>Opens a database, and makes or updates its tables. The store owns it from then on.</summary>
     /// <exception cref="StoreRefusedException">It can't be used: the message says what to do.</exception>
     /// <exception cref="StoreUnavailableException">It could not be reached in time.</exception>
-    public static async Task<StateStore> OpenAsync(IStateDatabase database, StoreOptions options, CancellationToken giveUp)
+    public static async Task<StateStore> OpenAsync(IStateDatabase database, StoreOptions options, CancellationToken cancellationToken)
     {
         try
         {
-            await Retry.UntilAsync(() => database.OpenAsync(giveUp), options, giveUp).ConfigureAwait(false);
+            await Retry.UntilAsync(() => database.OpenAsync(cancellationToken), options, cancellationToken).ConfigureAwait(false);
             return new StateStore(database, options);
         }
         catch
@@ -132,21 +132,21 @@ internal sealed class StateStore : IAsyncDisposable
     /// <summary>Makes the caller the only one who may write a key, and loads it. Waits for a commit of the key that is under way.</summary>
     /// <exception cref="StoreRefusedException">The key can't be stored: it is too long, or not valid Unicode.</exception>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public async Task<ClaimedKey> ClaimAsync(DurableKey key, CancellationToken giveUp, TakeOffer? firstBatch = null)
+    public async Task<ClaimedKey> ClaimAsync(DurableKey key, CancellationToken cancellationToken, TakeOffer? firstBatch = null)
     {
         if (key.Validate() is { } fault)
         {
             throw new StoreRefusedException(fault);
         }
 
-        var entry = new ClaimEntry(key, _options.NewClaim(), _options.Resumption, giveUp) { FirstBatch = firstBatch };
+        var entry = new ClaimEntry(key, _options.NewClaim(), _options.Resumption, cancellationToken) { FirstBatch = firstBatch };
         return await RunAsync(_claims, entry, entry.Result).ConfigureAwait(false);
     }
 
     /// <summary>Reads the last committed state of a key without claiming it.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public async Task<StoredState> ReadAsync(DurableKey key, CancellationToken giveUp) =>
-        (await ReadRowAsync(key, _database.ReadConfirmedAsync, giveUp).ConfigureAwait(false))?.Stored ?? StoredState.None;
+    public async Task<StoredState> ReadAsync(DurableKey key, CancellationToken cancellationToken) =>
+        (await ReadRowAsync(key, _database.ReadConfirmedAsync, cancellationToken).ConfigureAwait(false))?.Stored ?? StoredState.None;
 
     /// <summary>Does the same as <see cref="ReadAsync"/>, and waits while the store is a standby.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
@@ -166,9 +166,9 @@ internal sealed class StateStore : IAsyncDisposable
 
     /// <summary>Stores what a request changed, all or nothing. Other keys that commit at the time share the transaction.</summary>
     /// <param name="commit">The changes.</param>
-    /// <param name="giveUp">Cancels the wait.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <param name="isBrief">Whether the caller's continuation is brief, so that it may run on the thread that committed.</param>
-    public Task<CommitResult> CommitAsync(KeyCommit commit, CancellationToken giveUp, bool isBrief = false)
+    public Task<CommitResult> CommitAsync(KeyCommit commit, CancellationToken cancellationToken, bool isBrief = false)
     {
         if (commit.Fault(_options.MaxStateBytes) is { } fault)
         {
@@ -182,10 +182,10 @@ internal sealed class StateStore : IAsyncDisposable
 
         if (commit.Transaction is { } transaction)
         {
-            return transaction.CommitAsync(commit, giveUp);
+            return transaction.CommitAsync(commit, cancellationToken);
         }
 
-        var entry = new CommitEntry(commit, isBrief ? TaskCreationOptions.None : _options.Resumption, giveUp);
+        var entry = new CommitEntry(commit, isBrief ? TaskCreationOptions.None : _options.Resumption, cancellationToken);
         return RunAsync(_commits, entry, entry.Result);
     }
 
@@ -223,7 +223,8 @@ internal sealed class StateStore : IAsyncDisposable
     /// Finds the reply to a request that has run. Only for keys that the caller has claimed: otherwise it may still run elsewhere.
     /// </summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task<StoredReply?> FindReplyAsync(Guid id, CancellationToken giveUp) => _reads.RunAsync(() => _database.FindReplyAsync(id), giveUp);
+    public Task<StoredReply?> FindReplyAsync(Guid id, CancellationToken cancellationToken) =>
+        _reads.RunAsync(() => _database.FindReplyAsync(id), cancellationToken);
 
     /// <summary>Returns the IDs for which <see cref="FindReplyAsync"/> finds a reply.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
@@ -232,8 +233,8 @@ internal sealed class StateStore : IAsyncDisposable
 
     /// <summary>Whether a key still has the claim and the version that its owner knows.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public async Task<bool> IsCurrentAsync(KeyVersion key, CancellationToken giveUp) =>
-        await ReadRowAsync(key.Key, _database.ReadAsync, giveUp).ConfigureAwait(false) is { } row && row.Claim == key.Claim
+    public async Task<bool> IsCurrentAsync(KeyVersion key, CancellationToken cancellationToken) =>
+        await ReadRowAsync(key.Key, _database.ReadAsync, cancellationToken).ConfigureAwait(false) is { } row && row.Claim == key.Claim
         && row.Stored.Version == key.Version;
 
     /// <summary>
@@ -243,9 +244,9 @@ internal sealed class StateStore : IAsyncDisposable
     /// Concurrent calls share a statement, and closing the store waits for them, so the caller need not wait. If the queue is full or the
     /// store fails, the row stays for <see cref="RemoveEmptyKeysAsync"/>.
     /// </remarks>
-    public Task ReleaseAsync(KeyVersion key, CancellationToken giveUp)
+    public Task ReleaseAsync(KeyVersion key, CancellationToken cancellationToken)
     {
-        var entry = new ReleaseEntry(key, _options.Resumption, giveUp);
+        var entry = new ReleaseEntry(key, _options.Resumption, cancellationToken);
         return RunAsync(_releases, entry, entry.Result);
     }
 
@@ -277,41 +278,43 @@ internal sealed class StateStore : IAsyncDisposable
     /// claimed. Each counts as begun from now on.
     /// </summary>
     /// <param name="key">The key.</param>
-    /// <param name="giveUp">Cancels the wait.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <param name="limit">The maximum number of messages.</param>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task<IReadOnlyList<StoredMessage>> TakeAsync(DurableKey key, CancellationToken giveUp, int limit = MailboxBatch.FirstLimit)
+    public Task<IReadOnlyList<StoredMessage>> TakeAsync(
+        DurableKey key, CancellationToken cancellationToken, int limit = MailboxBatch.FirstLimit)
     {
-        var entry = new TakeEntry(key, limit, _options.Resumption, giveUp);
+        var entry = new TakeEntry(key, limit, _options.Resumption, cancellationToken);
         return RunAsync(_takes, entry, entry.Result);
     }
 
     /// <inheritdoc cref="IStateDatabase.PostponeAsync"/>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, CancellationToken giveUp) =>
-        PostponeAsync(key, message, tries, due, isUrgent: false, giveUp);
+    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, CancellationToken cancellationToken) =>
+        PostponeAsync(key, message, tries, due, isUrgent: false, cancellationToken);
 
     /// <summary>Postpones a message; an urgent call does not wait behind reads. A node has one urgent call at a time.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task PostponeAsync(
-        DurableKey key, MessageName message, int tries, DateTimeOffset? due, bool isUrgent, CancellationToken giveUp) => _reads.RunAsync(
+        DurableKey key, MessageName message, int tries, DateTimeOffset? due, bool isUrgent,
+        CancellationToken cancellationToken) => _reads.RunAsync(
         async () =>
         {
             await _database.PostponeAsync(key, message, tries, due).ConfigureAwait(false);
             return true;
         },
         isUrgent,
-        giveUp);
+        cancellationToken);
 
     /// <inheritdoc cref="IStateDatabase.NoteReminderAsync"/>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task NoteReminderAsync(Guid id, DurableKey key, string mark, CancellationToken giveUp) => _reads.RunAsync(
+    public Task NoteReminderAsync(Guid id, DurableKey key, string mark, CancellationToken cancellationToken) => _reads.RunAsync(
         async () =>
         {
             await _database.NoteReminderAsync(id, key, mark).ConfigureAwait(false);
             return true;
         },
-        giveUp);
+        cancellationToken);
 
     /// <inheritdoc cref="IStateDatabase.FindPostponedAsync"/>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
@@ -321,16 +324,17 @@ internal sealed class StateStore : IAsyncDisposable
     /// <inheritdoc cref="IStateDatabase.CountMailAsync"/>
     /// <remarks>It goes before other reads: a commit waits for it, and after a fault thousands of keys read at once.</remarks>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task<int> CountMailAsync(DurableKey key, int limit, CancellationToken giveUp) =>
-        _reads.RunAsync(() => _database.CountMailAsync(key, limit), isUrgent: true, giveUp);
+    public Task<int> CountMailAsync(DurableKey key, int limit, CancellationToken cancellationToken) =>
+        _reads.RunAsync(() => _database.CountMailAsync(key, limit), isUrgent: true, cancellationToken);
 
     /// <inheritdoc cref="IStateDatabase.FindMailAsync"/>
     /// <param name="service">The service.</param>
     /// <param name="from">The <see cref="MailFound.Next"/> of the page before; null begins with the first key.</param>
-    /// <param name="giveUp">Cancels the wait.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task<MailFound> FindMailAsync(string service, string? from, CancellationToken giveUp) =>
-        _reads.RunAsync(() => Jobs.RunAsync(StoreJobs.MessageSearch, () => _database.FindMailAsync(service, from ?? ""), service), giveUp);
+    public Task<MailFound> FindMailAsync(string service, string? from, CancellationToken cancellationToken) =>
+        _reads.RunAsync(
+            () => Jobs.RunAsync(StoreJobs.MessageSearch, () => _database.FindMailAsync(service, from ?? ""), service), cancellationToken);
 
     /// <summary>
     /// Finds the keys of a service that have to be woken by now, or have a postponed message that is due: earliest first, at most 1,000.
@@ -338,14 +342,15 @@ internal sealed class StateStore : IAsyncDisposable
     /// <param name="service">The service.</param>
     /// <param name="from">The <see cref="DueFound.Next"/> of the page before; null begins with the first ones.</param>
     /// <param name="late">Only those that are overdue by at least this time.</param>
-    /// <param name="giveUp">Cancels the wait.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task<DueFound> FindDueAsync(string service, DuePlace? from, TimeSpan late, CancellationToken giveUp) => _reads.RunAsync(
+    public Task<DueFound> FindDueAsync(
+        string service, DuePlace? from, TimeSpan late, CancellationToken cancellationToken) => _reads.RunAsync(
         () => Jobs.RunAsync(
             StoreJobs.ReminderSearch,
             () => _database.FindDueAsync(service, from ?? new(KeyWake.Earliest, ""), DueClock.GetUtcNow() - late),
             service),
-        giveUp);
+        cancellationToken);
 
     /// <summary>Finds the keys of a service that are kept active, at most 1,000.</summary>
     /// <param name="service">The service.</param>
@@ -405,8 +410,8 @@ internal sealed class StateStore : IAsyncDisposable
 
     private Guid? NewMessageId() => NewId() is { } random ? MessageIds.Create(random, DueClock.GetUtcNow()) : null;
 
-    private Task<StoredRow?> ReadRowAsync(DurableKey key, Func<DurableKey, Task<StoredRow?>> read, CancellationToken giveUp) =>
-        key.Validate() is null ? _reads.RunAsync(() => read(key), giveUp) : Task.FromResult<StoredRow?>(null);
+    private Task<StoredRow?> ReadRowAsync(DurableKey key, Func<DurableKey, Task<StoredRow?>> read, CancellationToken cancellationToken) =>
+        key.Validate() is null ? _reads.RunAsync(() => read(key), cancellationToken) : Task.FromResult<StoredRow?>(null);
 
     private Task<IReadOnlyList<string>> FindServicesAsync(
         string job, Func<Task<IReadOnlyList<string>>> find, CancellationToken cancellationToken) =>

@@ -61,8 +61,8 @@ internal static class ServiceDefinitionReader
         if (service is { Affinity: Affinity.Strict, IsKeyed: false, Type: not null })
         {
             yield return $"{section}.affinity is strict; it must be preferred or auto, because "
-                + $"{ServiceClass.GetUserClass(service.Type)} is a "
-                + "stateless handler: one instance serves all keys. Strict affinity needs a KeyedActor or a service with state.";
+                + $"{ServiceClass.GetUserClass(service.Type)} is a stateless handler: one instance serves all keys. "
+                + "Strict affinity needs a KeyedActor or a service with state.";
         }
 
         if (json is not null && service.Type is { } actor)

@@ -6,22 +6,22 @@ using Mesh.Storage;
 namespace Mesh.Persistence;
 
 /// <summary>Creates the objects that load and commit one stored key. Thread-safe.</summary>
-internal sealed class DurableKeyContextFactory(KeyContextSupport support, StoredKeySupport keySupport)
+internal sealed class DurableKeyContextFactory(KeyContextSupport contextSupport, StoredKeySupport storedKeySupport)
 {
     public DurableKeyContext<TState> Create<TState>(IKeyRequests service, DurableKey key, ServedKey served, CancellationToken stopping)
         where TState : class, new()
     {
-        support.Receivers.Local.Add(served.Host);
+        contextSupport.Receivers.Local.Add(served.Host);
         var usesTables = service.Class?.Has(ServiceNeeds.Tables) == true;
-        return new(service, support)
+        return new(service, contextSupport)
         {
             Key = key,
             Served = served,
             Stopping = stopping,
             UsesTables = usesTables,
-            StoredKey = new(key, served, keySupport) { UsesTables = usesTables },
+            StoredKey = new(key, served, storedKeySupport) { UsesTables = usesTables },
             CommitGate = service.Class is { HasCollections: true }
-                ? new(support.Connection.Store.Resumption, support.Node.RequestClock)
+                ? new(contextSupport.Connection.Store.Resumption, contextSupport.Node.RequestClock)
                 : null,
             Participants = service.Class?.Has(ServiceNeeds.CommitParticipants) == true ? new() : null,
         };

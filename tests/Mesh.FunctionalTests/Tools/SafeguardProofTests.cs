@@ -58,5 +58,20 @@ public sealed class SafeguardProofTests
         }
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Report_ProofThatPassed_ListsOtherErrorsOnlyAfterAnException(bool hasThrown)
+    {
+        var proof = SafeguardProof.All[0];
+        Expectation[] promises = [new(proof.Promise, "4 stale replies", false), new("the scenario stops cleanly", "no answer", false)];
+        var result = new ScenarioResult(ScenarioCatalog.All[0], [.. promises], TimeSpan.Zero, "folder") { HasThrown = hasThrown };
+
+        var report = Report.Proof(proof, result).ToArray();
+
+        Assert.StartsWith("ok", report[0], StringComparison.Ordinal);
+        Assert.Equal(hasThrown, report.Any(line => line.Contains("no answer", StringComparison.Ordinal)));
+    }
+
     private static UnsafeDatabase WithoutClaims(IStateDatabase database) => new(database, Safeguards.All.Without(Safeguard.CheckClaim));
 }

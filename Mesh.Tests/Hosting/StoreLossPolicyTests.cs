@@ -12,6 +12,20 @@ public sealed class StoreLossPolicyTests
 {
     private static readonly TimeSpan Long = StoreLossPolicy.LeaveAfter;
 
+    [Theory]
+    [InlineData(null, true, true)]
+    [InlineData(null, false, true)]
+    [InlineData(true, false, true)]
+    [InlineData(false, true, true)]
+    [InlineData(true, true, false)]
+    [InlineData(false, false, false)]
+    public void HasNewCause_OnlyIfTheAffectedNodesChange_ReturnsTrue(bool? othersCouldWrite, bool othersCanWrite, bool expected)
+    {
+        var previous = othersCouldWrite is { } could ? new StoreFault("the connection was reset", could) : null;
+
+        Assert.Equal(expected, StoreLossPolicy.HasNewCause(previous, new("the connection was refused", othersCanWrite)));
+    }
+
     [Fact]
     public void ANodeThatAloneLostTheStoreLeavesAfterAWhile()
     {

@@ -20,6 +20,10 @@ internal static class StoreLossPolicy
         : !facts.OthersSuffice ? StoreLossStep.Stay
         : facts.WorseFor < LeaveAfter ? StoreLossStep.Wait
         : StoreLossStep.Leave;
+
+    /// <summary>Returns whether a failure must be logged: it is the first one, or it no longer affects the same nodes.</summary>
+    /// <remarks>When the database stops, the first node that notices briefly concludes that the other nodes can still write.</remarks>
+    public static bool HasNewCause(StoreFault? previous, StoreFault current) => previous?.OthersDoBetter != current.OthersDoBetter;
 }
 
 /// <summary>What a node does that has lost its store.</summary>

@@ -155,12 +155,19 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
         if (fault is null)
         {
             _node.Log.StoreTakesWritesAgain();
+            return;
         }
-        else if (fault.OthersDoBetter && _published is not { OthersDoBetter: true })
+
+        if (!StoreLossPolicy.HasNewCause(_published, fault))
+        {
+            return;
+        }
+
+        if (fault.OthersDoBetter)
         {
             _node.Log.StoreLostAlone(fault.Why);
         }
-        else if (_published is null)
+        else
         {
             _node.Log.StoreTakesNoWrites(_health.CheckError ?? "");
         }

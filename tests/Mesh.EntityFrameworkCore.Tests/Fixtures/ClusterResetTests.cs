@@ -123,11 +123,17 @@ public sealed class ClusterResetTests(SharedPostgres postgres, ITestOutputHelper
             await FillAsync(cluster);
             var calls = await StartEndlessWorkAsync(cluster);
 
-            await cluster.ResetAsync();
+            // Count while the nodes are suspended. Afterward, a late notification about a deleted message may activate an empty key.
+            int? activeKeys = null;
+            await cluster.ResetAsync(() =>
+            {
+                activeKeys = cluster.Nodes.Sum(node => node.Runtime.Services.Keyed.Sum(host => host.Keys));
+                return Task.CompletedTask;
+            });
 
             _effects.All.Clear();
             await Assert.AllAsync(calls, call => Assert.ThrowsAnyAsync<Exception>(() => call));
-            Assert.Equal(0, cluster.Nodes.Sum(node => node.Runtime.Services.Keyed.Sum(host => host.Keys)));
+            Assert.Equal(0, activeKeys);
             await cluster.Get<IDesk>("a").Announce("for a former subscriber");
             await cluster.WaitUntilIdleAsync();
             _clock.Advance(TimeSpan.FromMinutes(61));

@@ -36,6 +36,8 @@ COPY Mesh.Actors/ Mesh.Actors/
 COPY Mesh.Gateway/ Mesh.Gateway/
 COPY Mesh.Node/ Mesh.Node/
 COPY Mesh.Pbm/ Mesh.Pbm/
+# Between releases, pass the commit as this argument, so that the node and pbm show it in their version.
+ARG SourceRevisionId
 # With ReadyToRun compilation, a node accepts its first request in about half the time, and pbm answers in 135 ms instead of 185 ms.
 # Analyzers are off because they do not affect the image. `dotnet build` runs them.
 RUN dotnet publish Mesh.Node --no-restore --configuration Release --output /out/node \

@@ -2,6 +2,7 @@ using System.Net;
 using Mesh.Administration;
 using Mesh.Identity;
 using Mesh.Inspection;
+using Mesh.Primitives;
 using Mesh.Transport;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -62,6 +63,7 @@ internal sealed class ConnectionServer : IHostedService, IDisposable
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        _log.MeshVersionRuns(MeshVersion.Current);
         _audit.Check();
         await _server.StartAsync(new NoHttp(), cancellationToken).ConfigureAwait(false);
         _log.DataPlaneListens(_dataPlane.EndPoint);

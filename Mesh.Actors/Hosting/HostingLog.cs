@@ -18,6 +18,9 @@ internal static partial class HostingLog
     [LoggerMessage(1003, LogLevel.Information, "Loaded the command groups (palettes) for the administration tool pbm: {Palettes}")]
     public static partial void PalettesLoaded(this ILogger log, string palettes);
 
+    [LoggerMessage(1007, LogLevel.Information, "This node runs Mesh {Version}")]
+    public static partial void MeshVersionRuns(this ILogger log, string version);
+
     [LoggerMessage(1004, LogLevel.Warning, "{Section}")]
     public static partial void SectionUnread(this ILogger log, string section);
 

@@ -7,6 +7,7 @@ using Mesh.Gateway.Configuration;
 using Mesh.Gateway.Dashboard.Hosting;
 using Mesh.Gateway.Forwarding;
 using Mesh.Invoking;
+using Mesh.Primitives;
 using Mesh.Querying;
 using Mesh.Upstreams;
 using Mesh.Workflows;
@@ -33,7 +34,7 @@ internal static class EmbeddedServices
         Share(builder.Services, host);
         builder.Services.AddMeshGateway(gateway);
         builder.Services.ConfigureOpenTelemetryMeterProvider(metrics => metrics.ConfigureResource(resource => resource.AddService(
-            "mesh", serviceVersion: typeof(EmbeddedServices).Assembly.GetName().Version?.ToString(3),
+            "mesh", serviceVersion: MeshVersion.Current,
             autoGenerateServiceInstanceId: false, serviceInstanceId: node)));
         return builder.Build();
     }

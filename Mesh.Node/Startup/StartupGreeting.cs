@@ -1,21 +1,18 @@
 using System.Collections.Immutable;
-using System.Reflection;
 using Mesh.Configuration;
 using Mesh.Hosting;
+using Mesh.Primitives;
 
 namespace Mesh.Node.Startup;
 
 /// <summary>Messages for someone who starts nodes by hand.</summary>
 internal static class StartupGreeting
 {
-    private static readonly string Version =
-        typeof(StartupGreeting).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('+')[0];
-
     /// <summary>Lists where each node will listen.</summary>
     internal static IEnumerable<string> Starting(ImmutableArray<NodePlan> plans)
     {
         var width = plans.Max(plan => plan.Name.Length);
-        yield return $"Starting Mesh {Version} with {plans.Length} {(plans.Length == 1 ? "node" : "nodes")}";
+        yield return $"Starting Mesh {MeshVersion.Current} with {plans.Length} {(plans.Length == 1 ? "node" : "nodes")}";
         foreach (var plan in plans)
         {
             var voter = NodeRoles.IsVoter(plan.Options.Node) ? "   voter" : string.Empty;
@@ -26,7 +23,7 @@ internal static class StartupGreeting
 
     /// <summary>Logs the same for programs.</summary>
     internal static void LogStart(ILogger log, NodePlan plan) => log.NodeStarts(
-        Version,
+        MeshVersion.Current,
         plan.Gateway.ListenUrl.GetLeftPart(UriPartial.Authority),
         DescribePbm(plan.Options),
         NodeRoles.IsVoter(plan.Options.Node));

@@ -1,3 +1,4 @@
+using Mesh.Primitives;
 using OpenTelemetry.Exporter;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
@@ -11,7 +12,7 @@ internal static class Export
     internal static void AddMeshExport(this IServiceCollection services, TelemetryOptions options, string node)
     {
         var telemetry = services.AddOpenTelemetry().ConfigureResource(resource => resource.AddService(
-            "mesh", serviceVersion: typeof(Export).Assembly.GetName().Version?.ToString(3),
+            "mesh", serviceVersion: MeshVersion.Current,
             autoGenerateServiceInstanceId: false, serviceInstanceId: node));
         if (options.Endpoint is null)
         {

@@ -1,4 +1,6 @@
 using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
+using Mesh.Primitives;
 
 namespace Mesh.Tests.Support;
 
@@ -6,13 +8,11 @@ namespace Mesh.Tests.Support;
 /// <remarks>After an intended change, <c>MESH_GOLDEN=write dotnet test PROJECT</c> updates the files. Review what has changed.</remarks>
 internal static class Golden
 {
-    private static readonly string Version = typeof(IMeshState).Assembly.GetName().Version!.ToString(3);
-
     /// <summary>Asserts that the text equals the file <c>Golden/NAME</c> in the test's folder.</summary>
     public static void Is(string name, string text, [CallerFilePath] string test = "")
     {
         var path = Path.Combine(Path.GetDirectoryName(test)!, "Golden", name);
-        text = text.Replace($"pbm {Version}", "pbm VERSION", StringComparison.Ordinal);
+        text = Regex.Replace(text, $"(?<=pbm |Mesh +|\"meshVersion\":\"){Regex.Escape(MeshVersion.Current)}", "VERSION");
         if (Environment.GetEnvironmentVariable("MESH_GOLDEN") == "write")
         {
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Akka.Actor;
 using Mesh.Inspection;
 using Mesh.Membership;
+using Mesh.Primitives;
 using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using AkkaCluster = Akka.Cluster.Cluster;
@@ -36,11 +37,13 @@ internal static class UptimePalette
                 ["clusterId"] = state.ClusterId?.ToString(),
                 ["process"] = DocumentOf(uptime.OfProcess),
                 ["member"] = uptime.OfMember is { } member ? DocumentOf(member) : null,
+                ["meshVersion"] = MeshVersion.Current,
             },
             Line("Process", Text(uptime.OfProcess)),
             Line("Member", uptime.OfMember is { } up ? Text(up) : new OutputSpan("not up yet", Tone.Doubtful)),
             Line("Node", string.Create(CultureInfo.InvariantCulture, $"{state.NodeName}, version {version}, incarnation {incarnation}")),
-            Line("Cluster", state.ClusterId?.ToString() ?? "none yet"));
+            Line("Cluster", state.ClusterId?.ToString() ?? "none yet"),
+            Line("Mesh", MeshVersion.Current));
     }
 
     private static OutputPart Line(string label, OutputSpan text) => Output.LineOf($"{label,-9}", text);

@@ -24,7 +24,7 @@ jobs:
           - format fuzzing prometheus benchmarks http shop wine
           - faults safeguards backlogs
           - bank replicas events alerts
-          - applications brokers upgrades
+          - applications brokers contexts upgrades
           - containers memory compose systemd release
           - kubernetes
     steps:

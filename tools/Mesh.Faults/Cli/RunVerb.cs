@@ -43,7 +43,7 @@ internal static class RunVerb
     { Description = "The number of messages, jobs or workflows in a backlog.", HelpName = "N" };
 
     private static readonly Option<string> Release = new Option<string>("--release")
-    { Description = "Run the backlog scenarios on an earlier release." }.AcceptOnlyFromAmong("1.5.0");
+    { Description = "Run the backlog scenarios on an earlier release." }.AcceptOnlyFromAmong("1.5.0", UpgradeScenarios.LastBuildOf15);
 
     internal static Command List
     {

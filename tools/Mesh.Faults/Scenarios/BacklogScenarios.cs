@@ -20,7 +20,8 @@ internal static class BacklogScenarios
         Create("61d", "a message always fails", FailingMessageAsync),
         Create("61e", "one more replica joins", JoinAsync),
         Create("61f", "a dependency is unavailable", OutageAsync),
-        Create("61g", "a rolling upgrade from release 1.5.0", UpgradeAsync),
+        Create("61g", "a rolling upgrade from release 1.5.0", context => UpgradeAsync(context, "1.5.0")),
+        Create("61h", $"a rolling upgrade from release {UpgradeScenarios.LastBuildOf15}", context => UpgradeAsync(context, UpgradeScenarios.LastBuildOf15)),
     ];
 
     private static Scenario Create(string row, string fault, Func<ScenarioContext, Task> run) =>
@@ -156,9 +157,9 @@ internal static class BacklogScenarios
         });
     }
 
-    private static async Task UpgradeAsync(ScenarioContext context)
+    private static async Task UpgradeAsync(ScenarioContext context, string release)
     {
-        var stage = await BacklogStage.StartAsync(context, nodes: 2, release: "1.5.0");
+        var stage = await BacklogStage.StartAsync(context, nodes: 2, release);
         await stage.JoinAsync(stage.Cluster[2]);
         await DisturbAsync(context, stage, context.Size ?? 30_000, FewKeys, async () =>
         {

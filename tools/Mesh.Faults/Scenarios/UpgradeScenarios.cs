@@ -7,6 +7,9 @@ namespace Mesh.Faults.Scenarios;
 /// <summary>Nodes of an earlier release that are replaced by this version one after the other, and go back to the earlier one.</summary>
 internal static class UpgradeScenarios
 {
+    /// <summary>The last build whose packages said 1.5.0. It has many changes since that release, and is therefore named by its commit.</summary>
+    internal const string LastBuildOf15 = "35dfcca5";
+
     private const string WithTables2 = "0.9.0"; // the last one that knows version 2 of the stored tables
     private const double JoinsWithin = 60;
 
@@ -31,6 +34,7 @@ internal static class UpgradeScenarios
         ["1.3.0"] = "169841cfb018a34a8b3541db31b6b5d48ecbe034",
         ["1.4.0"] = "528ab85b1abd76cdb954e5f76f379877ad873b7c",
         ["1.5.0"] = "2aa5ac1edfe5a21e6c8760fcf620e0b75d0e2723",
+        [LastBuildOf15] = "35dfcca55e461b97688015c6df7bdb186292e51b",
     };
 
     internal static Scenario[] All { get; } =
@@ -47,6 +51,7 @@ internal static class UpgradeScenarios
         OfBank("23v", "1.3.0"),
         OfBank("23w", "1.4.0"),
         OfBank("23x", "1.5.0"),
+        OfBank("23y", LastBuildOf15),
         OfUpstreams("23k", "0.3.0"),
         OfUpstreams("23l", "0.4.0"),
         OfUpstreams("23m", "0.5.0"),

@@ -1,4 +1,4 @@
-# Runs the steps of .ci/run in parallel on Linux, and the fast tests on Windows and macOS.
+# Runs the steps of .ci/run in parallel on Linux, and all tests except the functional tests on Windows and macOS.
 name: Pull request
 
 on:
@@ -26,7 +26,7 @@ jobs:
       fail-fast: false
       matrix:
         steps:
-          - format secrets words recipes manual github fast sbom
+          - format secrets words recipes manual version github fast sbom
           - slow
           - compat faults
           - packages previous
@@ -49,9 +49,9 @@ jobs:
           if-no-files-found: ignore
 
   development-systems:
-    name: fast tests on ${{ matrix.system }}
+    name: tests on ${{ matrix.system }}
     runs-on: ${{ matrix.system }}
-    timeout-minutes: 30
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
@@ -61,4 +61,5 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/setup
-      - run: dotnet test -p:Optimize=false # as on a contributor's machine; the Linux jobs test optimized code
+      # As on a contributor's machine. The Linux jobs test optimized code.
+      - run: dotnet test -p:Optimize=false --filter "FullyQualifiedName!~Mesh.FunctionalTests"

@@ -11,6 +11,7 @@ using MessagePack.Formatters;
 namespace Mesh.Tests.Abstractions;
 
 /// <summary>Values as MessagePack, and types that it can't carry though JSON can.</summary>
+[Fast]
 public sealed class MessagePackTests
 {
     private static readonly MeshMessagePackAttribute Format = new();

@@ -7,6 +7,7 @@ using Mesh.TypedServices;
 namespace Mesh.Tests.Abstractions;
 
 /// <summary>Calls as bytes: from a caller's arguments to those of the service.</summary>
+[Fast]
 public sealed class TypedCallTests
 {
     private static readonly ContractMethod Method = ServiceContract.Of(typeof(ISample)).Contract!.Find("take")!;

@@ -4,6 +4,7 @@ using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Access;
 
+[Fast]
 public sealed class TokenStoreTests
 {
     private const string Section = "mesh.access.tokens";

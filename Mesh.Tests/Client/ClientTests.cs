@@ -2,11 +2,13 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Tests.Client;
 
 /// <summary>Runs the client against scripted gateways. The multi-tenant sample and the fault suite run it against real ones.</summary>
+[Fast]
 public sealed class ClientTests : IDisposable
 {
     private readonly ConcurrentQueue<Func<HttpResponseMessage>> _script = new();

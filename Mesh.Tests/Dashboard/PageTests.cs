@@ -11,6 +11,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Mesh.Tests.Dashboard;
 
 /// <summary>The page as a connected browser gets it, rendered from sample snapshots.</summary>
+[Fast]
 public sealed class PageTests : BunitContext
 {
     private const string Payload = "\"><img src=x onerror=alert(1)><script>alert(2)</script>";

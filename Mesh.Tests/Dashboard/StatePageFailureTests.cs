@@ -8,7 +8,6 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Mesh.Tests.Dashboard;
 
 /// <summary>The pages for stored state on nodes without tokens, and when the store or the audit log cannot be used.</summary>
-[Slow]
 public sealed class StatePageFailureTests
 {
     private static readonly string[] Pages = ["state?service=orders", "state/key?service=orders&key=order-001"];

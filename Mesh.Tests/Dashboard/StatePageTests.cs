@@ -5,7 +5,6 @@ using Mesh.Tests.Support;
 namespace Mesh.Tests.Dashboard;
 
 /// <summary>The pages for stored state, on a real node with tokens, whose gateway is under a prefix.</summary>
-[Slow]
 public sealed class StatePageTests(StatePageTests.Node node) : IClassFixture<StatePageTests.Node>
 {
     private const string Orders = "state?service=orders";

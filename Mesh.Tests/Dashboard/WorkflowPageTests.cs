@@ -6,7 +6,6 @@ using Mesh.Workflows;
 namespace Mesh.Tests.Dashboard;
 
 /// <summary>The pages for workflows, on a real node whose gateway is under a prefix.</summary>
-[Slow]
 public sealed class WorkflowPageTests(WorkflowPageTests.Node node) : IClassFixture<WorkflowPageTests.Node>
 {
     [Fact]

@@ -5,7 +5,6 @@ using static Mesh.Tests.FailureDetection.PeerMonitorRig;
 namespace Mesh.Tests.FailureDetection;
 
 /// <summary>Random links under fixed seeds. Whatever happens in whatever order, opinions change only by the rules.</summary>
-[Slow]
 public sealed class PeerMonitorPropertyTests
 {
     private const int Runs = 300;

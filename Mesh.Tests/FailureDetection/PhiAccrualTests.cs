@@ -3,6 +3,7 @@ using Mesh.Tests.Support;
 
 namespace Mesh.Tests.FailureDetection;
 
+[Fast]
 public sealed class PhiAccrualTests
 {
     private static readonly PhiAccrualOptions EverySecond = new(

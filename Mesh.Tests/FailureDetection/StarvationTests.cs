@@ -9,7 +9,6 @@ namespace Mesh.Tests.FailureDetection;
 /// One observer of nine healthy peers gets processor time only in slices, for 30 of 60 seconds. What arrives stays unread until
 /// its next slice, or a later one.
 /// </summary>
-[Slow]
 public sealed class StarvationTests(ITestOutputHelper output)
 {
     private const int Seeds = 20;

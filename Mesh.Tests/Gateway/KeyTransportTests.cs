@@ -8,7 +8,6 @@ using static Mesh.Tests.Gateway.UserFacingNode;
 namespace Mesh.Tests.Gateway;
 
 /// <summary>A key is the same on every path to it.</summary>
-[Slow]
 public sealed class KeyTransportTests(UserFacingNode node) : IClassFixture<UserFacingNode>
 {
     /// <summary>Texts that URLs, JSON, HTML or command lines give a meaning.</summary>

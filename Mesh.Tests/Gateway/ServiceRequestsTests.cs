@@ -6,6 +6,7 @@ using Mesh.TypedServices;
 
 namespace Mesh.Tests.Gateway;
 
+[Fast]
 public sealed class ServiceRequestsTests : IAsyncLifetime
 {
     private GatewayHost _host = null!;

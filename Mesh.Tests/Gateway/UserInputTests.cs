@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Builder;
 namespace Mesh.Tests.Gateway;
 
 /// <summary>What the users of an application can send, and how much of the gateway each of them can take.</summary>
-[Slow]
 public sealed class UserInputTests(UserFacingNode node) : IClassFixture<UserFacingNode>
 {
     private const string Probe = "/api/v1/services/probe/a";

@@ -7,6 +7,7 @@ using Mesh.Tests.Support;
 namespace Mesh.Tests.Identity;
 
 /// <summary>Which versions of TLS are spoken with whom.</summary>
+[Fast]
 public sealed class TlsIdentityTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

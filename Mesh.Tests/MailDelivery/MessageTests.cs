@@ -1,10 +1,12 @@
 using Mesh.MailDelivery;
 using Mesh.Storage;
 using Mesh.Tests.Persistence;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.MailDelivery;
 
 /// <summary>Messages between keys with a store: their order, their failures, and owners that follow each other.</summary>
+[Fast]
 public sealed class MessageTests : MailTest
 {
     [Fact]

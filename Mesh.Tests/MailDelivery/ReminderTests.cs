@@ -5,6 +5,7 @@ using Mesh.Tests.Support;
 namespace Mesh.Tests.MailDelivery;
 
 /// <summary>Reminders of keys with a store.</summary>
+[Fast]
 public sealed class ReminderTests : IAsyncLifetime
 {
     private MailRig _rig = null!;

@@ -1,10 +1,6 @@
-using Mesh.Tests.Support;
-
-
 namespace Mesh.Tests.Membership;
 
 /// <summary>Random schedules under fixed seeds: no node has a lease when it has lapsed by the voters' fences.</summary>
-[Slow]
 public sealed class LeasePropertyTests
 {
     private const int Simulations = 1_500;

@@ -3,6 +3,7 @@ using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Membership;
 
+[Fast]
 public sealed class LeaseTests
 {
     /// <summary>

@@ -4,7 +4,6 @@ using Mesh.Tests.Support;
 namespace Mesh.Tests.Membership;
 
 /// <summary>The largest share of a member relative to the mean, compared with the measured limits for 256 points per weight.</summary>
-[Slow]
 public sealed class RingBalanceTests
 {
     private const int NameSets = 400;

@@ -4,7 +4,6 @@ using Mesh.Tests.Support;
 namespace Mesh.Tests.Membership;
 
 /// <summary>A change moves only keys that must move: exactly, not on average. Rendezvous hashing must pass the same tests.</summary>
-[Slow]
 public sealed class RingMovementTests
 {
     private const int Positions = 5_000;

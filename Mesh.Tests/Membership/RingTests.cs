@@ -1,8 +1,10 @@
 using System.Text;
 using Mesh.Membership;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Membership;
 
+[Fast]
 public sealed class RingTests
 {
     [Theory]

@@ -9,7 +9,6 @@ using Xunit.Abstractions;
 namespace Mesh.Tests.Membership;
 
 /// <summary>The voters change, and there are never two majorities: <c>docs/internals/decisions/0027-voters-that-change.md</c>.</summary>
-[Slow]
 public sealed class VoterChangeTests(ITestOutputHelper output)
 {
     private const int MostTries = 20_000;

@@ -1,9 +1,11 @@
 using System.Runtime.CompilerServices;
 using System.Xml.Linq;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Projects;
 
 /// <summary>The projects of the product are layers. Tests, tools and samples may use all of them.</summary>
+[Fast]
 public sealed class ProjectOrderTests
 {
     /// <summary>From the lowest layer up, as <c>docs/internals/architecture.md</c> describes them.</summary>

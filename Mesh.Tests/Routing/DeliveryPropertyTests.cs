@@ -8,7 +8,6 @@ namespace Mesh.Tests.Routing;
 /// <summary>
 /// Random sequences of answers, faults and pauses: whatever happens, no request ends with an outcome that claims too much.
 /// </summary>
-[Slow]
 public sealed class DeliveryPropertyTests
 {
     private const int Seeds = 150;

@@ -4,7 +4,6 @@ using Mesh.Tests.Support;
 namespace Mesh.Tests.Routing;
 
 /// <summary>Replies, deadlines, cancellations and lost connections compete for the same requests.</summary>
-[Slow]
 public sealed class RequestRaceTests
 {
     private const int Callers = 8;

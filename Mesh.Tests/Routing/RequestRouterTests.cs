@@ -3,10 +3,12 @@ using Akka.Cluster;
 using Mesh.Contracts;
 using Mesh.Membership;
 using Mesh.Routing;
+using Mesh.Tests.Support;
 using Mesh.Transport;
 
 namespace Mesh.Tests.Routing;
 
+[Fast]
 public sealed class RequestRouterTests
 {
     private readonly RoutingRig _rig = new();

@@ -1,8 +1,10 @@
 using Mesh.Configuration;
 using Mesh.Routing;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Routing;
 
+[Fast]
 public sealed class RetryPolicyTests
 {
     private static readonly RetryOptions Options =

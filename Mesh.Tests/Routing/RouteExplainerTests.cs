@@ -8,7 +8,6 @@ using Mesh.Transport;
 
 namespace Mesh.Tests.Routing;
 
-[Slow]
 public sealed class RouteExplainerTests
 {
     private const int Keys = 100_000;

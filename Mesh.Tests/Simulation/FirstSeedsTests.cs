@@ -4,11 +4,13 @@ using Mesh.Tests.Simulation.Replicas;
 using Mesh.Tests.Simulation.Takeover;
 using Mesh.Tests.Simulation.Topics;
 using Mesh.Tests.Simulation.Workflows;
+using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation;
 
 /// <summary>Runs the first seeds of each simulation in the fast tier. The simulation's own test class runs more seeds in the slow tier.</summary>
+[Fast]
 public sealed class FirstSeedsTests(ITestOutputHelper output)
 {
     [Fact]

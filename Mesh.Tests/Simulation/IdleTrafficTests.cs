@@ -1,12 +1,10 @@
 using System.Globalization;
 using System.Numerics;
-using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation;
 
 /// <summary>What idle nodes write, measured in virtual time.</summary>
-[Slow]
 public sealed class IdleTrafficTests(ITestOutputHelper output)
 {
     private const int Voters = 3;

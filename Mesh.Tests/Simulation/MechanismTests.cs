@@ -3,7 +3,6 @@ using Mesh.Tests.Support;
 namespace Mesh.Tests.Simulation;
 
 /// <summary>Proves that simulations can fail: without each safeguard, a guarantee is soon violated.</summary>
-[Slow]
 public sealed class MechanismTests
 {
     private const ulong MaxSeeds = 300;

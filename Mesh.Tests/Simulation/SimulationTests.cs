@@ -4,7 +4,6 @@ using Xunit.Abstractions;
 namespace Mesh.Tests.Simulation;
 
 /// <summary>Simulates whole clusters in virtual time, each with the faults that its seed draws.</summary>
-[Slow]
 public sealed class SimulationTests(ITestOutputHelper output)
 {
     [Fact]

@@ -5,6 +5,7 @@ using Mesh.Tests.Support;
 namespace Mesh.Tests.Smoke;
 
 /// <summary>Nodes that are killed by SIGKILL while their services store state.</summary>
+[Fast]
 public sealed class DurableStateTests(PostgresServer postgres) : IClassFixture<PostgresServer>, IDisposable
 {
     private const int Keys = 12;

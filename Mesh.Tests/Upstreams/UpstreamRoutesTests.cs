@@ -7,6 +7,7 @@ using static Mesh.Tests.Upstreams.UpstreamDefinitions;
 
 namespace Mesh.Tests.Upstreams;
 
+[Fast]
 public sealed class UpstreamRoutesTests
 {
     private readonly FakeTimeProvider _clock = new();

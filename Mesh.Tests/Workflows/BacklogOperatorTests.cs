@@ -11,7 +11,6 @@ namespace Mesh.Tests.Workflows;
 internal interface IEndlessExport : IWorkflow<bool>;
 
 /// <summary>The backlog of jobs in <c>pbm</c> and in the dashboard.</summary>
-[Slow]
 public sealed class BacklogOperatorTests
 {
     [Fact]

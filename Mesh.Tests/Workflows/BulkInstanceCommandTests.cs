@@ -9,7 +9,6 @@ using Microsoft.Extensions.Time.Testing;
 namespace Mesh.Tests.Workflows;
 
 /// <summary>The commands of <c>pbm workflows</c> with <c>--all</c>.</summary>
-[Slow]
 public sealed class BulkInstanceCommandTests(WorkflowNode node) : IClassFixture<WorkflowNode>
 {
     private readonly FakeTimeProvider _clock = new();

@@ -8,7 +8,6 @@ using Microsoft.OpenApi;
 namespace Mesh.Tests.Workflows;
 
 /// <summary>Views, requests and control methods through the HTTP API and <c>Mesh.Client</c>.</summary>
-[Slow]
 public sealed class RepairHttpTests(RepairNode node) : IClassFixture<RepairNode>
 {
     private const string Question = """{"input":"lamp","question":{"hours":2}}""";

@@ -10,7 +10,6 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Mesh.Tests.Workflows;
 
 /// <summary>Views, retried steps and limits in <c>pbm workflows</c> and in the dashboard.</summary>
-[Slow]
 public sealed class RepairOperatorTests(RepairNode node) : IClassFixture<RepairNode>
 {
     [Fact]

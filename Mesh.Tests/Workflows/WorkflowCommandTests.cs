@@ -4,7 +4,6 @@ using Mesh.Tests.Support;
 namespace Mesh.Tests.Workflows;
 
 /// <summary>The commands of <c>pbm workflows</c>.</summary>
-[Slow]
 public sealed class WorkflowCommandTests(WorkflowNode node) : IClassFixture<WorkflowNode>
 {
     [Fact]

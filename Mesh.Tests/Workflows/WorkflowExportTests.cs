@@ -8,7 +8,6 @@ using Microsoft.Extensions.Options;
 namespace Mesh.Tests.Workflows;
 
 /// <summary>What users do with the output of <c>pbm state export</c>: check new code, and move instances to another store.</summary>
-[Slow]
 public sealed class WorkflowExportTests(WorkflowNode node) : IClassFixture<WorkflowNode>, IAsyncLifetime
 {
     private string _export = "";

@@ -8,7 +8,6 @@ using Microsoft.OpenApi;
 namespace Mesh.Tests.Workflows;
 
 /// <summary>Workflows through the HTTP API and <c>Mesh.Client</c>.</summary>
-[Slow]
 public sealed class WorkflowHttpTests(WorkflowNode node) : IClassFixture<WorkflowNode>
 {
     public static TheoryData<string> SystemMethods =>

@@ -1,12 +1,10 @@
 using System.Text.RegularExpressions;
-using Mesh.Tests.Support;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Mesh.Analyzers.Tests;
 
-[Slow]
 public sealed class AnalyzerTests
 {
     private const string Cart = """[MeshService("cart")] public interface ICart { ValueTask Add(); } public sealed class Data { public int Count { get; set; } }""";

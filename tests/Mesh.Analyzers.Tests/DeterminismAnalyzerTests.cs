@@ -1,8 +1,5 @@
-using Mesh.Tests.Support;
-
 namespace Mesh.Analyzers.Tests;
 
-[Slow]
 public sealed class DeterminismAnalyzerTests
 {
     [Theory]

@@ -2,7 +2,7 @@ using Mesh.Tests.Support;
 
 namespace Mesh.Analyzers.Tests;
 
-[Slow]
+[Fast]
 public sealed class HookAnalyzerTests
 {
     private const string Activated = "public ValueTask OnActivatedAsync(CancellationToken cancellationToken)";

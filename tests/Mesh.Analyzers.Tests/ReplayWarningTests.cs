@@ -3,7 +3,6 @@ using Mesh.Tests.Support;
 
 namespace Mesh.Analyzers.Tests;
 
-[Slow]
 public sealed class ReplayWarningTests
 {
     private const string Bill = "class Bill { public int Sum { get; set; } public void AddFee() => Sum += 5; public void Reset() => Sum = 0; }";

@@ -9,7 +9,6 @@ using Xunit.Abstractions;
 namespace Mesh.TestKit.Tests;
 
 /// <summary>Seeded random calls must give the same replies and the same stored data with and without shared commits.</summary>
-[Slow]
 public sealed class SharedCommitComparisonTests(ITestOutputHelper output, PostgresServer postgres) : IClassFixture<PostgresServer>
 {
     private const int Rounds = 12;

@@ -1,7 +1,9 @@
+using Mesh.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.TestKit.Tests;
 
+[Fast]
 public sealed class StreamTests
 {
     private const int Items = 2_500; // three parts

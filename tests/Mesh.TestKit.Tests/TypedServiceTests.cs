@@ -1,8 +1,10 @@
+using Mesh.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests;
 
+[Fast]
 public sealed class TypedServiceTests(ITestOutputHelper output)
 {
     [Fact]

@@ -9,7 +9,6 @@ using Xunit.Abstractions;
 namespace Mesh.Workflows.Tests;
 
 /// <summary>Each step records its key and its run, and then waits until the test opens a gate.</summary>
-[Slow]
 public sealed class BacklogTests(ITestOutputHelper output) : WorkflowTest(output)
 {
     private const string OneWorker = "mesh.workflows { steps = 1, stop-grace = 0s }";

@@ -3,7 +3,6 @@ using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests;
 
-[Slow]
 public sealed class CheckpointTests(ITestOutputHelper output) : CaseTest(output)
 {
     private static readonly TimeSpan Part = TimeSpan.FromSeconds(10);

@@ -7,7 +7,6 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Mesh.Workflows.Tests;
 
 /// <summary>Steps that use an injected DbContext, with the replay setting of production and PostgreSQL as Mesh's store.</summary>
-[Slow]
 public sealed class EntityFrameworkTests(PostgresServer postgres) : IClassFixture<PostgresServer>
 {
     [MeshService("invoice")]

@@ -6,7 +6,6 @@ using Xunit.Abstractions;
 namespace Mesh.Workflows.Tests;
 
 /// <summary>Code that never reaches its next wait.</summary>
-[Slow]
 public sealed class HangTests(ITestOutputHelper output) : WorkflowTest(output)
 {
     [MeshService("export")]

@@ -4,7 +4,6 @@ using Xunit.Abstractions;
 namespace Mesh.Workflows.Tests;
 
 /// <summary>An instance's input is its partition, and each step takes ten seconds unless a test says otherwise.</summary>
-[Slow]
 public sealed class LimitTests(ITestOutputHelper output) : CaseTest(output)
 {
     private static readonly TimeSpan Work = TimeSpan.FromSeconds(10);

@@ -3,7 +3,6 @@ using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests;
 
-[Slow]
 public sealed class LongHistoryTests(ITestOutputHelper output) : WorkflowTest(output)
 {
     [Fact]

@@ -1,4 +1,3 @@
-using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests;
@@ -7,7 +6,6 @@ namespace Mesh.Workflows.Tests;
 /// Switches each workflow safeguard off, and checks that a test which needs the safeguard then fails. The simulation does the same for the
 /// safeguards that need a paused node or the core.
 /// </summary>
-[Slow]
 public sealed class RuleTests(ITestOutputHelper output)
 {
     private static readonly Dictionary<Safeguard, (Type Class, string Test)> Tests = new()

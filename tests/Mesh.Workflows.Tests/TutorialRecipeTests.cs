@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using Mesh.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Workflows.Tests;
 
 /// <summary>Runs the cart and the order of the tutorial.</summary>
+[Fast]
 public sealed class TutorialRecipeTests
 {
     [Fact]

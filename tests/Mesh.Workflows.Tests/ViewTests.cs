@@ -1,9 +1,11 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests;
 
+[Fast]
 public sealed class ViewTests(ITestOutputHelper output) : CaseTest(output)
 {
     [Fact]

@@ -7,6 +7,7 @@ using Mesh.Tests.Support;
 namespace Mesh.Tests.Administration;
 
 /// <summary>The whole path: the client's entry point, a real socket, the node's host, and the palettes that every node has.</summary>
+[Fast]
 public sealed class PbmClientTests : IAsyncLifetime
 {
     private InspectionNode _node = null!;
@@ -147,7 +148,7 @@ public sealed class PbmClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task VersionNeedsNoNode() => Assert.Equal(new(0, $"pbm {typeof(IMeshState).Assembly.GetName().Version!.ToString(3)}\n", ""), await ClientRun.Of("--version"));
+    public async Task VersionNeedsNoNode() => Assert.Equal(new(0, $"pbm {Mesh.Primitives.MeshVersion.Current}\n", ""), await ClientRun.Of("--version"));
 
     [Theory]
     [InlineData("help actor hierarchy")]

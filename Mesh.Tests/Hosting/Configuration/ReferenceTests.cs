@@ -6,6 +6,7 @@ using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Hosting;
 
+[Fast]
 public sealed class ReferenceTests
 {
     private readonly MeshOptions _defaults = TestDeployment.Options(string.Empty);

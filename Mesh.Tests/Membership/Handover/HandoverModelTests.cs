@@ -1,9 +1,7 @@
 using System.Globalization;
-using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Membership;
 
-[Slow]
 public sealed class HandoverModelTests
 {
     internal const int Steps = 400;

@@ -4,7 +4,6 @@ using Xunit.Abstractions;
 namespace Mesh.Tests.Simulation.Bank;
 
 /// <summary>Simulates banks in virtual time, with random faults that depend on the seed.</summary>
-[Slow]
 public sealed class BankTests(ITestOutputHelper output)
 {
     private const ulong MaxSeeds = 1_000; // the search ends at the first seed that fails

@@ -1,10 +1,8 @@
-using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation.Replicas;
 
 /// <summary>Simulates replicas through random kills, stops, partitions, pauses, outages and restores of the database.</summary>
-[Slow]
 public sealed class ReplicaSimulationTests(ITestOutputHelper output)
 {
     [Fact]

@@ -1,10 +1,8 @@
-using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation.Takeover;
 
 /// <summary>Simulates clusters with a shared store whose machines are paused: their monotonic clocks stand still, and they don't know it.</summary>
-[Slow]
 public sealed class PausedMachineTests(ITestOutputHelper output)
 {
     private const ulong Enough = 100;

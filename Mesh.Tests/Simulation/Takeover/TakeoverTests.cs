@@ -1,10 +1,8 @@
-using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation.Takeover;
 
 /// <summary>Simulates clusters with a shared store in virtual time, each with the faults that its seed draws.</summary>
-[Slow]
 public sealed class TakeoverTests(ITestOutputHelper output)
 {
     private const ulong Enough = 300;

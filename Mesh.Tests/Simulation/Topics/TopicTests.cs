@@ -4,7 +4,6 @@ using Xunit.Abstractions;
 namespace Mesh.Tests.Simulation.Topics;
 
 /// <summary>Simulates topics in virtual time, with random faults that depend on the seed.</summary>
-[Slow]
 public sealed class TopicTests(ITestOutputHelper output)
 {
     private const int Many = 1_000;

@@ -4,7 +4,6 @@ using Xunit.Abstractions;
 namespace Mesh.Tests.Simulation.Workflows;
 
 /// <summary>Simulates workflows in virtual time, with random faults that depend on the seed.</summary>
-[Slow]
 public sealed class ShipmentTests(ITestOutputHelper output)
 {
     internal const int Few = 30;

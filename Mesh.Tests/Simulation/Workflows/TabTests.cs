@@ -4,7 +4,6 @@ using Xunit.Abstractions;
 namespace Mesh.Tests.Simulation.Workflows;
 
 /// <summary>Simulates <see cref="TabRun"/> in virtual time, with random faults that depend on the seed.</summary>
-[Slow]
 public sealed class TabTests(ITestOutputHelper output)
 {
     internal const int Few = 20;

@@ -9,6 +9,7 @@ using Mesh.Transport;
 
 namespace Mesh.Tests.Transport;
 
+[Fast]
 public sealed class InboundLinkTests
 {
     private readonly WireRig _rig = new();

@@ -3,7 +3,6 @@ using Mesh.Tests.Support;
 namespace Mesh.Tests.Transport;
 
 /// <summary>States that are relayed from neighbour to neighbour, on random graphs under fixed seeds.</summary>
-[Slow]
 public sealed class RelayTests
 {
     [Theory]

@@ -12,7 +12,6 @@ using Mesh.Transport;
 namespace Mesh.Tests.Transport;
 
 /// <summary>What a node's own serializers accept from another system.</summary>
-[Slow]
 public sealed class KnownMessagesTests : SerializerTest
 {
     /// <summary>Messages that stop, suspend, restart or deploy actors, as Akka writes them.</summary>

@@ -18,7 +18,6 @@ using Respawn;
 
 namespace Mesh.EntityFrameworkCore.Tests.Fixtures;
 
-[Slow]
 public sealed class FactoryTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     private const string ListTables = "select tablename::text from pg_tables where tablename like 'mesh%'";

@@ -12,7 +12,6 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.EntityFrameworkCore.Tests.Manual;
 
-[Slow]
 public sealed class ReadmeTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     [PostgresFact]

@@ -11,7 +11,6 @@ namespace Mesh.EntityFrameworkCore.Tests.Outbox;
 
 /// <summary>Runs each path through an outbox against a send filter and against <c>[Authorize]</c>.</summary>
 /// <remarks>The class of the same name in the functional tests has the paths that need no PostgreSQL.</remarks>
-[Slow]
 public sealed class AccessPathTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     private readonly ConcurrentDictionary<string, bool> _reached = new();

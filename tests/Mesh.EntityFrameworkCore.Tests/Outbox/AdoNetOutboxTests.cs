@@ -6,7 +6,6 @@ using Npgsql;
 namespace Mesh.EntityFrameworkCore.Tests.Outbox;
 
 /// <summary><see cref="IMeshOutbox"/> with Dapper.</summary>
-[Slow]
 public sealed class AdoNetOutboxTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     [PostgresFact]
@@ -101,7 +100,6 @@ public sealed class AdoNetOutboxTests(SharedPostgres postgres) : IClassFixture<S
 }
 
 /// <summary>The application and the node behind a pooler in transaction mode.</summary>
-[Slow]
 public sealed class PgBouncerOutboxTests(PgBouncer pooler) : IClassFixture<PgBouncer>
 {
     [PgBouncerFact]

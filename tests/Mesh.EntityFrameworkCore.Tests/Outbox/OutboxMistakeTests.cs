@@ -6,7 +6,6 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Mesh.EntityFrameworkCore.Tests.Outbox;
 
 /// <summary>Mistakes that lose or falsify a message are reported, and similar correct code is not.</summary>
-[Slow]
 public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     private const string NeverSaved = "Messages were never saved";

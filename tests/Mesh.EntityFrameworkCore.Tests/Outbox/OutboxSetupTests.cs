@@ -10,7 +10,6 @@ using Microsoft.Extensions.Hosting;
 namespace Mesh.EntityFrameworkCore.Tests.Outbox;
 
 /// <summary>The outbox with each kind of registration, model, schema and role.</summary>
-[Slow]
 public sealed class OutboxSetupTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     [PostgresFact]

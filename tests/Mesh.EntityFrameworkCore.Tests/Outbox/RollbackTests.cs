@@ -5,7 +5,6 @@ using Microsoft.EntityFrameworkCore;
 namespace Mesh.EntityFrameworkCore.Tests.Outbox;
 
 /// <summary>A message ends with the transaction in which it was sent.</summary>
-[Slow]
 public sealed class RollbackTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     [PostgresFact]

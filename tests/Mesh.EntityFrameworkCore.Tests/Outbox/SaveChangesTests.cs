@@ -9,7 +9,7 @@ using Npgsql;
 namespace Mesh.EntityFrameworkCore.Tests.Outbox;
 
 /// <summary>What <c>SaveChanges</c> stores and delivers.</summary>
-[Slow]
+[Fast]
 public sealed class SaveChangesTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     [PostgresFact]

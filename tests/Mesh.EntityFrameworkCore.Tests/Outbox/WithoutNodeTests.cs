@@ -6,7 +6,6 @@ using Microsoft.Extensions.Hosting;
 namespace Mesh.EntityFrameworkCore.Tests.Outbox;
 
 /// <summary>The outbox needs the database, and no running node.</summary>
-[Slow]
 public sealed class WithoutNodeTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     [PostgresFact]

@@ -10,7 +10,6 @@ namespace Mesh.EntityFrameworkCore.Tests.RoundTrips;
 /// An operation's count is that of its cheapest run. A new connection, a sweep or a slow machine can only add round trips to a run, and a
 /// round trip that the code adds is in every run.
 /// </remarks>
-[Slow]
 public sealed class RoundTripCountTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     private const int MinRuns = 5, MaxRuns = 100;

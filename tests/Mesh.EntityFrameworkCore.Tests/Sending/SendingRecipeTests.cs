@@ -6,7 +6,6 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.EntityFrameworkCore.Tests.Sending;
 
-[Slow]
 public sealed class SendingRecipeTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     [MeshService("total")]

@@ -11,7 +11,6 @@ using Npgsql;
 namespace Mesh.EntityFrameworkCore.Tests.Tables;
 
 /// <summary>On a connection that has committed before, Mesh's final save begins the transaction, and the last batch is prepared.</summary>
-[Slow]
 public sealed class ReusedConnectionTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>, IAsyncLifetime
 {
     private const string CountPrepared = "select count(*) from pg_prepared_statements where statement like 'with won%'";

@@ -7,6 +7,7 @@ namespace Mesh.EntityFrameworkCore.Tests.Tables;
 
 /// <summary>Each way to write, and each kind of call. The context is pooled, and has <c>EnableRetryOnFailure</c>.</summary>
 [Collection(StockTests.Name)]
+[Fast]
 public sealed class TableCommitTests(StockFixture fixture)
 {
     private StockCluster Stock => fixture.Stock;

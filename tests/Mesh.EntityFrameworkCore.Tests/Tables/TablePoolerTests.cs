@@ -3,7 +3,6 @@ using Npgsql;
 
 namespace Mesh.EntityFrameworkCore.Tests.Tables;
 
-[Slow]
 public sealed class TablePoolerTests(PgBouncer pooler) : IClassFixture<PgBouncer>
 {
     [PgBouncerFact]

@@ -9,7 +9,6 @@ using Npgsql;
 namespace Mesh.EntityFrameworkCore.Tests.Tables;
 
 /// <summary>Which failures in the database count as attempts, and how many connections background work takes.</summary>
-[Slow]
 public sealed class TableRetryTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     /// <summary>At the end of a transaction, runs the SQL in each new row.</summary>

@@ -7,7 +7,6 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Mesh.EntityFrameworkCore.Tests.Tables;
 
 /// <summary>Application code that takes part in Mesh's save, or that saves outside of it.</summary>
-[Slow]
 public sealed class TableSaveTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     private const string SecondContextWarning = "Table changes are outside of a key's commit";

@@ -10,7 +10,6 @@ using Npgsql;
 namespace Mesh.EntityFrameworkCore.Tests.Tables;
 
 /// <summary>The ways to register a context, and the setups that are refused.</summary>
-[Slow]
 public sealed class TableSetupTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     [PostgresFact]

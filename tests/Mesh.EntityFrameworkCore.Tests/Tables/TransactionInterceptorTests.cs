@@ -7,7 +7,6 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.EntityFrameworkCore.Tests.Tables;
 
-[Slow]
 public sealed class TransactionInterceptorTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     [MeshService("plain")]

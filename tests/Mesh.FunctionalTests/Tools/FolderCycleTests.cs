@@ -2,7 +2,7 @@ using Mesh.Tests.Layers;
 
 namespace Mesh.FunctionalTests.Tools;
 
-/// <summary>The folders of a project have no cyclic dependencies. This binds every name, which is too slow for the fast tier.</summary>
+/// <summary>The folders of a project have no cyclic dependencies.</summary>
 public sealed class FolderCycleTests
 {
     public static TheoryData<string> Projects => [.. SourceUses.ListProductProjects().Except(["Mesh.Actors"]), "tools/Mesh.Faults"];

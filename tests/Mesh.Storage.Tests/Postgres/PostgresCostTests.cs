@@ -5,7 +5,6 @@ using Xunit.Abstractions;
 namespace Mesh.Storage.Tests.Postgres;
 
 /// <summary>Checks that the rows and buffers of each hot statement do not grow with a backlog, whatever the statistics say.</summary>
-[Slow]
 [Collection(PostgresTests.Name)]
 public sealed class PostgresCostTests(PostgresServer server, ITestOutputHelper output)
 {

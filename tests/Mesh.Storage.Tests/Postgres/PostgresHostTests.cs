@@ -7,7 +7,6 @@ namespace Mesh.Storage.Tests.Postgres;
 
 /// <summary>Several servers in one connection string, and servers that say nothing.</summary>
 [Collection(PostgresTests.Name)]
-[Slow]
 public sealed class PostgresHostTests(PostgresServer server)
 {
     private static readonly DurableKey Anna = new("account", "anna");

@@ -4,7 +4,6 @@ using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Background;
 
-[Slow]
 public sealed class BackgroundWorkTests(ITestOutputHelper output) : ClusterTest(output)
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

@@ -4,7 +4,6 @@ using Xunit.Abstractions;
 namespace Mesh.TestKit.Tests.Background;
 
 /// <summary>The test's clock and <c>Settle</c> work with SQLite and PostgreSQL as they do with the store in memory.</summary>
-[Slow]
 public sealed class ExternalStoreTests(ITestOutputHelper output, PostgresServer postgres)
     : ClusterTest(output), IClassFixture<PostgresServer>
 {

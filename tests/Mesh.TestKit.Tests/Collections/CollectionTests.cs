@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Collections;
 
+[Fast]
 public sealed class CollectionTests(ITestOutputHelper output) : ClusterTest(output)
 {
     private readonly Pauses _pauses = new();

@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Collections;
 
+[Fast]
 public sealed class QueryTests(ITestOutputHelper output, SharedShelf shelf) : ClusterTest(output), IClassFixture<SharedShelf>
 {
     public static TheoryData<Expression<Func<Item, bool>>> Unanswerable =>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Events;
@@ -44,6 +45,7 @@ public sealed class DigestService(IState<DigestEntries> state, IEvents events) :
     public ValueTask<ImmutableList<string>> Show() => new(state.Value.All);
 }
 
+[Fast]
 public sealed class AllKeysTests(ITestOutputHelper output) : NewspaperTests(output)
 {
     [Theory]

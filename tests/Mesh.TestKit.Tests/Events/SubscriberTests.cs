@@ -3,7 +3,6 @@ using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Events;
 
-[Slow]
 public sealed class SubscriberTests(ITestOutputHelper output) : NewspaperTests(output)
 {
     [Theory]

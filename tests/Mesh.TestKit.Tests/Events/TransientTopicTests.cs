@@ -4,7 +4,6 @@ using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Events;
 
-[Slow]
 public sealed class TransientTopicTests(ITestOutputHelper output) : NewspaperTests(output)
 {
     private const string Service = "mesh-transient-topics";

@@ -9,6 +9,7 @@ using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Filters;
 
+[Fast]
 public sealed class AuthorizationTests(ITestOutputHelper output) : JournalTest(output)
 {
     [MeshService("safe")]

@@ -1,7 +1,9 @@
+using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Live;
 
+[Fast]
 public sealed class LiveObjectTests(ITestOutputHelper output) : EngineTest(output)
 {
     [Fact]

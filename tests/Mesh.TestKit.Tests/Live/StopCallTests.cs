@@ -6,7 +6,6 @@ using Xunit.Abstractions;
 namespace Mesh.TestKit.Tests.Live;
 
 /// <summary>Calls that keys make while their node drains.</summary>
-[Slow]
 public sealed class StopCallTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);

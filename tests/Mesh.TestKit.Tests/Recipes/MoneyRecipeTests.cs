@@ -6,7 +6,6 @@ using Xunit.Abstractions;
 namespace Mesh.TestKit.Tests.Recipes;
 
 /// <summary>Runs the manual's examples that move money.</summary>
-[Slow]
 public sealed class MoneyRecipeTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private readonly ObservedCluster _node = new(output);

@@ -8,7 +8,6 @@ using Microsoft.Extensions.Time.Testing;
 namespace Mesh.TestKit.Tests.Sending;
 
 /// <summary><see cref="IMesh.SendAsync"/> and its inbox.</summary>
-[Slow]
 public sealed class DurableSendTests : IAsyncLifetime
 {
     private readonly FakeTimeProvider _clock = new();

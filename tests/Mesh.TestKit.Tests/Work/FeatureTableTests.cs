@@ -6,7 +6,6 @@ using Xunit.Abstractions;
 namespace Mesh.TestKit.Tests.Work;
 
 /// <summary>Each feature of a key against each way in which a method can end, with a store and in memory.</summary>
-[Slow]
 public sealed class FeatureTableTests(ITestOutputHelper output)
 {
     private static readonly Feature[] MemoryFeatures =

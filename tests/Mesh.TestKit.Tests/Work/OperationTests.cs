@@ -5,7 +5,6 @@ using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Work;
 
-[Slow]
 public sealed class OperationTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);

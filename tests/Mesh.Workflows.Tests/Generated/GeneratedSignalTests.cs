@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests.Generated;
@@ -8,7 +7,6 @@ namespace Mesh.Workflows.Tests.Generated;
 /// <summary>
 /// Sends signals at random times to each of the <see cref="SignalLoops"/>, and kills nodes. The cluster also replays each turn.
 /// </summary>
-[Slow]
 public sealed class GeneratedSignalTests(ITestOutputHelper output) : CaseTest(output)
 {
     private const int Ticks = 18;

@@ -6,7 +6,6 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Mesh.Workflows.Tests.Generated;
 
 /// <summary>Generated workflows must have the result of their C#. Each pauses after half of its signals, and then continues.</summary>
-[Slow]
 public sealed class GeneratedWorkflowTests
 {
     private const int Count = 24;

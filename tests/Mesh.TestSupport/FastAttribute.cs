@@ -1,0 +1,18 @@
+using Xunit.Abstractions;
+using Xunit.Sdk;
+
+namespace Mesh.Tests.Support;
+
+/// <summary>Puts a test class into the fast tier, which <c>dotnet test</c> runs, by giving its tests the trait <c>Category=Fast</c>.</summary>
+/// <remarks>
+/// The slow tier is defined as all tests without this trait, and methods cannot have the attribute. Each class is therefore in exactly one tier.
+/// </remarks>
+[AttributeUsage(AttributeTargets.Class)]
+[TraitDiscoverer("Mesh.Tests.Support." + nameof(FastTraitDiscoverer), "Mesh.TestSupport")]
+public sealed class FastAttribute : Attribute, ITraitAttribute;
+
+/// <summary>Tells xunit which trait <see cref="FastAttribute"/> stands for.</summary>
+public sealed class FastTraitDiscoverer : ITraitDiscoverer
+{
+    public IEnumerable<KeyValuePair<string, string>> GetTraits(IAttributeInfo traitAttribute) => [new("Category", "Fast")];
+}

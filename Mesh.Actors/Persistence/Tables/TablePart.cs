@@ -63,6 +63,8 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// <inheritdoc/>
     public override int SentCount => _inserted.Count;
 
+    private bool CountsAttempts => _kind is MeshCallKind.Message or MeshCallKind.Event or MeshCallKind.Reminder;
+
     /// <summary>Returns the part of the running method if a transaction belongs to it; otherwise null.</summary>
     public static TablePart? FindOwner(DbTransaction? transaction) =>
         RunningCall.Own?.Part is TablePart { _hasEnded: false, _transaction: { } own } part && own.Transaction == transaction ? part : null;
@@ -125,7 +127,11 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// <summary>Records an error of the call's connection, so that the method cannot turn a deadlock into a stored refusal.</summary>
     public void OnDatabaseError(Exception exception)
     {
-        if (!_hasEnded && ApplicationErrors.IsTransient(exception))
+        if (!_hasEnded && CountsAttempts && ApplicationErrors.IsConnectionUnusable(exception))
+        {
+            OnOutage(exception);
+        }
+        else if (!_hasEnded && ApplicationErrors.IsTransient(exception))
         {
             RollBack(exception);
         }
@@ -148,14 +154,14 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     }
 
     /// <summary>
-    /// Records that the call's connection could not be opened. An unreachable server or a full pool does not count as an attempt.
+    /// Records that the call's connection could not be opened. That uses no attempt of a message or a reminder. A caller who waits gets
+    /// the error at once, unless the error is transient.
     /// </summary>
     public void OnOpenFailed(Exception exception)
     {
-        if (!_hasEnded && exception is DbException { IsTransient: true })
+        if (!_hasEnded && IsOutageWhileOpening(exception))
         {
-            _store.Store.ApplicationTables?.ReportOutage();
-            RollBack(exception);
+            OnOutage(exception);
         }
     }
 
@@ -174,10 +180,11 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// <inheritdoc/>
     public override Exception? FindCause(Exception exception)
     {
-        // Only these two errors are recognized here, because the exception may come from another connection.
+        // Only these errors are recognized here, because the exception may come from another connection.
         for (var cause = _transaction is null ? null : exception; cause is not null; cause = cause.InnerException)
         {
-            if (cause is DbException { SqlState: PostgresErrorCodes.DeadlockDetected or PostgresErrorCodes.SerializationFailure })
+            if (cause is DbException { SqlState: PostgresErrorCodes.DeadlockDetected or PostgresErrorCodes.SerializationFailure }
+                or DbException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction })
             {
                 OnDatabaseError(cause);
             }
@@ -284,17 +291,20 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         {
             throw Refuse($"Cannot write tables in the commit of '{_work.Contract.Name}': {refusal.Message}", refusal.InnerException);
         }
+        catch (Exception exception) when (!cancellationToken.IsCancellationRequested && connection is null && IsOutageWhileOpening(exception))
+        {
+            throw OnOutage(exception);
+        }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested
             && (exception is StoreUnavailableException or DbException { IsTransient: true } || connection?.State == ConnectionState.Closed))
         {
-            if (connection is null)
-            {
-                OnOpenFailed(exception);
-            }
-
-            throw RollBack(exception);
+            // Without a transaction, only Mesh's opening statements have run, so the method cannot be the cause.
+            throw _transaction is null ? OnOutage(exception) : RollBack(exception);
         }
     }
+
+    private bool IsOutageWhileOpening(Exception exception) =>
+        exception is DbException { IsTransient: true } || (CountsAttempts && ApplicationErrors.IsConnectFailure(exception));
 
     private void ThrowIfCannotWrite()
     {
@@ -355,9 +365,15 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         if (_borrowed is { WasUsed: true } && ApplicationErrors.Find<NpgsqlOperationInProgressException>(exception) is not null)
         {
             _sharedConnections.Exclude(_work.Contract.Name);
-            _store.Store.ApplicationTables?.ReportOutage();
-            RollBack(exception);
+            OnOutage(exception);
         }
+    }
+
+    /// <summary>Fails the call so that it runs again, and uses no attempt.</summary>
+    private Exception OnOutage(Exception cause)
+    {
+        _store.Store.ApplicationTables?.ReportOutage();
+        return RollBack(cause);
     }
 
     private Task ReturnBorrowedAsync() => _borrowed?.ReturnAsync() ?? Task.CompletedTask;

@@ -7,13 +7,16 @@ namespace Mesh.Storage.Postgres;
 internal sealed class ApplicationConnections
 {
     private readonly ConditionalWeakTable<object, ApplicationConnection> _known = [];
-    private volatile bool _losesStatements;
+    private volatile bool _mayPrepare = true;
 
-    /// <summary>Whether a prepared statement has disappeared, for example because the application runs <c>DISCARD ALL</c>.</summary>
-    public bool LosesStatements
+    /// <summary>
+    /// Whether commits are prepared. That ends when Npgsql refuses to prepare, or when a prepared statement has disappeared, for example
+    /// because the application runs <c>DISCARD ALL</c>.
+    /// </summary>
+    public bool MayPrepare
     {
-        get => _losesStatements;
-        set => _losesStatements = value;
+        get => _mayPrepare;
+        set => _mayPrepare = value;
     }
 
     /// <summary>Returns the record of an open connection.</summary>

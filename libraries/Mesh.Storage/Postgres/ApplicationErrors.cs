@@ -1,3 +1,5 @@
+using System.Data.Common;
+using System.Net.Sockets;
 using Npgsql;
 
 namespace Mesh.Storage.Postgres;
@@ -13,6 +15,23 @@ internal static class ApplicationErrors
             or PostgresErrorCodes.TooManyConnections or PostgresErrorCodes.AdminShutdown or PostgresErrorCodes.CrashShutdown
             or PostgresErrorCodes.CannotConnectNow or PostgresErrorCodes.IdleSessionTimeout or PostgresErrorCodes.ConnectionFailure,
         var failure => failure is { IsTransient: true, InnerException: not TimeoutException },
+    };
+
+    /// <summary>Whether an exception from opening a connection comes from the server, a pooler, the network or the credentials.</summary>
+    /// <remarks>Any other exception is a cancellation, an invalid setting, or a failure of the application's interceptors.</remarks>
+    public static bool IsConnectFailure(Exception exception) => exception is DbException or SocketException or TimeoutException;
+
+    /// <summary>Whether a statement has failed because its connection is read-only, or because PgBouncer has no server for it.</summary>
+    /// <remarks>
+    /// PgBouncer looks for a server only at the first statement. All of its errors have the SQL state 08P01, even the timeouts that a
+    /// slow method causes, so only the text tells them apart.
+    /// </remarks>
+    public static bool IsConnectionUnusable(Exception exception) => Find<PostgresException>(exception) switch
+    {
+        { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction } => true,
+        { SqlState: PostgresErrorCodes.ProtocolViolation, Routine: null, MessageText: var text } =>
+            text == "query_wait_timeout" || text.StartsWith("server login has been failing", StringComparison.Ordinal),
+        _ => false,
     };
 
     /// <summary>Whether the error with which a connection broke was caused by the statement, so that a retry would fail too.</summary>

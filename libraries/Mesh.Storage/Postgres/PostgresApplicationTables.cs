@@ -73,8 +73,9 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
             SearchPath = location.SearchPath,
 
             // Preparing costs round trips, so it waits until a connection is used again.
-            Prepared = isTrusted && physical.IsDirect && !_physical.LosesStatements ? physical.Prepared : null,
-            OnStatementLost = () => _physical.LosesStatements = true,
+            Prepared = isTrusted && physical.IsDirect && _physical.MayPrepare ? physical.Prepared : null,
+            StopPreparing = () => _physical.MayPrepare = false,
+            ReportOutage = ReportOutage,
             OnCommitted = () => physical.TrustedAt = outages,
             OnDisposed = () => Interlocked.Decrement(ref _openTransactions),
         };

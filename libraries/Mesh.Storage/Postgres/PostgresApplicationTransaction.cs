@@ -30,7 +30,11 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
     /// <summary>The commit statements that are prepared on the connection; null to run the last batch unprepared.</summary>
     public required HashSet<string>? Prepared { get; init; }
 
-    public required Action OnStatementLost { get; init; }
+    /// <summary>Called when the application's connections cannot prepare statements, or do not keep them.</summary>
+    public required Action StopPreparing { get; init; }
+
+    /// <summary>Called when the commit has failed because the connection cannot write.</summary>
+    public required Action ReportOutage { get; init; }
 
     public required Action OnCommitted { get; init; }
 
@@ -176,8 +180,13 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
         }
         catch (PostgresException error) when (Prepared is not null && IsStatementLost(error))
         {
-            OnStatementLost();
+            StopPreparing();
             result = RolledBack(commit, $"the connection has lost Mesh's prepared statements ({error.MessageText})");
+        }
+        catch (PostgresException error) when (error.SqlState == PostgresErrorCodes.ReadOnlySqlTransaction)
+        {
+            ReportOutage();
+            result = RolledBack(commit, Explain(error));
         }
         catch (Exception exception) // the application configures this connection, so it may throw anything
         {
@@ -212,9 +221,17 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
         // The rollback restores the application's search path, which its deferred triggers need.
         var settings = ApplicationStatements.Create(ApplicationStatements.ApplySettingsToPrepare, SearchPath);
         await RunAsync(new("savepoint mesh_prepare"), settings).ConfigureAwait(false);
-        await batch.PrepareAsync().ConfigureAwait(false);
+        try
+        {
+            await batch.PrepareAsync().ConfigureAwait(false);
+            Prepared.Add(statement);
+        }
+        catch (NotSupportedException) // with multiplexing, Npgsql refuses before it sends anything, and the batch runs unprepared
+        {
+            StopPreparing();
+        }
+
         await RunAsync(new("rollback to savepoint mesh_prepare"), new("release savepoint mesh_prepare")).ConfigureAwait(false);
-        Prepared.Add(statement);
     }
 
     private async Task RunAsync(NpgsqlBatchCommand first, NpgsqlBatchCommand second)

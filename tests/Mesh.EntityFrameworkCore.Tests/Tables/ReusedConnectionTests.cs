@@ -103,10 +103,23 @@ public sealed class ReusedConnectionTests(SharedPostgres postgres) : IClassFixtu
     public Task Commit_AfterUnprepareAll_StopsPreparing() => AssertStopsPreparingAsync(connection => connection.UnprepareAll());
 
     [PostgresFact]
+    public async Task Commit_WithMultiplexing_RunsEachMethodOnce()
+    {
+        await StartAsync("Multiplexing=true");
+        var key = await AddAsync(_ => { });
+
+        await _stock.Get(key).Change();
+        await _stock.Get(key).Change();
+
+        Assert.Equal(2, _stock.Scripts.CountAttempts(key));
+        await _stock.AssertStoredAsync(key, count: 2, rows: 2);
+    }
+
+    [PostgresFact]
     public async Task FinalSave_WithATransactionInterceptor_IsGuardedBeforeTheInterceptorRuns()
     {
         var interceptor = new GuardCounter();
-        await StartAsync(interceptor);
+        await StartAsync("", interceptor);
 
         await _stock.Get(await AddAsync(_ => { })).Change();
 
@@ -137,10 +150,10 @@ public sealed class ReusedConnectionTests(SharedPostgres postgres) : IClassFixtu
         await _stock.AssertStoredAsync(key, count: 2, rows: 2);
     }
 
-    private async Task StartAsync(params IInterceptor[] interceptors)
+    private async Task StartAsync(string settings = "", params IInterceptor[] interceptors)
     {
         var database = await postgres.CreateDatabaseAsync();
-        _source = NpgsqlDataSource.Create($"{database};Maximum Pool Size=1");
+        _source = NpgsqlDataSource.Create($"{database};Maximum Pool Size=1;{settings}");
         _stock = await StockCluster.StartAsync(database, services => services.AddDbContextPool<StockDb>(options => options
             .UseNpgsql(_source)
             .AddInterceptors(interceptors)

@@ -284,6 +284,11 @@ public static class MeshHosting
             TlsPlatform.Current.Report(runtime.Node);
         }
 
+        if (!SerializerList.IsComplete)
+        {
+            runtime.Node.Log.SerializerCheckIncomplete();
+        }
+
         if (SerializationSelfTest.Run(system, runtime.Options.Serializers) is { IsEmpty: false } faults)
         {
             runtime.End(ExitCode.BadConfiguration, string.Join(' ', faults));

@@ -33,7 +33,7 @@ internal sealed class ApiDocument : IOpenApiDocumentTransformer
         {
             var operation = await OperationAsync(RouteOf(topic), problem, context, cancellationToken);
             operation.OperationId = $"listenTo_{topic.Name}"; // no service's name has a capital letter
-            operation.Responses!["200"].Content![EventResponse.ContentType].Schema = schemas.Of(topic.Type);
+            ((OpenApiResponse)operation.Responses!["200"]).WithContent(EventResponse.ContentType, schemas.Of(topic.Type));
             document.Paths[RouteOf(topic).Path] = new OpenApiPathItem { Operations = new() { [HttpMethod.Get] = operation } };
         }
 
@@ -73,11 +73,8 @@ internal sealed class ApiDocument : IOpenApiDocumentTransformer
         };
         if (route.Body is { } body)
         {
-            operation.RequestBody = new OpenApiRequestBody
-            {
-                Description = body.Meaning,
-                Content = Content(body.ContentType, await SchemaAsync(body, context, cancellation)),
-            };
+            operation.RequestBody = new OpenApiRequestBody { Description = body.Meaning }
+                .WithContent(body.ContentType, await SchemaAsync(body, context, cancellation));
         }
 
         foreach (var response in route.Responses)
@@ -85,18 +82,17 @@ internal sealed class ApiDocument : IOpenApiDocumentTransformer
             operation.Responses[$"{response.Status}"] = new OpenApiResponse
             {
                 Description = response.Body.Meaning,
-                Content = Content(response.Body.ContentType, await SchemaAsync(response.Body, context, cancellation)),
                 Headers = response.Headers.ToDictionary(
                     header => header.Name,
                     IOpenApiHeader (header) => new OpenApiHeader { Description = header.Meaning, Schema = Text() }),
-            };
+            }.WithContent(response.Body.ContentType, await SchemaAsync(response.Body, context, cancellation));
         }
 
         (int, string)[] ofAccess = route.Scope is null ? [] : [(401, "The caller is not authenticated."), (403,
             "The caller does not have the required scope.")];
         foreach (var (status, meaning) in route.Problems.AddRange(ofAccess))
         {
-            operation.Responses[$"{status}"] = new OpenApiResponse { Description = meaning, Content = Content(ProblemType, problem) };
+            operation.Responses[$"{status}"] = new OpenApiResponse { Description = meaning }.WithContent(ProblemType, problem);
         }
 
         return operation;
@@ -117,9 +113,6 @@ internal sealed class ApiDocument : IOpenApiDocumentTransformer
     };
 
     private static OpenApiSchema Text() => new() { Type = JsonSchemaType.String };
-
-    private static Dictionary<string, OpenApiMediaType> Content(string type, IOpenApiSchema schema) =>
-        new() { [type] = new OpenApiMediaType { Schema = schema } };
 
     private static async Task<OpenApiSchema> SchemaAsync(
         ApiBody body, OpenApiDocumentTransformerContext context, CancellationToken cancellation) =>

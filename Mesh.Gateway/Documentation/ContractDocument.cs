@@ -72,20 +72,18 @@ internal static class ContractDocument
         }
         else if (!method.Parameters.IsEmpty)
         {
-            operation.RequestBody = new OpenApiRequestBody
-            {
-                Required = method.Parameters.Any(parameter => parameter.IsRequired),
-                Content = Content(Json, ContractSchemas.Object(method.Parameters
-                    .Select(parameter => (parameter.Name, schemas.OfArgument(method, parameter, isInQuery: false), parameter.IsRequired))
-                    .Concat(method.IsStream ? [(StreamRequest.Next, Text(), false)] : []))),
-            };
+            var arguments = ContractSchemas.Object(method.Parameters
+                .Select(parameter => (parameter.Name, schemas.OfArgument(method, parameter, isInQuery: false), parameter.IsRequired))
+                .Concat(method.IsStream ? [(StreamRequest.Next, Text(), false)] : []));
+            operation.RequestBody = new OpenApiRequestBody { Required = method.Parameters.Any(parameter => parameter.IsRequired) }
+                .WithContent(Json, arguments);
         }
 
         if (result is not null)
         {
             operation.Responses["200"] = method.IsStream
-                ? new OpenApiResponse { Description = PartOfStream, Content = Content(Json, PageOf(result)) }
-                : new OpenApiResponse { Description = "The result.", Content = Content(Json, result) };
+                ? new OpenApiResponse { Description = PartOfStream }.WithContent(Json, PageOf(result))
+                : new OpenApiResponse { Description = "The result." }.WithContent(Json, result);
         }
         else
         {
@@ -94,7 +92,7 @@ internal static class ContractDocument
 
         foreach (var (status, meaning) in Problems)
         {
-            operation.Responses[status] = new OpenApiResponse { Description = meaning, Content = Content(ProblemType, problem) };
+            operation.Responses[status] = new OpenApiResponse { Description = meaning }.WithContent(ProblemType, problem);
         }
 
         return operation;
@@ -107,7 +105,4 @@ internal static class ContractDocument
     ]);
 
     private static OpenApiSchema Text() => new() { Type = JsonSchemaType.String };
-
-    private static Dictionary<string, OpenApiMediaType> Content(string type, IOpenApiSchema schema) =>
-        new() { [type] = new OpenApiMediaType { Schema = schema } };
 }

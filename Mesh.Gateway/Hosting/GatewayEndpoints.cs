@@ -41,7 +41,14 @@ internal static class GatewayEndpoints
         services.AddMeshForwarding();
         services.AddMeshMetrics();
         services.AddMeshDashboard();
-        services.AddOpenApi("v1", openApi => openApi.AddDocumentTransformer<ApiDocument>());
+        services.AddOpenApi("v1", openApi =>
+        {
+            openApi.OpenApiVersion = Microsoft.OpenApi.OpenApiSpecVersion.OpenApi3_1; // the default of ASP.NET Core 11 is 3.2
+
+            // ApiDocument writes all operations. The generated code that adds XML comments to endpoints needs Microsoft.OpenApi 2.
+            openApi.ShouldInclude = _ => false;
+            openApi.AddDocumentTransformer<ApiDocument>();
+        });
         services.ConfigureHttpJsonOptions(json =>
         {
             json.SerializerOptions.PropertyNamingPolicy = JsonNamingPolicy.CamelCase;

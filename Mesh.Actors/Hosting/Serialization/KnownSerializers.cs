@@ -1,7 +1,5 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
-using System.Runtime.CompilerServices;
-using Akka.Actor;
 using Akka.Serialization;
 using Akka.Util;
 using Mesh.Serialization;
@@ -43,14 +41,11 @@ internal static class KnownSerializers
         new("reliable-delivery", 36, "Akka.Cluster.Serialization.ReliableDeliverySerializer, Akka.Cluster", "reliable delivery"),
     ];
 
-    /// <summary>The serializers that an actor system actually has, from its configuration and from code.</summary>
-    public static IReadOnlyDictionary<int, Serializer> Of(ActorSystem system) => ById(system.Serialization);
-
     /// <summary>Whether Mesh knows which types a serializer creates.</summary>
     public static bool IsKnown(Serializer serializer) => Known.GetValueOrDefault(serializer.Identifier) == serializer.GetType();
 
     /// <summary>Validates the serializers of a node; returns the faults, a sentence each.</summary>
-    /// <param name="present">See <see cref="Of"/>.</param>
+    /// <param name="present">See <see cref="SerializerList"/>.</param>
     /// <param name="named">Additional serializers that the deployment names in <see cref="Key"/>.</param>
     public static IEnumerable<string> Faults(IReadOnlyDictionary<int, Serializer> present, ImmutableArray<string> named)
     {
@@ -78,9 +73,6 @@ internal static class KnownSerializers
     }
 
     private static bool MayBeNamed(int identifier) => OptIn.Any(serializer => serializer.Identifier == identifier);
-
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_serializersById")]
-    private static extern ref Dictionary<int, Serializer> ById(Akka.Serialization.Serialization serialization);
 }
 
 /// <summary>A serializer of Akka that is refused unless the deployment names it.</summary>

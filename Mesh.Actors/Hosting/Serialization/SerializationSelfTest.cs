@@ -19,7 +19,7 @@ internal static class SerializationSelfTest
     /// <returns>The faults, a sentence each; none if the node may run.</returns>
     public static ImmutableArray<string> Run(ActorSystem system, ImmutableArray<string> named)
     {
-        var present = KnownSerializers.Of(system);
+        var present = SerializerList.Get(system);
         var built = Gadget.OfAkka.Concat(present.Keys.Where(identifier => !KnownSerializers.IsKnown(present[identifier])).SelectMany(Gadget.For))
             .Where(gadget => !IsVouchedFor(gadget) && Builds(system, gadget))
             .Select(gadget => gadget.Builder)

@@ -23,6 +23,21 @@ public sealed class UnsafeSerializerTests(ITestOutputHelper output) : Serializer
         }
     }
 
+    /// <summary>The list that a node uses if a later version of Akka.NET has no table that Mesh can read.</summary>
+    [Fact]
+    public void CreateConfigured_NodeWithASetup_EqualsAkkasOwnTable()
+    {
+        var system = StartNode(
+            $"akka.actor.serialization-identifiers {{ \"{typeof(OwnSerializer).FullName}, Mesh.Tests\" = 77 }}",
+            SerializationSetup.Create(system => [SerializerDetails.Create("own", new OwnSerializer(system), [])]));
+
+        Assert.True(SerializerList.IsComplete);
+        Assert.Equal(Describe(SerializerList.Get(system)), Describe(SerializerList.CreateConfigured((ExtendedActorSystem)system)));
+
+        static IEnumerable<string> Describe(IReadOnlyDictionary<int, Serializer> serializers) =>
+            serializers.Select(pair => $"{pair.Key} {pair.Value.GetType()}").Order();
+    }
+
     /// <summary>Akka's own serializers do create the canary. Otherwise the other tests would prove nothing.</summary>
     [Fact]
     public void AkkasOwnBuildIt()

@@ -1,3 +1,4 @@
+using Mesh.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace Mesh.Broadcasting;
@@ -9,7 +10,7 @@ internal static partial class TopicLog
         2330,
         LogLevel.Warning,
         "Events are not stored, because this node has no store. Undelivered events are lost when a node stops. Subscriptions made with "
-        + "Subscribe can also be lost when nodes join or leave. If events must not be lost, set mesh.state.postgres")]
+        + "Subscribe can also be lost when nodes join or leave. If events must not be lost, set " + StoreSettings.Postgres)]
     public static partial void EventsInMemory(this ILogger log);
 
     [LoggerMessage(

@@ -38,7 +38,7 @@ internal sealed record PostgresRegistration
             {
                 IsForTest = isTest,
                 DataSource = GetDataSource(services) ?? throw new MeshConfigurationException(
-                    ["The function that was passed to UsePostgres returned null. It must return an NpgsqlDataSource."]),
+                    ["The function that was passed to UsePostgres or UsePostgresCluster returned null. It must return an NpgsqlDataSource."]),
             };
         }
 

@@ -6,6 +6,7 @@ using Mesh.MailDelivery;
 using Mesh.Membership;
 using Mesh.Persistence;
 using Mesh.Primitives;
+using Mesh.Storage;
 using Mesh.Storage.Sqlite;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
@@ -65,13 +66,13 @@ internal static class StateHosting
             && !RunningProgram.Current.IsBuildTool)
         {
             return $"{TypeNames.Of(service.Type)} uses IMeshDb or IMeshTransaction, which need a state store in PostgreSQL. "
-                + (inMemory ?? "Set mesh.state.postgres or mesh.cluster.postgres to the database that has your tables. In the test kit, "
+                + (inMemory ?? $"Use the database that has your tables: set {StoreSettings.Postgres}. In the test kit, "
                     + "set mesh.state.postgres in MeshTestOptions.Hocon.");
         }
 
         return service.NeedsStore && !definition.IsDurable
             ? $"{TypeNames.Of(service.Type)} uses IStateMap, IMessages, IReminders or IKeyActivation, which need a state store. "
-                + (inMemory ?? "Set mesh.state.postgres, or set mesh.state.store = sqlite if all nodes run on one machine.")
+                + (inMemory ?? $"Set {StoreSettings.Postgres}. If all nodes run on one machine, you can set mesh.state.store = sqlite.")
             : null;
     }
 

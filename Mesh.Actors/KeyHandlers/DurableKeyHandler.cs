@@ -80,7 +80,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     /// <inheritdoc/>
     public Reply RefuseForStore()
     {
-        const string Detail = "the store is not responding, and an earlier request for this key is still waiting for it.";
+        const string Detail = "an earlier request for this key is still waiting for the store.";
         _context.ReportStoreNotReached($"{_context.Key}: {Detail}");
         return StoreReplies.Unavailable(Detail);
     }
@@ -89,7 +89,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     public async Task StopAsync(Deactivate order)
     {
         await _context.Service.StopAsync(order).ConfigureAwait(false);
-        await order.RunAsync(async (_, cancellationToken) =>
+        await order.RunAsync("Releasing the key's mailbox in the store", async (_, cancellationToken) =>
         {
             await _mailbox.StopAsync(cancellationToken).ConfigureAwait(false);
             _context.StoredKey.Release();

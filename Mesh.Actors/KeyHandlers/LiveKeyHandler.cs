@@ -60,7 +60,8 @@ internal sealed class LiveKeyHandler(ActiveKey key, IKeyHandler inner, ServedKey
         await served.SwitchToWorkerAsync().ConfigureAwait(false); // hooks and Dispose must not block the actor that manages the keys
         if (key.IsActivated && key.Class.HasHooks)
         {
-            await order.RunAsync((reason, cancellationToken) => RunHookAsync(reason, order.Timeout, cancellationToken)).ConfigureAwait(false);
+            await order.RunAsync("The deactivation hook", (reason, cancellationToken) => RunHookAsync(reason, order.Timeout, cancellationToken))
+                .ConfigureAwait(false);
         }
 
         await inner.StopAsync(order).ConfigureAwait(false);

@@ -27,7 +27,9 @@ internal sealed record Deactivate(DeactivationReason Reason, TimeSpan Timeout, T
     public DeactivationReason ReasonNow => HasLostLease() ? DeactivationReason.LeaseLost : Reason;
 
     /// <summary>Saves what the key has, for as long as that may take. Exceptions are logged.</summary>
-    public async Task RunAsync(Func<DeactivationReason, CancellationToken, ValueTask> save)
+    /// <param name="step">Names the work in the log, as the subject of a sentence.</param>
+    /// <param name="save">Does the work.</param>
+    public async Task RunAsync(string step, Func<DeactivationReason, CancellationToken, ValueTask> save)
     {
         var chain = Key is null ? null : new CallChain(Service, Key, caller: null);
         if (chain is not null)
@@ -42,7 +44,7 @@ internal sealed record Deactivate(DeactivationReason Reason, TimeSpan Timeout, T
         }
         catch (Exception fault)
         {
-            Log.Of($"{Service} {fault.GetType()}").DeactivationFailed(fault, Service, Reason);
+            Log.Of($"{Service} {fault.GetType()}").DeactivationFailed(fault, Service, Reason, step);
         }
 
         chain?.End();

@@ -125,7 +125,7 @@ public abstract partial class KeyedActor : UntypedActor
 
     private async Task StopAsync(Deactivate deactivate, IActorContext context, IActorRef self)
     {
-        await deactivate.RunAsync(OnDeactivate);
+        await deactivate.RunAsync(nameof(OnDeactivate), OnDeactivate);
         if (this is IWithTimers { Timers.ActiveTimers.Count: > 0 and var timers })
         {
             deactivate.Log.Of(deactivate.Service).TimersLost(deactivate.Service, deactivate.Reason, timers);

@@ -37,8 +37,8 @@ internal static partial class ServiceLog
         1604,
         LogLevel.Error,
         "Failed to deactivate an actor of service '{Service}' (reason for stopping: {Reason}). "
-        + "OnDeactivate threw an exception or exceeded deactivate-timeout, so unsaved state may be lost. Check the exception.")]
-    public static partial void DeactivationFailed(this ILogger log, Exception fault, string service, DeactivationReason reason);
+        + "{Step} threw an exception or exceeded deactivate-timeout, and did not finish its work. Check the exception.")]
+    public static partial void DeactivationFailed(this ILogger log, Exception fault, string service, DeactivationReason reason, string step);
 
     [LoggerMessage(
         1605,

@@ -34,6 +34,7 @@ public sealed class StateHostingTests : IDisposable
 
     [Theory]
     [InlineData("", "mesh.state.postgres")]
+    [InlineData("", "Set mesh.cluster.postgres")]
     [InlineData("mesh.state.store = sqlite, mesh.services.account.state = memory", "mesh.services.account.state is memory")]
     public void AServiceThatNeedsAStoreSaysWhatToSet(string hocon, string wanted)
     {

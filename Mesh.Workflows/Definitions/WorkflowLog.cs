@@ -93,7 +93,7 @@ internal static partial class WorkflowLog
         2558,
         LogLevel.Warning,
         "Slot reclaimed: '{Step}' in key '{Key}' of '{Service}' held a slot of '{Limit}' without needing it. "
-        + "A message was dropped or parked")]
+        + "This can happen after a message was dropped or parked")]
     public static partial void SlotReclaimed(this ILogger log, string step, string key, string service, string limit);
 
     [LoggerMessage(2559, LogLevel.Warning, "Failed to wake waiting instances of '{Service}'. They are woken later. Cause: {Why}")]

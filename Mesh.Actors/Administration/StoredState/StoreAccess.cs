@@ -81,7 +81,7 @@ internal static class StoreAccess
 
         string[] others = [.. state.View.Members.Where(member => member.Services.Any(member.StoresStateOf)).Select(member => member.Name).Distinct()];
         return $"{state.NodeName} has no store: "
-            + (others.Length == 0 ? "no node is configured to store the state of typed services (mesh.state)." : $"{remedy} "
+            + (others.Length == 0 ? "no node is configured to store state (mesh.cluster.postgres or mesh.state)." : $"{remedy} "
                 + $"{string.Join(" or ", others.Take(5))}.");
     }
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.Capabilities;
 
-/// <summary>Log events about background work that waits or fails: 2380 to 2399 of <c>docs/reference/log-events.md</c>.</summary>
+/// <summary>Log events about background work that waits or fails: 2380 to 2389 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class BackgroundLog
 {
     [LoggerMessage(
@@ -40,11 +40,12 @@ internal static partial class BackgroundLog
     [LoggerMessage(
         2385,
         LogLevel.Warning,
-        "Crash suspects found: a process ended while it had unfinished messages or reminders. They run a few at a time at first, in case "
-        + "one of them caused the crash. The metric mesh_state_suspects counts their keys. Find out why the process ended")]
+        "Crash suspects found: messages or reminders were started without a recorded outcome. Their process may have ended, or their node "
+        + "may have lost their key or the store. They run a few at a time at first, in case one of them crashes processes. The metric "
+        + "mesh_state_suspects counts their keys. If a process has ended, find out why")]
     public static partial void SuspectsFound(this ILogger log);
 
-    [LoggerMessage(2386, LogLevel.Information, "Crash suspects cleared: all messages and reminders ({Count}) ran without another crash")]
+    [LoggerMessage(2386, LogLevel.Information, "Crash suspects cleared: all messages and reminders ({Count}) ran without a crash")]
     public static partial void SuspectsCleared(this ILogger log, long count);
 
     [LoggerMessage(

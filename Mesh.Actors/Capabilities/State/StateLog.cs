@@ -1,3 +1,4 @@
+using Mesh.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace Mesh.Capabilities;
@@ -11,15 +12,14 @@ internal static partial class StateLog
     [LoggerMessage(
         2301,
         LogLevel.Warning,
-        "Waiting for the state store. The node is not ready until the store accepts writes, and keeps retrying. Check the database and "
-        + "mesh.state. Cause: {Why}")]
+        "Waiting for the state store. The node is not ready until the store accepts writes, and keeps retrying. Cause: {Why}")]
     public static partial void StoreAwaited(this ILogger log, string why);
 
     [LoggerMessage(
         2302,
         LogLevel.Warning,
-        "Failed to load or store the state of '{Service}'. Requests that need the store are delayed or rejected. Fix the cause in the "
-        + "database, or in the connection to it. Cause: {Why}")]
+        "Failed to load or store the state of '{Service}'. Requests that need the store are delayed or rejected. A timeout can come "
+        + "from the database, the network, or a node that lacks processor time (event 1410). Cause: {Why}")]
     public static partial void StoreNotReached(this ILogger log, string service, string why);
 
     [LoggerMessage(
@@ -40,7 +40,7 @@ internal static partial class StateLog
         2305,
         LogLevel.Warning,
         "Commit outcome unknown: the store did not confirm a change to a key of '{Service}', so the key is reloaded. If this persists, "
-        + "check the connection to the database, and its synchronous standbys")]
+        + "check the connection to the database, and its synchronous standbys if it has any")]
     public static partial void CommitInDoubt(this ILogger log, string service);
 
     [LoggerMessage(
@@ -77,8 +77,8 @@ internal static partial class StateLog
     [LoggerMessage(
         2310,
         LogLevel.Warning,
-        "State is kept in memory, and is lost when its node stops: {Why}. To store state, set mesh.state.postgres. If losing state is "
-        + "acceptable, set mesh.state.store = memory")]
+        "State is kept in memory, and is lost when its node stops: {Why}. To store state, set " + StoreSettings.Postgres
+        + ". If losing state is acceptable, set mesh.state.store = memory")]
     public static partial void StateInMemory(this ILogger log, string why);
 
     [LoggerMessage(

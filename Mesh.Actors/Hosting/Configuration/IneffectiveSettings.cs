@@ -11,7 +11,7 @@ internal static class IneffectiveSettings
     private const string Defaults = "mesh.service-defaults";
     private const string OnlyKeyed = "it applies only to services that have state or an actor for each key. Remove the setting.";
     private const string OnlyStored =
-        "it applies only to services whose state is in a store. Configure a store (mesh.state), or remove the setting.";
+        "it applies only to services whose state is in a store. Configure a store, or remove the setting.";
 
     private const string OnlyBackground =
         "it applies only to services that receive messages, events or reminders. Remove the setting.";
@@ -31,7 +31,7 @@ internal static class IneffectiveSettings
         new("shared-commits",
             (service, _) => service.SharedCommits != SharedCommits.Auto
                 && !(service.IsDurable && service.Type!.IsAssignableTo(typeof(ITypedHost))),
-            "it applies only to typed services whose state is in a store. Configure a store (mesh.state), or remove the setting."),
+            "it applies only to typed services whose state is in a store. Configure a store, or remove the setting."),
         new("background-limit", (service, _) => service.BackgroundLimit is not null && !service.ReceivesMessages, OnlyStored),
         new("background-timeout", (service, _) => !HasBackgroundWork(service),
             "it applies only to services that receive messages, events or reminders. For calls, set a deadline."),

@@ -107,7 +107,7 @@ internal sealed class ActiveKey : IKeyRequests, IActiveKey
     {
         Timers.Stop();
         IsKept = false;
-        return order.RunAsync((_, _) =>
+        return order.RunAsync("Disposing of the key's live objects", (_, _) =>
         {
             Objects.DropAll();
             return new(Objects.Disposal);

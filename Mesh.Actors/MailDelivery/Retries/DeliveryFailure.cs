@@ -12,7 +12,7 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
 {
     /// <summary>The failure of a call that is parked because it may crash processes.</summary>
     public static DeliveryFailure CrashedProcesses { get; } = new(
-        "the process stopped each time it ran this call, so the call may be what crashes it.");
+        "the call was started repeatedly without a recorded outcome, so it may be what crashes its process.");
 
     /// <summary>The failure of a reminder that is parked after its last attempt, or of a message whose limit has been lowered.</summary>
     public static DeliveryFailure NoAttemptsLeft { get; } = new(

@@ -85,7 +85,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
             return waiting < limit
                 ? null
                 : $"too many undelivered events: {waiting} bytes are waiting in the memory of {node.Name}; the maximum is {limit}. Retry "
-                    + "later, or configure a store with mesh.state.postgres.";
+                    + $"later, or configure a store with {StoreSettings.Postgres}.";
         }
     }
 

@@ -98,7 +98,7 @@ internal sealed record JoinPolicy(
             var fault = database.Name == own.Name
                 ? $"the database {own.Name} is not the same database that {Self} has opened. "
                   + "Either the database was recreated, or each machine connects to a separate server."
-                : $"mesh.state.postgres names the database {database.Name}; it must name the cluster's database, {own.Name}, as on {Self}.";
+                : $"the connection string names the database {database.Name}; it must name the cluster's database, {own.Name}, as on {Self}.";
             yield return $"{fault} The keys of this node would appear to be empty.";
         }
 

@@ -347,7 +347,7 @@ internal sealed class StoredKey<T>(DurableKey key, ServedKey served, StoredKeySu
     {
         if (!await _storeLock.TakeAsync(cancellationToken).ConfigureAwait(false))
         {
-            throw new StoreUnavailableException($"Timed out while {key} was waiting for the store, which is not responding.");
+            throw new StoreUnavailableException($"Timed out while {key} was waiting for the store.");
         }
     }
 }

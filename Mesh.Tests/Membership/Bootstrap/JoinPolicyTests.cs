@@ -60,7 +60,7 @@ public sealed class JoinPolicyTests
 
         var refused = Assert.IsType<Refused>(policy.Answer(Newcomer with { Database = other }).Answer);
 
-        Mentions.All(Assert.Single(refused.Reasons), "mesh.state.postgres", "shpo at db1:5432", "shop at db1:5432", "a at a:1", "empty");
+        Mentions.All(Assert.Single(refused.Reasons), "connection string", "shpo at db1:5432", "shop at db1:5432", "a at a:1", "empty");
         Assert.IsType<InCluster>(policy.Answer(Newcomer).Answer); // of 0.9.0, or without a store
         Assert.IsType<InCluster>(policy.Answer(Newcomer with { Database = own with { Name = "shop at replica:5432" } }).Answer);
         Assert.IsType<InCluster>(Member().Answer(Newcomer with { Database = other }).Answer);

@@ -16,8 +16,15 @@ internal sealed record PostgresAccess
     /// <summary>Returns the password for each new connection.</summary>
     public Func<CancellationToken, ValueTask<string>>? PasswordProvider { get; init; }
 
+    /// <summary>Calls <see cref="PasswordProvider"/>; null without a provider, or before <see cref="SharePasswords"/>.</summary>
+    public PasswordRequests? Passwords { get; private init; }
+
     /// <summary>Whether the node belongs to a test, so that emptied tables are no sign of lost data or of a restore in progress.</summary>
     public bool IsForTest { get; init; }
+
+    /// <summary>Returns an access whose connections all share the calls of the password provider.</summary>
+    public PostgresAccess SharePasswords() =>
+        PasswordProvider is null || Passwords is not null ? this : this with { Passwords = new(PasswordProvider, TimeProvider.System) };
 
     /// <summary>Returns the number of connections for requests. With the reserved connection, Mesh takes half of a shared pool.</summary>
     public int GetPoolSize(NpgsqlConnectionStringBuilder settings) => DataSource is null
@@ -35,10 +42,10 @@ internal sealed record PostgresAccess
 
         // Mesh turns both off in its own pools: see PostgresConnectionString.
         var settings = new NpgsqlConnectionStringBuilder(DataSource.ConnectionString);
-        if (settings.Multiplexing || settings.MaxAutoPrepare > 0)
+        if (PostgresConnectionString.UsesMultiplexing(settings) || settings.MaxAutoPrepare > 0)
         {
             throw new StoreRefusedException(
-                "UsePostgres cannot use the NpgsqlDataSource, because it has Multiplexing or Max Auto Prepare turned on. "
+                "Mesh cannot use the NpgsqlDataSource, because it has Multiplexing or Max Auto Prepare turned on. "
                 + "Turn both off, or give Mesh a separate data source.");
         }
 

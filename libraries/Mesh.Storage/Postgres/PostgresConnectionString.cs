@@ -17,6 +17,12 @@ internal static class PostgresConnectionString
     /// </summary>
     private const string TcpDefaults = "Tcp Keepalive Time=15;Tcp Keepalive Interval=5;";
 
+    /// <summary>Npgsql 11 has no such property, so the setting is accessed only by its keyword.</summary>
+    private const string Multiplexing = "Multiplexing";
+
+    public static bool UsesMultiplexing(NpgsqlConnectionStringBuilder settings) =>
+        settings.TryGetValue(Multiplexing, out var value) && value is true;
+
     /// <summary>
     /// Returns all settings, and which kind of host is wanted. That is passed to Npgsql separately, since a single host may be a standby.
     /// </summary>
@@ -33,8 +39,11 @@ internal static class PostgresConnectionString
             NoResetOnClose = true, // the settings of a connection stay
             MaxAutoPrepare = 0, // a statement that fails while Npgsql prepares it by itself stays broken
             Enlist = false, // a commit is no part of a transaction that its caller has open
-            Multiplexing = false,
         };
+        if (UsesMultiplexing(settings))
+        {
+            settings[Multiplexing] = false;
+        }
 
         // Npgsql would reject explicit settings that conflict with the defaults above.
         settings.MaxPoolSize = Math.Max(settings.MaxPoolSize, settings.MinPoolSize);

@@ -22,7 +22,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
     /// <exception cref="StoreRefusedException">It is no connection string.</exception>
     public PostgresConnections(string connectionString, PostgresAccess? access = null)
     {
-        access ??= PostgresAccess.None;
+        access = (access ?? PostgresAccess.None).SharePasswords();
         IsForTest = access.IsForTest;
         try
         {
@@ -41,8 +41,8 @@ internal sealed class PostgresConnections : IAsyncDisposable
         catch (ArgumentException fault) // not passed on: it may repeat what was given, and with it a password
         {
             throw new StoreRefusedException(
-                "mesh.state.postgres is not a valid Npgsql connection string, such as Host=db;Database=mesh;Username=mesh;Passfile=FILE: "
-                + $"{fault.Message}");
+                "The store's connection string is not a valid Npgsql connection string, such as "
+                + $"Host=db;Database=mesh;Username=mesh;Passfile=FILE: {fault.Message}");
         }
     }
 
@@ -224,11 +224,22 @@ internal sealed class PostgresConnections : IAsyncDisposable
         await using var command = new NpgsqlCommand(PostgresStatements.Check, connection) { CommandTimeout = 0 };
         AddId(command.Parameters);
         var startedAt = Stopwatch.GetTimestamp();
-        await command.ExecuteNonQueryAsync(giveUp).ConfigureAwait(false);
+        var hasWaitedForStandby = false;
+        connection.Notice += OnNotice;
+        try
+        {
+            await command.ExecuteNonQueryAsync(giveUp).ConfigureAwait(false);
+        }
+        finally
+        {
+            connection.Notice -= OnNotice;
+        }
+
         TableLockTimeout.RecordCommit(Stopwatch.GetElapsedTime(startedAt));
         if (giveUp.IsCancellationRequested)
         {
-            throw PostgresFaults.NoStandby(); // PostgreSQL only stops waiting: the transaction has taken place
+            // A cancellation only ends the wait for a standby, and the statement succeeds. So does a statement that was merely slow.
+            throw hasWaitedForStandby ? PostgresFaults.NoStandby() : PostgresFaults.CheckTimedOut();
         }
 
         try
@@ -241,6 +252,8 @@ internal sealed class PostgresConnections : IAsyncDisposable
             await ClearAsync().ConfigureAwait(false); // its tables were replaced under connections that are open
             throw;
         }
+
+        void OnNotice(object sender, NpgsqlNoticeEventArgs notice) => hasWaitedForStandby |= PostgresFaults.EndsWaitForStandby(notice.Notice);
     }
 
     private static void AddId(NpgsqlParameterCollection parameters) =>

@@ -35,7 +35,8 @@ internal static class PostgresFaults
     {
         if (failure is not PostgresException { InvariantSeverity: "ERROR" } error)
         {
-            return new(DatabaseFault.InDoubt, $"the connection to PostgreSQL was lost: {Words(failure)}", failure);
+            var summary = isConnectionOpen ? "the statement has failed in Npgsql" : "the connection to PostgreSQL was lost";
+            return new(DatabaseFault.InDoubt, $"{summary}: {Words(failure)}", failure);
         }
 
         // Npgsql closes the connection after "disk full". Only the server sends that error, and it has rolled the transaction back.
@@ -61,6 +62,13 @@ internal static class PostgresFaults
 
         var summary = failure is PostgresException ? "PostgreSQL refused the connection" : "PostgreSQL is unreachable";
         return new(DatabaseFault.NotReached, $"{summary}: {Words(failure)}", failure);
+    }
+
+    /// <summary>An attempt to connect has timed out while it was waiting for the application's password provider.</summary>
+    public static NpgsqlException PasswordPending()
+    {
+        const string Reason = "the password provider has not returned a password yet";
+        return new(Reason, new DatabaseException(DatabaseFault.NotReached, Reason, new TimeoutException()));
     }
 
     /// <summary>Whether the cause of an exception is that the server has no such database.</summary>
@@ -108,11 +116,15 @@ internal static class PostgresFaults
     {
         NpgsqlException { InnerException: AggregateException { InnerExceptions: [.., var denied] } } when IsOfFile(denied) =>
             // The password file may belong to another user.
-            new NpgsqlException("a file that is named in mesh.state.postgres cannot be read", denied),
+            new NpgsqlException("a file that is named in the connection string cannot be read", denied),
         NpgsqlException { InnerException: AggregateException { InnerExceptions: [.., var reason] } } => reason,
-        NpgsqlException { InnerException: null } and not PostgresException => new NpgsqlException("the server is a standby"),
+        NpgsqlException { Message: "No suitable host was found." } =>
+            new NpgsqlException("the server is not the primary, or another attempt to connect has just failed"),
         _ => failure,
     };
+
+    /// <summary>A check was canceled, and PostgreSQL has given no reason for the delay.</summary>
+    public static DatabaseException CheckTimedOut() => new(DatabaseFault.Delayed, "a test write to PostgreSQL did not finish in time");
 
     /// <summary>Commits are carried out, and wait for a standby.</summary>
     public static DatabaseException NoStandby() =>

@@ -14,6 +14,18 @@ internal static class PostgresMigration
         "select current_database() || case current_schema() when 'public' then '' "
         + "else ', schema ' || coalesce(current_schema()::text, current_setting('search_path')) end"; // null if no such schema exists
 
+    /// <summary>
+    /// Queries the catalog. <c>to_regclass</c> would answer from a cache, which misses the tables that another node has created while this
+    /// transaction was waiting for <see cref="Lock"/>.
+    /// </summary>
+    private const string HasTables = """
+        select exists (select from pg_class c join pg_namespace n on n.oid = c.relnamespace
+                        where c.relname = 'mesh_schema' and n.nspname = any (current_schemas(false)))
+        """;
+
+    /// <summary>Returns the search path if none of its schemas can be used; otherwise no row.</summary>
+    private const string UnusableSearchPath = "select current_setting('search_path') where current_schema() is null";
+
     /// <summary>Brings the tables to the version of this build, and returns the id of the database.</summary>
     /// <param name="connections">They lead to the database.</param>
     /// <param name="mustExist">Whether a database without the tables is refused.</param>
@@ -39,6 +51,15 @@ internal static class PostgresMigration
                     + "the SQL that `Mesh.Node --state-schema` prints.");
             }
 
+            if (version == 0 && await ExecuteAsync(connection, UnusableSearchPath).ConfigureAwait(false) is string searchPath)
+            {
+                throw new DatabaseException(
+                    DatabaseFault.NotReached,
+                    $"Cannot create Mesh's tables in the database {connection.Database}, because the search path ({searchPath}) has no "
+                    + $"schema that exists and that the role {connection.UserName} may use. Mesh does not create schemas. Create the schema "
+                    + "and grant the role usage and create on it, or correct the search path of the connection string or of the role.");
+            }
+
             if (version is > 0 && version < PostgresSchema.Version)
             {
                 if (connections.IsPooled)
@@ -46,7 +67,7 @@ internal static class PostgresMigration
                     throw new StoreRefusedException(
                         "Mesh's tables have an earlier schema version, and cannot be upgraded through a connection pooler or an "
                         + "NpgsqlDataSource. As the owner of the database, run the SQL that `Mesh.Node --state-schema` prints. "
-                        + "Alternatively, start one node whose mesh.state.postgres connects directly to the server.");
+                        + "Alternatively, start one node with a connection string that leads directly to the server.");
                 }
 
                 await PostgresIndexes.MakeAsync(connections.ConnectAsync, [.. PostgresSchema.IndexesSince(version)], cancellation)
@@ -122,7 +143,7 @@ internal static class PostgresMigration
 
     private static async Task<int> ReadVersionAsync(NpgsqlConnection connection, bool restoresRow = false)
     {
-        if (await ExecuteAsync(connection, "select to_regclass('mesh_schema') is not null").ConfigureAwait(false) is false)
+        if (await ExecuteAsync(connection, HasTables).ConfigureAwait(false) is false)
         {
             return 0;
         }
@@ -160,7 +181,7 @@ internal static class PostgresMigration
             + "prints, and grant the privileges that it lists.",
         PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification or PostgresErrorCodes.InvalidCatalogName
             or PostgresErrorCodes.InvalidSchemaName =>
-            $"PostgreSQL returned an error: {error.MessageText}. Check mesh.state.postgres.",
+            $"PostgreSQL returned an error: {error.MessageText}. Check the connection string.",
         _ => null,
     };
 }

@@ -87,6 +87,11 @@ internal sealed class PostgresSource : IAsyncDisposable
             catch (Exception failure) when (failure is NpgsqlException or TimeoutException or OperationCanceledException)
             {
                 Volatile.Write(ref _next, (server + 1) % _servers.Length); // also if the caller has timed out
+                if (cancellation.IsCancellationRequested && failure.InnerException is DatabaseException)
+                {
+                    throw; // a known cause says more than the cancellation
+                }
+
                 cancellation.ThrowIfCancellationRequested();
                 failures.Add(failure);
             }
@@ -142,11 +147,11 @@ internal sealed class PostgresSource : IAsyncDisposable
                     "Cannot get the PostgreSQL password synchronously. Mesh opens connections only asynchronously, so report this as a bug in Mesh."), SetAsync);
 
         // A password in the connection string is the deployment's choice, and Npgsql refuses to have both.
-        if (_access.PasswordProvider is { } getPassword && settings is { Password: null, Passfile: null })
+        if (_access.Passwords is { } passwords && settings is { Password: null, Passfile: null })
         {
             builder.UsePasswordProvider(
                 _ => throw new NotSupportedException("Connections are opened asynchronously."),
-                (_, cancellationToken) => getPassword(cancellationToken));
+                (_, cancellationToken) => passwords.GetAsync(cancellationToken));
         }
 
         return builder.BuildMultiHost();
@@ -159,6 +164,11 @@ internal sealed class PostgresSource : IAsyncDisposable
         try
         {
             return await OpenWithFreshStateAsync(server, limit.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is NpgsqlException or TimeoutException or OperationCanceledException
+            && limit.IsCancellationRequested && _access.Passwords is { IsPending: true })
+        {
+            throw PostgresFaults.PasswordPending();
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -212,7 +222,7 @@ internal sealed class PostgresSource : IAsyncDisposable
         }
         catch (ObjectDisposedException exception)
         {
-            throw new NpgsqlException("the application has disposed the NpgsqlDataSource that it gave to UsePostgres", exception);
+            throw new NpgsqlException("the application has disposed the NpgsqlDataSource that it gave to Mesh", exception);
         }
     }
 

@@ -5,6 +5,7 @@ namespace Mesh.Storage.Postgres;
 internal sealed class PostgresStoreProvider(Func<PostgresTarget> chooseTarget) : IStoreProvider
 {
     private readonly Lazy<PostgresTarget> _target = new(chooseTarget);
+    private PostgresAccess? _access; // kept, so that a request for a password outlives an attempt to open the store
 
     public PostgresStoreProvider(string connectionString, PostgresAccess? access = null)
         : this(() => new(connectionString, access ?? PostgresAccess.None))
@@ -25,7 +26,7 @@ internal sealed class PostgresStoreProvider(Func<PostgresTarget> chooseTarget) :
     public StoreIdentity Identify() => new(StoreIdentity.ServerId);
 
     public IStateDatabase CreateDatabase(bool mustExist) =>
-        new PostgresDatabase(ConnectionString, _target.Value.Access) { MustExist = mustExist };
+        new PostgresDatabase(ConnectionString, _access ??= _target.Value.Access.SharePasswords()) { MustExist = mustExist };
 }
 
 /// <summary>A database, and the way to connect to it.</summary>

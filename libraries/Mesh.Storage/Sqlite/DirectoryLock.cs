@@ -112,7 +112,8 @@ internal sealed class DirectoryLock : IDisposable
         else if (machine != Machine.Id)
         {
             obstacle =
-                $"{file} is in use on the machine {name}. Machines cannot share an SQLite file. Set mesh.state.postgres on all nodes.";
+                $"{file} is in use on the machine {name}. Machines cannot share an SQLite file. Use PostgreSQL on all nodes: set "
+                + $"{StoreSettings.Postgres}.";
         }
         else
         {

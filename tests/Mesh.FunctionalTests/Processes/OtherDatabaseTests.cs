@@ -30,7 +30,7 @@ public sealed class OtherDatabaseTests(PostgresServer postgres) : IClassFixture<
         await using var node3 = NodeProcess.StartWithServices("node3", NodePorts.Free(), [seed], "--config", wrong.Path);
 
         Assert.Equal(ExitCode.BadConfiguration, await node3.EndedAsync(Patience));
-        Assert.Contains("mesh.state.postgres names the database postgres, schema other at ", node3.Output, StringComparison.Ordinal);
+        Assert.Contains("connection string names the database postgres, schema other at ", node3.Output, StringComparison.Ordinal);
         Assert.Contains("it must name the cluster's database, postgres at ", node3.Output, StringComparison.Ordinal);
         await Eventually.Async(async () => (await node2.RingAsync(http, "vault")).Members is ["node2"], () => node2.Output, Patience);
     }

@@ -60,17 +60,13 @@ public sealed class PostgresAccessTests(PostgresServer server) : StoreTest(new P
     [StoreFact]
     public async Task Open_PasswordProviderFailsAndThenReturnsAnExpiredToken_ConnectsWithTheNextToken()
     {
-        var role = $"token_{Guid.NewGuid():N}";
-        await Beside.QueryAsync($"create role {role} login superuser password 'current'");
-        var rules = (string)(await Beside.QueryAsync("show hba_file"))!;
-        await File.WriteAllTextAsync(rules, $"local all {role} md5\n{await File.ReadAllTextAsync(rules)}");
-        await Beside.QueryAsync("select pg_reload_conf()");
+        var role = await CreateRoleWithPasswordAsync();
         string? token = null;
         await using var database = new PostgresDatabase(
             $"{ConnectionString};Username={role}",
             access: new() { PasswordProvider = _ => token is null ? throw new InvalidOperationException("no credentials") : new(token) });
 
-        Mentions.All((await Assert.ThrowsAsync<DatabaseException>(() => database.OpenAsync(default))).Message, "no credentials");
+        Mentions.All((await Assert.ThrowsAsync<DatabaseException>(() => database.OpenAsync(default))).Message, "password provider", "no credentials");
 
         token = "expired";
         Mentions.All((await Assert.ThrowsAsync<DatabaseException>(() => database.OpenAsync(default))).Message, "authentication failed");
@@ -78,5 +74,46 @@ public sealed class PostgresAccessTests(PostgresServer server) : StoreTest(new P
         token = "current";
         await database.OpenAsync(default);
         Assert.Null(await database.ReadAsync(Key("anna")));
+    }
+
+    [StoreFact]
+    public async Task Open_PasswordProviderOutlastsTheAttempt_NamesTheProviderAndConnectsLater()
+    {
+        var role = await CreateRoleWithPasswordAsync();
+        var password = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var firstCall = new TaskCompletionSource<CancellationToken>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var provider = new PostgresStoreProvider($"{ConnectionString};Username={role}", new() { PasswordProvider = GetPasswordAsync });
+        await using (var first = provider.CreateDatabase(mustExist: false))
+        {
+            using var attempt = new CancellationTokenSource();
+            var opening = first.OpenAsync(attempt.Token);
+            await firstCall.Task;
+            await attempt.CancelAsync();
+
+            var failure = await Assert.ThrowsAsync<DatabaseException>(() => opening);
+
+            Assert.Equal("the password provider has not returned a password yet", failure.Message);
+        }
+
+        Assert.False((await firstCall.Task).IsCancellationRequested);
+        password.SetResult("current");
+        await using var second = provider.CreateDatabase(mustExist: false);
+        await second.OpenAsync(default);
+
+        ValueTask<string> GetPasswordAsync(CancellationToken cancellationToken)
+        {
+            firstCall.TrySetResult(cancellationToken);
+            return new(password.Task);
+        }
+    }
+
+    private async Task<string> CreateRoleWithPasswordAsync()
+    {
+        var role = $"token_{Guid.NewGuid():N}";
+        await Beside.QueryAsync($"create role {role} login superuser password 'current'");
+        var rules = (string)(await Beside.QueryAsync("show hba_file"))!;
+        await File.WriteAllTextAsync(rules, $"local all {role} md5\n{await File.ReadAllTextAsync(rules)}");
+        await Beside.QueryAsync("select pg_reload_conf()");
+        return role;
     }
 }

@@ -62,6 +62,31 @@ public sealed class PostgresCheckTests : StoreTest
     }
 
     [StoreFact]
+    public async Task Ping_IsCanceledWithoutAStandby_DoesNotBlameOne()
+    {
+        // The trigger ignores the cancellation, so the check succeeds too late, as it does on a slow disk.
+        await _database.QueryAsync("""
+            create function stall() returns trigger language plpgsql as $$
+            begin loop
+              begin perform pg_sleep(60); exception when query_canceled then exit when sqlerrm not like '%statement timeout%'; end;
+            end loop; return null; end $$;
+            create trigger stall after update on mesh_state execute function stall()
+            """);
+        using var giveUp = new CancellationTokenSource();
+        var ping = Store.Archive.PingAsync(giveUp.Token);
+        await Eventually.Async(
+            async () => await _database.QueryAsync(
+                "select exists (select from pg_stat_activity where wait_event = 'PgSleep' and query like '%mesh_reply%')") is true,
+            () => "the check has not started",
+            TimeSpan.FromMinutes(1));
+        await giveUp.CancelAsync();
+
+        var fault = await Assert.ThrowsAsync<DatabaseException>(() => ping);
+
+        Assert.DoesNotContain("standby", fault.Message, StringComparison.Ordinal);
+    }
+
+    [StoreFact]
     public async Task Ping_Succeeds_LeavesNoVisibleData()
     {
         await Store.Archive.PingAsync(default);

@@ -112,7 +112,7 @@ public sealed class PostgresHostTests(PostgresServer server)
             var fault = await Assert.ThrowsAsync<DatabaseException>(() => database.OpenAsync(default).WaitAsync(TimeSpan.FromSeconds(30)));
 
             Assert.Equal(DatabaseFault.NotReached, fault.Fault);
-            Assert.Contains("a file that is named in mesh.state.postgres cannot be read", fault.Message, StringComparison.Ordinal);
+            Assert.Contains("a file that is named in the connection string cannot be read", fault.Message, StringComparison.Ordinal);
             Assert.Contains(path, fault.Message, StringComparison.Ordinal);
         }
         finally

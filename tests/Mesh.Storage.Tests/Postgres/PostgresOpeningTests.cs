@@ -25,6 +25,46 @@ public sealed class PostgresOpeningTests(PostgresServer server) : IAsyncLifetime
     }
 
     [StoreFact]
+    public async Task Open_AnotherNodeCreatesTheTablesWhileThisOneWaits_FindsThem()
+    {
+        await using var other = new NpgsqlConnection($"{_database.ConnectionString};Pooling=false");
+        await other.OpenAsync();
+        await PostgresMigration.ExecuteAsync(other, $"begin; {PostgresSchema.Script()} select pg_advisory_xact_lock({PostgresMigration.Lock})");
+        await using var database = new PostgresDatabase(_database.ConnectionString);
+
+        var opening = OpenAfterLockTimeoutsAsync();
+        await Eventually.Async(
+            async () => await _database.QueryAsync("select exists (select from pg_locks where locktype = 'advisory' and not granted)") is true,
+            () => "the node does not wait for the lock",
+            TimeSpan.FromMinutes(1));
+        await PostgresMigration.ExecuteAsync(other, "commit");
+        await opening;
+
+        Assert.Equal(await _database.QueryAsync("select id from mesh_schema"), database.Id?.Id);
+
+        async Task OpenAfterLockTimeoutsAsync()
+        {
+            try
+            {
+                await database.OpenAsync(default);
+            }
+            catch (DatabaseException failure) when (failure.InnerException is PostgresException { SqlState: PostgresErrorCodes.LockNotAvailable })
+            {
+                await OpenAfterLockTimeoutsAsync(); // the machine is slow
+            }
+        }
+    }
+
+    [StoreFact]
+    public async Task Open_SchemaIsMissing_NamesTheSchemaAndNoSetting()
+    {
+        var missing = await FailToOpenAsync($"{_database.ConnectionString};Search Path=jobs");
+
+        Mentions.All(missing.Message, "search path (jobs)", "Create the schema");
+        Assert.DoesNotContain("mesh.state", missing.Message, StringComparison.Ordinal);
+    }
+
+    [StoreFact]
     public async Task TablesOfALaterVersionAreRefusedOnlyIfTheySaySo()
     {
         var later = PostgresSchema.Version + 1;
@@ -118,7 +158,7 @@ public sealed class PostgresOpeningTests(PostgresServer server) : IAsyncLifetime
         var name = $"late_{Guid.NewGuid():N}";
         var late = new NpgsqlConnectionStringBuilder(_database.ConnectionString) { Database = name, SearchPath = null };
         var missing = await FailToOpenAsync(late.ConnectionString);
-        Assert.Equal($"PostgreSQL returned an error: database \"{name}\" does not exist. Check mesh.state.postgres.", missing.Message);
+        Assert.Equal($"PostgreSQL returned an error: database \"{name}\" does not exist. Check the connection string.", missing.Message);
 
         var opening = OpenAsync(late.ConnectionString);
         await _database.QueryAsync($"create database {name}");
@@ -156,7 +196,7 @@ public sealed class PostgresOpeningTests(PostgresServer server) : IAsyncLifetime
     {
         var refused = Assert.Throws<StoreRefusedException>(() => new PostgresDatabase(text));
 
-        Assert.StartsWith("mesh.state.postgres is not a valid Npgsql connection string", refused.Message, StringComparison.Ordinal);
+        Assert.StartsWith("The store's connection string is not a valid Npgsql connection string", refused.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("secret", refused.ToString(), StringComparison.Ordinal);
     }
 

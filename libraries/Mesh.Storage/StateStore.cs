@@ -327,6 +327,11 @@ internal sealed class StateStore : IAsyncDisposable
     public Task<int> CountMailAsync(DurableKey key, int limit, CancellationToken cancellationToken) =>
         _reads.RunAsync(() => _database.CountMailAsync(key, limit), isUrgent: true, cancellationToken);
 
+    /// <inheritdoc cref="IStateDatabase.ListMailMethodsAsync"/>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
+    public Task<IReadOnlyList<string>> ListMailMethodsAsync(DurableKey key, CancellationToken cancellationToken) =>
+        _reads.RunAsync(() => _database.ListMailMethodsAsync(key), cancellationToken);
+
     /// <inheritdoc cref="IStateDatabase.FindMailAsync"/>
     /// <param name="service">The service.</param>
     /// <param name="from">The <see cref="MailFound.Next"/> of the page before; null begins with the first key.</param>

@@ -210,6 +210,19 @@ public abstract class MailboxContract : StoreTest
     }
 
     [StoreFact]
+    public async Task ListMailMethods_WithPostponedAndParkedMessages_ReturnsOnlyReadyMethods()
+    {
+        string[] methods = ["postponed", "parked", "ready", "ready"];
+        await SendAsync([.. methods.Select(method => new OutgoingMessage(Key("ben"), method, Json("1")))]);
+        var messages = await Store.TakeAsync(Key("ben"), default);
+        await Store.PostponeAsync(Key("ben"), messages[0].Name, 1, Now, default);
+        await Store.PostponeAsync(Key("ben"), messages[1].Name, 10, null, default);
+
+        Assert.Equal(["ready"], await Store.ListMailMethodsAsync(Key("ben"), default));
+        Assert.Empty(await Store.ListMailMethodsAsync(Key("nobody"), default));
+    }
+
+    [StoreFact]
     public async Task KeysWithMailAreFoundInPages()
     {
         var keys = Enumerable.Range(0, 2_500).Select(number => $"{number:D4}").ToList();

@@ -109,6 +109,12 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
         return WaitingMail ?? await database.CountMailAsync(key, limit);
     }
 
+    public async Task<IReadOnlyList<string>> ListMailMethodsAsync(DurableKey key)
+    {
+        await Before();
+        return await database.ListMailMethodsAsync(key);
+    }
+
     public async Task<MailFound> FindMailAsync(string service, string from)
     {
         await Before();

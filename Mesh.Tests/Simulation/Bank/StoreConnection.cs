@@ -88,6 +88,8 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
 
     public Task<int> CountMailAsync(DurableKey key, int limit) => RunAsync(database => database.CountMailAsync(key, limit));
 
+    public Task<IReadOnlyList<string>> ListMailMethodsAsync(DurableKey key) => RunAsync(database => database.ListMailMethodsAsync(key));
+
     public Task<MailFound> FindMailAsync(string service, string from) => RunAsync(database => database.FindMailAsync(service, from));
 
     public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) =>

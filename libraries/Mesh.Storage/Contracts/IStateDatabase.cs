@@ -149,6 +149,9 @@ internal interface IStateDatabase : IAsyncDisposable
     /// <summary>Counts the messages to a key, including postponed and parked ones, up to a limit.</summary>
     Task<int> CountMailAsync(DurableKey key, int limit);
 
+    /// <summary>Returns the distinct methods of the messages to a key that are neither postponed nor parked.</summary>
+    Task<IReadOnlyList<string>> ListMailMethodsAsync(DurableKey key);
+
     /// <summary>
     /// Finds the keys of a service that have messages that are neither postponed nor parked. Returns at most 1,000 keys in order, starting
     /// at a given key. A pass over all pages finds every message that was stored before the pass began, regardless of the message's number.

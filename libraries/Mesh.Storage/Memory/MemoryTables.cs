@@ -146,6 +146,10 @@ internal sealed partial record MemoryTables
     /// <inheritdoc cref="IStateDatabase.CountMailAsync"/>
     public int CountMail(DurableKey key, int max) => Math.Min(GetMailbox(key).Count, max);
 
+    /// <inheritdoc cref="IStateDatabase.ListMailMethodsAsync"/>
+    public IReadOnlyList<string> ListMailMethods(DurableKey key) =>
+        [.. GetMailbox(key).Where(mail => !mail.IsParked).Select(mail => mail.Message.Method).Distinct()];
+
     /// <inheritdoc cref="IStateDatabase.FindMailAsync"/>
     public MailFound FindMail(string service, string from) => MailFound.Of(
     [

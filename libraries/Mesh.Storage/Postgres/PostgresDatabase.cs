@@ -180,6 +180,9 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     public Task<int> CountMailAsync(DurableKey key, int limit) => _mailboxes.CountMailAsync(key, limit);
 
     /// <inheritdoc/>
+    public Task<IReadOnlyList<string>> ListMailMethodsAsync(DurableKey key) => _mailboxes.ListMailMethodsAsync(key);
+
+    /// <inheritdoc/>
     public Task<MailFound> FindMailAsync(string service, string from) => _mailboxes.FindMailAsync(service, from);
 
     /// <inheritdoc/>

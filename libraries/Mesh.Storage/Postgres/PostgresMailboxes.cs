@@ -176,6 +176,25 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
         },
         async rows => await rows.ReadAsync().ConfigureAwait(false) ? (int)rows.GetInt64(0) : 0);
 
+    /// <inheritdoc cref="IStateDatabase.ListMailMethodsAsync"/>
+    public Task<IReadOnlyList<string>> ListMailMethodsAsync(DurableKey key) => connections.RunAsync<IReadOnlyList<string>>(
+        "select distinct method from mesh_message where service = $1 and key = $2 and not parked",
+        parameters =>
+        {
+            Add(parameters, key.Service);
+            Add(parameters, key.Key);
+        },
+        async rows =>
+        {
+            var methods = new List<string>();
+            while (await rows.ReadAsync().ConfigureAwait(false))
+            {
+                methods.Add(rows.GetString(0));
+            }
+
+            return methods;
+        });
+
     /// <inheritdoc cref="IStateDatabase.FindMailAsync"/>
     public Task<MailFound> FindMailAsync(string service, string from) => connections.RunAsync(
         FindMail,

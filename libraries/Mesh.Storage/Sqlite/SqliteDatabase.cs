@@ -107,6 +107,10 @@ internal sealed class SqliteDatabase : IStateDatabase
     public Task<int> CountMailAsync(DurableKey key, int limit) => _reader!.RunAsync(session => SqliteMailboxes.Count(session, key, limit));
 
     /// <inheritdoc/>
+    public Task<IReadOnlyList<string>> ListMailMethodsAsync(DurableKey key) =>
+        _reader!.RunAsync(session => SqliteMailboxes.ListMethods(session, key));
+
+    /// <inheritdoc/>
     public Task<MailFound> FindMailAsync(string service, string from) =>
         _reader!.RunAsync(session => SqliteMailboxes.FindMail(session, service, from));
 

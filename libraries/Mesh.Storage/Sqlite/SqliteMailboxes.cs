@@ -72,6 +72,12 @@ internal static class SqliteMailboxes
         row => row.GetInt64(0),
         key.Service, key.Key, limit);
 
+    /// <inheritdoc cref="IStateDatabase.ListMailMethodsAsync"/>
+    public static IReadOnlyList<string> ListMethods(SqliteSession session, DurableKey key) => session.All(
+        "select distinct method from mesh_message where service = $0 and key = $1 and not parked",
+        row => row.GetString(0),
+        key.Service, key.Key);
+
     /// <summary>Goes from key to key in the index, however many messages each of them has.</summary>
     public static MailFound FindMail(SqliteSession session, string service, string from)
     {

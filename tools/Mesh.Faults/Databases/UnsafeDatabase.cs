@@ -96,6 +96,8 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
 
     public Task<int> CountMailAsync(DurableKey key, int limit) => inner.CountMailAsync(key, limit);
 
+    public Task<IReadOnlyList<string>> ListMailMethodsAsync(DurableKey key) => inner.ListMailMethodsAsync(key);
+
     public Task<MailFound> FindMailAsync(string service, string from) => inner.FindMailAsync(service, from);
 
     public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) => inner.FindDueAsync(service, from, until);

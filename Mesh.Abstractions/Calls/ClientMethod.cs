@@ -89,7 +89,7 @@ internal abstract class ClientMethod(ContractMethod method)
         private async ValueTask<T> FilterAsync(ContractProxy proxy, object?[] arguments)
         {
             var call = new OutgoingCall(proxy, Method, arguments, SendFilteredAsync, GetToken(arguments));
-            await call.RunAsync().ConfigureAwait(false);
+            await call.SendAsync().ConfigureAwait(false);
             return (T)call.GetCheckedResult(typeof(T), call.HasSucceeded)!;
 
             async ValueTask SendFilteredAsync(OutgoingCall filtered) =>
@@ -117,7 +117,7 @@ internal abstract class ClientMethod(ContractMethod method)
         }
 
         private ValueTask FilterAsync(ContractProxy proxy, object?[] arguments) => new OutgoingCall(
-            proxy, Method, arguments, call => CallAsync(proxy, arguments, call.Context, call.Attempts), GetToken(arguments)).RunAsync();
+            proxy, Method, arguments, call => CallAsync(proxy, arguments, call.Context, call.Attempts), GetToken(arguments)).SendAsync();
     }
 
     private sealed class WithStream<T>(ContractMethod method) : ClientMethod(method)
@@ -141,7 +141,7 @@ internal abstract class ClientMethod(ContractMethod method)
                 }
                 else
                 {
-                    await new OutgoingCall(proxy, Method, arguments, OpenFilteredAsync, linked.Token).RunAsync().ConfigureAwait(false);
+                    await new OutgoingCall(proxy, Method, arguments, OpenFilteredAsync, linked.Token).SendAsync().ConfigureAwait(false);
                 }
 
                 while (page is not null)

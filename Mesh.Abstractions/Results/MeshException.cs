@@ -25,6 +25,7 @@ public class MeshException : Exception
     private object? _details; // the object that the service passed; null in an exception that a caller receives
     private ReadOnlyMemory<byte> _detailsJson;
     private JsonSerializerOptions _json = DefaultJson;
+    private bool _isLateRefusal;
 
     /// <summary>Creates an exception like the one that a caller receives. Use this constructor in tests that replace a service.</summary>
     /// <param name="code">The error code: 1 to 63 lowercase letters, digits and hyphens, starting with a letter.</param>
@@ -52,7 +53,7 @@ public class MeshException : Exception
     public string Code { get; }
 
     /// <summary>The outcome of the call. It is <see cref="Outcome.Refused"/> if the service refused the request.</summary>
-    public Outcome Outcome { get; }
+    public Outcome Outcome { get; private set; }
 
     /// <summary>The reason for the outcome.</summary>
     public Reason Reason { get; }
@@ -67,10 +68,13 @@ public class MeshException : Exception
     internal string? Call { get; private init; }
 
     /// <summary>Whether a service refuses its own request with it; false for the exception of a nested call.</summary>
-    internal bool IsRefusal => Call is null && Outcome == Outcome.Refused;
+    internal bool IsRefusal => Call is null && WasRefusal;
+
+    /// <summary>Whether it is a refusal, or was one until <see cref="WithOutcome"/> has corrected its outcome.</summary>
+    internal bool WasRefusal => Outcome == Outcome.Refused || _isLateRefusal;
 
     /// <summary>Whether a service can pass it on as its own refusal. Invalid arguments of a nested call are the service's error.</summary>
-    internal bool CanBeForwarded => Outcome == Outcome.Refused && Reason != Reason.Malformed;
+    internal bool CanBeForwarded => WasRefusal && Reason != Reason.Malformed;
 
     /// <summary>The reason with which a service's caller receives this refusal.</summary>
     internal Reason RefusalReason => Reason is Reason.Unauthenticated or Reason.Forbidden ? Reason : Reason.Unprocessable;
@@ -160,6 +164,17 @@ public class MeshException : Exception
     {
         Call = call,
     };
+
+    /// <summary>
+    /// Returns a copy of the same type with another outcome. The copy of a refusal still refuses the request of a service that does not
+    /// catch it, because that service's own changes are discarded.
+    /// </summary>
+    internal MeshException WithOutcome(Outcome outcome)
+    {
+        var copy = (MeshException)MemberwiseClone();
+        (copy._isLateRefusal, copy.Outcome) = (WasRefusal, outcome);
+        return copy;
+    }
 
     /// <summary>Gives a refusal that reaches its caller without a reply the same JSON that a reply would have.</summary>
     internal void UseJson(JsonSerializerOptions json) => _json = json;

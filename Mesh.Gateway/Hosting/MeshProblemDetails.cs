@@ -49,7 +49,7 @@ public static class MeshProblemDetails
 
         var problem = new ProblemDetails
         {
-            // The outcome Replied means that the reply could not be read.
+            // The outcome Replied means that the reply could not be read, or that an outgoing filter has refused it.
             Status = exception.Outcome == Outcome.Replied ? StatusCodes.Status502BadGateway : OutcomeStatus.Of(exception.Outcome, exception.Reason),
             Detail = exception.Outcome == Outcome.Refused ? exception.Message : null,
             Extensions = { ["code"] = exception.Code, ["outcome"] = EnumNames.Of(exception.Outcome) },

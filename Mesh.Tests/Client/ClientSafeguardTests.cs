@@ -103,6 +103,16 @@ public sealed class ClientSafeguardTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task RetryFilter_RejectedAfterAnUnknownOutcome_KeepsTheOutcomeUnknown()
+    {
+        AddScriptedClient([Lost, () => Status(401)], client => client.AddOutgoingFilter<SecondTryFilter>());
+
+        var failure = await Assert.ThrowsAsync<MeshException>(() => Mesh.Get<ICart>("a", new() { Idempotent = false }).Add(1).AsTask());
+
+        Assert.Equal((Outcome.Unknown, 2), (failure.Outcome, _sent.Count));
+    }
+
+    [Fact]
     public async Task RetryHandler_CallThatIsNotIdempotent_IsSentOnce()
     {
         AddScriptedClient([Lost, Reply]).AddHttpMessageHandler(() => new SecondTryHandler());
@@ -274,6 +284,21 @@ public sealed class ClientSafeguardTests : IAsyncLifetime
     internal sealed class SessionFilter(Session session) : IMeshFilter
     {
         public ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next) => session.IsDisposed ? default : next(call);
+    }
+
+    private sealed class SecondTryFilter : IMeshFilter
+    {
+        public async ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next)
+        {
+            try
+            {
+                await next(call);
+            }
+            catch (MeshException error) when (error.Outcome == Outcome.Unknown)
+            {
+                await next(call);
+            }
+        }
     }
 
     /// <summary>Has the name of the handler in Microsoft.Extensions.Http.Resilience.</summary>

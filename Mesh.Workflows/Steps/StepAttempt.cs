@@ -54,7 +54,7 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
         {
             report = new(Id, StepEnding.Blocked) { Error = fault.ToError() };
         }
-        catch (MeshException refusal) when (refusal.Outcome == Outcome.Refused && definition.Safeguards.IsOn(Safeguard.RefusalsAreFinal))
+        catch (MeshException refusal) when (refusal.WasRefusal && definition.Safeguards.IsOn(Safeguard.RefusalsAreFinal))
         {
             report = new(Id, StepEnding.Failed) { Error = StoredError.FromRefusal(refusal, definition.Values.Json) };
         }

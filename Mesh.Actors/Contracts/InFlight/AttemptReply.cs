@@ -37,7 +37,7 @@ internal readonly record struct AttemptReply(Outcome Outcome, Reason Reason, Rea
         { Call: { } call, Outcome: Outcome.Refused } =>
             Failed(Reason.HandlerThrew, $"uncaught error: Call to {call} failed (Refused): {ErrorText.Join(fault.Code, fault.Message)}"),
         { Call: not null } => Failed(Reason.HandlerThrew, $"uncaught error: {fault.Message}"),
-        { Outcome: Outcome.Refused } => From(Reply.Refusal(fault, JsonSerializerOptions.Web), maxPayloadBytes: int.MaxValue),
+        { IsRefusal: true } => From(Reply.Refusal(fault, JsonSerializerOptions.Web), maxPayloadBytes: int.MaxValue),
         _ => Failed(Reason.HandlerThrew, $"the handler threw {fault.GetType().Name}, {ErrorText.Join(fault.Code, fault.Message)}"),
     };
 

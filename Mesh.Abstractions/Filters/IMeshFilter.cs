@@ -16,6 +16,10 @@ public delegate ValueTask MeshCallDelegate(MeshCall call);
 public interface IMeshFilter
 {
     /// <summary>Handles a call. If an incoming filter throws, Mesh stores none of the call's changes.</summary>
+    /// <remarks>
+    /// An outgoing filter cannot undo a call, and no filter can undo a request to a workflow. If such a filter throws after
+    /// <paramref name="next"/>, the outcome is <see cref="Outcome.Replied"/> or <see cref="Outcome.Unknown"/> instead of a refusal.
+    /// </remarks>
     /// <param name="call">The call.</param>
     /// <param name="next">Continues the call, and throws what the call throws. An incoming filter can use it at most once.</param>
     ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next);

@@ -14,7 +14,10 @@ public enum Reason : byte
     /// <summary>The payload is well-formed, but the handler cannot process it. The outcome is <see cref="Outcome.Refused"/>.</summary>
     Unprocessable = 2,
 
-    /// <summary>The handler threw an exception. The outcome is <see cref="Outcome.HandlerFailed"/>.</summary>
+    /// <summary>
+    /// The handler threw an exception. The outcome is <see cref="Outcome.HandlerFailed"/>, or <see cref="Outcome.Unknown"/> if a filter
+    /// threw after a workflow had stored the request.
+    /// </summary>
     HandlerThrew = 3,
 
     /// <summary>The reply exceeds the payload limit. The outcome is <see cref="Outcome.HandlerFailed"/>.</summary>

@@ -15,7 +15,8 @@ public interface IWorkflow<TInput, TResult>
     ValueTask StartAsync(TInput input);
 
     /// <summary>Cancels the token of the workflow's method, which can then compensate. Has no effect on an instance that has ended.</summary>
-    /// <exception cref="MeshException">The instance does not exist (<c>not-started</c>).</exception>
+    /// <remarks>If a start that was sent as a message is still waiting, the cancellation is stored, and follows that start.</remarks>
+    /// <exception cref="MeshException">The instance does not exist, and no start is waiting (<c>not-started</c>).</exception>
     ValueTask CancelAsync();
 
     /// <summary>Returns the phase of the instance, and what it is waiting for.</summary>

@@ -51,7 +51,8 @@ public static class WorkflowExtensions
                 continue;
             }
 
-            var error = status.Error ?? new("not-started", $"The workflow instance {workflow} does not exist. Start it first.");
+            var error = status.Error ?? new(
+                "not-started", $"The workflow instance {workflow} does not exist. Start it, or wait until its sent start has arrived.");
             var details = error.Details is { } json ? JsonSerializer.SerializeToUtf8Bytes(json) : null;
             throw MeshException.FromRecord(error.Code, error.Message, details, (workflow as ContractProxy)?.Sender.Json ?? ContractJson.Options);
         }

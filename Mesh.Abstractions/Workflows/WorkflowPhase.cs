@@ -3,7 +3,7 @@ namespace Mesh.Workflows;
 /// <summary>The phase of a workflow instance.</summary>
 public enum WorkflowPhase
 {
-    /// <summary>The instance was never started, or was deleted after it had ended.</summary>
+    /// <summary>The instance has not started, or was deleted after it had ended. A start that was sent may still be waiting.</summary>
     NotStarted,
 
     /// <summary>The instance runs steps, or waits.</summary>

@@ -38,7 +38,17 @@ public sealed record WorkflowStatus<TResult>
     /// <summary>When the instance is terminated unless it has ended; null if it has no timeout, or has ended.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? TimeoutAt { get; init; }
+
+    /// <summary>The latest run of this key that has failed or timed out, and that a restart has replaced; null if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public WorkflowFailure? ReplacedFailure { get; init; }
 }
+
+/// <summary>The failure of an earlier run of a workflow instance. It is kept until the instance is deleted.</summary>
+/// <param name="EndedAt">When the run ended.</param>
+/// <param name="Error">Why the run failed, without the details of a refusal.</param>
+/// <param name="Count">The number of failed runs that restarts have replaced under this key, including this run.</param>
+public sealed record WorkflowFailure(DateTimeOffset EndedAt, WorkflowError Error, long Count);
 
 /// <summary>An operation that a workflow instance is waiting for.</summary>
 /// <param name="Name">The name that the workflow gave it.</param>

@@ -49,6 +49,18 @@ public sealed class BulkInstanceCommandTests(WorkflowNode node) : IClassFixture<
     }
 
     [Fact]
+    public async Task Retry_Retrying_EndsThePauseBeforeTheNextAttempt()
+    {
+        var troubled = (await StartAsync(SampleWorkflow.Troubled, "now-1"))[0];
+        await StartAsync("tea", "now-2");
+
+        Mentions.All(await node.GetOutputAsync("retry", "delivery", "--all", "--retrying", "--prefix", "now-"), "Retried 1 instance");
+
+        await Eventually.Async(
+            async () => (await troubled.GetStatusAsync()).Open.Any(step => step.FailedAttempts == 2), () => "no second attempt", Patience);
+    }
+
+    [Fact]
     public async Task Resume_InstancesBlockAgainAndOthersStart_VisitsEachOriginalOnce()
     {
         await StartAsync(SampleWorkflow.Buggy, "again-1", "again-2", "again-3");
@@ -101,6 +113,7 @@ public sealed class BulkInstanceCommandTests(WorkflowNode node) : IClassFixture<
     [Theory]
     [InlineData("cannot be combined", "terminate", "delivery", "a", "--all", "--yes")]
     [InlineData("cannot be combined", "terminate", "delivery", "a", "--phase", "blocked")]
+    [InlineData("Unknown option \"--retrying\"", "resume", "delivery", "--all", "--retrying")]
     [InlineData("--prefix is empty", "terminate", "delivery", "--all", "--prefix", "", "--yes")]
     [InlineData("one of these: failed.", "retry", "delivery", "--all", "--phase", "running")]
     [InlineData("Its workflows: delivery", "retry", "nothing", "--all")]

@@ -56,8 +56,7 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
     {
         if (instance.Phase == WorkflowPhase.NotStarted)
         {
-            throw MeshException.Refused(
-                "not-started", $"The workflow instance {Name} does not exist. It was never started, or was deleted after it had ended.");
+            throw MeshException.Refused("not-started", WorkflowErrors.DescribeMissing(definition.Service, key));
         }
     }
 
@@ -71,7 +70,7 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
         }
     }
 
-    /// <summary>Returns a new run, which takes nothing over from an earlier one.</summary>
+    /// <summary>Returns a new run, which keeps only the count and the latest failure of the earlier runs.</summary>
     public Instance Start(Instance earlier, string id, RawJson? input, TimeSpan? timeout)
     {
         var isRestart = earlier.Phase != WorkflowPhase.NotStarted;
@@ -84,6 +83,7 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
             InputHash = HashInput(input),
             LastNumber = 1,
             Restarts = isRestart ? earlier.Restarts + 1 : 0,
+            ReplacedFailure = ReplacedFailure.After(earlier),
             Timeout = timeout,
             TimeoutAt = timeout is { } time ? WorkflowLimits.Add(now, time) : null,
         };
@@ -97,6 +97,14 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
         return isAwaited || definition.Safeguards.IsOn(Safeguard.SignalsAreStored)
             ? instance with { Signals = instance.Signals.Add(new(method, value, instance.LastEventAt) { Request = request?.Id }) }
             : instance;
+    }
+
+    /// <summary>Makes the next attempt of each failed step due. A step that waits for a worker or a limit keeps its place.</summary>
+    public Instance EndRetryPauses(Instance instance)
+    {
+        var due = now;
+        var open = instance.Open.ConvertAll(step => step.WaitsForRetry && step.Due > due ? step with { Due = due } : step);
+        return instance with { Open = open };
     }
 
     public Instance Terminate(Instance instance, string who, string? reason)

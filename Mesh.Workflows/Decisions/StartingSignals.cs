@@ -26,7 +26,7 @@ internal static class StartingSignals
         : instance with { Starts = null, Signals = instance.Signals.ConvertAll(signal => signal with { Start = null }) };
 
     /// <summary>Removes the starts that no signal needs. If the run has ended, also removes and returns the next run's signals.</summary>
-    public static (Instance Instance, NextRun? Next) Settle(Instance instance)
+    public static (Instance Instance, NextRun? Next) Settle(Instance instance, WorkflowDefinition definition)
     {
         var needed = instance.Signals.Select(signal => signal.Start).ToHashSet();
         var starts = (instance.Starts ?? []).FindAll(start => needed.Contains(start.Id));
@@ -55,7 +55,9 @@ internal static class StartingSignals
         };
         return (ended, next);
 
-        bool IsPassedOn(WaitingSignal signal) => signal.Start is { } id && usable.ContainsKey(id);
+        // An earlier build of the workflow may have stored the start of a signal that the current build drops.
+        bool IsPassedOn(WaitingSignal signal) =>
+            signal.Start is { } id && usable.ContainsKey(id) && !definition.DropsUnreceived(signal.Method);
     }
 }
 

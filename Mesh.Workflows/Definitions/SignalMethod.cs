@@ -11,6 +11,9 @@ internal sealed record SignalMethod(MethodInfo Info)
     /// <summary>Whether the method can replace an instance that has ended.</summary>
     public bool Restarts => Start is { Restart: not WorkflowRestart.Never };
 
+    /// <summary>Whether a value that a run has not received must not start the next run.</summary>
+    public bool DropsUnreceived => Start is { IfUnreceived: UnreceivedSignalAction.Drop };
+
     /// <summary>The parameters without the cancellation token.</summary>
     public ParameterInfo[] Parameters { get; } =
         [.. Info.GetParameters().Where(parameter => parameter.ParameterType != typeof(CancellationToken))];

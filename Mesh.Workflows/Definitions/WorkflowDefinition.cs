@@ -10,6 +10,7 @@ internal sealed class WorkflowDefinition
 {
     private readonly FrozenDictionary<Type, (string Name, Type? Result)> _signals;
     private readonly FrozenDictionary<string, string> _signalsByMethod;
+    private readonly string[] _droppedSignals;
     private readonly Regex? _retired;
     private readonly Regex? _retiredBySetting;
 
@@ -17,6 +18,7 @@ internal sealed class WorkflowDefinition
     {
         (Shape, Contract, Settings, MaxPayloadBytes) = (shape, contract, settings, maxPayloadBytes);
         Values = new(contract.Json);
+        StartingMethods = new(shape, contract);
         Build = BuildId.Create(shape.Class);
         Run = typeof(WorkflowDefinition).GetMethod(nameof(RunAsync), BindingFlags.NonPublic | BindingFlags.Instance)!
             .MakeGenericMethod(shape.Input, shape.Result)
@@ -28,6 +30,11 @@ internal sealed class WorkflowDefinition
         _signals = signals.DistinctBy(signal => signal.Method.Value)
             .ToFrozenDictionary(signal => signal.Method.Value, signal => (signal.Name, signal.Method.Result));
         _signalsByMethod = signals.ToFrozenDictionary(signal => signal.Name, signal => _signals[signal.Method.Value].Name);
+        _droppedSignals =
+        [
+            .. signals.Where(signal => signal.Method is { Restarts: true, DropsUnreceived: true })
+                .Select(signal => _signalsByMethod[signal.Name]),
+        ];
         _retired = CreatePattern(shape.Class.GetCustomAttributes<RetiredAttribute>().Select(attribute => attribute.Name));
         _retiredBySetting = CreatePattern(settings.Retired.Where(entry => entry.Service == Service).Select(entry => entry.Name));
     }
@@ -43,6 +50,8 @@ internal sealed class WorkflowDefinition
     public int MaxPayloadBytes { get; }
 
     public WorkflowValues Values { get; }
+
+    public StartingMethods StartingMethods { get; }
 
     /// <inheritdoc cref="BuildId"/>
     public string Build { get; }
@@ -65,6 +74,9 @@ internal sealed class WorkflowDefinition
     /// <summary>Whether a stored method name is a signal's name, or one of its former names.</summary>
     public bool IsSignal(string? storedName, string? signal) =>
         storedName == signal || (storedName is not null && signal is not null && FindSignalOfMethod(storedName) == signal);
+
+    /// <summary>Whether a signal that a run has not received must not start the next run.</summary>
+    public bool DropsUnreceived(string storedName) => Array.Exists(_droppedSignals, signal => IsSignal(storedName, signal));
 
     public bool IsRetired(string name) => IsRetiredInCode(name) || _retiredBySetting?.IsMatch(name) == true;
 

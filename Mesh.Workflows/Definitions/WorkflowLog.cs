@@ -112,4 +112,26 @@ internal static partial class WorkflowLog
         "Task inspection is unavailable: Mesh cannot read the tasks of .NET {Runtime}, so a workflow's receive that has lost a race "
         + "still takes a signal. Cancel such receives with a token, or update Mesh")]
     public static partial void TaskInspectionUnavailable(this ILogger log, Version runtime);
+
+    [LoggerMessage(
+        2562,
+        LogLevel.Warning,
+        "Signals can repeat a workflow: each call of {Method} that a run does not receive starts a further run, which repeats the "
+        + "steps. In its [StartsInstance], set IfUnreceived to StartNextRun to keep that behavior, or to Drop to ignore such calls")]
+    public static partial void UnreceivedActionUnspecified(this ILogger log, string method);
+
+    [LoggerMessage(
+        2563,
+        LogLevel.Warning,
+        "Failed run replaced: a new run of key '{Key}' of '{Service}' has replaced a run that had failed, which can no longer be "
+        + "retried. Check whether its work, including the signals that it had received, must be repeated. It failed with {Code}: {Why}")]
+    public static partial void FailedRunReplaced(this ILogger log, string key, string service, string code, string why);
+
+    [LoggerMessage(
+        2564,
+        LogLevel.Warning,
+        "Call failed after its request was stored: key '{Key}' of '{Service}' keeps the request '{Request}', so the caller gets the "
+        + "outcome Unknown. In a filter, refuse a workflow's request before next. Cause: {Why}")]
+    public static partial void RequestKeptAfterFailure(
+        this ILogger log, Exception? exception, string key, string service, string request, string why);
 }

@@ -127,6 +127,14 @@ internal sealed record WorkflowShape(Type Contract, Type Class, Type Input, Type
                     + "Give each signal its own type, because ReceiveAsync<T> selects it by that type.";
             }
 
+            if (signal.Restarts
+                && seen.Find(other => other.Value == signal.Value && other.Restarts && other.DropsUnreceived != signal.DropsUnreceived)
+                    is { } different)
+            {
+                yield return $"{signal.Info.Name}: {different.Info.Name} also takes {TypeNames.Of(signal.Value)}, but has another "
+                    + "IfUnreceived. Give both methods the same setting.";
+            }
+
             seen.Add(signal);
         }
     }
@@ -150,6 +158,11 @@ internal sealed record WorkflowShape(Type Contract, Type Class, Type Input, Type
         if (!signal.Restarts && signal.Info.IsDefined(typeof(AllowHttpControlAttribute)))
         {
             return "[AllowHttpControl] has no effect on a method that cannot restart the instance. Remove the attribute.";
+        }
+
+        if (signal is { Restarts: false, Start.IfUnreceived: UnreceivedSignalAction.StartNextRun })
+        {
+            return "IfUnreceived = StartNextRun has no effect on a method that cannot restart the instance. Also set Restart.";
         }
 
         var hasOneValue = signal.Parameters.Length == (signal.Start is null ? 1 : 2);

@@ -92,6 +92,7 @@ internal sealed class WorkflowHosting : IMeshExtension
             CreateCalls(provider))
         {
             IsMissing = provider.GetRequiredService<StorePeers>().IsMissing,
+            ListMailMethodsAsync = new MailboxReader(definition.Service, store, runtime.Node.RequestClock).ListMethodsAsync,
         };
         var engine = new WorkflowEngine(
             definition,
@@ -133,6 +134,12 @@ internal sealed class WorkflowHosting : IMeshExtension
             foreach (var (member, reason) in engines.SelectMany(engine => IgnoredMembers.Find(engine.Definition.Shape)))
             {
                 log.SettingHasNoEffect(member, reason);
+            }
+
+            foreach (var signal in engines.SelectMany(engine => engine.Definition.Shape.Signals)
+                .Where(signal => signal is { Restarts: true, Start.IfUnreceived: UnreceivedSignalAction.Unspecified }))
+            {
+                log.UnreceivedActionUnspecified($"{TypeNames.Of(signal.Info.DeclaringType!)}.{signal.Info.Name}");
             }
 
             if (engines.Length == 0 && provider.GetRequiredService<StepFilters>().All.Count > 0)

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Mesh.Administration;
 using Mesh.Inspection;
@@ -153,7 +154,7 @@ internal sealed class BulkInstanceCommand(
         {
             // The page can be seconds old, and an instance that has recovered or restarted since then must be left alone.
             var before = await operations.GetStatusAsync(filter.Service, key, cancellationToken).ConfigureAwait(false);
-            if (!filter.StillMatches(found, before) || (action == InstanceAction.Cancel && before.IsCancellationRequested))
+            if (!filter.StillMatches(found, before) || HasNoEffect(before))
             {
                 return new(IsChanged: false);
             }
@@ -172,6 +173,17 @@ internal sealed class BulkInstanceCommand(
             var hasMovedOn = exception.Code is "already-ended" or "not-started" or "not-ended";
             return new(IsChanged: false, Error: hasMovedOn ? null : exception);
         }
+    }
+
+    /// <summary>Whether the instance is already being cancelled, or none of its steps is in the pause before a retry.</summary>
+    private bool HasNoEffect(WorkflowStatus<JsonElement?> status)
+    {
+        if (action == InstanceAction.Retry && filter.IsRetrying)
+        {
+            return !status.Open.Any(step => step is { LastError: not null, IsRunning: false, Limit: null, QueuedAt: null });
+        }
+
+        return action == InstanceAction.Cancel && status.IsCancellationRequested;
     }
 
     private void Record(CallResult result)

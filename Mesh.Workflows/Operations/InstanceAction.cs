@@ -14,17 +14,23 @@ internal sealed record InstanceAction(string Verb, string PastTense, WorkflowPha
 {
     public static InstanceAction Resume { get; } = new("resume", "Resumed", [WorkflowPhase.Blocked], IsDestructive: false);
 
-    public static InstanceAction Retry { get; } = new("retry", "Retried", [WorkflowPhase.Failed], IsDestructive: false);
+    public static InstanceAction Retry { get; } = new("retry", "Retried", [WorkflowPhase.Failed], IsDestructive: false)
+    {
+        AcceptsRetrying = true,
+    };
 
     public static InstanceAction Cancel { get; } =
-        new("cancel", "Canceled", [WorkflowPhase.Running, WorkflowPhase.Blocked], IsDestructive: true);
+        new("cancel", "Canceled", [WorkflowPhase.Running, WorkflowPhase.Blocked], IsDestructive: true) { AcceptsRetrying = true };
 
     public static InstanceAction Terminate { get; } =
-        new("terminate", "Terminated", [WorkflowPhase.Running, WorkflowPhase.Blocked], IsDestructive: true);
+        new("terminate", "Terminated", [WorkflowPhase.Running, WorkflowPhase.Blocked], IsDestructive: true) { AcceptsRetrying = true };
 
     public static InstanceAction Delete { get; } = new(
         "delete",
         "Deleted",
         [WorkflowPhase.Completed, WorkflowPhase.Failed, WorkflowPhase.Cancelled, WorkflowPhase.Terminated],
         IsDestructive: true);
+
+    /// <summary>Whether <c>--retrying</c> can select the running instances with a step that is being retried.</summary>
+    public bool AcceptsRetrying { get; init; }
 }

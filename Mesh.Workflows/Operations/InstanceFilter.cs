@@ -15,7 +15,7 @@ internal sealed record InstanceFilter(string Service, WorkflowPhase[] Phases, st
     {
         yield return ArgumentDefinition.Switch("phase", "with --all: only instances in this phase", null, "--phase");
         yield return ArgumentDefinition.Switch("prefix", "with --all: only keys that start with this text", null, "--prefix");
-        if (action.Phases.Contains(WorkflowPhase.Running))
+        if (action.AcceptsRetrying)
         {
             yield return ArgumentDefinition.FlagOf(
                 "retrying", "with --all: only running instances with a step that is being retried", "--retrying");
@@ -30,7 +30,7 @@ internal sealed record InstanceFilter(string Service, WorkflowPhase[] Phases, st
             throw new CommandFailedException("--prefix is empty. To select all keys, leave it out.");
         }
 
-        var isRetrying = action.Phases.Contains(WorkflowPhase.Running) && arguments.Has("retrying");
+        var isRetrying = action.AcceptsRetrying && arguments.Has("retrying");
         var allowed = isRetrying ? [WorkflowPhase.Running] : action.Phases;
         var phases = ParsePhase(arguments.Value("phase"), allowed) is { } phase ? [phase] : allowed;
         return new(arguments.Required("service"), phases, arguments.Value("prefix"), isRetrying);

@@ -93,6 +93,10 @@ internal sealed class WorkflowOperations(
     public Task<WorkflowStatus<JsonElement?>> RetryAsync(string service, string key, CancellationToken cancellationToken) =>
         CallAsync<WorkflowStatus<JsonElement?>>(service, key, "$retry", new { }, isReadOnly: false, cancellationToken);
 
+    /// <inheritdoc cref="IWorkflowSystem.RetryStepsAsync"/>
+    public Task<WorkflowStatus<JsonElement?>> RetryStepsAsync(string service, string key, CancellationToken cancellationToken) =>
+        CallAsync<WorkflowStatus<JsonElement?>>(service, key, "$retrySteps", new { }, isReadOnly: false, cancellationToken);
+
     /// <summary>Deletes an instance that has ended. Returns its last status.</summary>
     public async Task<WorkflowStatus<JsonElement?>> DeleteAsync(string service, string key, CancellationToken cancellationToken)
     {

@@ -97,6 +97,10 @@ internal static class WorkflowOutput
             ("View", status.View?.GetRawText()),
             ("Result", status.Result?.GetRawText()),
             ("Reason", status.Error is { } error ? $"{error.Code}: {error.Message}" : null),
+            ("Replaced", status.ReplacedFailure is { } failure
+                ? $"{Format(failure.Count)} failed, most recently at {Format(failure.EndedAt)} UTC with {failure.Error.Code}: "
+                    + failure.Error.Message
+                : null),
             ("Signals", status.UnreceivedSignals.Count == 0
                 ? null
                 : $"not received: {string.Join(", ", status.UnreceivedSignals.CountBy(name => name).Select(same => $"{same.Key} ({same.Value})"))}"),

@@ -67,8 +67,8 @@ internal static class WorkflowPalette
             ArgumentDefinition.Switch("reason", "the reason, which callers can see in the status", null, "--reason")),
         ChangeCommand(
             InstanceAction.Retry,
-            "Continues a failed instance from its failed steps, unless it has compensated.",
-            (operations, _) => operations.RetryAsync),
+            "Continues a failed instance from its failed steps, unless it has compensated. With --retrying, repeats failed steps now.",
+            (operations, arguments) => arguments.Has("retrying") ? operations.RetryStepsAsync : operations.RetryAsync),
         ChangeCommand(
             InstanceAction.Delete,
             "Deletes an instance that has ended, so that its key can be started again. This cannot be undone.",
@@ -215,7 +215,10 @@ internal static class WorkflowPalette
         var key = context.Arguments.Required("key");
         if (context.Arguments.Has("all") || InstanceFilter.GetArguments(action).Any(filter => context.Arguments.Has(filter.Name)))
         {
-            throw new CommandFailedException("KEY cannot be combined with --all or a filter. Nothing was changed.");
+            // The client passes an option that the command does not have as its key.
+            throw new CommandFailedException(key.StartsWith("--", StringComparison.Ordinal)
+                ? $"Unknown option \"{key}\". Nothing was changed. Run \"pbm help workflows {action.Verb}\" to list the options."
+                : "KEY cannot be combined with --all or a filter. Nothing was changed.");
         }
 
         var status = ThrowIfMissing(service, key, await change(service, key, context.Cancellation).ConfigureAwait(false));
@@ -227,5 +230,5 @@ internal static class WorkflowPalette
     private static WorkflowStatus<JsonElement?> ThrowIfMissing(string service, string key, WorkflowStatus<JsonElement?> status) =>
         status.Phase != WorkflowPhase.NotStarted
             ? status
-            : throw new CommandFailedException($"The workflow instance {service}/{key} does not exist. It was never started, or was deleted after it had ended.");
+            : throw new CommandFailedException(WorkflowErrors.DescribeMissing(service, key));
 }

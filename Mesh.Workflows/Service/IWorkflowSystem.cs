@@ -45,6 +45,9 @@ internal interface IWorkflowSystem
 
     ValueTask<WorkflowStatus<JsonElement?>> RetryAsync();
 
+    /// <summary>Ends the pause of each step that waits for its next attempt.</summary>
+    ValueTask<WorkflowStatus<JsonElement?>> RetryStepsAsync();
+
     ValueTask DeleteAsync();
 
     ValueTask<WorkflowStatus<JsonElement?>> CancelAsync();

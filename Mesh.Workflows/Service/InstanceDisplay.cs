@@ -19,6 +19,7 @@ internal readonly struct InstanceDisplay(bool showsCauses)
         UnreceivedSignals = [.. instance.Signals.Select(signal => signal.Method)],
         View = instance.View?.ToElement(),
         TimeoutAt = instance.IsActive ? instance.TimeoutAt : null,
+        ReplacedFailure = instance.ReplacedFailure?.ToPublic(showsCauses),
     };
 
     /// <exception cref="MeshException">The limit is out of range.</exception>

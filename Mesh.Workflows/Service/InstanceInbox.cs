@@ -82,7 +82,7 @@ internal readonly struct InstanceInbox(WorkflowEngine engine, string key, Instan
 
         instance = Events.Signal(instance, method, delivery.Value, request);
         if (input is null && delivery is { Input: { } nextInput, Restart: not WorkflowRestart.Never }
-            && engine.Definition.Safeguards.IsOn(Safeguard.UnreceivedSignalsRestart))
+            && !engine.Definition.DropsUnreceived(method) && engine.Definition.Safeguards.IsOn(Safeguard.UnreceivedSignalsRestart))
         {
             instance = StartingSignals.MarkLatest(instance, nextInput, delivery.Restart, InstanceLife.CurrentContext);
         }

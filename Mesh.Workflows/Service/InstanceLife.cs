@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using Mesh.Capabilities;
 using Mesh.Contracts;
 
 namespace Mesh.Workflows;
@@ -77,6 +78,12 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
 
     public async ValueTask CancelForCallerAsync()
     {
+        if (await HasOvertakenStartAsync().ConfigureAwait(false))
+        {
+            SendToSelf(new("cancel", "{}"u8.ToArray()));
+            return;
+        }
+
         Events.ThrowIfNotStarted(store.Instance);
         await CancelAsync().ConfigureAwait(false);
     }
@@ -93,14 +100,26 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
         return store.AdvanceAsync(InstanceEvents.Resume(store.Instance));
     }
 
+    public ValueTask<Instance> RetryStepsAsync()
+    {
+        Events.ThrowIfNotActive(store.Instance);
+        return store.AdvanceAsync(Events.EndRetryPauses(store.Instance));
+    }
+
     public Instance TerminateForOperator(string? reason)
     {
         Events.ThrowIfNotActive(store.Instance);
         return store.End(Events.Terminate(store.Instance, "An operator", reason));
     }
 
-    public void TerminateForCaller(string? reason)
+    public async ValueTask TerminateForCallerAsync(string? reason)
     {
+        if (await HasOvertakenStartAsync().ConfigureAwait(false))
+        {
+            SendToSelf(new("terminate", RawJson.ToArguments("reason", reason)));
+            return;
+        }
+
         Events.ThrowIfNotStarted(store.Instance);
         if (store.Instance.IsActive)
         {
@@ -125,7 +144,7 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
     {
         var instance = store.Instance;
         Events.ThrowIfNotStarted(instance);
-        if (instance.Phase != WorkflowPhase.Failed && !instance.HasTimedOut)
+        if (!instance.HasFailed)
         {
             throw MeshException.Refused(
                 "not-retryable", $"The workflow instance {Name} cannot be retried, because it is {instance.Phase}.");
@@ -171,6 +190,23 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
             store.Delete();
         }
     }
+
+    /// <summary>Whether this is a direct call, and a message waits in the key's mailbox that can begin a run.</summary>
+    private async ValueTask<bool> HasOvertakenStartAsync()
+    {
+        var (instance, starts) = (store.Instance, Definition.StartingMethods);
+        if (instance.IsActive || store.IsOneWay || store.MessageAnswer is not null)
+        {
+            return false;
+        }
+
+        var methods = await engine.Host.ListMailMethodsAsync(key).ConfigureAwait(false);
+        return methods.Any(method => starts.Find(method) is { } restart && InstanceEvents.MayStart(instance, restart));
+    }
+
+    /// <summary>Stores a call behind the messages that wait for this key.</summary>
+    private void SendToSelf(StoredCall call) =>
+        store.Send((call with { Context = AmbientContext.Current }).ToMessage(new(Definition.Service, key)));
 
     /// <summary>The trial replays run the workflow's code, so they have the time limit of a turn.</summary>
     private async ValueTask<(RetryPlan? Plan, string? Why)> PlanRetryAsync(Instance instance)

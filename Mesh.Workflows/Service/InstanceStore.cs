@@ -226,7 +226,7 @@ internal sealed class InstanceStore(
             return Store(result);
         }
 
-        var (instance, next) = StartingSignals.Settle(result.Instance);
+        var (instance, next) = StartingSignals.Settle(result.Instance, engine.Definition);
         instance = Store(result with { Instance = instance });
         if (next is null)
         {

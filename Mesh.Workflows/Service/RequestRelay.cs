@@ -34,18 +34,30 @@ internal sealed class RequestRelay(WorkflowDefinition definition, NodeContext no
     public async ValueTask<RawJson?> AskAsync(RelayedCall call, SignalDelivery request)
     {
         var deadline = node.RequestClock.Monotonic() + call.Request.TimeLeft;
-        var receipt = await StoreAsync(call, request).ConfigureAwait(false);
-        var answer = await WaitForAnswerAsync(call, receipt, deadline).ConfigureAwait(false);
-        if (answer.Error is { } error)
+        call.ReplaceFailure = (cause, exception) => ReportKeptRequest(call.Request.Key!, request.Method, cause, exception);
+        try
         {
-            throw error.ToException(definition.Values.Json);
+            var receipt = await StoreAsync(call, request).ConfigureAwait(false);
+            var answer = await WaitForAnswerAsync(call, receipt, deadline).ConfigureAwait(false);
+            return answer.Error is { } error ? throw error.ToException(definition.Values.Json) : answer.Value;
         }
-
-        return answer.Value;
+        catch (Exception exception) when (exception is MeshException { Outcome: not Outcome.Unknown } or InvalidOperationException)
+        {
+            call.ReplaceFailure = null; // the request was not stored, or the instance has refused it, so a filter may translate the error
+            throw;
+        }
     }
 
     private static RelayException CreateUnknown(string cause, Reason reason = Reason.StoreUnavailable) =>
         new(Reply.Unknown(reason, $"the workflow has not answered, and {cause}. It may still act on the request."));
+
+    /// <summary>Returns the reply for a call that has failed after its request was stored. No node retries such a call.</summary>
+    private Reply ReportKeptRequest(string key, string method, string cause, Exception? exception)
+    {
+        node.ThrottledLog.Of($"{definition.Service} {method}").RequestKeptAfterFailure(exception, key, definition.Service, method, cause);
+        return Reply.Unknown(
+            Reason.HandlerThrew, $"the workflow may have acted on the request, and the call failed only afterward. Cause: {cause}");
+    }
 
     /// <summary>Stores the request in the key's turn. The receipt has the answer if the same commit has produced it.</summary>
     private async ValueTask<RequestReceipt> StoreAsync(RelayedCall call, SignalDelivery request)

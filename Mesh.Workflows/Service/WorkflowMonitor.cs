@@ -41,8 +41,9 @@ internal sealed class WorkflowMonitor(string service, NodeContext node) : IDispo
         if (before.Id != after.Id)
         {
             Interlocked.Increment(ref _started);
+            ObserveReplacement(key, before);
         }
-        else if (before.Phase == WorkflowPhase.Failed || before.HasTimedOut)
+        else if (before.HasFailed)
         {
             node.ThrottledLog.Of(service).WorkflowRetried(key, service, before.Error?.Code);
         }
@@ -88,6 +89,15 @@ internal sealed class WorkflowMonitor(string service, NodeContext node) : IDispo
     }
 
     public void Dispose() => Blocked.Dispose();
+
+    /// <summary>The event is not throttled, because no list of failed instances shows the key any longer.</summary>
+    private void ObserveReplacement(string key, Instance earlier)
+    {
+        if (earlier is { HasFailed: true, Error: { } error })
+        {
+            node.Log.FailedRunReplaced(key, service, error.Code, error.ToPublic(showsCause: true).Message);
+        }
+    }
 
     private void ObserveBlock(string key, Instance before, TurnResult result)
     {

@@ -91,11 +91,7 @@ internal class WorkflowService<TContract, TInput, TResult, TState> : IWorkflow<T
 
     async ValueTask IWorkflowControl<TInput>.RetryAsync() => await Life.RetryAsync().ConfigureAwait(false);
 
-    ValueTask IWorkflowControl<TInput>.TerminateAsync(string? reason)
-    {
-        Life.TerminateForCaller(reason);
-        return default;
-    }
+    ValueTask IWorkflowControl<TInput>.TerminateAsync(string? reason) => Life.TerminateForCallerAsync(reason);
 
     ValueTask IWorkflowControl<TInput>.DeleteAsync() => ((IWorkflowSystem)this).DeleteAsync();
 
@@ -141,6 +137,9 @@ internal class WorkflowService<TContract, TInput, TResult, TState> : IWorkflow<T
 
     async ValueTask<WorkflowStatus<JsonElement?>> IWorkflowSystem.RetryAsync() =>
         ShowToOperator(await Life.RetryAsync().ConfigureAwait(false));
+
+    async ValueTask<WorkflowStatus<JsonElement?>> IWorkflowSystem.RetryStepsAsync() =>
+        ShowToOperator(await Life.RetryStepsAsync().ConfigureAwait(false));
 
     ValueTask IWorkflowSystem.DeleteAsync()
     {

@@ -74,6 +74,9 @@ internal sealed record Instance
     /// <summary>The number of earlier runs under this key, since it was last deleted.</summary>
     public long Restarts { get; init; }
 
+    /// <summary>The latest failure of an earlier run; null if there is none. Releases before 1.6 drop it.</summary>
+    public ReplacedFailure? ReplacedFailure { get; init; }
+
     /// <summary>The time that the run has, after its start and after each retry.</summary>
     public TimeSpan? Timeout { get; init; }
 
@@ -99,6 +102,9 @@ internal sealed record Instance
     public bool IsActive => Phase.IsActive();
 
     public bool HasTimedOut => Phase == WorkflowPhase.Terminated && Error?.Code == StoredError.TimedOutCode;
+
+    /// <summary>Whether the run has failed or timed out. Unlike a cancellation or a termination, nobody has asked for that end.</summary>
+    public bool HasFailed => Phase == WorkflowPhase.Failed || HasTimedOut;
 
     /// <summary>Returns the instance in a final phase. Signals that were never received stay visible.</summary>
     public Instance End(WorkflowPhase phase, DateTimeOffset now, RawJson? result, StoredError? error) =>

@@ -66,6 +66,10 @@ internal sealed record OpenOperation(string Name, WorkflowOperationKind Kind, Da
 
     public bool WaitsForLimit => Slot is { IsGranted: false };
 
+    /// <summary>Whether the step is in the pause after a failed attempt.</summary>
+    public bool WaitsForRetry =>
+        this is { Kind: WorkflowOperationKind.Step, IsIdle: true, LastError: not null, Slot: null, QueuedAt: null };
+
     public OpenOperation WithoutAttempt() =>
         this with { Attempt = null, AttemptAt = null, Due = null, CheckpointNumber = 0, Slot = null, QueuedAt = null, RunsAlone = false };
 

@@ -17,6 +17,10 @@ internal sealed record EngineHost(WaitIndex Index, IInstancePlacement Placement,
     /// <summary>Whether no member of the cluster offers a service.</summary>
     public Func<string, bool> IsMissing { get; init; } = static _ => false;
 
+    /// <summary>Returns the stored method names of the messages that wait for a key. See <see cref="MailboxReader"/>.</summary>
+    public Func<string, Task<IReadOnlyList<string>>> ListMailMethodsAsync { get; init; } =
+        static _ => Task.FromResult<IReadOnlyList<string>>([]);
+
     /// <summary>Whether a waiting instance needs frequent reminders, because its owner may be unable to read the queues.</summary>
     public bool MustPoll => Placement.HasOlderNodes || !Index.IsRegistered;
 }

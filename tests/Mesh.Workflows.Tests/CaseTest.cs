@@ -12,7 +12,7 @@ public interface ICase : IWorkflow<string, string>, IWorkflowView<CaseView>, IWo
 
     ValueTask<int> Withdraw(Withdrawal withdrawal);
 
-    [StartsInstance(Restart = WorkflowRestart.IfEnded)]
+    [StartsInstance(Restart = WorkflowRestart.IfEnded, IfUnreceived = UnreceivedSignalAction.StartNextRun)]
     ValueTask StartAndPay(string input, Payment payment);
 
     [StartsInstance]

@@ -207,6 +207,33 @@ public sealed class RequestTests(ITestOutputHelper output) : CaseTest(output)
         Assert.Equal(-70, await Case.Withdraw(new(30)));
     }
 
+    [Theory]
+    [InlineData(FailAfterwards.Refuses, "forbidden")]
+    [InlineData(FailAfterwards.Throws, nameof(IOException))]
+    [InlineData(FailAfterwards.SetsInvalidResult, nameof(InvalidOperationException))]
+    public async Task Filter_ThatFailsAfterARequestIsStored_GivesTheOutcomeUnknown(int cents, string cause)
+    {
+        ConfigureMore = mesh => mesh.AddFilter<FailAfterwards>();
+        await StartCaseAsync(ServeAsync);
+
+        var failure = await Assert.ThrowsAsync<MeshException>(async () => await Case.Withdraw(new(cents)));
+
+        Assert.Equal((Outcome.Unknown, Reason.HandlerThrew), (failure.Outcome, failure.Reason));
+        Assert.Contains(cause, failure.Message, StringComparison.Ordinal);
+        Assert.True(IsLogged("Call failed after its request was stored", $"'{Key}'", cause));
+        Assert.Equal(100 - cents - 10, await Case.Withdraw(new(10)));
+    }
+
+    [Fact]
+    public async Task Filter_ThatTranslatesTheRefusalOfARequest_GivesItsOwnRefusal()
+    {
+        ConfigureMore = mesh => mesh.AddFilter<FailAfterwards>();
+        await StartCaseAsync(ServeAsync);
+
+        Assert.Equal("translated", await GetCodeAsync(async () => await Case.Withdraw(new(1_000))));
+        Assert.Equal("translated", await GetCodeAsync(async () => await Cluster.Get<ICase>("missing").Withdraw(new(10))));
+    }
+
     [Fact]
     public async Task Answers_OfAnEndlessInstance_Expire()
     {
@@ -312,6 +339,34 @@ public sealed class RequestTests(ITestOutputHelper output) : CaseTest(output)
             {
                 call.Result = -cents;
             }
+        }
+    }
+
+    /// <summary>Fails after a withdrawal of one of three amounts, and translates refusals.</summary>
+    private sealed class FailAfterwards : IMeshFilter
+    {
+        public const int Refuses = 1;
+        public const int Throws = 2;
+        public const int SetsInvalidResult = 3;
+
+        public async ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next)
+        {
+            try
+            {
+                await next(call);
+            }
+            catch (MeshException refusal)
+            {
+                throw MeshException.Refused("translated", refusal.Message);
+            }
+
+            call.Result = call.Arguments switch
+            {
+                [Withdrawal { Cents: Refuses }] => throw MeshException.Forbidden("The amount is too high."),
+                [Withdrawal { Cents: Throws }] => throw new IOException("The audit log is full."),
+                [Withdrawal { Cents: SetsInvalidResult }] => "not a number",
+                _ => call.Result,
+            };
         }
     }
 

@@ -17,6 +17,94 @@ public sealed class StartingSignalTests(ITestOutputHelper output) : CaseTest(out
         ValueTask Approve(Approval approval);
     }
 
+    [MeshService("payout")]
+    internal interface IPayout : IWorkflow<string, string>
+    {
+        [StartsInstance(Restart = WorkflowRestart.IfEnded, IfUnreceived = UnreceivedSignalAction.Drop)]
+        ValueTask Pay(string input, Payment payment);
+
+        [StartsInstance(Restart = WorkflowRestart.IfEnded, IfUnreceived = UnreceivedSignalAction.Drop)]
+        ValueTask<int> Withdraw(string input, Withdrawal withdrawal);
+    }
+
+    [MeshService("payout")]
+    internal interface IEarlierPayout : IWorkflow<string, string>
+    {
+        [StartsInstance(Restart = WorkflowRestart.IfEnded)]
+        ValueTask Pay(string input, Payment payment);
+    }
+
+    [MeshService("contradiction")]
+    internal interface IContradiction : IWorkflow<string, string>
+    {
+        [StartsInstance(Restart = WorkflowRestart.IfEnded, IfUnreceived = UnreceivedSignalAction.Drop)]
+        ValueTask Pay(string input, Payment payment);
+
+        [StartsInstance(Restart = WorkflowRestart.IfUnsuccessful)]
+        ValueTask PayAgain(string input, Payment payment);
+
+        [StartsInstance(IfUnreceived = UnreceivedSignalAction.StartNextRun)]
+        ValueTask Approve(string input, Approval approval);
+    }
+
+    [Fact]
+    public async Task Drop_WithRepeatedCallsDuringARun_RunsOnceAndRestartsOnlyAfterTheEnd()
+    {
+        ConfigureMore = mesh => mesh.AddWorkflow<IPayout, FirstBuild>();
+        await StartClusterAsync(PayOutAsync);
+        var payout = Cluster.Get<IPayout>(Key);
+        for (var click = 0; click < 4; click++)
+        {
+            await payout.Pay("input", new(100));
+        }
+
+        var status = await Cluster.RunToEnd(payout);
+
+        Assert.Equal((1, 3), (Effects.Length, status.UnreceivedSignals.Count));
+        Assert.True(IsLogged("without receiving 3 of its signals"));
+        Assert.False(IsLogged("Signals can repeat a workflow"));
+        await payout.Pay("input", new(100));
+        await Cluster.RunToEnd(payout);
+        Assert.Equal(2, Effects.Length);
+    }
+
+    [Fact]
+    public async Task Drop_WithARequestThatWaitsAtTheEnd_RefusesIt()
+    {
+        ConfigureMore = mesh => mesh.AddWorkflow<IPayout, FirstBuild>();
+        await StartCaseAsync(async run => $"{(await run.Context.ReceiveAsync<Payment>("payment")).Cents}");
+        var payout = Cluster.Get<IPayout>(Key);
+        await payout.StartAsync("input");
+        var answer = payout.Withdraw("input", new(7)).AsTask();
+        await Cluster.Settle();
+
+        await payout.Pay("input", new(100));
+
+        Assert.Equal("already-ended", await GetCodeAsync(() => answer));
+    }
+
+    [Fact]
+    public async Task Drop_DeployedWhileASignalWaits_AppliesToThatSignal()
+    {
+        ConfigureMore = mesh => mesh.AddWorkflow<IEarlierPayout, FirstBuild>();
+        await StartClusterAsync(PayOutAsync);
+        await Cluster.Get<IEarlierPayout>(Key).Pay("input", new(100));
+        await Cluster.Get<IEarlierPayout>(Key).Pay("input", new(100));
+        Assert.True(IsLogged("Signals can repeat a workflow", "IEarlierPayout.Pay", "IfUnreceived", "StartNextRun", "Drop"));
+
+        ConfigureMore = mesh => mesh.AddWorkflow<IPayout, SecondBuild>();
+        await DeployAsync(PayOutAsync);
+        var status = await Cluster.RunToEnd(Cluster.Get<IPayout>(Key));
+
+        Assert.Equal((1, 1), (Effects.Length, status.UnreceivedSignals.Count));
+    }
+
+    [Fact]
+    public void IfUnreceived_ThatIsContradictoryOrHasNoEffect_IsAnError() => Assert.Collection(
+        WorkflowShape.Read(typeof(IContradiction), typeof(FirstBuild)).Errors,
+        error => Assert.Contains("has another IfUnreceived", error, StringComparison.Ordinal),
+        error => Assert.Contains("Also set Restart", error, StringComparison.Ordinal));
+
     [Fact]
     public async Task Signal_WhoseCommitEndsAnIdleRun_StartsTheNextRun()
     {
@@ -140,5 +228,13 @@ public sealed class StartingSignalTests(ITestOutputHelper output) : CaseTest(out
     {
         await (run.Input == "input" ? run.Context.SleepAsync("busy", Day, run.Token) : Task.CompletedTask);
         return run.Input;
+    }
+
+    private async Task<string> PayOutAsync(Run run)
+    {
+        await run.Context.ReceiveAsync<Payment>("amount");
+        await run.Context.SleepAsync("bank", Day);
+        await Step(run.Context, "transfer");
+        return "paid";
     }
 }

@@ -71,7 +71,7 @@ public sealed class ChargeWorkflow : IWorkflowDefinition<int, string>
 [MeshService("basket")]
 public interface IBasket : IWorkflow<string, int>, IWorkflowView<BasketTotal>
 {
-    [StartsInstance(Restart = WorkflowRestart.IfEnded)]
+    [StartsInstance(Restart = WorkflowRestart.IfEnded, IfUnreceived = UnreceivedSignalAction.StartNextRun)]
     ValueTask<int> Add(string input, BasketItem item);
 
     ValueTask CheckOut(Approval approval);

@@ -35,6 +35,9 @@ public abstract class WorkflowTest(ITestOutputHelper output, SharedWorkflowClust
     /// <summary>Further settings of the nodes that start afterward.</summary>
     protected Action<MeshBuilder> Configure { get; set; } = _ => { };
 
+    /// <summary>Further dependencies of the nodes of a cluster that is not shared.</summary>
+    protected Action<IServiceCollection> AddServices { get; set; } = _ => { };
+
     private WorkflowTest? CurrentTest => shared is null ? this : shared.CurrentTest;
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -75,7 +78,7 @@ public abstract class WorkflowTest(ITestOutputHelper output, SharedWorkflowClust
         {
             Hocon = hocon,
             Timeout = Timeout,
-            Services = services => services.AddSingleton(_scripts).AddScoped<Scoped>().AddSingleton(_safeguards),
+            Services = services => AddServices(services.AddSingleton(_scripts).AddScoped<Scoped>().AddSingleton(_safeguards)),
             Log = line => CurrentTest?.WriteLog(line),
         });
     }

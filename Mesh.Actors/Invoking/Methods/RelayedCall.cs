@@ -15,7 +15,13 @@ internal sealed record RelayedCall(Request Request, KeyState Key, CancellationTo
     /// <summary>Null if the method runs in the key's turn, as it does for a message.</summary>
     public static RelayedCall? Current => RunningCall.Own?.Part as RelayedCall;
 
-    public static ValueTask<Reply> RunAsync(
+    /// <summary>
+    /// Set by the method while its change may be stored. A failure of the call, for example in a filter, then cannot undo the change, so
+    /// the caller gets this function's reply instead of a refusal. The function takes the failure's description and its exception.
+    /// </summary>
+    public Func<string, Exception?, Reply>? ReplaceFailure { get; set; }
+
+    public static async ValueTask<Reply> RunAsync(
         MethodRunner runner,
         Request request,
         PreparedMethod method,
@@ -23,8 +29,18 @@ internal sealed record RelayedCall(Request Request, KeyState Key, CancellationTo
         CallTarget target,
         CancellationToken cancellationToken)
     {
-        RunningCall.Own!.Part = new RelayedCall(request, target.State!, cancellationToken);
-        return runner.RunAsync(request, method, call, target, cancellationToken);
+        var relayed = new RelayedCall(request, target.State!, cancellationToken);
+        RunningCall.Own!.Part = relayed;
+        try
+        {
+            var reply = await runner.RunAsync(request, method, call, target, cancellationToken).ConfigureAwait(false);
+            var deniesChange = reply.Reason != Reason.None && reply.Outcome != Outcome.Unknown;
+            return deniesChange && relayed.ReplaceFailure is { } replace ? replace(reply.Detail ?? $"{reply.Reason}", null) : reply;
+        }
+        catch (Exception exception) when (relayed.ReplaceFailure is { } replace && !cancellationToken.IsCancellationRequested)
+        {
+            return replace(exception.GetType().Name, exception);
+        }
     }
 }
 

@@ -36,7 +36,7 @@ internal static class WorkflowPages
     internal static PageError CreateNotFound(InstanceAddress address) => new(
         StatusCodes.Status404NotFound,
         "not-started",
-        $"The workflow instance {address.Service}/{address.Key} does not exist. It was never started, or was deleted after it had ended.");
+        WorkflowErrors.DescribeMissing(address.Service, address.Key));
 
     private static Task ShowListAsync(HttpContext context)
     {

@@ -7,7 +7,7 @@ namespace Mesh.Workflows.Tests.Recipes;
 [MeshService("sync")]
 public interface ISync : IWorkflow<SyncSettings>, IWorkflowControl<SyncSettings>
 {
-    [StartsInstance(Restart = WorkflowRestart.IfEnded)]
+    [StartsInstance(Restart = WorkflowRestart.IfEnded, IfUnreceived = UnreceivedSignalAction.StartNextRun)]
     ValueTask AddChange(SyncSettings input, Change change);
 }
 

@@ -243,7 +243,7 @@ internal sealed class Execution : IDisposable
             return;
         }
 
-        if (!PassesFilters(operation, to, call, published))
+        if (!HasValidArguments(operation) || !PassesFilters(operation, to, call, published))
         {
             return;
         }
@@ -330,6 +330,21 @@ internal sealed class Execution : IDisposable
         _isDisposed = true;
         Interlocked.Exchange(ref _workflow, null)?.Release();
         Disposed?.Invoke();
+    }
+
+    /// <summary>Fails the turn if the receiver would refuse a message. A message that the history already has is not checked.</summary>
+    private bool HasValidArguments(Operation operation)
+    {
+        try
+        {
+            operation.Message?.Call.ThrowIfReceiverRefuses();
+            return true;
+        }
+        catch (MeshException refusal)
+        {
+            Scheduler.Fail(new("invalid-operation", $"'{operation.Name}' is not a valid message. {refusal.Message}"));
+            return false;
+        }
     }
 
     /// <summary>

@@ -20,11 +20,7 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
     public async ValueTask StartAsync<T>(T input, WorkflowStartOptions? options = null)
     {
         var json = Definition.Values.WriteArgument(input, "input");
-        if (options?.Timeout <= TimeSpan.Zero || options?.Timeout > WorkflowLimits.MaxTimeout)
-        {
-            throw MeshException.Refused("bad-arguments", $"The timeout is {options.Timeout}; it must be positive, and at most 3,650 days.");
-        }
-
+        WorkflowArguments.ThrowIfInvalid(options);
         var existing = EndIfTimedOut();
         if (options is { Restart: not WorkflowRestart.Never })
         {

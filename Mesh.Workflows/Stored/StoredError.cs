@@ -41,7 +41,8 @@ internal sealed record StoredError(string Code, string Message)
     }
 
     public StoredError WithDetails(string? json) =>
-        RawJson.FromText(json) is { Bytes: <= MaxDetailsBytes } details && !WorkflowValues.IsTooDeep(details, WorkflowValues.DefaultMaxDepth)
+        RawJson.FromText(json) is { Bytes: <= MaxDetailsBytes } details
+        && !WorkflowArguments.IsTooDeep(details.Text, WorkflowArguments.DefaultMaxDepth)
             ? this with { Details = details }
             : this;
 

@@ -64,7 +64,7 @@ internal static class WorkflowLimits
     /// <summary>When an instance wakes that waits for no time. A key with a reminder is exempt from <c>expire-after</c>.</summary>
     public static readonly TimeSpan IdleWake = TimeSpan.FromDays(365);
 
-    public static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(3_650);
+    public static readonly TimeSpan MaxTimeout = WorkflowArguments.MaxTimeout;
 
     /// <summary>How long after the arrival of a request its caller can fetch the answer.</summary>
     public static readonly TimeSpan KeepAnswersFor = TimeSpan.FromDays(1);

@@ -8,13 +8,7 @@ namespace Mesh.Workflows;
 /// <summary>Converts the application's values to JSON and back, with the application's options. Thread-safe.</summary>
 internal sealed class WorkflowValues(JsonSerializerOptions json)
 {
-    public const int MaxBytes = 128 * 1024;
-
-    /// <summary>The default of the serializer.</summary>
-    public const int DefaultMaxDepth = 64;
-
-    /// <summary>The levels that Mesh's records add around a value. The application's options limit the depth of the whole.</summary>
-    private const int EnvelopeDepth = 8;
+    public const int MaxBytes = WorkflowArguments.MaxBytes;
 
     private readonly ConcurrentDictionary<Type, string?> _typeErrors = new();
 
@@ -24,25 +18,6 @@ internal sealed class WorkflowValues(JsonSerializerOptions json)
         : json;
 
     public JsonSerializerOptions Json => json;
-
-    public static bool IsTooDeep(RawJson value, int maxDepth)
-    {
-        if (value.Text.Length < 2 * (maxDepth - EnvelopeDepth))
-        {
-            return false;
-        }
-
-        var reader = new Utf8JsonReader(value.ToUtf8(), new() { MaxDepth = int.MaxValue });
-        while (reader.Read())
-        {
-            if (reader.CurrentDepth > maxDepth - EnvelopeDepth)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
 
     /// <param name="what">The start of a sentence about the value, such as "The result of".</param>
     /// <param name="name">The name that completes it.</param>
@@ -59,18 +34,8 @@ internal sealed class WorkflowValues(JsonSerializerOptions json)
             type, static (type, json) => new JsonTypeCheck(json, type.Assembly).FaultsOf(type, "it").FirstOrDefault(), json);
 
     /// <summary>Returns why a value cannot be stored, as the end of a sentence about the value; null if it can.</summary>
-    public string? Validate(RawJson? value, int maxBytes = MaxBytes)
-    {
-        if (value?.Bytes > maxBytes)
-        {
-            return $"has {value.Bytes} bytes as JSON; the maximum is {maxBytes}. Store the data elsewhere, and pass its ID.";
-        }
-
-        var maxDepth = json.MaxDepth == 0 ? DefaultMaxDepth : json.MaxDepth;
-        return value is not null && IsTooDeep(value, maxDepth)
-            ? $"is nested more than {maxDepth - EnvelopeDepth} levels deep. Flatten it."
-            : null;
-    }
+    public string? Validate(RawJson? value, int maxBytes = MaxBytes) =>
+        value is null ? null : WorkflowArguments.Validate(value.Text, maxBytes, json);
 
     public RawJson? Write<T>(T value) => RawJson.FromText(JsonSerializer.Serialize(value, json.TypeOf<T>()));
 
@@ -103,9 +68,9 @@ internal sealed class WorkflowValues(JsonSerializerOptions json)
     /// <exception cref="MeshException">The value cannot be stored.</exception>
     public RawJson WriteArgument<T>(T value, string what)
     {
-        var written = Write(value)
-            ?? throw MeshException.Refused("bad-arguments", $"The {what} is null. Pass a value of the type {TypeNames.Of(typeof(T))}.");
-        return Validate(written) is { } error ? throw MeshException.Refused("value-too-large", $"The {what} {error}") : written;
+        var written = Write(value);
+        WorkflowArguments.ThrowIfInvalid(written?.Text, what, typeof(T), json);
+        return written!;
     }
 
     public T Read<T>(RawJson? value) => JsonSerializer.Deserialize(value?.Text ?? "null", json.TypeOf<T>())!;

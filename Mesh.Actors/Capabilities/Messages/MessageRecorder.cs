@@ -111,6 +111,7 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         }
 
         var context = RunFilters(MeshSendKind.Message, to.Service, to.Key, recorded.Method);
+        recorded.ThrowIfReceiverRefuses();
         Destination.Add(to, new(recorded.Method, recorded.Arguments) { Context = context }, recorded);
     }
 

@@ -4,6 +4,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Mesh.TypedServices;
+using Mesh.Workflows;
 
 namespace Mesh.Capabilities;
 
@@ -14,6 +15,9 @@ internal sealed record RecordedCall(string Method, byte[] Arguments)
 {
     /// <summary>The contract's method and its arguments by position, for authorization.</summary>
     public (ContractMethod Method, object?[] Arguments) Source { get; init; }
+
+    /// <summary>Whether the method belongs to the contract of a workflow.</summary>
+    public bool IsForWorkflow { get; init; }
 
     /// <summary>Records the one call that a lambda makes, such as <c>account => account.Deposit(100)</c>.</summary>
     /// <param name="call">The lambda.</param>
@@ -40,6 +44,16 @@ internal sealed record RecordedCall(string Method, byte[] Arguments)
                 nameof(call));
     }
 
+    /// <summary>Refuses arguments that the receiver would refuse on delivery, where no sender could learn of it.</summary>
+    /// <exception cref="MeshException">The refusal that the same call would get.</exception>
+    public void ThrowIfReceiverRefuses()
+    {
+        if (IsForWorkflow)
+        {
+            WorkflowArguments.ThrowIfInvalid(Source.Method, Source.Arguments);
+        }
+    }
+
     private static class Cache<T>
         where T : class
     {
@@ -51,8 +65,9 @@ internal sealed record RecordedCall(string Method, byte[] Arguments)
 [SuppressMessage("Performance", "CA1852", Justification = "DispatchProxy derives from it when it runs.")]
 internal class CallRecorder : DispatchProxy
 {
-    private ServiceContract _contract = null!; // these two are set in the prototype
+    private ServiceContract _contract = null!; // these three are set in the prototype
     private FrozenDictionary<MethodInfo, (ContractMethod Method, object Returned)> _methods = null!;
+    private bool _isWorkflow;
     private RecordedCall? _recorded;
     private bool _hasEnded;
 
@@ -62,6 +77,7 @@ internal class CallRecorder : DispatchProxy
     {
         var recorder = (CallRecorder)(object)Create<T, CallRecorder>();
         recorder._contract = ServiceContract.Of(typeof(T), json).Contract!;
+        recorder._isWorkflow = WorkflowArguments.IsWorkflow(typeof(T));
         recorder._methods = recorder._contract.Methods.Where(method => !method.IsStream)
             .ToFrozenDictionary(method => method.Info, method => (method, CreateCompletedTask(method.Info.ReturnType)));
         return recorder;
@@ -104,7 +120,7 @@ internal class CallRecorder : DispatchProxy
             throw CreateException($"{missing.Name} of {method.Info.Name} is null", $"Pass a value of type {TypeNames.Of(missing.Type)}");
         }
 
-        _recorded = new(method.Name, method.Arguments.Write(default, args!)) { Source = (method, args!) };
+        _recorded = new(method.Name, method.Arguments.Write(default, args!)) { Source = (method, args!), IsForWorkflow = _isWorkflow };
         return called.Returned;
     }
 

@@ -87,6 +87,9 @@ public abstract class MeshCall
     /// <summary>The method's name and its former names.</summary>
     internal ImmutableArray<string> MethodNames => _method?.Names ?? [];
 
+    /// <summary>Whether the call is a message from outside a key, for which no node has evaluated <c>[Authorize]</c>.</summary>
+    internal virtual bool NeedsAuthorization => false;
+
     private protected object?[] ArgumentsByPosition { get; }
 
     private protected abstract FilterChain Filters { get; }

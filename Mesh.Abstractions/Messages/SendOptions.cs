@@ -5,7 +5,7 @@ public readonly record struct SendOptions
 {
     /// <summary>
     /// An ID of 1 to 1,024 characters that makes the send idempotent, such as the message ID of a broker. If the value is null, each send
-    /// stores its messages.
+    /// stores its messages, unless a message to a stateless service is retried and repeats the send.
     /// </summary>
     /// <remarks>
     /// A key that has received messages under this ID within <c>mesh.state.inbox-retention</c> (seven days by default) receives no further

@@ -41,6 +41,9 @@ public readonly record struct Request(string Service, string? Key, ReadOnlyMemor
     /// <summary>Whether the request is a message whose sender waits for an answer. Only workflows send such messages.</summary>
     internal bool AwaitsAnswer { get; init; }
 
+    /// <summary>Whether the request is a message from outside a key, for which no node has evaluated <c>[Authorize]</c>.</summary>
+    internal bool NeedsAuthorization { get; init; }
+
     /// <summary>The request context; null for none.</summary>
     internal RequestContext? Context => Metadata?.Context;
 

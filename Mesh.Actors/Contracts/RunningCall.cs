@@ -40,6 +40,9 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
     /// <summary>Whether the service adds nothing to the key's commit, so that its code owns its transactions.</summary>
     public bool IsStateless { get; set; }
 
+    /// <summary>Names the sends of the message that a stateless service is running; null in any other call.</summary>
+    public CallingRequest? Message { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Passes a chain on to the requests of the current code, which is not a key's method.</summary>
     public static void Inherit(CallChain caller) =>
         Flow.Value = new(caller.Service, caller.Key, caller) { _isInherited = true, _hasOwnLink = true };

@@ -32,10 +32,11 @@ internal static class SendHosting
         services.AddSingleton(provider =>
         {
             var pipeline = provider.GetRequiredService<CallPipeline>();
+            var store = provider.GetRequiredService<SenderStore>();
             return new ExternalMessages(
-                provider.GetRequiredService<SenderStore>(),
+                store,
                 getSettings(provider) with { ContextTypes = pipeline.ContextTypes },
-                new(pipeline, authorization, classes),
+                new(pipeline, authorization, classes, isNode: store is NodeSenderStore),
                 getClock(provider));
         });
         services.AddSingleton(provider => new MeshOutbox(provider.GetRequiredService<ExternalMessages>(), getClock(provider)));

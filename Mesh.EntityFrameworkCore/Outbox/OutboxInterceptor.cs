@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Runtime.ExceptionServices;
 using System.Transactions;
+using Mesh.Capabilities;
 using Mesh.EntityFrameworkCore.Tables;
 using Mesh.MailDelivery;
 using Mesh.Persistence;
@@ -33,7 +34,7 @@ internal sealed class OutboxInterceptor
         outbox.ThrowIfUnsupported();
         _outbox = outbox;
         _isInKey = MeshExecutionStrategy.Find(context)?.Session is not null;
-        _tracked.OnDiscarded ??= message => _outbox.Messages.GetLog(message).MessageRolledBack(message.Method, message.To.Service);
+        _tracked.OnDiscarded ??= message => _outbox.Messages.GetLog(message).MessageRolledBack(GetMethod(message), message.To.Service);
         if (context.Model.FindEntityType(OutboxModel.EntityName) is null)
         {
             throw new InvalidOperationException(
@@ -164,7 +165,7 @@ internal sealed class OutboxInterceptor
     {
         if (!_isInKey && _tracked.Unseen is [.., { Message: var last }] unseen)
         {
-            _outbox.Messages.GetLog(last).MessagesNotSaved(unseen.Count, last.Method, last.To.Service);
+            _outbox.Messages.GetLog(last).MessagesNotSaved(unseen.Count, GetMethod(last), last.To.Service);
         }
 
         _tracked.Clear();
@@ -196,6 +197,8 @@ internal sealed class OutboxInterceptor
         return sender;
     }
 
+    private static string GetMethod(OutgoingMessage message) => StoredCall.GetMethod(message.Method);
+
     private static bool IsPending(TrackedMessage message) => message.Row.State == EntityState.Added;
 
     private void Add(DbContext context, DbContextId lease, PendingMessage pending)
@@ -214,7 +217,7 @@ internal sealed class OutboxInterceptor
     {
         if (_isSaveUnfinished && _tracked.All.SkipLast(1).Any(IsPending))
         {
-            _outbox.Messages.GetLog(message).SentAfterFailedSave(message.Method, message.To.Service);
+            _outbox.Messages.GetLog(message).SentAfterFailedSave(GetMethod(message), message.To.Service);
         }
 
         _isSaveUnfinished = false;
@@ -223,7 +226,7 @@ internal sealed class OutboxInterceptor
             _hasCheckedKeys = true;
             if (UnsetIds.FindEntity(context) is { } entity)
             {
-                _outbox.Messages.GetLog(message).KeyNotGenerated(message.Method, message.To.Service, entity);
+                _outbox.Messages.GetLog(message).KeyNotGenerated(GetMethod(message), message.To.Service, entity);
             }
         }
     }

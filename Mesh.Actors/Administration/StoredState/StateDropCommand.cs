@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Mesh.Capabilities;
 using Mesh.Inspection;
 using Mesh.Primitives;
 using Mesh.Storage;
@@ -85,7 +86,8 @@ internal static class StateDropCommand
             throw new CommandFailedException($"There is no parked message {number}.");
         }
 
-        Confirm(context, $"{message.Message.Method} {StoredJson.OneLine(message.Message.Body)}, to {message.Key}");
+        var call = StoredCall.Parse(message.Message.Method, message.Message.Body) ?? new(message.Message.Method, message.Message.Body);
+        Confirm(context, $"{call.Method} {StoredJson.OneLine(call.Arguments)}, to {message.Key}");
         return await context.AskStoreAsync(store => store.Parked.DropAsync([number])) > 0
             ? new(MessageOutput.DocumentOf(message), [Output.LineOf($"Message {number} to {message.Key} was deleted.")])
             : throw new CommandFailedException($"Message {number} was not deleted, because it is no longer parked.");

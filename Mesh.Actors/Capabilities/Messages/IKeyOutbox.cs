@@ -19,6 +19,9 @@ internal interface IKeyOutbox
     /// <summary>Null unless the running method handles a message whose sender awaits an answer.</summary>
     DeferredAnswer? RunningAnswer => null;
 
+    /// <summary>On a topic key, the checks that the running event has passed; null unless the event comes from outside a key.</summary>
+    PassedChecks? RunningChecks => null;
+
     /// <summary>Sends messages, in their order.</summary>
     void Send(IEnumerable<OutgoingMessage> messages);
 }

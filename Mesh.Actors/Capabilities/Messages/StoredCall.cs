@@ -12,7 +12,7 @@ namespace Mesh.Capabilities;
 /// <c>"$mesh":{"context":{…},"schedule":{…}}</c>. Release 1.2 keeps both unchanged, and finds no such method. It therefore never runs the
 /// call without its context, and never ends a schedule. Only the code that delivers stored calls reads this format, so a caller cannot
 /// forge a context with it. A message that asks for an answer also has the prefix <c>ask:</c> and the member <c>replyTo</c>, so it
-/// waits on any node that would not answer.
+/// waits on any node that would not answer. A message from outside a key has the member <c>checks</c>.
 /// </remarks>
 /// <param name="Method">The method's name.</param>
 /// <param name="Arguments">The arguments as a JSON object.</param>
@@ -34,6 +34,12 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
 
     /// <summary>Where the answer to a message goes; null if the sender expects none.</summary>
     public ReplyAddress? ReplyTo { get; init; }
+
+    /// <summary>
+    /// The checks that a message from outside a key has passed. Null for a key's own messages, which the key's node has checked, and for
+    /// those of earlier releases.
+    /// </summary>
+    public PassedChecks? Checks { get; init; }
 
     /// <summary>Returns each name under which a call of a method can be stored.</summary>
     public static string[] GetStoredNames(string method) => [method, Prefix + method, Prefix + AskPrefix + method];
@@ -67,6 +73,7 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
                 Context = context is null ? null : RequestContext.Parse(context),
                 Schedule = FindMember(members, "schedule"),
                 ReplyTo = asks && FindMember(members, "replyTo") is { } address ? ReplyAddress.Parse(address) : null,
+                Checks = members.TryGetProperty("checks", out var checks) ? PassedChecks.Parse(checks) : null,
             };
             return (context is not null && call.Context is null) || (asks && call.ReplyTo is null) ? null : call;
         }
@@ -79,7 +86,7 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
     /// <summary>Returns the method name and the arguments as they are stored.</summary>
     public (string Method, byte[] Arguments) ToStored()
     {
-        if (Context is null && Schedule is null && ReplyTo is null)
+        if (Context is null && Schedule is null && ReplyTo is null && Checks is null)
         {
             return (Method, Arguments);
         }
@@ -90,6 +97,7 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
         WriteMember("\"context\":"u8, Context is null ? default : Context.Json);
         WriteMember("\"schedule\":"u8, Schedule);
         WriteMember("\"replyTo\":"u8, ReplyTo?.ToJson());
+        WriteMember("\"checks\":"u8, Checks?.ToJson());
         stored.Write(Arguments.Length > "{}".Length ? "},"u8 : "}"u8);
         stored.Write(Arguments.AsSpan(1));
         return (Prefix + (ReplyTo is null ? "" : AskPrefix) + Method, stored.WrittenSpan.ToArray());

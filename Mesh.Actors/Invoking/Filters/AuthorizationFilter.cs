@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Claims;
+using Mesh.Contracts;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.Extensions.DependencyInjection;
@@ -41,11 +42,15 @@ internal sealed class AuthorizationFilter(
 
     private bool IsExempt(MeshCall call) => (call.IsOperator && options.AllowOperators) || call.Kind switch
     {
-        MeshCallKind.Message =>
-            !(call is SendCall || (call.IsWorkflowCall && options.CheckWorkflowCalls) || DeliveryCheck.IsRequested(call)),
+        MeshCallKind.Message => !IsCheckedMessage(call),
         MeshCallKind.Reminder or MeshCallKind.Event or MeshCallKind.Timer => true,
         _ => false,
     };
+
+    private bool IsCheckedMessage(MeshCall call) => call is SendCall
+        || (call.IsWorkflowCall && options.CheckWorkflowCalls)
+        || (call.NeedsAuthorization && options.ChecksSend(AmbientContext.Current))
+        || DeliveryCheck.IsRequested(call);
 
     private async ValueTask AuthorizeAsync(MeshCall call, MeshCallDelegate next)
     {

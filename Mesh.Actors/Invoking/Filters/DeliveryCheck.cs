@@ -7,7 +7,8 @@ namespace Mesh.Invoking;
 /// <summary>Marks a message whose sender could not evaluate <c>[Authorize]</c>, because its process lacks the receiver's class.</summary>
 /// <remarks>
 /// A stored format. The value does not identify the caller, so nodes that do not know it pass it on. It names the message's receiver and
-/// method, because the messages that the receiver sends inherit the context.
+/// method, because the messages that the receiver sends inherit the context. Earlier releases check a message on delivery only if it has
+/// this value.
 /// </remarks>
 internal static class DeliveryCheck
 {

@@ -1,3 +1,5 @@
+using Mesh.Contracts;
+
 namespace Mesh;
 
 /// <summary>The settings of <c>AddAuthorization</c>.</summary>
@@ -23,4 +25,8 @@ public sealed class MeshAuthorizationOptions
     /// checks only the policy's requirements, and logs a warning. Set it to true in new applications.
     /// </summary>
     public bool RequireKnownScheme { get; set; }
+
+    /// <summary>Returns whether <c>[Authorize]</c> applies to a message from outside a key that has a given context.</summary>
+    internal bool ChecksSend(RequestContext? context) =>
+        CheckSendsWithoutUser || context?.Find(MeshUser.ContextName) is not null || AnonymousContext.IsIn(context);
 }

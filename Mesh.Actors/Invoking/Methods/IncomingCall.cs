@@ -34,6 +34,8 @@ internal sealed class IncomingCall : MeshCall
     /// <summary>The key, unless the call already has <see cref="Changes"/>. A call that the filters refuse does not touch the key.</summary>
     public CallTarget Target { get; init; }
 
+    internal override bool NeedsAuthorization => _request.NeedsAuthorization;
+
     /// <summary>Null without state, or if the filters have not continued the call.</summary>
     public CallChanges? Changes { get; set; }
 

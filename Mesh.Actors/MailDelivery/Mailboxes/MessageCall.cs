@@ -38,7 +38,14 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         changes.IsRunningOneWayMessage = stored.ReplyTo is null;
         var call = new BackgroundCall(RequestKind.Message, BackgroundCallIds.CreateForMessage(context.Store, message), stored);
         var answer = changes.RunningAnswer = stored.ReplyTo is { } replyTo ? new(replyTo) : null;
-        var failure = await turn.CallAsync(context.Service, changes, call, context.Settings.MaxPayloadBytes).ConfigureAwait(false);
+        var outbox = ((IKeyOutbox)changes).Settings;
+        var statelessCall = context.Service.Class is { IsStateless: true } ? RunningCall.Own : null;
+        statelessCall?.Message = new(key.Service, key.Key, mayHaveRun: true, call.Id, run: 0);
+        changes.RunningChecks = key.Service == TopicKey.Service ? stored.Checks?.WithFilters(outbox.GetSendFilters()) : null;
+        var failure = DeliveryFilters.Run(outbox, key, context.Service.Class?.Contract, stored)
+            ?? await turn.CallAsync(context.Service, changes, call, context.Settings.MaxPayloadBytes).ConfigureAwait(false);
+        statelessCall?.Message = null;
+        changes.RunningChecks = null;
         changes.IsRunningOneWayMessage = false;
         changes.RunningAnswer = null;
         context.IsRunningMethod = false;

@@ -73,6 +73,7 @@ internal sealed class RunningTurn(
                 MayHaveRun = true,
                 IsStored = true,
                 AwaitsAnswer = call.Stored.ReplyTo is not null,
+                NeedsAuthorization = call.Stored.Checks is { HasAuthorization: false },
             };
             var reply = await service.HandleAsync(request, changes, linked.Token).ConfigureAwait(false);
             LastReply = reply;

@@ -13,7 +13,11 @@ namespace Mesh.MailDelivery;
 /// <summary>A message that has been recorded for the inbox or an outbox.</summary>
 /// <param name="Message">The message.</param>
 /// <param name="Check">The authorization that must pass before the message is stored; null for none.</param>
-internal readonly record struct PendingMessage(OutgoingMessage Message, SendCall? Check);
+internal readonly record struct PendingMessage(OutgoingMessage Message, SendCall? Check)
+{
+    /// <summary>The call, without the trace and the checks that <see cref="Message"/> also has.</summary>
+    public StoredCall Call { get; init; }
+}
 
 /// <summary>What the inbox and the outbox share: recording messages, and admitting them before they are stored. Thread-safe.</summary>
 /// <param name="store">The store.</param>
@@ -110,10 +114,8 @@ internal sealed class ExternalMessages(SenderStore store, OutboxSettings setting
         public void Add(DurableKey to, StoredCall call, RecordedCall? source)
         {
             store.CheckReceiver(to.Service);
-            var (context, check) = source is null || authorization is null
-                ? (call.Context, null)
-                : authorization.Prepare(to, source, call.Context);
-            add(new(MessageTrace.AddCurrent([(call with { Context = context }).ToMessage(to)]).Single(), check));
+            var (stored, check) = authorization?.Prepare(to, call, source) ?? (call, null);
+            add(new(MessageTrace.AddCurrent([stored.ToMessage(to)]).Single(), check) { Call = call });
         }
     }
 

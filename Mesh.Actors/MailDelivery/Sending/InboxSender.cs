@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Transactions;
 using Mesh.Contracts;
 using Mesh.Persistence;
@@ -39,8 +41,8 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
             return;
         }
 
+        var items = CreateItems(recorded, options.MessageId);
         var open = await external.Store.GetAsync(cancellationToken).ConfigureAwait(false);
-        var items = CreateItems(messages, options.MessageId);
         SendResult? result = null;
         try
         {
@@ -106,12 +108,39 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
             Reason.StoreUnavailable)
         : SenderStore.Rejected(Reason.StoreUnavailable, $"{result.Detail}.");
 
-    private InboxItem[] CreateItems(OutgoingMessage[] messages, string? messageId) =>
+    /// <summary>
+    /// Returns the ID of a send that a running message makes to one receiver; null in any other code. Like a nested call, the send has the
+    /// same ID in each attempt if it has the same content. An ID without the content would drop a different message of a later attempt.
+    /// </summary>
+    private static string? DeriveMessageId(IGrouping<DurableKey, PendingMessage> receiver)
+    {
+        if (RunningCall.Own?.Message is not { } running)
+        {
+            return null;
+        }
+
+        using var content = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        foreach (var call in receiver.Select(pending => pending.Call))
+        {
+            content.AppendData(Encoding.UTF8.GetBytes($"\0{call.Method}\0{call.Context?.Identity ?? Guid.Empty:N}"));
+            content.AppendData(call.Arguments);
+        }
+
+        return ParsedRequestId.Parse(running.NextId(receiver.Key.Service, receiver.Key.Key, content.GetHashAndReset())).CallName;
+    }
+
+    private InboxItem[] CreateItems(List<PendingMessage> recorded, string? messageId) =>
     [
-        .. messages.GroupBy(message => message.To).Select(receiver => messageId is null
-            ? new InboxItem(Guid.NewGuid(), RandomIdRetention, [.. receiver])
-            : new InboxItem(InboxItem.CreateId(receiver.Key, messageId), retention, [.. receiver])),
+        .. recorded.GroupBy(pending => pending.Message.To).Select(receiver => CreateItem(receiver, messageId ?? DeriveMessageId(receiver))),
     ];
+
+    private InboxItem CreateItem(IGrouping<DurableKey, PendingMessage> receiver, string? messageId)
+    {
+        OutgoingMessage[] messages = [.. receiver.Select(pending => pending.Message)];
+        return messageId is null
+            ? new(Guid.NewGuid(), RandomIdRetention, messages)
+            : new(InboxItem.CreateId(receiver.Key, messageId), retention, messages);
+    }
 
     private void Count(InboxItem[] items, SendResult? result)
     {

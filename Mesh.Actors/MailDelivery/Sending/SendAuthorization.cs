@@ -1,30 +1,40 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Mesh.Capabilities;
-using Mesh.Contracts;
 using Mesh.Invoking;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
 namespace Mesh.MailDelivery;
 
-/// <summary>Gives a message from outside a key the decision of <c>[Authorize]</c> that the same call would get. Thread-safe.</summary>
+/// <summary>
+/// Gives a message from outside a key the decision of <c>[Authorize]</c> that the same call would get, and records which checks are left
+/// to the node that delivers it. Thread-safe.
+/// </summary>
 /// <param name="pipeline">Provides the authorization filter.</param>
 /// <param name="options">The settings of <c>AddAuthorization</c>.</param>
 /// <param name="classes">The services that this process knows.</param>
-internal sealed class SendAuthorization(CallPipeline pipeline, MeshAuthorizationOptions options, IReadOnlyList<ServiceClass> classes)
+/// <param name="isNode">Whether this process is a node. The checks of any other process do not replace those of the nodes.</param>
+internal sealed class SendAuthorization(
+    CallPipeline pipeline, MeshAuthorizationOptions options, IReadOnlyList<ServiceClass> classes, bool isNode)
 {
     private readonly Dictionary<string, ServiceClass> _classes = classes.ToDictionary(service => service.Contract.Name);
     private readonly ConcurrentDictionary<(string Service, string Method), ImmutableArray<object>?> _attributes = new();
 
     private FilterChain Filter => field ??= pipeline.Incoming!.Select<AuthorizationFilter>();
 
-    /// <summary>Returns the context to store with a message, and the check that must pass first, if there is one.</summary>
-    public (RequestContext? Context, SendCall? Check) Prepare(DurableKey to, RecordedCall call, RequestContext? context)
+    private PassedChecks Filtered => field ??= isNode ? PassedChecks.None.WithFilters(pipeline.GetSendFilters()) : PassedChecks.None;
+
+    /// <summary>Returns the call to store, and the check that must pass first, if there is one.</summary>
+    /// <param name="to">The receiver.</param>
+    /// <param name="stored">The call, which has passed the send filters.</param>
+    /// <param name="call">The call as the application has made it; null for an event.</param>
+    public (StoredCall Call, SendCall? Check) Prepare(DurableKey to, StoredCall stored, RecordedCall? call)
     {
-        if (context?.Find(MeshUser.ContextName) is null && !AnonymousContext.IsIn(context) && !options.CheckSendsWithoutUser)
+        var context = stored.Context;
+        if (call is null || !options.ChecksSend(context))
         {
-            return (context, null);
+            return (stored with { Checks = Filtered }, null);
         }
 
         var classAttributes = _classes.ContainsKey(to.Service) ? _attributes.GetOrAdd((to.Service, call.Method), FindAttributes) : null;
@@ -34,7 +44,12 @@ internal sealed class SendAuthorization(CallPipeline pipeline, MeshAuthorization
         var check = isRequired && pipeline.Authorizes
             ? new SendCall(Filter, to.Service, to.Key, call.Source, attributes, context) { IsCheckedOnDelivery = isCheckedOnDelivery }
             : null;
-        return (isCheckedOnDelivery ? DeliveryCheck.AddTo(context, to.Service, to.Key, call.Method) : context, check);
+        var prepared = stored with
+        {
+            Context = isCheckedOnDelivery ? DeliveryCheck.AddTo(context, to.Service, to.Key, call.Method) : context,
+            Checks = isNode && check is not null && !isCheckedOnDelivery ? Filtered.WithAuthorization() : Filtered,
+        };
+        return (prepared, check);
     }
 
     private ImmutableArray<object>? FindAttributes((string Service, string Method) target)

@@ -142,6 +142,7 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, No
         var topicState = (IState<TopicState>)access;
         var before = topicState.Value;
         var (sent, published) = (new List<OutgoingMessage>(), new List<LiveEvent>());
+        var origin = new EventOrigin(context, ((IKeyOutbox)state).RunningChecks);
         TopicState? after = null;
         foreach (var (method, message) in calls)
         {
@@ -151,7 +152,7 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, No
                 continue; // the page's subscribers belong to another generation of the topic key
             }
 
-            after = ApplyMessage(key, method, message, PrepareState(key, current, message), context, sent);
+            after = ApplyMessage(key, method, message, PrepareState(key, current, message), origin, sent);
             if (after is null)
             {
                 return Malformed;
@@ -197,16 +198,16 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, No
 
     /// <summary>Applies a message, and adds the messages that it causes. Returns null if the message is invalid for this key.</summary>
     private TopicState? ApplyMessage(
-        in TopicKey key, string method, in TopicMessage message, TopicState state, RequestContext? context, List<OutgoingMessage> sent)
+        in TopicKey key, string method, in TopicMessage message, TopicState state, EventOrigin origin, List<OutgoingMessage> sent)
     {
         switch (method, message)
         {
             case (TopicMessage.Publish, { Value.IsEmpty: false }) when key.Page.Length == 0:
                 state = state with { Number = state.Number + 1 };
-                FanOut(key, state, message with { Key = key.Key, Number = state.Number, Since = state.Since }, context, sent);
+                FanOut(key, state, message with { Key = key.Key, Number = state.Number, Since = state.Since }, origin, sent);
                 return state;
             case (TopicMessage.Forward, { Value.IsEmpty: false }) when key.Page.Length > 0:
-                FanOut(key, state, message, context, sent);
+                FanOut(key, state, message, origin, sent);
                 return state;
             case (TopicMessage.Subscribe or TopicMessage.Unsubscribe, { Service: { } service, Key: { } subscriber })
                 when NameRules.IsService(service)
@@ -230,7 +231,7 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, No
         }
     }
 
-    private void FanOut(TopicKey key, TopicState state, in TopicMessage message, RequestContext? context, List<OutgoingMessage> sent)
+    private void FanOut(TopicKey key, TopicState state, in TopicMessage message, EventOrigin origin, List<OutgoingMessage> sent)
     {
         var byContract = topics.Subscribers.GetReceivers(key.Topic, key.Key);
         if (!state.HasSubscribers() && byContract.Length == 0)
@@ -246,7 +247,7 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, No
             .GroupBy(subscriber => subscriber.Service)
             .Where(service => ReceivesEvents(key.Topic, service.Key))
             .SelectMany(service => service);
-        var call = new StoredCall(EventMethod.NameOf(key.Topic), message.ToJson()) { Context = context };
+        var call = new StoredCall(EventMethod.NameOf(key.Topic), message.ToJson()) { Context = origin.Context, Checks = origin.Checks };
         var (method, body) = call.ToStored();
         sent.AddRange(receivers.Select(subscriber => new OutgoingMessage(subscriber, method, body)));
         sent.AddRange(state.NextPages().Select(digit => (call with { Method = TopicMessage.Forward }).ToMessage(key.Next(digit).ToDurable())));
@@ -296,4 +297,7 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, No
                 + "maximum. Retry later, or add nodes.")
             : Reply.With(page.ToBytes(outbox.MaxPayloadBytes));
     }
+
+    /// <summary>What an event passes on to its subscribers, whose nodes may have further send filters.</summary>
+    private readonly record struct EventOrigin(RequestContext? Context, PassedChecks? Checks);
 }

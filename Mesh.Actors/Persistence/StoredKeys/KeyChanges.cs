@@ -75,6 +75,9 @@ internal sealed class KeyChanges<T>(
     /// <inheritdoc/>
     public DeferredAnswer? RunningAnswer { get; set; }
 
+    /// <inheritdoc/>
+    public PassedChecks? RunningChecks { get; set; }
+
     /// <summary>Returns <see cref="Sent"/>, and the messages that the method has inserted in its own transaction.</summary>
     public IReadOnlyList<OutgoingMessage> GetOutgoing() => HasParticipants ? [.. Participants!.GetMessages(this), .. Sent] : Sent;
 

@@ -86,6 +86,44 @@ public sealed class StatelessReceiverTests
         Assert.DoesNotContain(_log, line => line.Contains("no effect", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("2|2|2", "2")]
+    [InlineData("2 2|2 2|2 2", "2 2")] // equal sends of one attempt are different messages
+    [InlineData("2|3|3 2 4", "2 3 4")] // a later attempt can send something else
+    public async Task SendAsync_InAMessageThatIsRetried_SendsEachMessageOnce(string sendsOfAttempts, string expected)
+    {
+        await using var cluster = await StartAsync(1, _ => { });
+        var mesh = cluster.Nodes[0].Services.GetRequiredService<IMesh>(); // a singleton would have this object
+        var attempts = new Queue<string>();
+        _handle = async number =>
+        {
+            if (number == 1)
+            {
+                foreach (var sent in attempts.Dequeue().Split(' ').Select(int.Parse))
+                {
+                    await mesh.SendAsync(messages => Write(messages, ["b"], [sent]));
+                }
+
+                Assert.Empty(attempts); // fails each attempt but the last
+            }
+        };
+
+        for (var message = 0; message < 2; message++)
+        {
+            attempts = new(sendsOfAttempts.Split('|'));
+            await SendAsync(cluster, ["a"], 1);
+            await cluster.Settle();
+            for (var retry = 0; retry < 2; retry++)
+            {
+                _clock.Advance(TimeSpan.FromMinutes(1));
+                await cluster.WaitUntilIdleAsync();
+            }
+        }
+
+        Assert.Equal($"{expected} {expected}", string.Join(' ', GetReceived("b")));
+        Assert.Empty(cluster.Database.Tables.AllMail);
+    }
+
     [Fact]
     public async Task Publish_ThroughABaseType_ReachesTheTopicOfTheValuesOwnType()
     {

@@ -37,6 +37,9 @@ internal static class GatewayEndpoints
         services.AddSingleton(provider => new ConnectionLimits(gateway, provider));
         services.AddSingleton<IRefusingPort>(provider => provider.GetRequiredService<ConnectionLimits>());
         services.AddMeshAccess(gateway);
+
+        // An open gateway skips the authorization middleware. ASP.NET Core 11 would then fail each route that has a policy.
+        services.Configure<RouteOptions>(routes => routes.SuppressCheckForUnhandledSecurityMetadata = true);
         services.TryAddSingleton<EventStreams>();
         services.AddMeshForwarding();
         services.AddMeshMetrics();

@@ -18,7 +18,10 @@ namespace Mesh.Hosting;
 /// </remarks>
 internal sealed class TestDatabase(TestOverrides test)
 {
-    private const string Remedy = "Set the connection string in the factory, with builder.UseSetting(\"ConnectionStrings:NAME\", value)";
+    private const string Remedy = "Set a connection string for tests only in the factory, with "
+        + "builder.UseSetting(\"ConnectionStrings:NAME\", value)";
+
+    private const string DirectoryKey = "Mesh:State:Directory";
 
     private static readonly string[] OwnKeys = ["Mesh:Cluster:Postgres", "Mesh:State:Postgres"];
 
@@ -45,10 +48,10 @@ internal sealed class TestDatabase(TestOverrides test)
             return _doubt is null ? null : $"{_doubt}. {Remedy}";
         }
 
-        return IsInMemoryOrNamed(store, test.Values)
+        return IsInMemoryOrNamed(store, test.Values) && !(store is SqliteStoreProvider sqlite && IsOfApplication(sqlite.Directory))
             ? null
-            : $"the test has not chosen the store in {store!.DisplayName}. Set the directory in the factory, with "
-                + "builder.UseSetting(\"Mesh:State:Directory\", value)";
+            : $"the test has not chosen the store in {store!.DisplayName}. Set a directory for tests only in the factory, with "
+                + $"builder.UseSetting(\"{DirectoryKey}\", value)";
     }
 
     /// <summary>Returns the database that the node opens. The node stays on its database if an override is ambiguous.</summary>
@@ -65,16 +68,11 @@ internal sealed class TestDatabase(TestOverrides test)
             log.TestDatabaseChosen(Describe(moved)!);
         }
 
-        var chosen = test.Values.Select(Describe).Concat(replacements.Select(Describe)).ToHashSet();
-        var (database, others) = (Describe(target), registered.Select(other => Describe(other.Target)).OfType<string>());
-        var doubted = others.Prepend(database ?? "an unknown database").FirstOrDefault(name => !chosen.Contains(name));
-        _doubt = doubted is null ? null
-            : doubted != database ? $"a DbContext or data source uses {doubted}, which the test has not chosen"
-            : FindDevelopmentFile(final, database) is { } file ? $"its connection string comes from {file}"
-            : $"no setting of the test names {database}. Code, files and variables such as MESH_CLUSTER_POSTGRES do not count";
-        if (_doubt is not null && !IsMissing(target))
+        var doubt = FindDoubt(StoreAddress.Parse(target), registered, replacements);
+        _doubt = doubt?.Why;
+        if (doubt is var (doubted, why) && !IsMissing(target))
         {
-            log.TestDatabaseNotOverridden(doubted!, _doubt, Remedy);
+            log.TestDatabaseNotOverridden(doubted, why, Remedy);
         }
 
         return target;
@@ -82,28 +80,15 @@ internal sealed class TestDatabase(TestOverrides test)
 
     private static bool IsMissing(PostgresTarget target) => target.ConnectionString == PostgresRegistration.MissingPlaceholder;
 
-    private static string? Describe(PostgresTarget target) =>
-        Describe(target.Access.DataSource?.ConnectionString ?? target.ConnectionString);
+    /// <summary>Names the database of a target, without its role and schema.</summary>
+    private static string? Describe(PostgresTarget target) => StoreAddress.Parse(target)?.Database;
 
-    /// <summary>Names a database without its password. Returns null for any text that is not an Npgsql connection string.</summary>
-    private static string? Describe(string? connectionString)
-    {
-        if (connectionString?.Contains('=', StringComparison.Ordinal) != true)
-        {
-            return null;
-        }
+    private static string? Describe(string? connectionString) => StoreAddress.Parse(connectionString)?.Database;
 
-        try
-        {
-            var settings = new NpgsqlConnectionStringBuilder(connectionString);
-            var name = settings.Database ?? settings.Username;
-            return string.IsNullOrEmpty(settings.Host) ? null : $"{name} at {settings.Host}:{settings.Port}";
-        }
-        catch (Exception exception) when (exception is ArgumentException or FormatException or OverflowException)
-        {
-            return null;
-        }
-    }
+    private static IEnumerable<StoreAddress> ParseAll(IEnumerable<string> values) =>
+        values.Select(StoreAddress.Parse).OfType<StoreAddress>();
+
+    private static string NormalizePath(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
     /// <summary>Keeps the settings that the application's code has added to a configured string, such as a search path.</summary>
     private static string KeepAdditions(string used, string? original, string replacement)
@@ -122,6 +107,39 @@ internal sealed class TestDatabase(TestOverrides test)
         }
 
         return result.ConnectionString;
+    }
+
+    /// <summary>Whether the application's settings name a directory, whatever equal value the test has supplied.</summary>
+    private bool IsOfApplication(string directory) =>
+        (test.IsLeftToApplication(DirectoryKey) && _original.GetValueOrDefault(DirectoryKey) == directory)
+        || test.ApplicationValues.Any(setting => setting.File is not null && NormalizePath(setting.Value) == NormalizePath(directory));
+
+    /// <summary>Returns the first database that may be the developer's, and why; null if the test has named every database.</summary>
+    private (string Database, string Why)? FindDoubt(StoreAddress? store, RegisteredDatabase[] registered, PostgresTarget[] replacements)
+    {
+        if (store is null)
+        {
+            return ("an unknown database", "its connection string names no host");
+        }
+
+        var application = test.ApplicationValues.ToArray();
+        var development = Array.FindAll(application, setting => setting.File is not null);
+        var named = new NamedStores(
+            ParseAll(test.Values).Concat(replacements.Select(StoreAddress.Parse).OfType<StoreAddress>()),
+            ParseAll(development.Select(setting => setting.Value)),
+            ParseAll(application.Select(setting => setting.Value)));
+        if (!named.HasStore(store))
+        {
+            var file = Array.Find(development, setting => StoreAddress.Parse(setting.Value)?.Includes(store) == true).File;
+            return ($"{store}", file is not null
+                ? $"its connection string is in the application's {file}"
+                : $"no setting of the test names {store}. Code, files and variables such as MESH_CLUSTER_POSTGRES do not count");
+        }
+
+        var contexts = registered.Select(other => StoreAddress.Parse(other.Target)).OfType<StoreAddress>();
+        return contexts.FirstOrDefault(context => !named.HasTables(context)) is { } unnamed
+            ? ($"{unnamed}", $"a DbContext or data source uses {unnamed}, which the test has not chosen")
+            : null;
     }
 
     /// <summary>Returns the development file that names a database; null if no such file does, or if another source does too.</summary>

@@ -24,6 +24,16 @@ internal sealed class TestOverrides(IConfiguration configuration, IServiceCollec
         .Where(setting => !string.IsNullOrWhiteSpace(setting.Value) && HasSupplied(setting.Key))
         .Select(setting => setting.Value!);
 
+    /// <summary>The values in the application's own sources, including overridden values, each with its development file or null.</summary>
+    public IEnumerable<(string Value, string? File)> ApplicationValues =>
+        from setting in configuration.AsEnumerable()
+        where !IsAssigned(setting.Key)
+        from provider in Providers
+        where _applicationProviders?.Contains(provider) != false
+        let value = provider.TryGet(setting.Key, out var found) ? found : null
+        where !string.IsNullOrWhiteSpace(value)
+        select (value, GetDevelopmentFile(provider));
+
     private IEnumerable<IConfigurationProvider> Providers => (configuration as IConfigurationRoot)?.Providers ?? [];
 
     public static TestOverrides Watch(IHostApplicationBuilder builder)
@@ -50,9 +60,14 @@ internal sealed class TestOverrides(IConfiguration configuration, IServiceCollec
     public bool HasChanged(string key) => _applicationSettings is { } before && before.GetValueOrDefault(key) != configuration[key];
 
     /// <summary>Returns the development file that supplies a setting; null for any other source.</summary>
-    public string? FindDevelopmentFile(string key)
+    public string? FindDevelopmentFile(string key) => GetDevelopmentFile(FindProvider(key));
+
+    /// <summary>Whether a setting has a value that the test has not supplied.</summary>
+    public bool IsLeftToApplication(string key) => !string.IsNullOrEmpty(configuration[key]) && !IsAssigned(key) && !HasSupplied(key);
+
+    private static string? GetDevelopmentFile(IConfigurationProvider? provider)
     {
-        var file = Path.GetFileName((FindProvider(key) as FileConfigurationProvider)?.Source.Path);
+        var file = Path.GetFileName((provider as FileConfigurationProvider)?.Source.Path);
         return file is "appsettings.json" or "appsettings.Development.json" or "secrets.json" ? file : null;
     }
 
@@ -69,5 +84,8 @@ internal sealed class TestOverrides(IConfiguration configuration, IServiceCollec
     private bool IsArgument(string key) =>
         !HostKeys.Contains(key, StringComparer.OrdinalIgnoreCase)
         && Providers.OfType<CommandLineConfigurationProvider>().Any(line => line.TryGet(key, out var value) && value == configuration[key])
-        && !Providers.First().TryGet(key, out _); // an assignment in the application's code writes to every provider
+        && !IsAssigned(key);
+
+    /// <summary>Whether the application's code has assigned a setting. An assignment writes to every provider.</summary>
+    private bool IsAssigned(string key) => Providers.FirstOrDefault()?.TryGet(key, out _) == true;
 }

@@ -97,6 +97,87 @@ public sealed class TestDatabaseTests : IDisposable
         Assert.Null(database.FindResetRefusal(new SqliteStoreProvider("test")));
     }
 
+    [Theory]
+    [InlineData("Search Path=mesh", "Search Path=tests")]
+    [InlineData("Search Path=mesh", "Pooling=false")]
+    [InlineData("Options=-c search_path=mesh", "Options=-c search_path=tests")]
+    [InlineData("Username=postgres.development", "Username=postgres.test")]
+    public void Choose_TestNamesAnotherSchemaOrRole_RefusesTheReset(string ofMesh, string ofTest)
+    {
+        var store = $"{Development};{ofMesh}";
+        AddFile("mesh", store);
+        _settings.AddCommandLine([$"--shop={Development};{ofTest}"]);
+
+        Assert.Equal((store, false), Choose(store));
+    }
+
+    [Theory]
+    [InlineData("Search Path=mesh", "Search Path=tests")]
+    [InlineData("Username=postgres.development", "Username=postgres.test")]
+    public void Choose_TestNamesItsOwnSchemaOrRole_AllowsOnlyThatStore(string ofDeveloper, string ofTest)
+    {
+        var (development, test) = ($"{Development};{ofDeveloper}", $"{Development};{ofTest}");
+        AddFile("mesh", development);
+        _settings.AddCommandLine([$"--mesh={test}"]);
+
+        Assert.Equal((test, true), Choose(test));
+        Assert.Equal((development, false), Choose(development));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(";Search Path=mesh")]
+    public void Choose_TestRepeatsTheApplicationsFile_RefusesTheReset(string addedByCode)
+    {
+        AddFile("shop", Development);
+        _settings.AddCommandLine([$"--shop={Development};Pooling=false"]); // UseConfiguration also arrives as arguments
+
+        Assert.Equal((Development + addedByCode, false), Choose(Development + addedByCode));
+    }
+
+    [Fact]
+    public void Choose_ContextStaysInTheDevelopersSchema_RefusesTheReset()
+    {
+        var test = $"{Development};Search Path=tests";
+        AddFile("shop", Development);
+        _services.AddDbContext<OfficeDb>(options => options.UseNpgsql(Development));
+        _settings.AddCommandLine([$"--mesh={test}"]);
+
+        Assert.Equal((test, false), Choose(test));
+    }
+
+    [Fact]
+    public void Choose_CodeCopiesTheTestsValueAndChangesAContextsRole_AllowsTheReset()
+    {
+        var test = $"{Test};Username=owner";
+        AddFile("shop", Development);
+        _settings.AddCommandLine([$"--shop={test}"]);
+        _settings["copy"] = test;
+        _services.AddDbContext<OfficeDb>(options => options.UseNpgsql($"{Test};Username=reader"));
+
+        Assert.Equal((test, true), Choose(test));
+    }
+
+    [Theory]
+    [InlineData("Mesh:State:Directory", "data")]
+    [InlineData("Mesh:State:Directory", "./data/")]
+    [InlineData("Uploads", "data")]
+    public void FindResetRefusal_TestRepeatsTheApplicationsDirectory_Refuses(string key, string directory)
+    {
+        AddFile("Mesh:State:Directory", "data");
+        _settings.AddCommandLine([$"--{key}={directory}"]);
+
+        Assert.NotNull(new TestDatabase(new(_settings, _services)).FindResetRefusal(new SqliteStoreProvider(directory)));
+    }
+
+    [Fact]
+    public void FindResetRefusal_AnotherSettingEqualsTheDirectoryOfAVariable_Refuses()
+    {
+        _settings.AddInMemoryCollection([new("Mesh:State:Directory", "data")]).AddCommandLine(["--Uploads=data"]);
+
+        Assert.NotNull(new TestDatabase(new(_settings, _services)).FindResetRefusal(new SqliteStoreProvider("data")));
+    }
+
     private void AddFile(string key, string value, string name = "appsettings.json")
     {
         var path = Path.Combine(_directory.FullName, name);

@@ -1,0 +1,28 @@
+namespace Mesh.Hosting;
+
+/// <summary>Decides which PostgreSQL stores a test has named. Pure.</summary>
+/// <remarks>A value that repeats a development file names nothing, because a test can pass the application's own file to its factory.</remarks>
+internal sealed class NamedStores
+{
+    private readonly HashSet<StoreAddress> _named;
+    private readonly HashSet<string> _databasesOfApplication;
+
+    /// <param name="test">The addresses that the test has supplied.</param>
+    /// <param name="development">The addresses in the application's development files, including the overridden addresses.</param>
+    /// <param name="application">The addresses in all of the application's settings, including the overridden addresses.</param>
+    public NamedStores(IEnumerable<StoreAddress> test, IEnumerable<StoreAddress> development, IEnumerable<StoreAddress> application)
+    {
+        _named = [.. test.Except(development)];
+        _databasesOfApplication = [.. application.Except(_named).Select(address => address.Database)];
+    }
+
+    /// <summary>Whether the test has named a store. In a database of the test alone, code may add the role or the schema.</summary>
+    public bool HasStore(StoreAddress store) =>
+        _named.Contains(store) || (HasDatabase(store) && _named.Any(named => named.Includes(store)));
+
+    /// <summary>Whether the test has named the tables of a context. In a database of the test alone, any role and schema will do.</summary>
+    public bool HasTables(StoreAddress context) => _named.Contains(context) || HasDatabase(context);
+
+    private bool HasDatabase(StoreAddress address) =>
+        !_databasesOfApplication.Contains(address.Database) && _named.Any(named => named.Database == address.Database);
+}

@@ -1,0 +1,42 @@
+using Mesh.Storage.Postgres;
+using Npgsql;
+
+namespace Mesh.Hosting;
+
+/// <summary>The parts of a PostgreSQL connection string that decide which tables it reaches. It has no password.</summary>
+/// <param name="Database">The name of the database, with its host and port.</param>
+/// <param name="Role">The user name. It selects the schema <c>$user</c>, and a pooler can choose the server by it.</param>
+/// <param name="SearchPath">The schemas; null for the role's default.</param>
+/// <param name="Options">The server options, which can also set the search path.</param>
+internal sealed record StoreAddress(string Database, string? Role, string? SearchPath, string? Options)
+{
+    public static StoreAddress? Parse(PostgresTarget target) =>
+        Parse(target.Access.DataSource?.ConnectionString ?? target.ConnectionString);
+
+    /// <summary>Returns null for any text that is not an Npgsql connection string.</summary>
+    public static StoreAddress? Parse(string? connectionString)
+    {
+        if (connectionString?.Contains('=', StringComparison.Ordinal) != true)
+        {
+            return null;
+        }
+
+        try
+        {
+            var settings = new NpgsqlConnectionStringBuilder(connectionString);
+            var database = $"{settings.Database ?? settings.Username} at {settings.Host}:{settings.Port}";
+            return string.IsNullOrEmpty(settings.Host) ? null : new(database, settings.Username, settings.SearchPath, settings.Options);
+        }
+        catch (Exception exception) when (exception is ArgumentException or FormatException or OverflowException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Whether another address is this address, with at most the parts added that this address omits.</summary>
+    public bool Includes(StoreAddress other) =>
+        other == new StoreAddress(Database, Role ?? other.Role, SearchPath ?? other.SearchPath, Options ?? other.Options);
+
+    public override string ToString() =>
+        Database + (Role is null ? "" : $", role {Role}") + (SearchPath is null ? "" : $", schema {SearchPath}");
+}

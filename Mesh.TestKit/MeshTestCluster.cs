@@ -278,7 +278,9 @@ public sealed class MeshTestCluster : IAsyncDisposable
     public Task WaitUntilIdleAsync() => IdleWait.RunAsync([.. _nodes.RunningWithClient.Select(node => node.Services)], _options.Timeout);
 
     /// <inheritdoc cref="MeshTestExtensions.ResetMeshAsync" path="/summary"/>
-    /// <param name="resetDatabase">Resets the application's tables while no work of Mesh runs. The function must not use Mesh.</param>
+    /// <param name="resetDatabase">
+    /// <inheritdoc cref="MeshTestExtensions.ResetMeshAsync" path="/param[@name='resetDatabase']/node()"/>
+    /// </param>
     /// <remarks>The reset does not restart nodes, repair the network or change the test's clock.</remarks>
     /// <exception cref="InvalidOperationException">No node is running, or the store does not belong to the test alone.</exception>
     /// <exception cref="TimeoutException">A method or a step has ignored its cancellation. The message names the service.</exception>
@@ -290,7 +292,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
         }
 
         return _nodes.UseTestStore
-            ? ClusterReset.RunAsync(_nodes.RunningWithClient.Select(node => node.Services), resetDatabase, _options.Timeout)
+            ? ClusterReset.RunAsync([.. _nodes.RunningWithClient.Select(node => node.Services)], resetDatabase, _options.Timeout)
             : throw new InvalidOperationException(
                 "Cannot reset Mesh in what may be a development database: the test has not chosen the store. In MeshTestOptions.Hocon, "
                 + "set mesh.cluster.postgres, mesh.state.postgres or mesh.state.directory, or remove all mesh.state settings.");

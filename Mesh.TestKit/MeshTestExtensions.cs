@@ -1,4 +1,5 @@
 using Mesh.Hosting;
+using Mesh.MailDelivery;
 using Mesh.Persistence;
 using Mesh.TestKit.Fixtures;
 using Microsoft.Extensions.DependencyInjection;
@@ -17,7 +18,8 @@ public static class MeshTestExtensions
     /// <param name="services">The factory's <c>Services</c>.</param>
     /// <param name="resetDatabase">
     /// Resets the application's tables while no work of Mesh runs. In PostgreSQL, the function may also empty Mesh's tables, or drop and
-    /// create the database. The function must not use Mesh.
+    /// create the database. The function must not call services or <c>SendAsync</c>. Mesh keeps the messages and events that the function
+    /// sends through the outbox, and delivers them before the reset completes.
     /// </param>
     /// <param name="timeout">The maximum real time. The default is 30 seconds.</param>
     /// <exception cref="InvalidOperationException">The node or its database does not belong to the test alone.</exception>
@@ -32,14 +34,11 @@ public static class MeshTestExtensions
         }
 
         var limit = timeout ?? DefaultTimeout;
-        if (resetDatabase is { } createDatabase && store is { IsOpen: false, DatabaseFoundMissing.IsCompleted: true })
+        if (resetDatabase is not null && store is { IsOpen: false, DatabaseFoundMissing.IsCompleted: true })
         {
-            await TestDeadline.RunAsync(
-                limit,
-                deadline => Task.Run(createDatabase).WaitAsync(deadline.Token),
-                _ => $"Failed to reset Mesh within {limit}: still waiting for the function resetDatabase, which must not use Mesh.")
-                .ConfigureAwait(false);
-            resetDatabase = null;
+            var function = new ResetFunction(resetDatabase);
+            await CreateDatabaseAsync(function, limit).ConfigureAwait(false);
+            resetDatabase = function.HasUsedOutbox ? resetDatabase : null;
         }
 
         if (!state.Readiness.IsReady || store.Sharing.Status.MustWait)
@@ -66,6 +65,23 @@ public static class MeshTestExtensions
     {
         GetTestDatabase(services, "wait until Mesh is idle");
         return IdleWait.RunAsync([services], timeout ?? DefaultTimeout);
+    }
+
+    /// <summary>Lets the test create a missing database. A function that sends must run again, when the node has opened its store.</summary>
+    private static async Task CreateDatabaseAsync(ResetFunction function, TimeSpan limit)
+    {
+        try
+        {
+            await TestDeadline.RunAsync(
+                limit,
+                deadline => function.RunAsync().WaitAsync(deadline.Token),
+                _ => $"Failed to reset Mesh within {limit}: still waiting for the function resetDatabase, which must not call services.")
+                .ConfigureAwait(false);
+        }
+        catch (MeshException exception) when (function.HasUsedOutbox && exception.Reason == Reason.StoreUnavailable)
+        {
+            // The node has not noticed the new database yet.
+        }
     }
 
     private static TestDatabase GetTestDatabase(IServiceProvider services, string operation)

@@ -1,3 +1,4 @@
+using Mesh.MailDelivery;
 using Mesh.Membership;
 using Mesh.Persistence;
 using Mesh.Storage;
@@ -14,14 +15,15 @@ internal static class ClusterReset
     /// <summary>A running node renews its row within this time.</summary>
     private static readonly TimeSpan MaxRowAge = NodeListing.QuietWriteInterval + SharingMonitor.NoticeTime;
 
-    public static Task RunAsync(IEnumerable<IServiceProvider> nodes, Func<Task>? resetDatabase, TimeSpan timeout) => TestDeadline.RunAsync(
+    public static Task RunAsync(IServiceProvider[] nodes, Func<Task>? resetDatabase, TimeSpan timeout) => TestDeadline.RunAsync(
         timeout,
-        deadline => RunAsync([.. nodes.Select(services => new NodeReset(services))], resetDatabase, deadline),
+        deadline => RunAsync(nodes, resetDatabase, deadline),
         awaited => $"Failed to reset Mesh within {timeout}: still waiting for {awaited}. A reset cancels running methods and steps, "
             + "and waits for their end. Pass their cancellation tokens on, or let them end before the reset.");
 
-    private static async Task RunAsync(NodeReset[] nodes, Func<Task>? resetDatabase, TestDeadline deadline)
+    private static async Task RunAsync(IServiceProvider[] services, Func<Task>? resetDatabase, TestDeadline deadline)
     {
+        var nodes = Array.ConvertAll(services, node => new NodeReset(node));
         var storing = Array.Find(nodes, node => node.Connection.IsOpen); // the nodes of a test share one store
         var store = storing?.Connection.Store;
         if (store?.Nodes is { } table)
@@ -29,6 +31,7 @@ internal static class ClusterReset
             await ThrowIfSharedAsync(table, storing!.Runtime.ClusterId?.ToString(), deadline).ConfigureAwait(false);
         }
 
+        var hasMessages = false;
         Suspend(nodes);
         try
         {
@@ -53,7 +56,15 @@ internal static class ClusterReset
             await deadline.WaitUntilNoneAsync(StopWorkAsync).ConfigureAwait(false);
 
             deadline.Awaited = "the store";
-            await (store?.ResetAsync(ResetDatabaseAsync, deadline.Token) ?? ResetDatabaseAsync()).ConfigureAwait(false);
+            if (store is null)
+            {
+                await ResetDatabaseAsync().ConfigureAwait(false);
+            }
+            else
+            {
+                hasMessages = await store.ResetAsync(ResetDatabaseAsync, deadline.Token).ConfigureAwait(false);
+            }
+
             await Task.WhenAll(nodes.Select(node => node.ForgetAsync())).WaitAsync(deadline.Token).ConfigureAwait(false);
         }
         finally
@@ -62,13 +73,21 @@ internal static class ClusterReset
         }
 
         Array.ForEach(nodes, node => node.RewindListeners());
+        if (hasMessages)
+        {
+            await deadline.WaitUntilNoneAsync(FindSeededWorkAsync).ConfigureAwait(false);
+        }
+
+        async Task<string[]> FindSeededWorkAsync() => Array.ConvertAll(
+            await IdleWait.FindWorkAsync(services, deadline.Token).ConfigureAwait(false),
+            work => $"{work} (after the messages that the function resetDatabase has sent)");
 
         Task<string[]> StopWorkAsync() => Task.FromResult(nodes.SelectMany(node => node.StopWork()).ToArray());
 
         async Task ResetDatabaseAsync()
         {
-            deadline.Awaited = "the function resetDatabase, which must not use Mesh";
-            await (resetDatabase is null ? Task.CompletedTask : Task.Run(resetDatabase))
+            deadline.Awaited = "the function resetDatabase, which must not call services";
+            await (resetDatabase is null ? Task.CompletedTask : new ResetFunction(resetDatabase).RunAsync())
                 .WaitAsync(deadline.Token).ConfigureAwait(false);
             deadline.Awaited = "the store";
         }

@@ -17,7 +17,8 @@ internal static class IdleWait
         awaited => $"Mesh did not become idle within {timeout}: still waiting for {awaited}. Check for work that never ends, or that "
             + "waits for the test or for its clock.");
 
-    private static async Task<string[]> FindWorkAsync(IServiceProvider[] nodes, CancellationToken cancellationToken)
+    /// <summary>Wakes the work that is due, and describes all work that is running or due.</summary>
+    public static async Task<string[]> FindWorkAsync(IServiceProvider[] nodes, CancellationToken cancellationToken)
     {
         var commits = nodes.Sum(CountCommits);
         string[] found = [.. nodes.SelectMany(DescribeRunning)];

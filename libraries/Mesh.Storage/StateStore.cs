@@ -34,6 +34,8 @@ internal sealed class StateStore : IAsyncDisposable
     private Task _removal = Task.CompletedTask;
     private ReplyPeriod? _period;
     private long _olderSeenAt; // a timestamp of the clock
+    private volatile bool _isResetting;
+    private volatile bool _hasKeptMessages;
 
     private StateStore(IStateDatabase database, StoreOptions options)
     {
@@ -79,6 +81,9 @@ internal sealed class StateStore : IAsyncDisposable
 
     /// <inheritdoc cref="IStateDatabase.ApplicationTables"/>
     public IApplicationTables? ApplicationTables => _database.ApplicationTables;
+
+    /// <summary>Whether a test is resetting the store. The store's statements wait meanwhile.</summary>
+    public bool IsResetting => _isResetting;
 
     /// <summary>The failures of background jobs.</summary>
     public JobMonitor Jobs { get; }
@@ -389,8 +394,27 @@ internal sealed class StateStore : IAsyncDisposable
             cancellationToken);
 
     /// <inheritdoc cref="IStateDatabase.ResetAsync"/>
-    public Task ResetAsync(Func<Task> resetDatabase, CancellationToken cancellationToken) =>
-        _database.ResetAsync(resetDatabase, cancellationToken);
+    /// <returns>Whether the outbox was used during the reset, so that messages may be waiting.</returns>
+    public async Task<bool> ResetAsync(Func<Task> resetDatabase, CancellationToken cancellationToken)
+    {
+        (_isResetting, _hasKeptMessages) = (true, false);
+        try
+        {
+            await _database.ResetAsync(resetDatabase, cancellationToken).ConfigureAwait(false);
+            return _hasKeptMessages;
+        }
+        finally
+        {
+            _isResetting = false;
+        }
+    }
+
+    /// <inheritdoc cref="IStateDatabase.KeepInResetAsync"/>
+    public Task KeepInResetAsync(IEnumerable<Guid> messageIds, CancellationToken cancellationToken)
+    {
+        _hasKeptMessages = true;
+        return _database.KeepInResetAsync(messageIds, cancellationToken);
+    }
 
     /// <summary>Waits for what is under way, and closes the database.</summary>
     public async ValueTask DisposeAsync()

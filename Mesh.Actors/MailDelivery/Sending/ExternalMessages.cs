@@ -96,8 +96,8 @@ internal sealed class ExternalMessages(SenderStore store, OutboxSettings setting
         var timeout = _deadlines.At(clock.Monotonic() + CountTimeout);
         var receivers = messages.Select(pending => pending.Message.To);
 
-        // The sender's transaction may hold the pooler's last connection.
-        var full = mayHoldConnection && open.ApplicationTables is { IsPooled: true }
+        // The sender's transaction may hold the pooler's last connection. A reset holds all of the store's connections.
+        var full = open.IsResetting || (mayHoldConnection && open.ApplicationTables is { IsPooled: true })
             ? store.Mailboxes.ValidateWithoutWaiting(open, receivers, MailboxLimits.ForCalls)
             : await store.Mailboxes.ValidateAsync(open, receivers, MailboxLimits.ForCalls, timeout).ConfigureAwait(false);
         if (full is not null)

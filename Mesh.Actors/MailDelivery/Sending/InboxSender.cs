@@ -32,6 +32,7 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
         Validate(options);
         ExternalMessages.ThrowIfInStatefulMethod("IMesh.SendAsync");
         ThrowIfInTransactionScope();
+        ResetFunction.ThrowIfRunning();
         cancellationToken.ThrowIfCancellationRequested();
         _ = external.Store.Provider; // a missing store is the cause of other errors
         var recorded = external.Record(write, context);

@@ -34,8 +34,14 @@ internal sealed class MeshOutbox(ExternalMessages external, TimeProvider clock) 
     /// <param name="cancellationToken">Cancels the wait for the store.</param>
     public async ValueTask<OutboxAddress> PrepareAsync(IReadOnlyList<PendingMessage> messages, CancellationToken cancellationToken)
     {
+        ResetFunction.OnOutboxUsed();
         var open = await external.Store.GetAsync(cancellationToken).ConfigureAwait(false);
         await external.AdmitAsync(open, messages, mayHoldConnection: true).ConfigureAwait(false);
+        if (open.IsResetting)
+        {
+            await open.KeepInResetAsync(messages.Select(pending => pending.Message.Id!.Value), cancellationToken).ConfigureAwait(false);
+        }
+
         return open.Inbox.Outbox ?? throw new InvalidOperationException(
             "Cannot send messages from a database transaction, because the table mesh_schema has no ID. Start a node on this database.");
     }
@@ -52,8 +58,8 @@ internal sealed class MeshOutbox(ExternalMessages external, TimeProvider clock) 
         }
 
         ThrowIfUnsupported();
-        var recorded = external.Record(write, context: null, commit?.Key);
-        OutgoingMessage[] messages = [.. recorded.Select(pending => AddId(pending).Message)];
+        PendingMessage[] recorded = [.. external.Record(write, context: null, commit?.Key).Select(AddId)];
+        OutgoingMessage[] messages = [.. recorded.Select(pending => pending.Message)];
         if (messages.Length > 0)
         {
             var address = await PrepareAsync(commit is null ? recorded : [], cancellationToken).ConfigureAwait(false);

@@ -49,7 +49,13 @@ internal sealed class NodeSenderStore(
         }
     }
 
-    public override void Notify(IReadOnlyList<OutgoingMessage> messages) => notices.Add(messages);
+    public override void Notify(IReadOnlyList<OutgoingMessage> messages)
+    {
+        if (!node.IsResetting) // the reset wakes the receivers when it has resumed the nodes
+        {
+            notices.Add(messages);
+        }
+    }
 
     protected override async Task<(StateStore Store, Func<Task> Close)> OpenAsync(CancellationToken cancellationToken)
     {

@@ -59,6 +59,9 @@ internal interface IStateDatabase : IAsyncDisposable
     Task ResetAsync(Func<Task> resetDatabase, CancellationToken cancellationToken) =>
         throw new NotSupportedException("This kind of state store cannot be reset.");
 
+    /// <summary>Prepares the outbox for messages that the function of a running reset sends. The reset keeps these messages.</summary>
+    Task KeepInResetAsync(IEnumerable<Guid> messageIds, CancellationToken cancellationToken) => Task.CompletedTask;
+
     /// <summary>Writes new claims, and creates the missing rows. Returns the contents of the rows, in the order of the list.</summary>
     Task<IReadOnlyList<StoredState>> ClaimAsync(IReadOnlyList<KeyClaim> keys);
 

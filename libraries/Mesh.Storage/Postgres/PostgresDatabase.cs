@@ -18,6 +18,7 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     private readonly PostgresInspector _inspector;
     private volatile bool _hasCollectionTables; // an export must fail rather than leave out tables that the role cannot read
     private volatile bool _canUseCollectionTables;
+    private volatile PostgresReset? _reset; // while the function of a reset runs
 
     /// <param name="connectionString">Npgsql's: <c>Host=…;Database=…;Username=…;Passfile=…</c></param>
     /// <param name="access">What the application supplies; null for nothing.</param>
@@ -98,10 +99,23 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     public Task ResetAsync(Func<Task> resetDatabase, CancellationToken cancellationToken) => _connections.RunExclusivelyAsync(
         async () =>
         {
-            await resetDatabase().ConfigureAwait(false);
-            await PostgresReset.RunAsync(_connections, Id, cancellationToken).ConfigureAwait(false);
+            var reset = _reset = new(_connections, Id);
+            try
+            {
+                await resetDatabase().ConfigureAwait(false);
+            }
+            finally
+            {
+                _reset = null;
+            }
+
+            await reset.FinishAsync(cancellationToken).ConfigureAwait(false);
         },
         cancellationToken);
+
+    /// <inheritdoc/>
+    public Task KeepInResetAsync(IEnumerable<Guid> messageIds, CancellationToken cancellationToken) =>
+        _reset?.KeepAsync(messageIds, cancellationToken) ?? Task.CompletedTask;
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<StoredState>> ClaimAsync(IReadOnlyList<KeyClaim> keys) => _connections.RunAsync(CreateClaim(keys));

@@ -80,6 +80,17 @@ public sealed class ClusterResetTests(SharedPostgres postgres, ITestOutputHelper
         Assert.Equal(1, await cluster.Get<IDesk>("a").Add());
     }
 
+    [Fact]
+    public async Task Reset_FunctionCallsSendAsync_NamesTheRule()
+    {
+        await using var cluster = await StartAsync(OfficeApp.AddServices);
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => cluster.ResetAsync(
+            async () => await cluster.SendAsync(messages => messages.To<IDesk>("a").Send(desk => desk.Note("seed")))));
+
+        Mentions.All(error.Message, "resetDatabase", "Send after the reset");
+    }
+
     [PostgresFact]
     public async Task Reset_StoreFromTheConfigureMethod_IsRefused()
     {

@@ -166,6 +166,64 @@ public sealed class FactoryTests(SharedPostgres postgres) : IClassFixture<Shared
     }
 
     [PostgresFact]
+    public async Task Reset_FunctionSeedsAndSends_DeliversOnlyItsMessages()
+    {
+        var database = await postgres.CreateDatabaseAsync();
+        await using var factory = new OfficeFactory(database);
+        await factory.UseDbAsync(db => db.Database.EnsureCreatedAsync());
+        Func<Task>[] tools =
+            [() => QueryAsync(database, "delete from \"Employees\""), () => RespawnAsync(database), () => RecreateAsync(factory)];
+
+        foreach (var empty in tools)
+        {
+            await factory.Mesh.SendAsync(messages => messages.To<IDesk>("old").Send(desk => desk.Fail()));
+            await AssertSeedsAsync(factory, empty);
+
+            Assert.Empty(await QueryAsync(database, "select key from mesh_message"));
+        }
+    }
+
+    [PostgresFact]
+    public async Task Reset_FunctionCreatesTheDatabaseAndSends_DeliversItsMessages()
+    {
+        await using var factory = new OfficeFactory($"{await postgres.CreateDatabaseAsync()};Database=unseeded");
+
+        await AssertSeedsAsync(factory, () => RecreateAsync(factory));
+    }
+
+    [PostgresFact]
+    public async Task Reset_FunctionSendsBeforeItCommitsTheTruncation_NamesTheRule()
+    {
+        await using var factory = new OfficeFactory(await postgres.CreateDatabaseAsync());
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => factory.Services.ResetMeshAsync(
+            () => factory.UseDbAsync(async db =>
+            {
+                await using var transaction = await db.Database.BeginTransactionAsync();
+                await db.Database.ExecuteSqlRawAsync("truncate mesh_schema");
+                db.Messages().To<IDesk>("a").Send(desk => desk.Note("seed"));
+                await db.SaveChangesAsync();
+            }),
+            TimeSpan.FromMinutes(2)));
+
+        Mentions.All(error.Message, "resetDatabase", "Commit the transaction");
+    }
+
+    [PostgresFact]
+    public async Task Reset_TestPassesTheApplicationsFile_IsRefused()
+    {
+        var development = await postgres.CreateDatabaseAsync();
+        var copy = new ConfigurationBuilder().AddInMemoryCollection([new(OfficeApp.Setting, development)]).Build();
+        await using var factory = new OfficeFactory(development, web => web.UseConfiguration(copy));
+        await factory.Mesh.Get<IDesk>("a").Add();
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => factory.Services.ResetMeshAsync());
+
+        Mentions.All(refusal.Message, "appsettings.json", "for tests only");
+        Assert.Equal(2, await factory.Mesh.Get<IDesk>("a").Add());
+    }
+
+    [PostgresFact]
     public async Task Reset_MethodIgnoresItsToken_TimesOutAndResumesTheNode()
     {
         await using var factory = new OfficeFactory(await postgres.CreateDatabaseAsync());
@@ -315,6 +373,26 @@ public sealed class FactoryTests(SharedPostgres postgres) : IClassFixture<Shared
 
         Assert.Equal(["relayed"], factory.Effects.All);
         Assert.Equal(3, await factory.Mesh.Query<IDesk, Tally>().Where(tally => tally.Count == 1).CountAsync());
+    }
+
+    /// <summary>Seeds through EF Core and through ADO.NET. The second message causes a change of state, and a job.</summary>
+    private static async Task AssertSeedsAsync(OfficeFactory factory, Func<Task> empty)
+    {
+        await factory.Services.ResetMeshAsync(() => factory.UseDbAsync(async db =>
+        {
+            await empty();
+            factory.Effects.All.Clear();
+            await using var transaction = await db.Database.BeginTransactionAsync();
+            db.Employees.Add(new(1));
+            db.Messages().To<IDesk>("a").Send(desk => desk.Note("seed"));
+            await db.SaveChangesAsync();
+            await factory.Services.GetRequiredService<IMeshOutbox>().WriteAsync(
+                Outbox.ShopApp.Unwrap(transaction), messages => messages.To<IDesk>("a").Send(desk => desk.Relay(0)));
+            await transaction.CommitAsync();
+        }));
+
+        Assert.Equal(["seed", "relayed"], factory.Effects.All);
+        Assert.Equal(2, await factory.Mesh.Get<IDesk>("a").Add());
     }
 
     private async Task AssertMovesAsync(Action<IWebHostBuilder, string> configure, bool hasOwnString = true)

@@ -8,6 +8,7 @@ public sealed record MissedEvents
 
     /// <summary>
     /// The number after which the events continue. If it is less than <see cref="Last"/>, the numbers of the topic key have restarted.
+    /// If it equals <see cref="Last"/>, the numbers may have restarted before the listener resumed.
     /// </summary>
     public required long After { get; init; }
 }

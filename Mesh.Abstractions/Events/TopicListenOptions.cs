@@ -7,6 +7,10 @@ public sealed record TopicListenOptions
     /// The number of the last event that the listener has received. Use 0 to start with the oldest available event, or null to receive only
     /// new events.
     /// </summary>
+    /// <remarks>
+    /// If topic keys expire or have no store, a number does not identify an event. A number above 0 then always causes a call of
+    /// <see cref="OnMissed"/>.
+    /// </remarks>
     public long? After { get; init; }
 
     /// <summary>

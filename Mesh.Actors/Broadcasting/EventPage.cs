@@ -5,7 +5,7 @@ namespace Mesh.Broadcasting;
 
 /// <summary>
 /// The reply of a topic key to a listening node. The format is two numbers of 8 bytes, and for each event its number, its length in 4 bytes
-/// and its JSON. All numbers are little-endian.
+/// and its JSON. All numbers are little-endian. One more byte at the end stands for <see cref="MayReuseNumbers"/>.
 /// </summary>
 /// <param name="Since">See <see cref="MailDelivery.TopicState.Since"/>.</param>
 /// <param name="From">
@@ -17,9 +17,19 @@ internal sealed record EventPage(long Since, long From, LiveEvent[] Events)
 {
     private const int HeaderBytes = 2 * sizeof(long);
     private const int EventHeaderBytes = sizeof(long) + sizeof(int);
+    private const byte ReuseMark = 0xFF;
 
     /// <summary>The number after which the next page begins.</summary>
     public long Last => Events.Length > 0 ? Events[^1].Number : From;
+
+    /// <summary>The number that precedes the first event, or the next page if there are no events.</summary>
+    public long Start => Events.Length > 0 ? Events[0].Number - 1 : From;
+
+    /// <summary>
+    /// Whether the key can lose its state, so that a number alone does not identify an event. Set only in reply to
+    /// <see cref="TopicMessage.AsksForReuse"/>.
+    /// </summary>
+    public bool MayReuseNumbers { get; init; }
 
     /// <summary>Reads a page; null if the bytes are not a valid page.</summary>
     public static EventPage? Read(ReadOnlyMemory<byte> bytes)
@@ -30,7 +40,8 @@ internal sealed record EventPage(long Since, long From, LiveEvent[] Events)
         }
 
         var events = new List<LiveEvent>();
-        for (var rest = bytes[HeaderBytes..]; !rest.IsEmpty; rest = rest[(EventHeaderBytes + events[^1].Value.Length)..])
+        var rest = bytes[HeaderBytes..];
+        for (; rest.Length > 1; rest = rest[(EventHeaderBytes + events[^1].Value.Length)..])
         {
             var length = rest.Length < EventHeaderBytes ? -1 : BinaryPrimitives.ReadInt32LittleEndian(rest.Span[sizeof(long)..]);
             if (length < 0 || length > rest.Length - EventHeaderBytes)
@@ -42,14 +53,14 @@ internal sealed record EventPage(long Since, long From, LiveEvent[] Events)
         }
 
         var header = bytes.Span;
-        return new(
-            BinaryPrimitives.ReadInt64LittleEndian(header), BinaryPrimitives.ReadInt64LittleEndian(header[sizeof(long)..]), [.. events]);
+        var (since, from) = (BinaryPrimitives.ReadInt64LittleEndian(header), BinaryPrimitives.ReadInt64LittleEndian(header[sizeof(long)..]));
+        return rest.Span is [] or [ReuseMark] ? new(since, from, [.. events]) { MayReuseNumbers = !rest.IsEmpty } : null;
     }
 
     /// <summary>Writes the first event, and as many more as fit.</summary>
     public byte[] ToBytes(int maxBytes)
     {
-        var (count, length) = (0, HeaderBytes);
+        var (count, length) = (0, HeaderBytes + (MayReuseNumbers ? 1 : 0));
         while (count < Events.Length && (count == 0 || length + EventHeaderBytes + Events[count].Value.Length <= maxBytes))
         {
             length += EventHeaderBytes + Events[count++].Value.Length;
@@ -67,6 +78,7 @@ internal sealed record EventPage(long Since, long From, LiveEvent[] Events)
             rest = rest[(EventHeaderBytes + live.Value.Length)..];
         }
 
+        rest.Fill(ReuseMark);
         return bytes;
     }
 }

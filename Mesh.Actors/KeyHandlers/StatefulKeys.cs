@@ -46,8 +46,12 @@ internal sealed class StatefulKeys(
     }
 
     /// <summary>Creates the handler of a topic key.</summary>
-    public IKeyHandler CreateTopic(bool isDurable, Activation activation, ServedKey served) =>
-        Create<TopicState>(new TopicRequests(topics, outbox, node, activation.Key, isDurable), isDurable, activation, served);
+    public IKeyHandler CreateTopic(bool isDurable, Activation activation, ServedKey served)
+    {
+        var expires = served.Definition.ExpireAfter > TimeSpan.Zero;
+        var requests = new TopicRequests(topics, outbox, node, activation.Key, isDurable) { Expires = expires };
+        return Create<TopicState>(requests, isDurable, activation, served);
+    }
 
     /// <summary>Creates the handler of a stored key, without timers and hooks.</summary>
     public DurableKeyHandler<TState> CreateDurable<TState>(

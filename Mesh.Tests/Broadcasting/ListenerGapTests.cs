@@ -55,6 +55,16 @@ public sealed class ListenerGapTests : IDisposable
         Assert.Equal(["missed 1-7: 8 9", "10"], await ReadAsync(listener, 2));
     }
 
+    [Fact]
+    public async Task Read_RestartedNumbersContinueAtTheSameNumber_ReportsTheRestart()
+    {
+        Write(_replays, from: 3);
+        using var listener = _listeners.Add(Key, after: null);
+        _live.Writer.TryWrite(new(Since: 2, From: 0, [new(4, "{}"u8.ToArray())]));
+
+        Assert.Equal(["missed 3-0:", "missed 0-3: 4"], await ReadAsync(listener, 2));
+    }
+
     private static void Write(Channel<EventPage> pages, long from, params long[] numbers) =>
         pages.Writer.TryWrite(new(Since: 1, from, [.. numbers.Select(number => new LiveEvent(number, "{}"u8.ToArray()))]));
 

@@ -73,7 +73,7 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
             counts.OnListeners(key.Topic, 1);
             if (followed.Position is { } position)
             {
-                listener.Begin(position);
+                listener.Begin(position, followed.MayReuseNumbers);
             }
 
             return listener;
@@ -160,7 +160,7 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
         {
             foreach (var (key, before) in _keys.Where(entry => !IsTransient(entry.Key.Topic)).ToArray())
             {
-                var followed = _keys[key] = new() { Position = before.Position };
+                var followed = _keys[key] = new() { Position = before.Position, MayReuseNumbers = before.MayReuseNumbers };
                 followed.Listeners.UnionWith(before.Listeners);
                 before.Listeners.Clear();
                 WorkPool.Cancel(before.End);
@@ -190,12 +190,17 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
     {
         try
         {
-            var page = start ?? await AskAsync(key, TopicMessage.Replay, default, followed.End.Token).ConfigureAwait(false);
+            var first = new TopicMessage { AsksForReuse = true };
+            var page = start ?? await AskAsync(key, TopicMessage.Replay, first, followed.End.Token).ConfigureAwait(false);
             while (true)
             {
                 Deliver(followed, page);
-                var next = new TopicMessage { Since = page.Since, Number = page.Last };
+                var next = new TopicMessage { Since = page.Since, Number = page.Last, AsksForReuse = true };
                 page = await AskAsync(key, TopicMessage.Listen, next, followed.End.Token).ConfigureAwait(false);
+                if (next.Since != 0 && page.Since != next.Since && page.Start == next.Number)
+                {
+                    Deliver(followed, new(page.Since, From: 0, [])); // the numbers have restarted, and only happen to continue
+                }
             }
         }
         catch (OperationCanceledException)
@@ -215,7 +220,7 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
             {
                 if (followed.Position is null)
                 {
-                    listener.Begin(page.From);
+                    listener.Begin(page.From, page.MayReuseNumbers);
                 }
 
                 if (hasUpdate && !listener.TryAdd(batch))
@@ -225,6 +230,7 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
             }
 
             (followed.Position, followed.LastError) = (page.Last, null);
+            followed.MayReuseNumbers |= page.MayReuseNumbers;
             slow?.ForEach(CutOff);
         }
 
@@ -252,6 +258,9 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
 
         /// <summary>The number of the last received event; null before the key's first answer.</summary>
         public long? Position { get; set; }
+
+        /// <inheritdoc cref="EventPage.MayReuseNumbers"/>
+        public bool MayReuseNumbers { get; set; }
 
         public string? LastError { get; set; }
     }

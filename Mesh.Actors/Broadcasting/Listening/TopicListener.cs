@@ -21,6 +21,7 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
     private long _bytes;
     private long? _last = after; // the number after which the reader expects the next event; null before the listener has begun
     private LiveEvent[] _afterGap = []; // fetched, but not read yet
+    private bool _mayHaveMissed; // the listener resumes after a number that may be from before a restart of the numbers
 
     public TopicKey Key => key;
 
@@ -59,6 +60,12 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
         {
             var (from, events) = await FetchAsync(last, cancellationToken).ConfigureAwait(false);
             var run = EventRun.TakeFirst(last, from, events);
+            if (_mayHaveMissed)
+            {
+                _mayHaveMissed = false;
+                run = run with { Missed = run.Missed ?? new() { Last = last, After = last } };
+            }
+
             if (!run.IsEmpty)
             {
                 _afterGap = events[run.Events.Length..];
@@ -69,7 +76,11 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
     }
 
     /// <summary>Called before the first events, with the number that precedes them.</summary>
-    public void Begin(long position) => _began.TrySetResult(position);
+    public void Begin(long position, bool mayReuseNumbers)
+    {
+        _mayHaveMissed = mayReuseNumbers && _replayed > 0;
+        _began.TrySetResult(position);
+    }
 
     /// <summary>Adds events; false if the listener's backlog is full.</summary>
     public bool TryAdd(UnreadEvents.Batch batch)

@@ -29,6 +29,9 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, No
     private volatile bool _hasSubscribers;
     private long _announced = long.MaxValue; // the last event number in the feed, once this node has numbered an event
 
+    /// <summary>Whether the service of the topic keys has <c>expire-after</c>.</summary>
+    public bool Expires { get; init; }
+
     /// <inheritdoc/>
     public ServiceClass? Class => null;
 
@@ -290,6 +293,11 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, No
         if (page is { Events: [] } && page.Since == state.Since && page.From < announced)
         {
             page = page with { From = announced }; // these events were lost with an earlier owner, or were evicted by newer events
+        }
+
+        if (page is not null && position.AsksForReuse && (Expires || !isDurable))
+        {
+            page = page with { MayReuseNumbers = true };
         }
 
         return page is null

@@ -151,6 +151,42 @@ public sealed class ListenerTests(ITestOutputHelper output) : NewspaperTests(out
         Assert.Equal([TransientListener.Gap], await listener.TakeAsync(1));
     }
 
+    [Theory]
+    [InlineData(true, "five")]
+    [InlineData(true)]
+    [InlineData(false, "five")]
+    public async Task OnMissed_ListenerResumesAfterTheNumbersHaveRestarted_IsCalled(bool isStored, params string[] later)
+    {
+        var hocon = isStored ? "mesh.services.mesh-topics.expire-after = 1d" : "";
+        await using var cluster = await StartAsync(isStored, nodes: 2, OnlyPaper, hocon);
+        await cluster.Get<IPaper>("times").Print("one", "two");
+        await cluster.WaitUntilIdleAsync();
+        await (isStored ? Task.CompletedTask : cluster.KillOwnerOf(Topics, Times));
+        Clock.Advance(TimeSpan.FromDays(2));
+        await cluster.WaitUntilIdleAsync();
+        await cluster.Get<IPaper>("times").Print(["three", "four", .. later]);
+        await cluster.WaitUntilIdleAsync();
+
+        var mesh = cluster.Nodes[0].Services.GetRequiredService<IMesh>();
+        await using var resumed = new TransientListener(mesh, after: 2);
+        await using var fromStart = new TransientListener(mesh, after: 0);
+
+        Assert.Equal((string[])[TransientListener.Gap, .. later], await resumed.TakeAsync(1 + later.Length));
+        Assert.Equal(["three", "four"], await fromStart.TakeAsync(2));
+    }
+
+    [Fact]
+    public async Task OnMissed_ListenerResumesOnAKeyThatKeepsItsNumbers_IsNotCalled()
+    {
+        await using var cluster = await StartAsync(isStored: true, nodes: 1, OnlyPaper);
+        await cluster.Get<IPaper>("times").Print("one", "two");
+        await cluster.WaitUntilIdleAsync();
+
+        await using var resumed = new TransientListener(cluster.Nodes[0].Services.GetRequiredService<IMesh>(), after: 1);
+
+        Assert.Equal(["two"], await resumed.TakeAsync(1));
+    }
+
     [Fact]
     public async Task CancellingEndsTheEnumeration()
     {

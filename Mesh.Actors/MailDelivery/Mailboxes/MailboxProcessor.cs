@@ -15,6 +15,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
 
     private MailboxTurns? _turns; // any thread may create it
     private MailProcessors<TState>? _processors; // created by the first turn; turns never overlap
+    private int _remindersInRow; // since the last step for messages
 
     /// <summary>Whether the key waits for a turn, or for its place among the suspects. Thread-safe.</summary>
     public bool IsWaiting => Volatile.Read(ref _turns) is { HasTurn: true } || _processors is { SuspectGate.IsWaiting: true };
@@ -64,15 +65,15 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
     public async ValueTask<Reply> RunTurnAsync(Request request, CancellationToken cancellationToken)
     {
         Turns.OnTurnStarted();
-        var (messages, reminders, _) = _processors ??= factory.CreateProcessors(context, Turns);
+        var processors = _processors ??= factory.CreateProcessors(context, Turns);
         var turn = new RunningTurn(request, context.Served.Definition, context.Clock, context.Stopping, cancellationToken);
         try
         {
             var foundWork = false;
             var idleSteps = 0;
 
-            // Reminders and messages alternate, so that neither starves the other.
-            for (var isReminderStep = true; idleSteps < IdleStepsToFinish; isReminderStep = !isReminderStep)
+            // Reminder steps repeat while they find work, and also run the messages that precede a reminder. Message steps run the rest.
+            for (var isReminderStep = true; idleSteps < IdleStepsToFinish;)
             {
                 if (turn.IsStopping)
                 {
@@ -97,7 +98,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
 
                 using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
                 var firstBatch = MayTakeAhead && !foundWork && context.StoredKey.LastKnown is null
-                    ? Turns.Ahead.Offer(messages.Limit)
+                    ? Turns.Ahead.Offer(processors.Messages.Limit)
                     : null;
                 var (loaded, rejection) = await context.LoadAsync(request, deadline, firstBatch).ConfigureAwait(false);
                 if (loaded is null)
@@ -106,13 +107,13 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
                 }
 
                 var result = isReminderStep
-                    ? await reminders.ProcessNextAsync(loaded, turn).ConfigureAwait(false)
-                        ?? await ExpireAsync(loaded, deadline).ConfigureAwait(false)
-                    : await messages.ProcessBatchAsync(loaded, turn, deadline).ConfigureAwait(false);
+                    ? await RunReminderStepAsync(processors, loaded, turn, deadline).ConfigureAwait(false)
+                    : await RunMessageStepAsync(processors, loaded, turn, deadline).ConfigureAwait(false);
                 await context.AbandonParticipantsAsync().ConfigureAwait(false);
                 if (result is null)
                 {
                     idleSteps++;
+                    isReminderStep = !isReminderStep;
                     continue;
                 }
 
@@ -121,12 +122,8 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
                     return StoreReplies.FromCommit(result.Value, Reply.Empty);
                 }
 
-                if (isReminderStep)
-                {
-                    Turns.Ahead.Expire(); // the reminder may have used up the turn's time limit
-                }
-
                 foundWork = true;
+                isReminderStep = true;
                 idleSteps = 0;
             }
 
@@ -144,7 +141,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
         }
         catch (IncompatibleStateException exception)
         {
-            return await HandleUnreadableKeyAsync(messages, exception).ConfigureAwait(false);
+            return await HandleUnreadableKeyAsync(processors.Messages, exception).ConfigureAwait(false);
         }
         finally
         {
@@ -163,6 +160,37 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
         return _processors?.Messages.StopAsync(cancellationToken) ?? Task.CompletedTask;
     }
 
+    /// <summary>Runs the first due reminder, the messages that precede it, or the key's expiry. Returns null if nothing has run.</summary>
+    /// <remarks>The take and the reminder are one step. Otherwise a slow take could use up every turn before the reminder starts.</remarks>
+    private async ValueTask<CommitResult?> RunReminderStepAsync(
+        MailProcessors<TState> processors, LoadedState<TState> loaded, RunningTurn turn, StoreDeadline deadline)
+    {
+        var (messages, reminders, _) = processors;
+        if (reminders.FindDueTime(loaded) is not { } due)
+        {
+            return await ExpireAsync(loaded, deadline).ConfigureAwait(false);
+        }
+
+        var batch = await messages.TakeAsync(loaded, turn, deadline).ConfigureAwait(false);
+        turn.HasEmptiedMailbox = batch.Count == 0;
+        var count = MailOrder.CountBefore(batch, due, context.Clock.GetUtcNow(), _remindersInRow);
+        if (count > 0 && !await messages.IsHeldUpAsync(deadline).ConfigureAwait(false))
+        {
+            _remindersInRow = 0;
+            return await messages.ProcessAsync(batch, count, loaded, turn, deadline).ConfigureAwait(false);
+        }
+
+        _remindersInRow = batch.Count == 0 ? 1 : _remindersInRow + 1;
+        return await reminders.ProcessNextAsync(loaded, turn).ConfigureAwait(false);
+    }
+
+    private Task<CommitResult?> RunMessageStepAsync(
+        MailProcessors<TState> processors, LoadedState<TState> loaded, RunningTurn turn, StoreDeadline deadline)
+    {
+        _remindersInRow = 0;
+        return processors.Messages.ProcessBatchAsync(loaded, turn, deadline);
+    }
+
     /// <summary>Deletes the key if it has expired, or moves its expiry. Returns null if there is nothing to do.</summary>
     private async Task<CommitResult?> ExpireAsync(LoadedState<TState> loaded, StoreDeadline deadline)
     {
@@ -174,6 +202,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
 
         // A refused commit counts as no work. Otherwise this turn would retry it without a pause.
         var result = await context.Committer.CommitBackgroundAsync(loaded, changes, CommitOutcome.Unavailable).ConfigureAwait(false);
+        Turns.Ahead.Expire(); // the commit may have used up the turn's time limit
         return result.Outcome == CommitOutcome.Refused ? null : result;
     }
 

@@ -37,6 +37,13 @@ internal sealed class MessageProcessor<TState>(
             return null;
         }
 
+        var messages = await TakeAsync(loaded, turn, deadline).ConfigureAwait(false);
+        return await ProcessAsync(messages, messages.Count, loaded, turn, deadline).ConfigureAwait(false);
+    }
+
+    /// <summary>Takes the next batch. The messages stay in the mailbox until a commit consumes them.</summary>
+    public async ValueTask<IReadOnlyList<StoredMessage>> TakeAsync(LoadedState<TState> loaded, RunningTurn turn, StoreDeadline deadline)
+    {
         if (ahead.HasBatch)
         {
             turn.BeginBatchTakenAhead();
@@ -50,6 +57,17 @@ internal sealed class MessageProcessor<TState>(
             mailbox.Track(message);
         }
 
+        return messages;
+    }
+
+    /// <summary>Returns whether the messages wait for a full mailbox of another key, which can last indefinitely.</summary>
+    public async ValueTask<bool> IsHeldUpAsync(StoreDeadline deadline) =>
+        _retry is { Receivers.Count: > 0 } retry && await context.Committer.IsHeldUpAsync(retry.Receivers, deadline).ConfigureAwait(false);
+
+    /// <summary>Runs and commits at most the first <paramref name="count"/> messages of the batch that was just taken.</summary>
+    public async Task<CommitResult?> ProcessAsync(
+        IReadOnlyList<StoredMessage> messages, int count, LoadedState<TState> loaded, RunningTurn turn, StoreDeadline deadline)
+    {
         if (_retry is not null && await CheckRetryAsync(messages, deadline).ConfigureAwait(false) is { } delayed)
         {
             return delayed;
@@ -57,7 +75,7 @@ internal sealed class MessageProcessor<TState>(
 
         try
         {
-            var result = await RunAndCommitAsync(messages, loaded, turn).ConfigureAwait(false);
+            var result = await RunAndCommitAsync(messages, count, loaded, turn).ConfigureAwait(false);
             if (_suspect is { } suspect)
             {
                 await mailbox.RecordSuspectEndAsync(suspect).ConfigureAwait(false);
@@ -114,13 +132,14 @@ internal sealed class MessageProcessor<TState>(
         return null;
     }
 
-    private async Task<CommitResult?> RunAndCommitAsync(IReadOnlyList<StoredMessage> messages, LoadedState<TState> loaded, RunningTurn turn)
+    private async Task<CommitResult?> RunAndCommitAsync(
+        IReadOnlyList<StoredMessage> messages, int count, LoadedState<TState> loaded, RunningTurn turn)
     {
         var startedAt = context.Clock.Monotonic();
         var outage = OutageCheck.Begin(context);
         var changes = context.BeginChanges(loaded);
         var failed = new List<FailedMessage>(0);
-        if (!await TryRunBatchAsync(messages, changes, failed, turn).ConfigureAwait(false))
+        if (!await TryRunBatchAsync(messages.Take(count), changes, failed, turn).ConfigureAwait(false))
         {
             return null;
         }
@@ -242,7 +261,7 @@ internal sealed class MessageProcessor<TState>(
     /// keeps their order.
     /// </summary>
     private async ValueTask<bool> TryRunBatchAsync(
-        IReadOnlyList<StoredMessage> messages, KeyChanges<TState> changes, List<FailedMessage> failed, RunningTurn turn)
+        IEnumerable<StoredMessage> messages, KeyChanges<TState> changes, List<FailedMessage> failed, RunningTurn turn)
     {
         var isBatchEmpty = true;
         foreach (var message in messages)

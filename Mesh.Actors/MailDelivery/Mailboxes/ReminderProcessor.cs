@@ -16,6 +16,10 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
 
     private MailRetries Retries => MailRetries.ForReminders(context.Served.Definition);
 
+    /// <summary>Returns when the first due reminder became due; null if no reminder is due.</summary>
+    public DateTimeOffset? FindDueTime(LoadedState<TState> loaded) =>
+        !context.Settings.HoldsReminders && loaded.Reminders.NextDue is { } due && due <= context.Clock.GetUtcNow() ? due : null;
+
     /// <summary>Runs or parks the first due reminder. Returns null if no reminder is due, or if the reminder has to wait.</summary>
     public async Task<CommitResult?> ProcessNextAsync(LoadedState<TState> loaded, RunningTurn turn)
     {

@@ -2,7 +2,8 @@ using System.Buffers.Binary;
 
 namespace Mesh.Storage;
 
-/// <summary>Stores the time at which a message was sent in its ID, as a version 7 UUID. Only metrics depend on that time.</summary>
+/// <summary>Stores the time at which a message was sent in its ID, as a version 7 UUID.</summary>
+/// <remarks>Metrics depend on that time, and so does the order of a message and a due reminder.</remarks>
 internal static class MessageIds
 {
     /// <summary>Releases up to 1.5.0 use 128 random bits. If such an ID looks like version 7, its time is almost never this near.</summary>
@@ -20,7 +21,11 @@ internal static class MessageIds
     }
 
     /// <summary>Returns the age of an ID, or null if the ID has no time. An ID from a clock that is ahead has the age zero.</summary>
-    public static TimeSpan? GetAge(Guid? id, DateTimeOffset now)
+    public static TimeSpan? GetAge(Guid? id, DateTimeOffset now) =>
+        GetUnixMilliseconds(id, now) is { } sentAt ? TimeSpan.FromMilliseconds(Math.Max(0, now.ToUnixTimeMilliseconds() - sentAt)) : null;
+
+    /// <summary>Returns the time of an ID, or null if the ID has no time.</summary>
+    public static long? GetUnixMilliseconds(Guid? id, DateTimeOffset now)
     {
         if (id is not { Version: 7, Variant: >= 0x8 and <= 0xB } timed)
         {
@@ -28,7 +33,6 @@ internal static class MessageIds
         }
 
         var sentAt = (long)(BinaryPrimitives.ReadUInt64BigEndian(timed.ToByteArray(bigEndian: true)) >> 16);
-        var milliseconds = now.ToUnixTimeMilliseconds() - sentAt;
-        return Math.Abs(milliseconds) <= MaxDistance.TotalMilliseconds ? TimeSpan.FromMilliseconds(Math.Max(0, milliseconds)) : null;
+        return Math.Abs(now.ToUnixTimeMilliseconds() - sentAt) <= MaxDistance.TotalMilliseconds ? sentAt : null;
     }
 }

@@ -1,7 +1,7 @@
 namespace Mesh.Hosting;
 
 /// <summary>Decides which PostgreSQL stores a test has named. Pure.</summary>
-/// <remarks>A value that repeats a development file names nothing, because a test can pass the application's own file to its factory.</remarks>
+/// <remarks>A value that repeats a development file names nothing, because a test can pass that file to its factory.</remarks>
 internal sealed class NamedStores
 {
     private readonly HashSet<StoreAddress> _named;

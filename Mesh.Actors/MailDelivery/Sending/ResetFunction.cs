@@ -1,6 +1,6 @@
 namespace Mesh.MailDelivery;
 
-/// <summary>The function with which a test resets and seeds its own tables. The code that sends asks whether it runs in that function.</summary>
+/// <summary>The function with which a test resets and seeds its own tables. A send can tell whether it runs in that function.</summary>
 internal sealed class ResetFunction(Func<Task> function)
 {
     private static readonly AsyncLocal<ResetFunction?> Current = new();

@@ -20,7 +20,19 @@ public sealed class BankDb(DbContextOptions<BankDb> options) : DbContext(options
 {
     public DbSet<Deposit> Deposits => Set<Deposit>();
 
+    public override int SaveChanges(bool acceptAllChangesOnSuccess)
+    {
+        PublishEvents();
+        return base.SaveChanges(acceptAllChangesOnSuccess);
+    }
+
     public override Task<int> SaveChangesAsync(bool acceptAllChangesOnSuccess, CancellationToken cancellationToken = default)
+    {
+        PublishEvents();
+        return base.SaveChangesAsync(acceptAllChangesOnSuccess, cancellationToken);
+    }
+
+    private void PublishEvents()
     {
         foreach (var deposit in ChangeTracker.Entries<Deposit>().Select(entry => entry.Entity).ToList())
         {
@@ -29,8 +41,6 @@ public sealed class BankDb(DbContextOptions<BankDb> options) : DbContext(options
                 this.Messages().Publish(deposit.Account, domainEvent);
             }
         }
-
-        return base.SaveChangesAsync(acceptAllChangesOnSuccess, cancellationToken);
     }
 }
 
@@ -38,10 +48,14 @@ public static class DepositHandler
 {
     public static async Task HandleAsync(BankDb db, string account, long cents)
     {
-        await using var transaction = await db.Database.BeginTransactionAsync();
         db.Add(new Deposit { Account = account }).Entity.Events.Enqueue(new Deposited(cents));
-        await db.SaveChangesAsync();
-        await transaction.CommitAsync();
+        await db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>   // EnableRetryOnFailure repeats this block
+        {
+            await using var transaction = await db.Database.BeginTransactionAsync();
+            await db.SaveChangesAsync(acceptAllChangesOnSuccess: false);       // keeps the changes for a retry
+            await transaction.CommitAsync();
+        });
+        db.ChangeTracker.AcceptAllChanges();
     }
 }
 

@@ -19,8 +19,17 @@ public sealed class SendingRecipeTests(SharedPostgres postgres) : IClassFixture<
     }
 
     [PostgresFact]
-    public async Task Handler_InAnEndpointACallAndARepeatedMessage_StoresOneEventForEachRow()
+    public Task Handler_InAnEndpointACallAndARepeatedMessage_StoresOneEventForEachRow() => AssertOneEventForEachRowAsync(retried: null);
+
+    [PostgresFact]
+    public Task Handler_SaveIsRetried_StoresOneEventForEachRow() => AssertOneEventForEachRowAsync(FailingStep.Save);
+
+    [PostgresFact]
+    public Task Handler_CommitIsRetried_StoresOneEventForEachRow() => AssertOneEventForEachRowAsync(FailingStep.Commit);
+
+    private async Task AssertOneEventForEachRowAsync(FailingStep? retried)
     {
+        var failure = new TransientFailure(retried);
         var connection = await postgres.CreateDatabaseAsync();
         await using var cluster = await MeshTestCluster.StartAsync(
             1,
@@ -29,20 +38,26 @@ public sealed class SendingRecipeTests(SharedPostgres postgres) : IClassFixture<
             new()
             {
                 Hocon = ShopApp.InPostgres(connection),
-                Services = services => services.AddDbContext<BankDb>(options => options.UseNpgsql(connection).UseMeshOutbox()),
+                Services = services => services.AddDbContext<BankDb>(options => failure.Configure(options, connection)),
             });
         await using var scope = cluster.Nodes[0].Services.CreateAsyncScope();
         var (db, mesh) = (scope.ServiceProvider.GetRequiredService<BankDb>(), scope.ServiceProvider.GetRequiredService<IMesh>());
         await ShopApp.QueryAsync(connection, db.Database.GenerateCreateScript());
 
+        failure.Arm();
         await DepositHandler.HandleAsync(db, "anna", 1);
+        Assert.False(failure.IsPending);
+        db.Add(new Deposit { Account = "anna" }).Entity.Events.Enqueue(new Deposited(4_000));
+        SaveSynchronously(db);
         await mesh.Get<IAccount>("anna").Deposit(20);
         await ConsumeAsync(mesh, "anna", 300, "m1", CancellationToken.None);
         await ConsumeAsync(mesh, "anna", 300, "m1", CancellationToken.None);
 
-        await Eventually.Async(async () => await mesh.Get<ITotal>("anna").Read() == 321, () => "a wrong total", TimeSpan.FromMinutes(1));
-        Assert.Equal((0, 3), (await ShopApp.QueryAsync(connection, "select count(*) from mesh_message"), await db.Deposits.CountAsync()));
+        await Eventually.Async(async () => await mesh.Get<ITotal>("anna").Read() == 4_321, () => "a wrong total", TimeSpan.FromMinutes(1));
+        Assert.Equal((0, 4), (await ShopApp.QueryAsync(connection, "select count(*) from mesh_message"), await db.Deposits.CountAsync()));
     }
+
+    private static void SaveSynchronously(BankDb db) => db.SaveChanges();
 
     private static async Task ConsumeAsync(
         IMesh mesh, string accountId, long cents, string brokerMessageId, CancellationToken cancellationToken)

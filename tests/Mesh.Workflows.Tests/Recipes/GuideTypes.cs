@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 #pragma warning disable CA1725 // the manual names the input of a workflow after its meaning
 
@@ -350,12 +351,24 @@ public sealed class DailyReportService(
 // end recipe
 
 // recipe: docs/guides/reminders.md
-public sealed class StartReports(IMesh mesh, IMeshState node) : BackgroundService
+public sealed class StartReports(IMesh mesh, IMeshState node, TimeProvider clock, ILogger<StartReports> log) : BackgroundService
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         await node.WaitUntilReadyAsync(stoppingToken);
-        await mesh.Get<IDailyReport>("sales").Start();
+        while (true)
+        {
+            try
+            {
+                await mesh.Get<IDailyReport>("sales").Start();
+                return;
+            }
+            catch (MeshException error)   // an unhandled exception would stop the application, for example during a database failover
+            {
+                log.LogWarning(error, "Failed to schedule the daily report");
+                await Task.Delay(TimeSpan.FromSeconds(5), clock, stoppingToken);
+            }
+        }
     }
 }
 // end recipe

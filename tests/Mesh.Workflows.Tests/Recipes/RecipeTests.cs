@@ -309,6 +309,25 @@ public sealed class RecipeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task StartReports_FirstCallFails_CallsAgain()
+    {
+        var report = new FailingOnceReport();
+        await StartAsync(mesh => mesh.AddFake<IDailyReport>(report));
+        using var starter = ActivatorUtilities.CreateInstance<StartReports>(_cluster.Nodes[0].Services);
+
+        await starter.StartAsync(default);
+        await WaitAsync(async () =>
+        {
+            await _cluster.Settle();
+            _clock.Advance(TimeSpan.FromSeconds(1));
+            return starter.ExecuteTask!.IsCompleted;
+        });
+
+        await starter.ExecuteTask!;
+        Assert.InRange(report.Starts, 2, int.MaxValue);
+    }
+
+    [Fact]
     public async Task DailyReport_StartedTwiceAndRetried_HasOneKeyForEachEvening()
     {
         await StartAsync(mesh => mesh.AddService<IDailyReport, DailyReportService>());
@@ -389,5 +408,14 @@ public sealed class RecipeTests : IAsyncLifetime
     {
         public Task<string> RunAsync(IWorkflowContext context, string input, CancellationToken cancellationToken) =>
             context.StepAsync("read", _ => database.Name, cancellationToken);
+    }
+
+    private sealed class FailingOnceReport : IDailyReport
+    {
+        public int Starts { get; private set; }
+
+        public ValueTask Start() => ++Starts == 1 ? throw new IOException() : default;
+
+        public ValueTask Run(CancellationToken cancellation) => default;
     }
 }

@@ -1,5 +1,4 @@
 using Mesh.FailureDetection;
-using Mesh.Tests.Support;
 using Xunit.Abstractions;
 using static Mesh.Tests.FailureDetection.PeerMonitorRig;
 

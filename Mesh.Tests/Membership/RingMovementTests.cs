@@ -1,5 +1,4 @@
 using Mesh.Membership;
-using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Membership;
 

@@ -1,6 +1,5 @@
 using Mesh.Contracts;
 using Mesh.Primitives;
-using Mesh.Tests.Support;
 using Mesh.Transport;
 
 namespace Mesh.Tests.Routing;

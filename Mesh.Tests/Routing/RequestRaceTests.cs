@@ -1,5 +1,4 @@
 using Mesh.Contracts;
-using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Routing;
 

@@ -3,7 +3,6 @@ using Mesh.Contracts;
 using Mesh.FailureDetection;
 using Mesh.Primitives;
 using Mesh.Routing;
-using Mesh.Tests.Support;
 using Mesh.Transport;
 
 namespace Mesh.Tests.Routing;

@@ -1,5 +1,3 @@
-using Mesh.Tests.Support;
-
 namespace Mesh.Tests.Simulation;
 
 /// <summary>Proves that simulations can fail: without each safeguard, a guarantee is soon violated.</summary>

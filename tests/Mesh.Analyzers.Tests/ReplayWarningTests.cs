@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Mesh.Tests.Support;
 
 namespace Mesh.Analyzers.Tests;
 

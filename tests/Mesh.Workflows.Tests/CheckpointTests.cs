@@ -1,4 +1,3 @@
-using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests;

@@ -1,5 +1,3 @@
-using Mesh.Tests.Support;
-
 namespace Mesh.Tests.Transport;
 
 /// <summary>States that are relayed from neighbour to neighbour, on random graphs under fixed seeds.</summary>

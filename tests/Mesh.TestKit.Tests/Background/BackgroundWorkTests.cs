@@ -1,5 +1,4 @@
 using Mesh.Configuration;
-using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Background;

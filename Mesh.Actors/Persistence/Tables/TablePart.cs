@@ -127,7 +127,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// <summary>Records an error of the call's connection, so that the method cannot turn a deadlock into a stored refusal.</summary>
     public void OnDatabaseError(Exception exception)
     {
-        if (!_hasEnded && CountsAttempts && ApplicationErrors.IsConnectionUnusable(exception))
+        if (!_hasEnded && CountsAttempts && ApplicationErrors.IsConnectionUnusable(exception, _transaction is { BeganReadOnly: true }))
         {
             OnOutage(exception);
         }

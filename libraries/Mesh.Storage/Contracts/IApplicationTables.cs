@@ -45,6 +45,12 @@ internal interface IApplicationTransaction : IAsyncDisposable
 
     ApplicationTransactionState State { get; }
 
+    /// <summary>
+    /// Whether the connection could not write when the transaction began. Otherwise a read-only error may be the method's own, or come
+    /// from another connection.
+    /// </summary>
+    bool BeganReadOnly { get; }
+
     /// <summary>Reads collections on the transaction's connection, one read at a time. It throws the exceptions of Npgsql.</summary>
     IEntryReader Entries { get; }
 

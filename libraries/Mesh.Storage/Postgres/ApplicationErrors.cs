@@ -26,9 +26,11 @@ internal static class ApplicationErrors
     /// PgBouncer looks for a server only at the first statement. All of its errors have the SQL state 08P01, even the timeouts that a
     /// slow method causes, so only the text tells them apart.
     /// </remarks>
-    public static bool IsConnectionUnusable(Exception exception) => Find<PostgresException>(exception) switch
+    /// <param name="exception">The statement's error.</param>
+    /// <param name="beganReadOnly">See <see cref="IApplicationTransaction.BeganReadOnly"/>.</param>
+    public static bool IsConnectionUnusable(Exception exception, bool beganReadOnly) => Find<PostgresException>(exception) switch
     {
-        { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction } => true,
+        { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction } => beganReadOnly,
         { SqlState: PostgresErrorCodes.ProtocolViolation, Routine: null, MessageText: var text } =>
             text == "query_wait_timeout" || text.StartsWith("server login has been failing", StringComparison.Ordinal),
         _ => false,

@@ -44,9 +44,12 @@ internal static class ApplicationStatements
     /// <summary>Applies Mesh's settings and search path until the transaction ends.</summary>
     public static readonly string ApplySettings = $"{PostgresStatements.SettingsOfTransaction}, set_config('search_path', $1, true)";
 
-    /// <summary>Returns the IDs of the database and of the server's process, and limits the transaction's idle time.</summary>
+    /// <summary>
+    /// Returns the IDs of the database and of the server's process, and whether the transaction is read-only. Also limits its idle time.
+    /// </summary>
     public static string Identify(string schema) =>
-        $"select (select id from {schema}.mesh_schema), pg_backend_pid(), set_config('idle_in_transaction_session_timeout', $1, true)";
+        $"select (select id from {schema}.mesh_schema), pg_backend_pid(), current_setting('transaction_read_only')::bool, "
+        + "set_config('idle_in_transaction_session_timeout', $1, true)";
 
     /// <summary>Appends the idle timeout and <see cref="ForbidCommit"/> to the first statements of a transaction.</summary>
     /// <remarks>

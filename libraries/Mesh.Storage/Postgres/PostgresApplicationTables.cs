@@ -53,16 +53,20 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
         var (physical, outages) = (_physical.Get(npgsql), Outages);
         var isTrusted = physical.TrustedAt == outages;
         physical.TrustedAt = null;
+        bool isReadOnly;
 
         // If a trusted connection leads to another database after all, the commit's guard does not find the key's claim there.
         if (isTrusted && options.FirstCommand is { } first)
         {
             first.CommandText = ApplicationStatements.AppendOpening(first.CommandText, options.TimeLeft);
+            isReadOnly = IsReportedReadOnly(npgsql);
         }
         else
         {
+            (var process, isReadOnly) = await OpenAsync(npgsql, location, options, cancellationToken).ConfigureAwait(false);
+
             // A pooler invents the process ID that a client gets when it connects.
-            physical.IsDirect = await OpenAsync(npgsql, location, options, cancellationToken).ConfigureAwait(false) == npgsql.ProcessID;
+            physical.IsDirect = process == npgsql.ProcessID;
             _hasPooler ??= !physical.IsDirect;
             Volatile.Write(ref _knownOutages, Outages);
         }
@@ -71,6 +75,7 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
         return new PostgresApplicationTransaction(npgsql, transaction, options, database, connections)
         {
             SearchPath = location.SearchPath,
+            BeganReadOnly = isReadOnly,
 
             // Preparing costs round trips, so it waits until a connection is used again.
             Prepared = isTrusted && physical.IsDirect && _physical.MayPrepare ? physical.Prepared : null,
@@ -103,6 +108,14 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
     /// <inheritdoc/>
     public void ReportOutage() => Interlocked.Increment(ref _reportedOutages);
 
+    /// <summary>
+    /// A pooler may not pass these parameters on. After a failed attempt, the connection is no longer trusted, so its next transaction asks
+    /// the server.
+    /// </summary>
+    private static bool IsReportedReadOnly(NpgsqlConnection connection) =>
+        connection.PostgresParameters.GetValueOrDefault("default_transaction_read_only") == "on"
+        || connection.PostgresParameters.GetValueOrDefault("in_hot_standby") == "on";
+
     private async Task<Location> ReadLocationAsync()
     {
         try
@@ -119,8 +132,8 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
     }
 
     /// <summary>Runs the opening statements, and checks the database, which an application can choose for each request.</summary>
-    /// <returns>The ID of the server's process.</returns>
-    private async Task<int> OpenAsync(
+    /// <returns>The ID of the server's process, and whether the transaction is read-only.</returns>
+    private async Task<(int Process, bool IsReadOnly)> OpenAsync(
         NpgsqlConnection connection, Location location, ApplicationTransactionOptions options, CancellationToken cancellationToken)
     {
         var timeout = ApplicationStatements.FormatTimeout(options.TimeLeft);
@@ -128,12 +141,12 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
         batch.BatchCommands.Add(ApplicationStatements.Create(ApplicationStatements.Identify(location.Schema), timeout));
         batch.BatchCommands.Add(new NpgsqlBatchCommand(ApplicationStatements.ForbidCommit));
         Guid? id;
-        var process = 0;
+        var (process, isReadOnly) = (0, false);
         try
         {
             await using var rows = await batch.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
             await rows.ReadAsync(cancellationToken).ConfigureAwait(false);
-            (id, process) = (rows.GetValue(0) as Guid?, rows.GetInt32(1));
+            (id, process, isReadOnly) = (rows.GetValue(0) as Guid?, rows.GetInt32(1), rows.GetBoolean(2));
             await rows.NextResultAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (PostgresException error) when (error.SqlState is PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.InvalidSchemaName)
@@ -153,7 +166,7 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
                 + (id is null ? $" {PostgresFaults.ResetAdvice}." : ""));
         }
 
-        return process;
+        return (process, isReadOnly);
     }
 
     private sealed record Location(string Schema, string SearchPath, int MaxConnections);

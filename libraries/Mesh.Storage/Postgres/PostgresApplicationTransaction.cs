@@ -44,6 +44,9 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
     public DbTransaction Transaction => _transaction;
 
     /// <inheritdoc/>
+    public required bool BeganReadOnly { get; init; }
+
+    /// <inheritdoc/>
     public ApplicationTransactionState State => _connectionState == ApplicationTransactionState.Open && IsCompleted()
         ? ApplicationTransactionState.EndedByApplication
         : _connectionState;
@@ -183,7 +186,7 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
             StopPreparing();
             result = RolledBack(commit, $"the connection has lost Mesh's prepared statements ({error.MessageText})");
         }
-        catch (PostgresException error) when (error.SqlState == PostgresErrorCodes.ReadOnlySqlTransaction)
+        catch (PostgresException error) when (BeganReadOnly && error.SqlState == PostgresErrorCodes.ReadOnlySqlTransaction)
         {
             ReportOutage();
             result = RolledBack(commit, Explain(error));

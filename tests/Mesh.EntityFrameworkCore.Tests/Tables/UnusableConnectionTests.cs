@@ -30,6 +30,37 @@ public sealed class UnusableConnectionTests(SharedPostgres postgres) : IClassFix
         Mentions.All(failure.Message, "28000");
     }
 
+    [PostgresFact]
+    public async Task Message_MethodCausesAReadOnlyError_IsParked()
+    {
+        await using var stock = await StartAsync("login");
+        var other = await postgres.CreateDatabaseAsync();
+        await using var replica = NpgsqlDataSource.Create($"{other};Options=-c default_transaction_read_only=on");
+        Func<Run, Task>[] scripts =
+        [
+            run => run.Db.Database.ExecuteSqlRawAsync("set transaction read only; insert into lines (key) values ('own')"),
+            run => run.Db.Database.ExecuteSqlRawAsync("set transaction read only"), // Mesh's commit fails
+            async run =>
+            {
+                await run.SaveLineAsync();
+                await using var command = replica.CreateCommand("create table copies (id int)");
+                await command.ExecuteNonQueryAsync();
+            },
+        ];
+        var keys = Array.ConvertAll(scripts, script => stock.Scripts.Add(script));
+
+        foreach (var key in keys)
+        {
+            await stock.Get(key).SendChanges(1);
+        }
+
+        await Eventually.Async(
+            () => stock.QueryAsync<bool>("select count(*) = 3 from runtime.mesh_message where parked and due is null"),
+            () => string.Join('\n', stock.Log.TakeLast(10)),
+            TimeSpan.FromMinutes(1));
+        Assert.Equal(0, await stock.QueryAsync<long>("select count(*) from lines"));
+    }
+
     private async Task AssertUsesNoAttemptAsync(string fault, string repair, string sqlState)
     {
         await using var stock = await StartAsync(fault);

@@ -14,8 +14,9 @@ public sealed class ApplicationErrorsTests
     public void IsConnectionUnusable_ErrorOfAStatement_ExcludesWhatTheMethodCauses(string state, string text, string? routine, bool expected)
     {
         var error = new PostgresException(text, "ERROR", "ERROR", state, routine: routine);
+        var wrapped = new InvalidOperationException("wrapped", error);
 
-        Assert.Equal(expected, ApplicationErrors.IsConnectionUnusable(new InvalidOperationException("wrapped", error)));
+        Assert.Equal(expected, ApplicationErrors.IsConnectionUnusable(wrapped, beganReadOnly: true));
     }
 
     [Fact]

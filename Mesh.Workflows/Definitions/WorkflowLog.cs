@@ -134,4 +134,11 @@ internal static partial class WorkflowLog
         + "outcome Unknown. In a filter, refuse a workflow's request before next. Cause: {Why}")]
     public static partial void RequestKeptAfterFailure(
         this ILogger log, Exception? exception, string key, string service, string request, string why);
+
+    [LoggerMessage(
+        2565,
+        LogLevel.Warning,
+        "Cancellation dropped: '{Method}' for key '{Key}' of '{Service}' was stored behind a sent start, but that start has not created "
+        + "the current run. If the start is retried, or if another run must end, call the method again.")]
+    public static partial void FollowedRunMissing(this ILogger log, string method, string key, string service);
 }

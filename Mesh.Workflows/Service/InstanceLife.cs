@@ -15,6 +15,8 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
 
     private InstanceEvents Events => new(Definition, key, store.Now);
 
+    private bool IsMessage => store.IsOneWay || store.MessageAnswer is not null;
+
     private string Name => $"{Definition.Service}/{key}";
 
     public async ValueTask StartAsync<T>(T input, WorkflowStartOptions? options = null)
@@ -56,7 +58,7 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
 
     /// <summary>Stores a run from <see cref="InstanceStore.CreateRun"/>, in the context and the trace of the current request.</summary>
     public ValueTask<Instance> BeginAsync(Instance run, RawJson input) => store.StartAsync(
-        run,
+        run with { WasSent = IsMessage },
         new("start", WorkflowOperationKind.Start, store.Now)
         {
             Value = input,
@@ -74,6 +76,11 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
 
     public async ValueTask CancelForCallerAsync()
     {
+        if (DropIfRunIsMissing("cancel"))
+        {
+            return;
+        }
+
         if (await HasOvertakenStartAsync().ConfigureAwait(false))
         {
             SendToSelf(new("cancel", "{}"u8.ToArray()));
@@ -110,6 +117,11 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
 
     public async ValueTask TerminateForCallerAsync(string? reason)
     {
+        if (DropIfRunIsMissing("terminate"))
+        {
+            return;
+        }
+
         if (await HasOvertakenStartAsync().ConfigureAwait(false))
         {
             SendToSelf(new("terminate", RawJson.ToArguments("reason", reason)));
@@ -191,7 +203,7 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
     private async ValueTask<bool> HasOvertakenStartAsync()
     {
         var (instance, starts) = (store.Instance, Definition.StartingMethods);
-        if (instance.IsActive || store.IsOneWay || store.MessageAnswer is not null)
+        if (instance.IsActive || IsMessage)
         {
             return false;
         }
@@ -200,9 +212,22 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
         return methods.Any(method => starts.Find(method) is { } restart && InstanceEvents.MayStart(instance, restart));
     }
 
-    /// <summary>Stores a call behind the messages that wait for this key.</summary>
-    private void SendToSelf(StoredCall call) =>
-        store.Send((call with { Context = AmbientContext.Current }).ToMessage(new(Definition.Service, key)));
+    /// <summary>Stores a call for the next run behind the messages that wait for this key.</summary>
+    private void SendToSelf(StoredCall call) => store.Send(
+        (call with { Context = FollowedRun.AddTo(AmbientContext.Current, store.Instance) }).ToMessage(new(Definition.Service, key)));
+
+    /// <summary>Reports a message of <see cref="SendToSelf"/> whose run does not exist. A retry could end another run.</summary>
+    private bool DropIfRunIsMissing(string method)
+    {
+        if (!store.IsOneWay || !FollowedRun.IsMissing(AmbientContext.Current, store.Instance))
+        {
+            return false;
+        }
+
+        var (monitor, ownKey) = (engine.Monitor, key);
+        store.AfterCommit(() => monitor.OnFollowedRunMissing(ownKey, method));
+        return true;
+    }
 
     /// <summary>The trial replays run the workflow's code, so they have the time limit of a turn.</summary>
     private async ValueTask<(RetryPlan? Plan, string? Why)> PlanRetryAsync(Instance instance)

@@ -88,6 +88,9 @@ internal sealed class WorkflowMonitor(string service, NodeContext node) : IDispo
         }
     }
 
+    /// <summary>The event is not throttled, because nothing else shows that the call had no effect.</summary>
+    public void OnFollowedRunMissing(string key, string method) => node.Log.FollowedRunMissing(method, key, service);
+
     public void Dispose() => Blocked.Dispose();
 
     /// <summary>The event is not throttled, because no list of failed instances shows the key any longer.</summary>

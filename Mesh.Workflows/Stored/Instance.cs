@@ -74,6 +74,10 @@ internal sealed record Instance
     /// <summary>The number of earlier runs under this key, since it was last deleted.</summary>
     public long Restarts { get; init; }
 
+    /// <summary>Whether a message has started this run, and not a direct call. Releases before 1.6 drop it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WasSent { get; init; }
+
     /// <summary>The latest failure of an earlier run; null if there is none. Releases before 1.6 drop it.</summary>
     public ReplacedFailure? ReplacedFailure { get; init; }
 

@@ -8,6 +8,7 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
 {
     private readonly TaskCompletionSource _isHeld = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _release = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private bool _refusesStart;
 
     [Theory]
     [InlineData("start", WorkflowPhase.Cancelled)]
@@ -49,6 +50,37 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
         Assert.Equal(WorkflowPhase.Completed, (await ReleaseAsync()).Phase);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task CancelOrTerminate_TheWaitingStartFails_IsDroppedAndSparesALaterRun(bool cancels)
+    {
+        await HoldMessagesAsync();
+        _refusesStart = true;
+        await SendAsync(job => job.StartAsync("refused"));
+        await (cancels ? Case.CancelAsync() : Case.TerminateAsync());
+
+        _release.SetResult();
+        await Cluster.Settle();
+        Assert.True(IsLogged("Cancellation dropped", $"key '{Key}' of 'case'"));
+        await Case.StartAsync("input");
+
+        Assert.Equal(WorkflowPhase.Completed, (await Cluster.RunToEnd(Case)).Phase);
+    }
+
+    [Fact]
+    public async Task Cancel_ADirectStartOvertakesTheWaitingStart_SparesThatRun()
+    {
+        await HoldMessagesAsync();
+        await SendAsync(job => job.StartAsync("input"));
+        await Case.CancelAsync();
+
+        await Case.StartAsync("input");
+
+        Assert.Equal(WorkflowPhase.Completed, (await ReleaseAsync()).Phase);
+        Assert.True(IsLogged("Cancellation dropped", $"key '{Key}' of 'case'"));
+    }
+
     [Fact]
     public async Task Cancel_WhileOnlyASignalWaits_IsRefused()
     {
@@ -79,7 +111,7 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
     private async Task HoldMessagesAsync()
     {
         ConfigureMore = mesh => mesh.AddFilter<HoldMessage>();
-        AddServices = services => services.AddSingleton(new Gate(_isHeld, _release.Task));
+        AddServices = services => services.AddSingleton(new Gate(_isHeld, _release.Task, () => _refusesStart));
         await StartClusterAsync(DelayedJobAsync, hocon: "mesh.services.case.background-limit = 1");
         await SendAsync(job => job.StartAsync("quick"), "busy");
         await _isHeld.Task.WaitAsync(Timeout);
@@ -103,7 +135,7 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
         return "done";
     }
 
-    private sealed record Gate(TaskCompletionSource IsHeld, Task Release);
+    private sealed record Gate(TaskCompletionSource IsHeld, Task Release, Func<bool> RefusesStart);
 
     private sealed class HoldMessage(Gate gate) : IMeshFilter
     {
@@ -113,6 +145,11 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
             {
                 gate.IsHeld.TrySetResult();
                 await gate.Release;
+            }
+
+            if (call is { Key: Key, Kind: MeshCallKind.Message, Method: "start" } && gate.RefusesStart())
+            {
+                throw MeshException.Forbidden("The start is not allowed.");
             }
 
             await next(call);

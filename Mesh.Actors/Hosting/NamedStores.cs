@@ -1,18 +1,18 @@
 namespace Mesh.Hosting;
 
 /// <summary>Decides which PostgreSQL stores a test has named. Pure.</summary>
-/// <remarks>A value that repeats a development file names nothing, because a test can pass that file to its factory.</remarks>
+/// <remarks>A value that repeats a file of the application names nothing, because a test can pass that file to its factory.</remarks>
 internal sealed class NamedStores
 {
     private readonly HashSet<StoreAddress> _named;
     private readonly HashSet<string> _databasesOfApplication;
 
     /// <param name="test">The addresses that the test has supplied.</param>
-    /// <param name="development">The addresses in the application's development files, including the overridden addresses.</param>
+    /// <param name="files">The addresses in the application's files, including the overridden addresses.</param>
     /// <param name="application">The addresses in all of the application's settings, including the overridden addresses.</param>
-    public NamedStores(IEnumerable<StoreAddress> test, IEnumerable<StoreAddress> development, IEnumerable<StoreAddress> application)
+    public NamedStores(IEnumerable<StoreAddress> test, IEnumerable<StoreAddress> files, IEnumerable<StoreAddress> application)
     {
-        _named = [.. test.Except(development)];
+        _named = [.. test.Except(files)];
         _databasesOfApplication = [.. application.Except(_named).Select(address => address.Database)];
     }
 

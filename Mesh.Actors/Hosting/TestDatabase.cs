@@ -19,7 +19,7 @@ namespace Mesh.Hosting;
 internal sealed class TestDatabase(TestOverrides test)
 {
     private const string Remedy = "Set a connection string for tests only in the factory, with "
-        + "builder.UseSetting(\"ConnectionStrings:NAME\", value)";
+        + "builder.UseSetting(\"ConnectionStrings:NAME\", value). The value can come from a variable that the application does not use";
 
     private const string DirectoryKey = "Mesh:State:Directory";
 
@@ -123,17 +123,18 @@ internal sealed class TestDatabase(TestOverrides test)
         }
 
         var application = test.ApplicationValues.ToArray();
-        var development = Array.FindAll(application, setting => setting.File is not null);
+        var files = Array.FindAll(application, setting => setting.File is not null);
         var named = new NamedStores(
             ParseAll(test.Values).Concat(replacements.Select(StoreAddress.Parse).OfType<StoreAddress>()),
-            ParseAll(development.Select(setting => setting.Value)),
+            ParseAll(files.Select(setting => setting.Value)),
             ParseAll(application.Select(setting => setting.Value)));
         if (!named.HasStore(store))
         {
-            var file = Array.Find(development, setting => StoreAddress.Parse(setting.Value)?.Includes(store) == true).File;
+            var file = Array.Find(files, setting => StoreAddress.Parse(setting.Value)?.Includes(store) == true).File;
             return ($"{store}", file is not null
                 ? $"its connection string is in the application's {file}"
-                : $"no setting of the test names {store}. Code, files and variables such as MESH_CLUSTER_POSTGRES do not count");
+                : $"no setting of the test names {store}. Code, files and variables such as MESH_CLUSTER_POSTGRES do not count, "
+                    + "even if the test repeats them");
         }
 
         var contexts = registered.Select(other => StoreAddress.Parse(other.Target)).OfType<StoreAddress>();

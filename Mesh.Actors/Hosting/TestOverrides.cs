@@ -24,17 +24,19 @@ internal sealed class TestOverrides(IConfiguration configuration, IServiceCollec
         .Where(setting => !string.IsNullOrWhiteSpace(setting.Value) && HasSupplied(setting.Key))
         .Select(setting => setting.Value!);
 
-    /// <summary>The values in the application's own sources, including overridden values, each with its development file or null.</summary>
+    /// <summary>The values in the application's own sources, including overridden values, each with its file name or null.</summary>
     public IEnumerable<(string Value, string? File)> ApplicationValues =>
         from setting in configuration.AsEnumerable()
         where !IsAssigned(setting.Key)
-        from provider in Providers
-        where _applicationProviders?.Contains(provider) != false
+        from provider in ApplicationProviders
         let value = provider.TryGet(setting.Key, out var found) ? found : null
         where !string.IsNullOrWhiteSpace(value)
-        select (value, GetDevelopmentFile(provider));
+        select (value, GetFile(provider));
 
     private IEnumerable<IConfigurationProvider> Providers => (configuration as IConfigurationRoot)?.Providers ?? [];
+
+    private IEnumerable<IConfigurationProvider> ApplicationProviders =>
+        Providers.Where(provider => _applicationProviders?.Contains(provider) != false);
 
     public static TestOverrides Watch(IHostApplicationBuilder builder)
     {
@@ -60,20 +62,32 @@ internal sealed class TestOverrides(IConfiguration configuration, IServiceCollec
     public bool HasChanged(string key) => _applicationSettings is { } before && before.GetValueOrDefault(key) != configuration[key];
 
     /// <summary>Returns the development file that supplies a setting; null for any other source.</summary>
-    public string? FindDevelopmentFile(string key) => GetDevelopmentFile(FindProvider(key));
+    public string? FindDevelopmentFile(string key) =>
+        GetFile(FindProvider(key)) is ("appsettings.json" or "appsettings.Development.json" or "secrets.json") and var file ? file : null;
 
     /// <summary>Whether a setting has a value that the test has not supplied.</summary>
     public bool IsLeftToApplication(string key) => !string.IsNullOrEmpty(configuration[key]) && !IsAssigned(key) && !HasSupplied(key);
 
-    private static string? GetDevelopmentFile(IConfigurationProvider? provider)
-    {
-        var file = Path.GetFileName((provider as FileConfigurationProvider)?.Source.Path);
-        return file is "appsettings.json" or "appsettings.Development.json" or "secrets.json" ? file : null;
-    }
+    private static string? GetFile(IConfigurationProvider? provider) =>
+        Path.GetFileName((provider as FileConfigurationProvider)?.Source.Path);
+
+    private static bool NameSameStore(string? first, string? second) =>
+        first == second || (StoreAddress.Parse(first) is { } address && address == StoreAddress.Parse(second));
 
     private IConfigurationProvider? FindProvider(string key) => Providers.LastOrDefault(provider => provider.TryGet(key, out _));
 
-    private bool HasSupplied(string key) => IsArgument(key) || FindProvider(key) switch
+    private bool HasSupplied(string key) => (IsArgument(key) || IsOverride(key)) && !RepeatsApplication(key);
+
+    /// <summary>Whether a source of the application, such as an environment variable, has the same value under the same key.</summary>
+    /// <remarks>
+    /// The key must match, because the application also sees a variable that only the test uses. The excluded providers can carry the
+    /// factory's own settings.
+    /// </remarks>
+    private bool RepeatsApplication(string key) => ApplicationProviders.Any(provider =>
+        provider is not (CommandLineConfigurationProvider or ChainedConfigurationProvider or MemoryConfigurationProvider)
+        && provider.TryGet(key, out var value) && NameSameStore(value, configuration[key]));
+
+    private bool IsOverride(string key) => FindProvider(key) switch
     {
         MemoryConfigurationProvider provider when _applicationProviders?.Contains(provider) == false => true,
         EnvironmentVariablesConfigurationProvider => false,

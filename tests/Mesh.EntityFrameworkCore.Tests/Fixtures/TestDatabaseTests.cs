@@ -178,6 +178,49 @@ public sealed class TestDatabaseTests : IDisposable
         Assert.NotNull(new TestDatabase(new(_settings, _services)).FindResetRefusal(new SqliteStoreProvider("data")));
     }
 
+    [Fact]
+    public void Reset_TestRepeatsAnotherFileOfTheApplication_IsRefused()
+    {
+        AddFile("shop", Development, "appsettings.Local.json");
+        AddFile("Mesh:State:Directory", "data", "local.json");
+        _settings.AddCommandLine([$"--shop={Development}", "--Mesh:State:Directory=./data"]);
+
+        Assert.Equal((Development, false), Choose(Development));
+        Assert.NotNull(new TestDatabase(new(_settings, _services)).FindResetRefusal(new SqliteStoreProvider("./data")));
+    }
+
+    [Fact]
+    public void Reset_TestRepeatsTheVariables_IsRefused()
+    {
+        AddVariable("ConnectionStrings__shop", Development);
+        AddVariable("Mesh__State__Directory", "data");
+        _settings.AddCommandLine([$"--ConnectionStrings:shop={Development}", "--Mesh:State:Directory=data"]);
+
+        Assert.Equal((Development, false), Choose(Development));
+        Assert.NotNull(new TestDatabase(new(_settings, _services)).FindResetRefusal(new SqliteStoreProvider("data")));
+    }
+
+    [Fact]
+    public void Reset_TestPassesVariablesOfItsOwn_IsAllowed()
+    {
+        AddVariable("ConnectionStrings__shop", Development);
+        AddVariable("TEST_DATABASE", Test);
+        AddVariable("TEST_DIRECTORY", "test");
+        _settings.AddCommandLine([$"--TEST_DATABASE={Test}", $"--ConnectionStrings:shop={Test}", "--Mesh:State:Directory=test"]);
+
+        Assert.Equal((Test, true), Choose(Test));
+        Assert.Null(new TestDatabase(new(_settings, _services)).FindResetRefusal(new SqliteStoreProvider("test")));
+    }
+
+    /// <summary>The prefix hides the variable from other tests, and the provider copies its value at once.</summary>
+    private void AddVariable(string name, string value)
+    {
+        var prefix = $"TEST{Guid.NewGuid():N}_";
+        Environment.SetEnvironmentVariable(prefix + name, value);
+        _settings.AddEnvironmentVariables(prefix);
+        Environment.SetEnvironmentVariable(prefix + name, null);
+    }
+
     private void AddFile(string key, string value, string name = "appsettings.json")
     {
         var path = Path.Combine(_directory.FullName, name);

@@ -14,7 +14,10 @@ namespace Mesh.MailDelivery;
 /// <param name="pipeline">Provides the authorization filter.</param>
 /// <param name="options">The settings of <c>AddAuthorization</c>.</param>
 /// <param name="classes">The services that this process knows.</param>
-/// <param name="isNode">Whether this process is a node. The checks of any other process do not replace those of the nodes.</param>
+/// <param name="isNode">
+/// Whether this process is a node. The nodes repeat the authorization of any other process, because its policies and handlers are
+/// registered apart from Mesh's configuration, and cannot be compared with those of the nodes.
+/// </param>
 internal sealed class SendAuthorization(
     CallPipeline pipeline, MeshAuthorizationOptions options, IReadOnlyList<ServiceClass> classes, bool isNode)
 {
@@ -23,7 +26,7 @@ internal sealed class SendAuthorization(
 
     private FilterChain Filter => field ??= pipeline.Incoming!.Select<AuthorizationFilter>();
 
-    private PassedChecks Filtered => field ??= isNode ? PassedChecks.None.WithFilters(pipeline.GetSendFilters()) : PassedChecks.None;
+    private PassedChecks Filtered => field ??= PassedChecks.None.WithFilters(pipeline.GetSendFilters());
 
     /// <summary>Returns the call to store, and the check that must pass first, if there is one.</summary>
     /// <param name="to">The receiver.</param>

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.EntityFrameworkCore.Tests.Sending;
 
-/// <summary>Runs the guide's process without a node, which has none of the nodes' checks.</summary>
+/// <summary>Runs the guide's process without a node.</summary>
 public sealed class OutboxRecipeTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     private readonly ConcurrentQueue<string> _received = new();
@@ -64,6 +64,65 @@ public sealed class OutboxRecipeTests(SharedPostgres postgres) : IClassFixture<S
 
         Assert.Equal(delivered, string.Join(", ", _received.Order(StringComparer.Ordinal)));
         Assert.Equal(parked, await ShopApp.QueryAsync(connectionString, "select count(*) from mesh_message where parked"));
+    }
+
+    [PostgresFact]
+    public async Task Send_WithTheNodesConfiguration_RepeatsOnlyAuthorizationAndMissingFilters()
+    {
+        var connectionString = await postgres.CreateDatabaseAsync();
+        await using var cluster = await MeshTestCluster.StartAsync(
+            1,
+            new FakeTimeProvider(TimeProvider.System.GetUtcNow()),
+            mesh => Configure(mesh).AddFilter<PublicKeysFilter>(),
+            new()
+            {
+                Hocon = ShopApp.InPostgres(connectionString),
+                Services = services => services.AddSingleton(_received).AddSingleton(new SenderRequest(IsPresent: false)),
+            });
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.AddDbContext<BankDb>(options => options.UseNpgsql(connectionString).UseMeshOutbox())
+            .AddSingleton(_received).AddSingleton(new SenderRequest(IsPresent: true)).AddSingleton<IAuthorizationHandler, AllowAll>();
+        builder.AddMeshOutbox(mesh => Configure(mesh).UsePostgresCluster(connectionString));
+        using var api = builder.Build();
+        var db = api.Services.GetRequiredService<BankDb>();
+
+        db.Messages().To<IVault>("public").Send(vault => vault.Knock());
+        db.Messages().Publish("public", new Deposited(1));
+        db.Messages().To<IVault>("private").Send(vault => vault.Knock());
+        db.Messages().To<IVault>("public").Send(vault => vault.Open());
+        await db.SaveChangesAsync();
+        await cluster.WaitUntilIdleAsync();
+
+        Assert.Equal(["event public", "knock public"], _received.Order(StringComparer.Ordinal));
+        Assert.Equal(2, await ShopApp.QueryAsync(connectionString, "select count(*) from mesh_message where parked"));
+
+        static MeshBuilder Configure(MeshBuilder mesh) => mesh.AddService<IVault, VaultService>().AddFilter<RequestFilter>()
+            .AddAuthorization(options => options.CheckSendsWithoutUser = true);
+    }
+
+    /// <summary>Stands for <c>IHttpContextAccessor</c>, which has a request only in the sending process.</summary>
+    private sealed record SenderRequest(bool IsPresent);
+
+    private sealed class RequestFilter(SenderRequest request) : IMeshSendFilter
+    {
+        public ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next) => next(call);
+
+        public void OnSend(MeshSend send)
+        {
+            if (!request.IsPresent)
+            {
+                throw MeshException.Forbidden("There is no request.");
+            }
+        }
+    }
+
+    private sealed class AllowAll : IAuthorizationHandler
+    {
+        public Task HandleAsync(AuthorizationHandlerContext context)
+        {
+            context.Requirements.ToList().ForEach(context.Succeed);
+            return Task.CompletedTask;
+        }
     }
 
     private sealed class VaultService(MeshKey key, ConcurrentQueue<string> received) : IVault

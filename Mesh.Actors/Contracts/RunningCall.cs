@@ -43,6 +43,9 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
     /// <summary>Names the sends of the message that a stateless service is running; null in any other call.</summary>
     public CallingRequest? Message { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>How long <see cref="Message"/> is retried automatically. It is set before that property.</summary>
+    public TimeSpan RetryWindow { get; set; }
+
     /// <summary>Passes a chain on to the requests of the current code, which is not a key's method.</summary>
     public static void Inherit(CallChain caller) =>
         Flow.Value = new(caller.Service, caller.Key, caller) { _isInherited = true, _hasOwnLink = true };

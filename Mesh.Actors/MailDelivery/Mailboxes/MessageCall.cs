@@ -40,6 +40,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         var answer = changes.RunningAnswer = stored.ReplyTo is { } replyTo ? new(replyTo) : null;
         var outbox = ((IKeyOutbox)changes).Settings;
         var statelessCall = context.Service.Class is { IsStateless: true } ? RunningCall.Own : null;
+        statelessCall?.RetryWindow = MailRetries.ForMessages(context.Served.Definition).Window;
         statelessCall?.Message = new(key.Service, key.Key, mayHaveRun: true, call.Id, run: 0);
         changes.RunningChecks = key.Service == TopicKey.Service ? stored.Checks?.WithFilters(outbox.GetSendFilters()) : null;
         var failure = DeliveryFilters.Run(outbox, key, context.Service.Class?.Contract, stored)

@@ -110,16 +110,11 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
         : SenderStore.Rejected(Reason.StoreUnavailable, $"{result.Detail}.");
 
     /// <summary>
-    /// Returns the ID of a send that a running message makes to one receiver; null in any other code. Like a nested call, the send has the
-    /// same ID in each attempt if it has the same content. An ID without the content would drop a different message of a later attempt.
+    /// Returns the ID of a send that a running message makes to one receiver. Like a nested call, the send has the same ID in each attempt
+    /// if it has the same content. An ID without the content would drop a different message of a later attempt.
     /// </summary>
-    private static string? DeriveMessageId(IGrouping<DurableKey, PendingMessage> receiver)
+    private static string DeriveMessageId(CallingRequest running, IGrouping<DurableKey, PendingMessage> receiver)
     {
-        if (RunningCall.Own?.Message is not { } running)
-        {
-            return null;
-        }
-
         using var content = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         foreach (var call in receiver.Select(pending => pending.Call))
         {
@@ -132,15 +127,21 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
 
     private InboxItem[] CreateItems(List<PendingMessage> recorded, string? messageId) =>
     [
-        .. recorded.GroupBy(pending => pending.Message.To).Select(receiver => CreateItem(receiver, messageId ?? DeriveMessageId(receiver))),
+        .. recorded.GroupBy(pending => pending.Message.To).Select(receiver => CreateItem(receiver, messageId)),
     ];
 
     private InboxItem CreateItem(IGrouping<DurableKey, PendingMessage> receiver, string? messageId)
     {
         OutgoingMessage[] messages = [.. receiver.Select(pending => pending.Message)];
-        return messageId is null
-            ? new(Guid.NewGuid(), RandomIdRetention, messages)
-            : new(InboxItem.CreateId(receiver.Key, messageId), retention, messages);
+        if (messageId is not null)
+        {
+            return new(InboxItem.CreateId(receiver.Key, messageId), retention, messages);
+        }
+
+        // A derived ID must outlast only the automatic retries, and each duplicate renews it. A busy relay would otherwise fill the inbox.
+        return RunningCall.Own is { Message: { } running } call
+            ? new(InboxItem.CreateId(receiver.Key, DeriveMessageId(running, receiver)), RandomIdRetention + call.RetryWindow, messages)
+            : new(Guid.NewGuid(), RandomIdRetention, messages);
     }
 
     private void Count(InboxItem[] items, SendResult? result)

@@ -124,6 +124,24 @@ public sealed class StatelessReceiverTests
         Assert.Empty(cluster.Database.Tables.AllMail);
     }
 
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(10, 511)]
+    [InlineData(15, 4_095 + 7_200)]
+    [InlineData(ServiceSettings.UnlimitedAttempts, 86_400)]
+    public async Task SendAsync_InAMessage_IsRememberedForItsRetriesAndAnHour(int attempts, int secondsOfRetries)
+    {
+        await using var cluster = await StartAsync(1, mailer => mailer.MessageAttempts = attempts);
+        var mesh = cluster.Nodes[0].Services.GetRequiredService<IMesh>();
+        _handle = number => number == 1 ? mesh.SendAsync(messages => Write(messages, ["b"], [2])).AsTask() : Task.CompletedTask;
+
+        await SendAsync(cluster, ["a"], 1);
+        await cluster.Settle();
+
+        var kept = cluster.Database.Tables.Inbox.Values.Max(row => row.Expires) - _clock.GetUtcNow();
+        Assert.Equal(3_600 + secondsOfRetries, kept.TotalSeconds, tolerance: 30);
+    }
+
     [Fact]
     public async Task Publish_ThroughABaseType_ReachesTheTopicOfTheValuesOwnType()
     {

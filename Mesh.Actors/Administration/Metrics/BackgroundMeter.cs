@@ -18,7 +18,7 @@ internal static class BackgroundMeter
             "mesh.state.suspect.runs",
             () => suspects.TotalRuns,
             "{run}",
-            "Messages and reminders of crashed processes that have run on this node without another crash.");
+            "Messages and reminders that were started without a recorded outcome, and then ran on this node without a crash.");
         meter.CreateObservableUpDownCounter(
             "mesh.state.background.connections",
             () => budget.Count.Running,

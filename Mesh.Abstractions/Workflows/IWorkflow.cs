@@ -15,7 +15,7 @@ public interface IWorkflow<TInput, TResult>
     ValueTask StartAsync(TInput input);
 
     /// <summary>Cancels the token of the workflow's method, which can then compensate. Has no effect on an instance that has ended.</summary>
-    /// <remarks>If a start that was sent as a message is still waiting, the cancellation is stored, and follows that start.</remarks>
+    /// <remarks>Starts that were sent before this call, and are still waiting, run no step. Later starts are not affected.</remarks>
     /// <exception cref="MeshException">The instance does not exist, and no start is waiting (<c>not-started</c>).</exception>
     ValueTask CancelAsync();
 

@@ -28,7 +28,7 @@ public interface IWorkflowControl<TInput>
     /// Ends the instance without running its code, so nothing is compensated. Has no effect on an instance that has ended.
     /// </summary>
     /// <param name="reason">The reason, which callers can see in the status.</param>
-    /// <remarks>If a start that was sent as a message is still waiting, the termination is stored, and follows that start.</remarks>
+    /// <remarks>Starts that were sent as messages before this call, and are still waiting, run no step.</remarks>
     /// <exception cref="MeshException">The instance does not exist, and no start is waiting (<c>not-started</c>).</exception>
     ValueTask TerminateAsync(string? reason = null);
 

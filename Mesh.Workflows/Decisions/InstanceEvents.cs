@@ -7,11 +7,31 @@ namespace Mesh.Workflows;
 /// <param name="definition">The workflow.</param>
 /// <param name="key">The key, for messages.</param>
 /// <param name="now">The node's time.</param>
-internal readonly struct InstanceEvents(WorkflowDefinition definition, string key, DateTimeOffset now)
+/// <param name="sentAt">The time of an event that an overdue deadline must not overtake. See <see cref="FindSendTime"/>.</param>
+internal readonly struct InstanceEvents(WorkflowDefinition definition, string key, DateTimeOffset now, DateTimeOffset? sentAt = null)
 {
+    public static StoredError Cancellation { get; } = new(StoredError.CancelledCode, "The workflow was cancelled.");
+
     private string Name => $"{definition.Service}/{key}";
 
     public static string HashInput(RawJson? input) => Convert.ToHexStringLower(XxHash128.Hash(input?.ToUtf8() ?? []));
+
+    public static StoredError CreateTermination(string who, string? reason) => StoredError.Create(
+        "workflow-terminated", $"{who} terminated the workflow{(string.IsNullOrWhiteSpace(reason) ? "." : $": {reason}")}");
+
+    /// <summary>Returns when a message was sent, if a sleep or a receive has become due since then; otherwise null.</summary>
+    public static DateTimeOffset? FindSendTime(Instance instance, Guid? messageId, DateTimeOffset now)
+    {
+        if (Storage.MessageIds.GetUnixMilliseconds(messageId, now) is not { } milliseconds)
+        {
+            return null;
+        }
+
+        var time = DateTimeOffset.FromUnixTimeMilliseconds(milliseconds);
+        var isOverdue = instance.Open.Exists(
+            open => open.Kind is WorkflowOperationKind.Sleep or WorkflowOperationKind.Receive && open.Due > time && open.Due <= now);
+        return isOverdue ? time : null;
+    }
 
     /// <summary>Lets the method and its suspended operations try again.</summary>
     public static Instance Resume(Instance instance) =>
@@ -26,6 +46,7 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
     public static bool MayStart(Instance instance, WorkflowRestart restart) => instance.Phase switch
     {
         WorkflowPhase.NotStarted => true,
+        _ when instance.IsPlaceholder => true,
         WorkflowPhase.Running or WorkflowPhase.Blocked => false,
         WorkflowPhase.Completed => restart == WorkflowRestart.IfEnded,
         _ => restart is WorkflowRestart.IfEnded or WorkflowRestart.IfUnsuccessful,
@@ -70,7 +91,7 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
         }
     }
 
-    /// <summary>Returns a new run, which keeps only the count and the latest failure of the earlier runs.</summary>
+    /// <summary>Returns a new run, which keeps only the stopped starts, and the count and the latest failure of earlier runs.</summary>
     public Instance Start(Instance earlier, string id, RawJson? input, TimeSpan? timeout)
     {
         var isRestart = earlier.Phase != WorkflowPhase.NotStarted;
@@ -84,6 +105,7 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
             LastNumber = 1,
             Restarts = isRestart ? earlier.Restarts + 1 : 0,
             ReplacedFailure = ReplacedFailure.After(earlier),
+            Stopped = earlier.Stopped,
             Timeout = timeout,
             TimeoutAt = timeout is { } time ? WorkflowLimits.Add(now, time) : null,
         };
@@ -107,12 +129,10 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
         return instance with { Open = open };
     }
 
-    public Instance Terminate(Instance instance, string who, string? reason)
-    {
-        var message = $"{who} terminated the workflow{(string.IsNullOrWhiteSpace(reason) ? "." : $": {reason}")}";
-        return StartingSignals.Disarm(instance)
-            .End(WorkflowPhase.Terminated, now, result: null, StoredError.Create("workflow-terminated", message));
-    }
+    /// <summary>Ends a run as cancelled or terminated, without running its method.</summary>
+    public Instance Stop(Instance instance, StoredError error) => error.Code == StoredError.CancelledCode
+        ? instance.End(WorkflowPhase.Cancelled, now, result: null, error) with { CancelledAt = now }
+        : StartingSignals.Disarm(instance).End(WorkflowPhase.Terminated, now, result: null, error);
 
     public Instance TimeOut(Instance instance) => (instance with { OpenAtTimeout = instance.Open }).End(
         WorkflowPhase.Terminated, now, result: null, new(StoredError.TimedOutCode, $"The workflow did not end within {instance.Timeout}."));
@@ -179,7 +199,8 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
         return instance.Replace(operation, answered);
     }
 
-    private Instance Stamp(Instance instance) => instance.LastEventAt < now ? instance with { LastEventAt = now } : instance;
+    private Instance Stamp(Instance instance) =>
+        instance.LastEventAt < (sentAt ?? now) ? instance with { LastEventAt = sentAt ?? now } : instance;
 
     private OpenOperation EndAttempt(OpenOperation step, StepReport report, Instance instance)
     {

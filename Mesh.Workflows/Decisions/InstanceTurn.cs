@@ -120,7 +120,8 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
                 return CreateResult(execution, hasEnded: true);
             }
 
-            if (NextEvent.Find(_instance, _open.Values, execution, Now) is not var (entry, signal))
+            if (NextEvent.Find(_instance, _open.Values, execution, Now) is not var (entry, signal)
+                || (signal is null && IsDueAfterMessage(entry)))
             {
                 break;
             }
@@ -186,6 +187,11 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
         execution.ThrewInRun is { } run
         && _open[operation.Name] is { IsIdle: true } and not { QueuedAt: not null, Runs: 0, Failures: 0, Lapses: 0 }
         && (operation.Run > run || before.Open.Exists(open => open.Name == operation.Name));
+
+    /// <summary>Such a deadline is left to the reminder, because further messages that were sent in time may be waiting.</summary>
+    private bool IsDueAfterMessage(HistoryEntry entry) =>
+        entry.Kind is WorkflowOperationKind.Sleep or WorkflowOperationKind.Receive && entry.At > facts.SentAt
+        && before.Open.Exists(open => open.Name == entry.Name && open.Due == entry.At);
 
     private static bool IsCommitDue(Execution execution, int events) =>
         Math.Max(events, Math.Max(execution.History.AddedCount, execution.MessageCount)) >= WorkflowLimits.EventsPerTurn

@@ -59,6 +59,9 @@ internal readonly record struct TurnFacts(
     /// <inheritdoc cref="EngineHost.MustPoll"/>
     public bool MustPoll { get; init; }
 
+    /// <inheritdoc cref="InstanceEvents.FindSendTime"/>
+    public DateTimeOffset? SentAt { get; init; }
+
     /// <summary>Returns an increasing number, which orders the steps that ask a limit within one millisecond.</summary>
     public Func<uint> NextNumber { get; init; } = static () => 0;
 }

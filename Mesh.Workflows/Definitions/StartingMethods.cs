@@ -1,39 +1,21 @@
-using System.Collections.Frozen;
 using Mesh.Capabilities;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
 
-/// <summary>The methods of a workflow that can begin a run, by the names under which messages store them. Immutable.</summary>
-internal sealed class StartingMethods
+/// <summary>Finds the methods of a workflow that can begin a run. Pure.</summary>
+internal static class StartingMethods
 {
-    private readonly FrozenDictionary<string, WorkflowRestart> _restarts;
-
-    public StartingMethods(WorkflowShape shape, ServiceContract contract)
+    /// <summary>Returns the names under which messages store these methods.</summary>
+    public static string[] FindStoredNames(WorkflowShape shape, ServiceContract contract)
     {
         var signals = shape.Signals.ToDictionary(signal => signal.Info);
-        var restarts = new Dictionary<string, WorkflowRestart>();
-        foreach (var method in contract.Methods)
-        {
-            if ((signals.TryGetValue(method.Info, out var signal) ? signal.Start?.Restart : FindRestart(method.Name)) is { } restart)
-            {
-                foreach (var name in method.Names.SelectMany(StoredCall.GetStoredNames))
-                {
-                    restarts[name] = restart;
-                }
-            }
-        }
-
-        _restarts = restarts.ToFrozenDictionary();
+        return
+        [
+            .. contract.Methods
+                .Where(method =>
+                    signals.TryGetValue(method.Info, out var signal) ? signal.Start is not null : method.Name is "start" or "startWith")
+                .SelectMany(method => method.Names.SelectMany(StoredCall.GetStoredNames)),
+        ];
     }
-
-    /// <summary>Returns which ended runs a stored message can replace at most; null if the message cannot begin a run.</summary>
-    public WorkflowRestart? Find(string storedMethod) => _restarts.TryGetValue(storedMethod, out var restart) ? restart : null;
-
-    private static WorkflowRestart? FindRestart(string ownMethod) => ownMethod switch
-    {
-        "start" => WorkflowRestart.Never,
-        "startWith" => WorkflowRestart.IfEnded,
-        _ => null,
-    };
 }

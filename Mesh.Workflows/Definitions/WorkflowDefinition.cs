@@ -18,7 +18,7 @@ internal sealed class WorkflowDefinition
     {
         (Shape, Contract, Settings, MaxPayloadBytes) = (shape, contract, settings, maxPayloadBytes);
         Values = new(contract.Json);
-        StartingMethods = new(shape, contract);
+        StartNames = StartingMethods.FindStoredNames(shape, contract);
         Build = BuildId.Create(shape.Class);
         Run = typeof(WorkflowDefinition).GetMethod(nameof(RunAsync), BindingFlags.NonPublic | BindingFlags.Instance)!
             .MakeGenericMethod(shape.Input, shape.Result)
@@ -51,7 +51,8 @@ internal sealed class WorkflowDefinition
 
     public WorkflowValues Values { get; }
 
-    public StartingMethods StartingMethods { get; }
+    /// <summary>The stored names of the methods that can begin a run.</summary>
+    public IReadOnlyList<string> StartNames { get; }
 
     /// <inheritdoc cref="BuildId"/>
     public string Build { get; }

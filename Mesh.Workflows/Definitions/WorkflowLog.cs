@@ -138,7 +138,7 @@ internal static partial class WorkflowLog
     [LoggerMessage(
         2565,
         LogLevel.Warning,
-        "Cancellation dropped: '{Method}' for key '{Key}' of '{Service}' was stored behind a sent start, but that start has not created "
-        + "the current run. If the start is retried, or if another run must end, call the method again.")]
-    public static partial void FollowedRunMissing(this ILogger log, string method, string key, string service);
+        "Cancellation incomplete: more than {Max} sent starts wait for key '{Key}' of '{Service}', and only the oldest {Max} were "
+        + "stopped. Cancel or terminate the instance again when its backlog is smaller.")]
+    public static partial void TooManyWaitingStarts(this ILogger log, int max, string key, string service);
 }

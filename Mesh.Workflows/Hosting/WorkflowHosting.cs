@@ -92,7 +92,7 @@ internal sealed class WorkflowHosting : IMeshExtension
             CreateCalls(provider))
         {
             IsMissing = provider.GetRequiredService<StorePeers>().IsMissing,
-            ListMailMethodsAsync = new MailboxReader(definition.Service, store, runtime.Node.RequestClock).ListMethodsAsync,
+            ListStartsAsync = new MailboxReader(definition, store, runtime.Node.RequestClock).ListStartsAsync,
         };
         var engine = new WorkflowEngine(
             definition,

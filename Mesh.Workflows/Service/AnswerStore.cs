@@ -22,6 +22,8 @@ internal sealed class AnswerStore(WorkflowEngine engine, IStateMap<string, RawJs
     public async ValueTask<string?> FindRequestAsync(string callId) =>
         (await answers.GetAsync(OpenRequest.GetCallKey(callId)).ConfigureAwait(false))?.ToRecord<string>();
 
+    public void Clear() => answers.Clear();
+
     public void SetCurrentRequest(string id)
     {
         _currentRequest = id;

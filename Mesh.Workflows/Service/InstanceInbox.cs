@@ -22,7 +22,7 @@ internal sealed record RequestReceipt(string Id, OperationOutcome? Answer);
 /// <summary>Handles the signals and the requests of an instance, in the key's turn.</summary>
 internal readonly struct InstanceInbox(WorkflowEngine engine, string key, InstanceStore store)
 {
-    private InstanceEvents Events => new(engine.Definition, key, store.Now);
+    private InstanceEvents Events => new(engine.Definition, key, store.Now, store.SentAt);
 
     public ValueTask AddSignalAsync(SignalDelivery signal) => AddAsync(signal, request: null);
 
@@ -53,10 +53,30 @@ internal readonly struct InstanceInbox(WorkflowEngine engine, string key, Instan
     private bool HasWaitingSender(string method, OpenRequest? request) => request is { IsCall: true } or { ReplyTo: not null }
         || (!store.IsOneWay && engine.Definition.Contract.Find(method)?.On is null);
 
+    private void ReportDropped(string method)
+    {
+        var (monitor, instanceKey) = (engine.Monitor, key);
+        store.AfterCommit(() => monitor.OnSignalDropped(instanceKey, method));
+    }
+
     private async ValueTask AddAsync(SignalDelivery delivery, OpenRequest? request)
     {
         var life = new InstanceLife(engine, key, store);
         var (instance, method) = (life.EndIfTimedOut(), delivery.Method);
+        var starts = new WaitingStarts(engine, key, store);
+        if (delivery.Input is { } stoppedInput && starts.TakeCurrent() is { } stopped)
+        {
+            if (!instance.IsActive || instance.Id != stopped.Run)
+            {
+                starts.Discard(stopped, instance, stoppedInput, delivery.Restart);
+                ReportDropped(method);
+                return;
+            }
+
+            // The run that is being cancelled may still receive the signal.
+            (instance, delivery) = (store.Instance, delivery with { Input = null, Restart = WorkflowRestart.Never });
+        }
+
         var input = InstanceEvents.MayStart(instance, delivery.Restart) ? delivery.Input : null;
         if (input is not null)
         {
@@ -65,8 +85,7 @@ internal readonly struct InstanceInbox(WorkflowEngine engine, string key, Instan
         else if (instance.EndedAt is not null && !HasWaitingSender(method, request))
         {
             // The sender would never see a refusal, and no retry could succeed.
-            var (monitor, instanceKey) = (engine.Monitor, key);
-            store.AfterCommit(() => monitor.OnSignalDropped(instanceKey, method));
+            ReportDropped(method);
             return;
         }
         else if (delivery.Restart != WorkflowRestart.Never && HasWaitingSender(method, request))

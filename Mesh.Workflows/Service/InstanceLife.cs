@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text;
-using Mesh.Capabilities;
 using Mesh.Contracts;
 
 namespace Mesh.Workflows;
@@ -13,9 +12,9 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
 
     private WorkflowDefinition Definition => engine.Definition;
 
-    private InstanceEvents Events => new(Definition, key, store.Now);
+    private InstanceEvents Events => new(Definition, key, store.Now, store.SentAt);
 
-    private bool IsMessage => store.IsOneWay || store.MessageAnswer is not null;
+    private WaitingStarts Starts => new(engine, key, store);
 
     private string Name => $"{Definition.Service}/{key}";
 
@@ -24,12 +23,22 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
         var json = Definition.Values.WriteArgument(input, "input");
         WorkflowArguments.ThrowIfInvalid(options);
         var existing = EndIfTimedOut();
-        if (options is { Restart: not WorkflowRestart.Never })
+        var restart = options?.Restart ?? default;
+
+        // A stopped start that only repeats the start of a run that has ended is handled as usual.
+        if (Starts.TakeCurrent() is { } stopped
+            && (existing.Id != stopped.Run || existing.IsActive || InstanceEvents.MayStart(existing, restart)))
+        {
+            Starts.Discard(stopped, existing, json, restart);
+            return;
+        }
+
+        if (restart != WorkflowRestart.Never)
         {
             ThrowIfBeingCancelled();
         }
 
-        if (InstanceEvents.MayStart(existing, options?.Restart ?? default))
+        if (InstanceEvents.MayStart(existing, restart))
         {
             await BeginAsync(store.CreateRun(json, options?.Timeout), json).ConfigureAwait(false);
         }
@@ -58,7 +67,7 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
 
     /// <summary>Stores a run from <see cref="InstanceStore.CreateRun"/>, in the context and the trace of the current request.</summary>
     public ValueTask<Instance> BeginAsync(Instance run, RawJson input) => store.StartAsync(
-        run with { WasSent = IsMessage },
+        run,
         new("start", WorkflowOperationKind.Start, store.Now)
         {
             Value = input,
@@ -76,17 +85,7 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
 
     public async ValueTask CancelForCallerAsync()
     {
-        if (DropIfRunIsMissing("cancel"))
-        {
-            return;
-        }
-
-        if (await HasOvertakenStartAsync().ConfigureAwait(false))
-        {
-            SendToSelf(new("cancel", "{}"u8.ToArray()));
-            return;
-        }
-
+        await Starts.StopAsync(InstanceEvents.Cancellation).ConfigureAwait(false);
         Events.ThrowIfNotStarted(store.Instance);
         await CancelAsync().ConfigureAwait(false);
     }
@@ -94,8 +93,15 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
     /// <summary>
     /// A parent sends its cancellation as a message. If no parent waits for a later run, the message was meant for an earlier one.
     /// </summary>
-    public ValueTask<Instance> CancelForSystemAsync() =>
-        store.IsOneWay && store.Instance is { Restarts: > 0, Parents: [] } later ? new(later) : CancelAsync();
+    public async ValueTask<Instance> CancelForSystemAsync()
+    {
+        if (!store.IsOneWay && store.Instance.IsActive)
+        {
+            await Starts.StopAsync(InstanceEvents.Cancellation).ConfigureAwait(false);
+        }
+
+        return store.IsOneWay && store.Instance is { Restarts: > 0, Parents: [] } later ? later : await CancelAsync().ConfigureAwait(false);
+    }
 
     public ValueTask<Instance> ResumeAsync()
     {
@@ -109,43 +115,22 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
         return store.AdvanceAsync(Events.EndRetryPauses(store.Instance));
     }
 
-    public Instance TerminateForOperator(string? reason)
+    public async ValueTask<Instance> TerminateForOperatorAsync(string? reason)
     {
         Events.ThrowIfNotActive(store.Instance);
-        return store.End(Events.Terminate(store.Instance, "An operator", reason));
+        return await TerminateAsync("An operator", reason).ConfigureAwait(false);
     }
 
-    public async ValueTask TerminateForCallerAsync(string? reason)
-    {
-        if (DropIfRunIsMissing("terminate"))
-        {
-            return;
-        }
+    public async ValueTask TerminateForCallerAsync(string? reason) => await TerminateAsync("A caller", reason).ConfigureAwait(false);
 
-        if (await HasOvertakenStartAsync().ConfigureAwait(false))
-        {
-            SendToSelf(new("terminate", RawJson.ToArguments("reason", reason)));
-            return;
-        }
-
-        Events.ThrowIfNotStarted(store.Instance);
-        if (store.Instance.IsActive)
-        {
-            store.End(Events.Terminate(store.Instance, "A caller", reason));
-        }
-    }
-
-    public void Delete()
+    public ValueTask DeleteAsync()
     {
         if (store.Instance.IsActive)
         {
             throw MeshException.Refused("not-ended", $"The workflow instance {Name} has not ended. Cancel or terminate it first.");
         }
 
-        if (store.Instance.Phase != WorkflowPhase.NotStarted)
-        {
-            store.Delete();
-        }
+        return store.Instance.Phase == WorkflowPhase.NotStarted ? default : Starts.DeleteInstanceAsync();
     }
 
     public async ValueTask<Instance> RetryAsync()
@@ -195,38 +180,16 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
         }
         else
         {
-            store.Delete();
+            await Starts.DeleteInstanceAsync().ConfigureAwait(false);
         }
     }
 
-    /// <summary>Whether this is a direct call, and a message waits in the key's mailbox that can begin a run.</summary>
-    private async ValueTask<bool> HasOvertakenStartAsync()
+    private async ValueTask<Instance> TerminateAsync(string who, string? reason)
     {
-        var (instance, starts) = (store.Instance, Definition.StartingMethods);
-        if (instance.IsActive || IsMessage)
-        {
-            return false;
-        }
-
-        var methods = await engine.Host.ListMailMethodsAsync(key).ConfigureAwait(false);
-        return methods.Any(method => starts.Find(method) is { } restart && InstanceEvents.MayStart(instance, restart));
-    }
-
-    /// <summary>Stores a call for the next run behind the messages that wait for this key.</summary>
-    private void SendToSelf(StoredCall call) => store.Send(
-        (call with { Context = FollowedRun.AddTo(AmbientContext.Current, store.Instance) }).ToMessage(new(Definition.Service, key)));
-
-    /// <summary>Reports a message of <see cref="SendToSelf"/> whose run does not exist. A retry could end another run.</summary>
-    private bool DropIfRunIsMissing(string method)
-    {
-        if (!store.IsOneWay || !FollowedRun.IsMissing(AmbientContext.Current, store.Instance))
-        {
-            return false;
-        }
-
-        var (monitor, ownKey) = (engine.Monitor, key);
-        store.AfterCommit(() => monitor.OnFollowedRunMissing(ownKey, method));
-        return true;
+        var error = InstanceEvents.CreateTermination(who, reason);
+        await Starts.StopAsync(error).ConfigureAwait(false);
+        Events.ThrowIfNotStarted(store.Instance);
+        return store.Instance.IsActive ? store.End(Events.Stop(store.Instance, error)) : store.Instance;
     }
 
     /// <summary>The trial replays run the workflow's code, so they have the time limit of a turn.</summary>

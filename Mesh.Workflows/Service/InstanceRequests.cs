@@ -8,7 +8,7 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
 {
     private WorkflowDefinition Definition => engine.Definition;
 
-    private InstanceEvents Events => new(Definition, key, store.Now);
+    private InstanceEvents Events => new(Definition, key, store.Now, store.SentAt);
 
     public async ValueTask<StepReportAnswer> ReportAsync(StepReports reports)
     {

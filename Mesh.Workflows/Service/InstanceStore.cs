@@ -42,11 +42,17 @@ internal sealed class InstanceStore(
     /// <inheritdoc cref="RequestMessages.Answer"/>
     public DeferredAnswer? MessageAnswer => commit.Messages.Answer;
 
+    /// <inheritdoc cref="RequestMessages.Incoming"/>
+    public Storage.MessageName? Message => commit.Messages.Incoming;
+
+    /// <inheritdoc cref="InstanceEvents.FindSendTime"/>
+    public DateTimeOffset? SentAt => InstanceEvents.FindSendTime(Instance, Message?.Id, Now);
+
     private WorkflowSettings Settings => engine.Definition.Settings;
 
     private DateTimeOffset? WakeAt => commit.Reminders.Current.All.TryGetValue(Reminder, out var reminder) ? reminder.Due : null;
 
-    public Instance CreateRun(RawJson input, TimeSpan? timeout = null) => new InstanceEvents(engine.Definition, key, Now)
+    public Instance CreateRun(RawJson? input, TimeSpan? timeout = null) => new InstanceEvents(engine.Definition, key, Now)
         .Start(Instance, engine.CreateId() + engine.CreateId(), input, timeout ?? Settings.Timeout);
 
     /// <summary>Stores a new run with the first entry of its history, and runs its method.</summary>
@@ -108,6 +114,13 @@ internal sealed class InstanceStore(
     /// <summary>Stores an instance that has ended without a turn.</summary>
     public Instance End(Instance instance) => Apply(new(instance));
 
+    /// <summary>Stores a new run that has ended before its method has run.</summary>
+    public void EndAtStart(Instance run, RawJson input)
+    {
+        BeginHistory(run, new("start", WorkflowOperationKind.Start, Now) { Value = input });
+        End(run);
+    }
+
     /// <summary>Stores a change that the method does not need to see.</summary>
     public void Update(Instance instance)
     {
@@ -118,7 +131,20 @@ internal sealed class InstanceStore(
     /// <summary>Runs a brief action if the request's changes are stored.</summary>
     public void AfterCommit(Action action) => commit.OnCommitted(action);
 
-    public void Delete() => cell.DeleteKey();
+    /// <summary>Deletes the instance. If stopped starts remain, the key keeps only their record, which it checks once a day.</summary>
+    public void Delete(StoppedStarts? remaining)
+    {
+        if (remaining is null)
+        {
+            cell.DeleteKey();
+            return;
+        }
+
+        history.Clear();
+        answers.Clear();
+        cell.Value = new() { Stopped = remaining };
+        SetWake(Now.AddDays(1));
+    }
 
     public void Send(Storage.OutgoingMessage message) => commit.Send(message);
 
@@ -183,6 +209,7 @@ internal sealed class InstanceStore(
         {
             NextNumber = engine.NextNumber,
             MustPoll = _mustPoll,
+            SentAt = SentAt,
         };
         return new(engine.Definition, key, instance, facts);
     }

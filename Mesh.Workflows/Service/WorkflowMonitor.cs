@@ -88,8 +88,8 @@ internal sealed class WorkflowMonitor(string service, NodeContext node) : IDispo
         }
     }
 
-    /// <summary>The event is not throttled, because nothing else shows that the call had no effect.</summary>
-    public void OnFollowedRunMissing(string key, string method) => node.Log.FollowedRunMissing(method, key, service);
+    /// <summary>The event is not throttled, because nothing else shows that the remaining starts will run.</summary>
+    public void OnTooManyWaitingStarts(string key) => node.Log.TooManyWaitingStarts(StoppedStarts.MaxMessages, key, service);
 
     public void Dispose() => Blocked.Dispose();
 

@@ -141,11 +141,7 @@ internal class WorkflowService<TContract, TInput, TResult, TState> : IWorkflow<T
     async ValueTask<WorkflowStatus<JsonElement?>> IWorkflowSystem.RetryStepsAsync() =>
         ShowToOperator(await Life.RetryStepsAsync().ConfigureAwait(false));
 
-    ValueTask IWorkflowSystem.DeleteAsync()
-    {
-        Life.Delete();
-        return default;
-    }
+    ValueTask IWorkflowSystem.DeleteAsync() => Life.DeleteAsync();
 
     async ValueTask<WorkflowStatus<JsonElement?>> IWorkflowSystem.CancelAsync() =>
         ShowToOperator(await Life.CancelForSystemAsync().ConfigureAwait(false));
@@ -153,8 +149,8 @@ internal class WorkflowService<TContract, TInput, TResult, TState> : IWorkflow<T
     async ValueTask<WorkflowStatus<JsonElement?>> IWorkflowSystem.ResumeAsync() =>
         ShowToOperator(await Life.ResumeAsync().ConfigureAwait(false));
 
-    ValueTask<WorkflowStatus<JsonElement?>> IWorkflowSystem.TerminateAsync(string? reason) =>
-        new(ShowToOperator(Life.TerminateForOperator(reason)));
+    async ValueTask<WorkflowStatus<JsonElement?>> IWorkflowSystem.TerminateAsync(string? reason) =>
+        ShowToOperator(await Life.TerminateForOperatorAsync(reason).ConfigureAwait(false));
 
     ValueTask<WorkflowStatus<JsonElement?>> IWorkflowSystem.StatusAsync() => new(ShowToOperator(Instance));
 

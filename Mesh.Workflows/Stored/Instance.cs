@@ -74,9 +74,12 @@ internal sealed record Instance
     /// <summary>The number of earlier runs under this key, since it was last deleted.</summary>
     public long Restarts { get; init; }
 
-    /// <summary>Whether a message has started this run, and not a direct call. Releases before 1.6 drop it.</summary>
+    /// <summary>The sent starts that must not run; null for none. The record outlives runs. Releases before 1.6 drop it.</summary>
+    public StoppedStarts? Stopped { get; init; }
+
+    /// <summary>Whether the run only shows that waiting starts were stopped. Any start replaces it. Releases before 1.6 drop it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool WasSent { get; init; }
+    public bool IsPlaceholder { get; init; }
 
     /// <summary>The latest failure of an earlier run; null if there is none. Releases before 1.6 drop it.</summary>
     public ReplacedFailure? ReplacedFailure { get; init; }

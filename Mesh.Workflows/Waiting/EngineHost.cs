@@ -1,5 +1,6 @@
 using Mesh.Capabilities;
 using Mesh.Primitives;
+using Mesh.Storage;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
@@ -17,9 +18,9 @@ internal sealed record EngineHost(WaitIndex Index, IInstancePlacement Placement,
     /// <summary>Whether no member of the cluster offers a service.</summary>
     public Func<string, bool> IsMissing { get; init; } = static _ => false;
 
-    /// <summary>Returns the stored method names of the messages that wait for a key. See <see cref="MailboxReader"/>.</summary>
-    public Func<string, Task<IReadOnlyList<string>>> ListMailMethodsAsync { get; init; } =
-        static _ => Task.FromResult<IReadOnlyList<string>>([]);
+    /// <inheritdoc cref="MailboxReader.ListStartsAsync"/>
+    public Func<string, Task<IReadOnlyList<MessageName>>> ListStartsAsync { get; init; } =
+        static _ => Task.FromResult<IReadOnlyList<MessageName>>([]);
 
     /// <summary>Whether a waiting instance needs frequent reminders, because its owner may be unable to read the queues.</summary>
     public bool MustPoll => Placement.HasOlderNodes || !Index.IsRegistered;

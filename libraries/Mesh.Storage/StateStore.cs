@@ -332,10 +332,11 @@ internal sealed class StateStore : IAsyncDisposable
     public Task<int> CountMailAsync(DurableKey key, int limit, CancellationToken cancellationToken) =>
         _reads.RunAsync(() => _database.CountMailAsync(key, limit), isUrgent: true, cancellationToken);
 
-    /// <inheritdoc cref="IStateDatabase.ListMailMethodsAsync"/>
+    /// <inheritdoc cref="IStateDatabase.ListMailAsync"/>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task<IReadOnlyList<string>> ListMailMethodsAsync(DurableKey key, CancellationToken cancellationToken) =>
-        _reads.RunAsync(() => _database.ListMailMethodsAsync(key), cancellationToken);
+    public Task<IReadOnlyList<MessageName>> ListMailAsync(
+        DurableKey key, IReadOnlyList<string> methods, int limit, CancellationToken cancellationToken) =>
+        _reads.RunAsync(() => _database.ListMailAsync(key, methods, limit), cancellationToken);
 
     /// <inheritdoc cref="IStateDatabase.FindMailAsync"/>
     /// <param name="service">The service.</param>

@@ -210,16 +210,18 @@ public abstract class MailboxContract : StoreTest
     }
 
     [StoreFact]
-    public async Task ListMailMethods_WithPostponedAndParkedMessages_ReturnsOnlyReadyMethods()
+    public async Task ListMail_WithPostponedAndParkedMessages_ReturnsTheOldestOfTheMethods()
     {
-        string[] methods = ["postponed", "parked", "ready", "ready"];
+        string[] methods = ["start", "$on:a", "other", "start"];
         await SendAsync([.. methods.Select(method => new OutgoingMessage(Key("ben"), method, Json("1")))]);
         var messages = await Store.TakeAsync(Key("ben"), default);
         await Store.PostponeAsync(Key("ben"), messages[0].Name, 1, Now, default);
         await Store.PostponeAsync(Key("ben"), messages[1].Name, 10, null, default);
 
-        Assert.Equal(["ready"], await Store.ListMailMethodsAsync(Key("ben"), default));
-        Assert.Empty(await Store.ListMailMethodsAsync(Key("nobody"), default));
+        MessageName[] starts = [messages[0].Name, messages[1].Name, messages[3].Name];
+        Assert.Equal(starts, await Store.ListMailAsync(Key("ben"), ["start", "$on:a"], 10, default));
+        Assert.Equal(starts.Take(2), await Store.ListMailAsync(Key("ben"), ["start", "$on:a"], 2, default));
+        Assert.Empty(await Store.ListMailAsync(Key("nobody"), ["start"], 10, default));
     }
 
     [StoreFact]

@@ -109,10 +109,10 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
         return WaitingMail ?? await database.CountMailAsync(key, limit);
     }
 
-    public async Task<IReadOnlyList<string>> ListMailMethodsAsync(DurableKey key)
+    public async Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit)
     {
         await Before();
-        return await database.ListMailMethodsAsync(key);
+        return await database.ListMailAsync(key, methods, limit);
     }
 
     public async Task<MailFound> FindMailAsync(string service, string from)

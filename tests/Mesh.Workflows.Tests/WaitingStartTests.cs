@@ -9,6 +9,9 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
     private readonly TaskCompletionSource _isHeld = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _release = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _refusesStart;
+    private bool _failsStart;
+
+    private static WorkflowStartOptions Restart => new() { Restart = WorkflowRestart.IfEnded };
 
     [Theory]
     [InlineData("start", WorkflowPhase.Cancelled)]
@@ -53,7 +56,7 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task CancelOrTerminate_TheWaitingStartFails_IsDroppedAndSparesALaterRun(bool cancels)
+    public async Task CancelOrTerminate_TheWaitingStartFails_SparesALaterRun(bool cancels)
     {
         await HoldMessagesAsync();
         _refusesStart = true;
@@ -62,7 +65,7 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
 
         _release.SetResult();
         await Cluster.Settle();
-        Assert.True(IsLogged("Cancellation dropped", $"key '{Key}' of 'case'"));
+        Assert.Equal(cancels ? WorkflowPhase.Cancelled : WorkflowPhase.Terminated, (await Case.GetStatusAsync()).Phase);
         await Case.StartAsync("input");
 
         Assert.Equal(WorkflowPhase.Completed, (await Cluster.RunToEnd(Case)).Phase);
@@ -78,7 +81,135 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
         await Case.StartAsync("input");
 
         Assert.Equal(WorkflowPhase.Completed, (await ReleaseAsync()).Phase);
-        Assert.True(IsLogged("Cancellation dropped", $"key '{Key}' of 'case'"));
+        Assert.Null(ReadStored().Stopped);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task CancelOrTerminate_TheFirstOperationIsAStep_EndsAtOnceAndRunsNoStep(bool cancels)
+    {
+        var phase = cancels ? WorkflowPhase.Cancelled : WorkflowPhase.Terminated;
+        await HoldMessagesAsync();
+        await SendAsync(job => job.StartAsync("now"));
+        await SendAsync(job => job.StartAsync("now", Restart));
+
+        await (cancels ? Case.CancelAsync() : Case.TerminateAsync());
+
+        Assert.Equal(phase, (await Case.GetStatusAsync()).Phase);
+        Assert.Equal((phase, 0), ((await ReleaseAsync()).Phase, Effects.Length));
+        Assert.Null(ReadStored().Stopped);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Cancel_OfAnActiveRunWhileARestartWaits_StaysCancelled(bool isSignal)
+    {
+        await HoldMessagesAsync();
+        await Case.StartAsync("input");
+        await (isSignal ? SendAsync(job => job.StartAndPay("now", new(1))) : SendAsync(job => job.StartAsync("now", Restart)));
+
+        await Case.CancelAsync();
+
+        Assert.Equal((WorkflowPhase.Cancelled, 0), ((await ReleaseAsync()).Phase, Effects.Length));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Cancel_ThenAnotherStart_RunsOnlyThatStart(bool isSent)
+    {
+        await HoldMessagesAsync();
+        await SendAsync(job => job.StartAsync("now", Restart));
+        await Case.CancelAsync();
+
+        await (isSent ? SendAsync(job => job.StartAsync("input", Restart)) : Case.StartAsync("input", Restart));
+
+        var status = await ReleaseAsync();
+        Assert.Equal(("input", 1), (status.Result, Effects.Length));
+    }
+
+    [Fact]
+    public async Task Delete_WhileAStoppedStartWaits_RunsNoStepAndLeavesNothing()
+    {
+        await HoldMessagesAsync();
+        await SendAsync(job => job.StartAsync("now"));
+        await Case.TerminateAsync();
+
+        await Case.DeleteAsync();
+
+        Assert.Equal(WorkflowPhase.NotStarted, (await Case.GetStatusAsync()).Phase);
+        _release.SetResult();
+        await Cluster.Settle();
+        Assert.Equal((WorkflowPhase.NotStarted, 0), ((await Case.GetStatusAsync()).Phase, Effects.Length));
+    }
+
+    [Fact]
+    public async Task Cancel_WhileAFailedStartWaitsForItsRetry_RunsNoStep()
+    {
+        await HoldMessagesAsync();
+        _failsStart = true;
+        await SendAsync(job => job.StartAsync("now"));
+        _release.SetResult();
+        await Cluster.Settle();
+
+        await Case.CancelAsync();
+
+        _failsStart = false;
+        Assert.NotNull(ReadStored().Stopped);
+        Clock.Advance(TimeSpan.FromMinutes(1));
+        await Cluster.WaitUntilIdleAsync();
+        Assert.Null(ReadStored().Stopped);
+        Assert.Equal((WorkflowPhase.Cancelled, 0), ((await Case.GetStatusAsync()).Phase, Effects.Length));
+    }
+
+    [Fact]
+    public async Task Cancel_OfAChildWhoseStartWaits_FailsTheParentsOperation()
+    {
+        await HoldMessagesAsync();
+        var parent = Cluster.Get<ICase>("parent");
+        await parent.StartAsync("parent");
+
+        await Case.CancelAsync();
+
+        await ReleaseAsync();
+        Assert.Equal(("workflow-cancelled", 0), ((await Cluster.RunToEnd(parent)).Error?.Code, Effects.Length));
+    }
+
+    [Fact]
+    public async Task Cancel_WithMoreStartsThanTheLimit_Warns()
+    {
+        await HoldMessagesAsync();
+        await Cluster.SendAsync(messages =>
+        {
+            for (var count = 0; count <= StoppedStarts.MaxMessages; count++)
+            {
+                messages.To<ICase>(Key).Send(job => job.StartAsync("quick"));
+            }
+        });
+
+        await Case.CancelAsync();
+
+        Assert.Equal(StoppedStarts.MaxMessages, ReadStored().Stopped!.Messages.Count);
+        Assert.True(IsLogged("Cancellation incomplete", $"key '{Key}' of 'case'"));
+    }
+
+    [Theory]
+    [InlineData(1, "paid twice")]
+    [InlineData(61, "timed out")]
+    public async Task Signals_DeliveredAfterTheDeadline_WinIfTheyWereSentBeforeIt(int sentAfterSeconds, string result)
+    {
+        await HoldMessagesAsync();
+        await Case.StartAsync("payments");
+        Clock.Advance(TimeSpan.FromSeconds(sentAfterSeconds));
+        await SendAsync(job => job.Pay(new(1)));
+        Clock.Advance(TimeSpan.FromSeconds(1));
+        await SendAsync(job => job.Pay(new(2)));
+
+        Clock.Advance(TimeSpan.FromSeconds(60));
+
+        Assert.Equal(result, (await ReleaseAsync()).Result);
     }
 
     [Fact]
@@ -88,8 +219,6 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
         await SendAsync(job => job.Pay(new(1)));
 
         await AssertRefusedAsync("not-started", () => Case.CancelAsync());
-
-        _release.SetResult();
     }
 
     [Fact]
@@ -101,7 +230,14 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
         var refusal = await Assert.ThrowsAsync<MeshException>(async () => await Case.Pay(new(1)));
 
         Assert.Contains("may still be waiting", refusal.Message, StringComparison.Ordinal);
-        _release.SetResult();
+    }
+
+    /// <summary>A node does not stop while its message is held, so a failed assertion would otherwise hang the run.</summary>
+    public override async Task DisposeAsync()
+    {
+        _release.TrySetResult();
+        await Cluster.Settle();
+        await base.DisposeAsync();
     }
 
     private ValueTask SendAsync(Func<ICase, ValueTask> call, string key = Key) =>
@@ -111,7 +247,7 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
     private async Task HoldMessagesAsync()
     {
         ConfigureMore = mesh => mesh.AddFilter<HoldMessage>();
-        AddServices = services => services.AddSingleton(new Gate(_isHeld, _release.Task, () => _refusesStart));
+        AddServices = services => services.AddSingleton(new Gate(_isHeld, _release.Task, () => _refusesStart, () => _failsStart));
         await StartClusterAsync(DelayedJobAsync, hocon: "mesh.services.case.background-limit = 1");
         await SendAsync(job => job.StartAsync("quick"), "busy");
         await _isHeld.Task.WaitAsync(Timeout);
@@ -126,16 +262,29 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
 
     private async Task<string> DelayedJobAsync(Run run)
     {
-        if (run.Input != "quick")
+        switch (run.Input)
         {
-            await run.Context.SleepAsync("delay", Day, run.Token);
-            await Step(run.Context, "work");
+            case "quick":
+                break;
+            case "parent":
+                return await run.Context.To<ICase>(Key).RunAsync("child", "now", run.Token);
+            case "payments":
+                var first = run.Context.ReceiveAsync<Payment>("first", TimeSpan.FromMinutes(1), run.Token);
+                var second = run.Context.ReceiveAsync<Payment>("second", TimeSpan.FromMinutes(1), run.Token);
+                return await Task.WhenAll(first, second) is [not null, not null] ? "paid twice" : "timed out";
+            case "now":
+                await Step(run.Context, "work");
+                break;
+            default:
+                await run.Context.SleepAsync("delay", Day, run.Token);
+                await Step(run.Context, "work");
+                break;
         }
 
-        return "done";
+        return run.Input;
     }
 
-    private sealed record Gate(TaskCompletionSource IsHeld, Task Release, Func<bool> RefusesStart);
+    private sealed record Gate(TaskCompletionSource IsHeld, Task Release, Func<bool> RefusesStart, Func<bool> FailsStart);
 
     private sealed class HoldMessage(Gate gate) : IMeshFilter
     {
@@ -150,6 +299,11 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
             if (call is { Key: Key, Kind: MeshCallKind.Message, Method: "start" } && gate.RefusesStart())
             {
                 throw MeshException.Forbidden("The start is not allowed.");
+            }
+
+            if (call is { Key: Key, Kind: MeshCallKind.Message } && gate.FailsStart())
+            {
+                throw new IOException("A dependency is down.");
             }
 
             await next(call);

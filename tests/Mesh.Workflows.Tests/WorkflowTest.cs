@@ -42,7 +42,7 @@ public abstract class WorkflowTest(ITestOutputHelper output, SharedWorkflowClust
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public Task DisposeAsync()
+    public virtual Task DisposeAsync()
     {
         shared?.CurrentTest = null;
         return shared is null && _cluster is not null ? _cluster.DisposeAsync().AsTask() : Task.CompletedTask;

@@ -16,6 +16,9 @@ internal interface IKeyOutbox
     /// <summary>Whether the running method handles a message whose sender expects no answer.</summary>
     bool IsRunningOneWayMessage => false;
 
+    /// <summary>The stored message that the running method handles; null for a call or a reminder.</summary>
+    MessageName? RunningMessage => null;
+
     /// <summary>Null unless the running method handles a message whose sender awaits an answer.</summary>
     DeferredAnswer? RunningAnswer => null;
 

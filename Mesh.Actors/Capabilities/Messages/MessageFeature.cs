@@ -15,7 +15,12 @@ internal sealed class MessagePart : WorkPart
     private MessagePart(UnitOfWork work)
     {
         Outbox = (IKeyOutbox)work.Target;
-        Messages = new(work.Access, Outbox.Settings) { IsOneWay = Outbox.IsRunningOneWayMessage, Answer = Outbox.RunningAnswer };
+        Messages = new(work.Access, Outbox.Settings)
+        {
+            IsOneWay = Outbox.IsRunningOneWayMessage,
+            Answer = Outbox.RunningAnswer,
+            Incoming = Outbox.RunningMessage,
+        };
         Recorder = new(Outbox.Settings, Messages) { Sender = new(work.Contract.Name, work.Key) };
     }
 

@@ -21,6 +21,9 @@ internal sealed class RequestMessages(RequestAccess access, OutboxSettings setti
     /// <inheritdoc cref="IKeyOutbox.RunningAnswer"/>
     public DeferredAnswer? Answer { get; init; }
 
+    /// <inheritdoc cref="IKeyOutbox.RunningMessage"/>
+    public MessageName? Incoming { get; init; }
+
     public int Count => _sent.Count;
 
     /// <exception cref="InvalidOperationException">The messages exceed the limits of one request or one send.</exception>

@@ -36,6 +36,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         span?.SetTag("messaging.message.id", $"{message.Seq}");
         context.IsRunningMethod = true;
         changes.IsRunningOneWayMessage = stored.ReplyTo is null;
+        changes.RunningMessage = message.Name;
         var call = new BackgroundCall(RequestKind.Message, BackgroundCallIds.CreateForMessage(context.Store, message), stored);
         var answer = changes.RunningAnswer = stored.ReplyTo is { } replyTo ? new(replyTo) : null;
         var outbox = ((IKeyOutbox)changes).Settings;
@@ -48,6 +49,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         statelessCall?.Message = null;
         changes.RunningChecks = null;
         changes.IsRunningOneWayMessage = false;
+        changes.RunningMessage = null;
         changes.RunningAnswer = null;
         context.IsRunningMethod = false;
         if (failure is null && answer?.CreateMessage(turn.LastReply) is { } reply)

@@ -73,6 +73,9 @@ internal sealed class KeyChanges<T>(
     public bool IsRunningOneWayMessage { get; set; }
 
     /// <inheritdoc/>
+    public MessageName? RunningMessage { get; set; }
+
+    /// <inheritdoc/>
     public DeferredAnswer? RunningAnswer { get; set; }
 
     /// <inheritdoc/>

@@ -152,8 +152,8 @@ internal interface IStateDatabase : IAsyncDisposable
     /// <summary>Counts the messages to a key, including postponed and parked ones, up to a limit.</summary>
     Task<int> CountMailAsync(DurableKey key, int limit);
 
-    /// <summary>Returns the distinct methods of the messages to a key that are neither postponed nor parked.</summary>
-    Task<IReadOnlyList<string>> ListMailMethodsAsync(DurableKey key);
+    /// <summary>Returns a key's oldest messages that call one of the given methods, including postponed and parked messages.</summary>
+    Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit);
 
     /// <summary>
     /// Finds the keys of a service that have messages that are neither postponed nor parked. Returns at most 1,000 keys in order, starting

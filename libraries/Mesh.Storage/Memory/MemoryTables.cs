@@ -146,9 +146,9 @@ internal sealed partial record MemoryTables
     /// <inheritdoc cref="IStateDatabase.CountMailAsync"/>
     public int CountMail(DurableKey key, int max) => Math.Min(GetMailbox(key).Count, max);
 
-    /// <inheritdoc cref="IStateDatabase.ListMailMethodsAsync"/>
-    public IReadOnlyList<string> ListMailMethods(DurableKey key) =>
-        [.. GetMailbox(key).Where(mail => !mail.IsParked).Select(mail => mail.Message.Method).Distinct()];
+    /// <inheritdoc cref="IStateDatabase.ListMailAsync"/>
+    public IReadOnlyList<MessageName> ListMail(DurableKey key, IReadOnlyList<string> methods, int limit) =>
+        [.. GetMailbox(key).Where(mail => methods.Contains(mail.Message.Method)).Select(mail => mail.Message.Name).Take(limit)];
 
     /// <inheritdoc cref="IStateDatabase.FindMailAsync"/>
     public MailFound FindMail(string service, string from) => MailFound.Of(

@@ -194,7 +194,8 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     public Task<int> CountMailAsync(DurableKey key, int limit) => _mailboxes.CountMailAsync(key, limit);
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<string>> ListMailMethodsAsync(DurableKey key) => _mailboxes.ListMailMethodsAsync(key);
+    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit) =>
+        _mailboxes.ListMailAsync(key, methods, limit);
 
     /// <inheritdoc/>
     public Task<MailFound> FindMailAsync(string service, string from) => _mailboxes.FindMailAsync(service, from);

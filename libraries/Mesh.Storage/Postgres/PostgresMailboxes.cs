@@ -81,6 +81,13 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
             or (select due from mesh_message where service = s.name and due between $2 and $3 order by due, key limit 1) is not null
         """;
 
+    private const string ListMail = """
+        select seq, id from mesh_message where service = $1 and key = $2 and not parked and method = any ($3)
+        union all
+        select seq, id from mesh_message where service = $1 and key = $2 and parked and method = any ($3)
+        order by seq limit $4
+        """;
+
     private const string TakeFrom = $"""
         {PostgresStatements.Unsynced}, found as materialized (
           select k.n, m.seq, m.method, m.body, m.tries, m.id from unsynced,
@@ -176,24 +183,27 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
         },
         async rows => await rows.ReadAsync().ConfigureAwait(false) ? (int)rows.GetInt64(0) : 0);
 
-    /// <inheritdoc cref="IStateDatabase.ListMailMethodsAsync"/>
-    public Task<IReadOnlyList<string>> ListMailMethodsAsync(DurableKey key) => connections.RunAsync<IReadOnlyList<string>>(
-        "select distinct method from mesh_message where service = $1 and key = $2 and not parked",
-        parameters =>
-        {
-            Add(parameters, key.Service);
-            Add(parameters, key.Key);
-        },
-        async rows =>
-        {
-            var methods = new List<string>();
-            while (await rows.ReadAsync().ConfigureAwait(false))
+    /// <inheritdoc cref="IStateDatabase.ListMailAsync"/>
+    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit) =>
+        connections.RunAsync<IReadOnlyList<MessageName>>(
+            ListMail,
+            parameters =>
             {
-                methods.Add(rows.GetString(0));
-            }
+                Add(parameters, key.Service);
+                Add(parameters, key.Key);
+                CommitArrays.Add(parameters, NpgsqlDbType.Text, methods, method => method);
+                parameters.Add(new NpgsqlParameter<long> { TypedValue = limit });
+            },
+            async rows =>
+            {
+                var names = new List<MessageName>();
+                while (await rows.ReadAsync().ConfigureAwait(false))
+                {
+                    names.Add(new(rows.GetInt64(0), rows.IsDBNull(1) ? null : rows.GetGuid(1)));
+                }
 
-            return methods;
-        });
+                return names;
+            });
 
     /// <inheritdoc cref="IStateDatabase.FindMailAsync"/>
     public Task<MailFound> FindMailAsync(string service, string from) => connections.RunAsync(

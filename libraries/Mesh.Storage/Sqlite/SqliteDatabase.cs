@@ -107,8 +107,8 @@ internal sealed class SqliteDatabase : IStateDatabase
     public Task<int> CountMailAsync(DurableKey key, int limit) => _reader!.RunAsync(session => SqliteMailboxes.Count(session, key, limit));
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<string>> ListMailMethodsAsync(DurableKey key) =>
-        _reader!.RunAsync(session => SqliteMailboxes.ListMethods(session, key));
+    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit) =>
+        _reader!.RunAsync(session => SqliteMailboxes.List(session, key, methods, limit));
 
     /// <inheritdoc/>
     public Task<MailFound> FindMailAsync(string service, string from) =>

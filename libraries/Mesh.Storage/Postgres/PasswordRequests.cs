@@ -2,14 +2,18 @@ namespace Mesh.Storage.Postgres;
 
 /// <summary>Calls the application's password provider, which may take longer than an attempt to connect. Thread-safe.</summary>
 /// <remarks>
-/// A request continues when its attempt times out, and all attempts share the running request. A slow result is reused for a short time,
-/// because a node needs several connections to open its store.
+/// A request continues when its attempt times out, and an attempt takes the first result of any running request. A later attempt adds a
+/// request, because the earlier requests may hang. A slow result is reused for a short time, because a node needs several connections to
+/// open its store.
 /// </remarks>
 /// <param name="provider">Returns the current password.</param>
 /// <param name="clock">Measures the requests.</param>
 internal sealed class PasswordRequests(Func<CancellationToken, ValueTask<string>> provider, TimeProvider clock)
 {
-    /// <summary>After this time, a request is canceled, and the next attempt calls the provider again.</summary>
+    /// <summary>The maximum number of requests for which an attempt waits.</summary>
+    public const int MaxRequests = 4;
+
+    /// <summary>After this time, a request is canceled.</summary>
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>How long the result of a slow request is reused.</summary>
@@ -18,27 +22,60 @@ internal sealed class PasswordRequests(Func<CancellationToken, ValueTask<string>
     private static readonly TimeSpan SlowRequest = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
-    private volatile Task<Password>? _latest;
+    private readonly List<Task<Password>> _requests = [];
+    private long _lastStartedAt;
+    private Password? _lastResult;
 
     /// <summary>Whether the provider has been called, and has not returned yet.</summary>
-    public bool IsPending => _latest is { IsCompleted: false };
+    public bool IsPending
+    {
+        get
+        {
+            lock (_lock)
+            {
+                CollectResults();
+                return _requests.Count > 0;
+            }
+        }
+    }
 
     /// <summary>Returns the password for a new connection.</summary>
     /// <param name="cancellationToken">Ends the wait, but not the request.</param>
     /// <exception cref="DatabaseException">The provider has failed.</exception>
     public async ValueTask<string> GetAsync(CancellationToken cancellationToken)
     {
-        Task<Password> request;
+        Task<Task<Password>> first;
         lock (_lock)
         {
-            request = _latest is { } latest && CanShare(latest) ? latest : _latest = RequestAsync();
+            CollectResults();
+            if (_lastResult is { WasSlow: true } last && clock.GetElapsedTime(last.ReceivedAt) < ReuseTime)
+            {
+                return last.Text;
+            }
+
+            if (_requests.Count == 0 || (_requests.Count < MaxRequests && clock.GetElapsedTime(_lastStartedAt) >= SlowRequest))
+            {
+                _lastStartedAt = clock.GetTimestamp();
+                _requests.Add(RequestAsync());
+            }
+
+            first = Task.WhenAny(_requests.ToArray());
         }
 
-        return (await request.WaitAsync(cancellationToken).ConfigureAwait(false)).Text;
+        return (await first.Unwrap().WaitAsync(cancellationToken).ConfigureAwait(false)).Text;
     }
 
-    private bool CanShare(Task<Password> request) => !request.IsCompleted
-        || (request is { IsCompletedSuccessfully: true, Result.WasSlow: true } && clock.GetElapsedTime(request.Result.ReceivedAt) < ReuseTime);
+    /// <summary>Removes the requests that have ended. After a success, the other requests are left to their timeout.</summary>
+    private void CollectResults()
+    {
+        var ended = _requests.FindAll(request => request.IsCompleted);
+        _requests.RemoveAll(ended.Contains);
+        if (ended.FindLast(request => request.IsCompletedSuccessfully) is { } succeeded)
+        {
+            _lastResult = succeeded.Result;
+            _requests.Clear();
+        }
+    }
 
     private async Task<Password> RequestAsync()
     {

@@ -35,6 +35,44 @@ public sealed class PasswordRequestsTests
     }
 
     [Fact]
+    public async Task Get_FirstRequestHangs_LaterAttemptCallsTheProviderAgain()
+    {
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await _passwords.GetAsync(new(canceled: true)));
+        await _isCalled.Task;
+        _clock.Advance(TimeSpan.FromSeconds(3));
+
+        Assert.Equal("next", await _passwords.GetAsync(default).AsTask().WaitAsync(TimeSpan.FromMinutes(1)));
+        Assert.False(_passwords.IsPending);
+    }
+
+    [Fact]
+    public async Task Get_AllRequestsAreSlow_LimitsThemAndTakesTheFirstResult()
+    {
+        var calls = 0;
+        using var called = new SemaphoreSlim(0);
+        var passwords = new PasswordRequests(
+            token =>
+            {
+                var result = Interlocked.Increment(ref calls) == 1 ? _firstToken.Task : new TaskCompletionSource<string>().Task;
+                called.Release();
+                return new(result.WaitAsync(token));
+            },
+            _clock);
+        var attempts = new List<Task<string>>();
+
+        for (var attempt = 0; attempt < 2 * PasswordRequests.MaxRequests; attempt++)
+        {
+            attempts.Add(passwords.GetAsync(default).AsTask());
+            Assert.True(attempt >= PasswordRequests.MaxRequests || await called.WaitAsync(TimeSpan.FromMinutes(1)));
+            _clock.Advance(TimeSpan.FromSeconds(3));
+        }
+
+        _firstToken.SetResult("first");
+        Assert.All(await Task.WhenAll(attempts), password => Assert.Equal("first", password));
+        Assert.Equal(PasswordRequests.MaxRequests, calls);
+    }
+
+    [Fact]
     public async Task Get_ProviderHangs_FailsAndCallsItAgain()
     {
         var first = _passwords.GetAsync(default).AsTask();

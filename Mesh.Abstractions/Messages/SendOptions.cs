@@ -21,6 +21,7 @@ public readonly record struct SendOptions
     /// <summary>
     /// Called with the service and the key of each receiver that already had messages under <see cref="MessageId"/>, before the send
     /// completes. It is also called if Mesh itself has repeated the send, because a connection was lost after the commit.
+    /// Without an ID, it is called if a retried message of a stateless service has already sent an equal message to the receiver.
     /// </summary>
     public Action<string, string>? OnDuplicate { get; init; }
 }

@@ -182,7 +182,7 @@ internal sealed class StateStore : IAsyncDisposable
 
         if (commit.Sent.Count > 0 && !Older.AreThere)
         {
-            commit = commit with { Sent = [.. commit.Sent.Select(message => message with { Id = message.Id ?? NewMessageId() })] };
+            commit = commit with { Sent = [.. commit.Sent.Select(sent => sent with { Id = sent.Id ?? NewMessageId(sent.SentAt) })] };
         }
 
         if (commit.Transaction is { } transaction)
@@ -438,7 +438,8 @@ internal sealed class StateStore : IAsyncDisposable
         }
     }
 
-    private Guid? NewMessageId() => NewId() is { } random ? MessageIds.Create(random, DueClock.GetUtcNow()) : null;
+    private Guid? NewMessageId(DateTimeOffset? sentAt = null) =>
+        NewId() is { } random ? MessageIds.Create(random, sentAt ?? DueClock.GetUtcNow()) : null;
 
     private Task<StoredRow?> ReadRowAsync(DurableKey key, Func<DurableKey, Task<StoredRow?>> read, CancellationToken cancellationToken) =>
         key.Validate() is null ? _reads.RunAsync(() => read(key), cancellationToken) : Task.FromResult<StoredRow?>(null);

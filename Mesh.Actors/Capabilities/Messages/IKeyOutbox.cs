@@ -25,6 +25,9 @@ internal interface IKeyOutbox
     /// <summary>On a topic key, the checks that the running event has passed; null unless the event comes from outside a key.</summary>
     PassedChecks? RunningChecks => null;
 
+    /// <summary>On a topic key, when the running message was sent; null if that is unknown.</summary>
+    DateTimeOffset? RunningSentAt => null;
+
     /// <summary>Sends messages, in their order.</summary>
     void Send(IEnumerable<OutgoingMessage> messages);
 }

@@ -181,7 +181,13 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
         }
 
         _remindersInRow = batch.Count == 0 ? 1 : _remindersInRow + 1;
-        return await reminders.ProcessNextAsync(loaded, turn).ConfigureAwait(false);
+        var result = await reminders.ProcessNextAsync(loaded, turn).ConfigureAwait(false);
+        if (result is { Outcome: CommitOutcome.Committed })
+        {
+            messages.LastReminderDue = due;
+        }
+
+        return result;
     }
 
     private Task<CommitResult?> RunMessageStepAsync(

@@ -13,7 +13,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
 {
     /// <summary>Calls a message's method. Returns null if the message is done.</summary>
     public async Task<DeliveryFailure?> RunAsync<TState>(
-        DurableKeyContext<TState> context, StoredMessage message, KeyChanges<TState> changes, RunningTurn turn)
+        DurableKeyContext<TState> context, StoredMessage message, KeyChanges<TState> changes, RunningTurn turn, bool isRetry)
         where TState : class, new()
     {
         var key = context.Key;
@@ -44,10 +44,15 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         statelessCall?.RetryWindow = MailRetries.ForMessages(context.Served.Definition).Window;
         statelessCall?.Message = new(key.Service, key.Key, mayHaveRun: true, call.Id, run: 0);
         changes.RunningChecks = key.Service == TopicKey.Service ? stored.Checks?.WithFilters(outbox.GetSendFilters()) : null;
+        changes.RunningSentAt = key.Service == TopicKey.Service ? FindSendTime(message, context.Clock) : null;
+        var retried = isRetry ? RunningCall.CurrentChain : null;
+        retried?.IsRetry = true;
         var failure = DeliveryFilters.Run(outbox, key, context.Service.Class?.Contract, stored)
             ?? await turn.CallAsync(context.Service, changes, call, context.Settings.MaxPayloadBytes).ConfigureAwait(false);
         statelessCall?.Message = null;
+        retried?.IsRetry = false;
         changes.RunningChecks = null;
+        changes.RunningSentAt = null;
         changes.IsRunningOneWayMessage = false;
         changes.RunningMessage = null;
         changes.RunningAnswer = null;
@@ -71,4 +76,20 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
 
         return failure;
     }
+
+    /// <summary>Logs a warning for an event that was published before the due time of a reminder that has already run.</summary>
+    public static void WarnIfOvertaken<TState>(DurableKeyContext<TState> context, StoredMessage message, DateTimeOffset reminderDue)
+        where TState : class, new()
+    {
+        if (FindSendTime(message, context.Clock) is { } published
+            && published.ToUnixTimeMilliseconds() < reminderDue.ToUnixTimeMilliseconds()
+            && EventMethod.TopicOf(StoredCall.GetMethod(message.Method)) is { } topic)
+        {
+            var key = context.Key;
+            context.Log.Of($"{key.Service} {topic}").ReminderOvertookEvent(key.Service, key.Key, topic, published, reminderDue);
+        }
+    }
+
+    private static DateTimeOffset? FindSendTime(StoredMessage message, TimeProvider clock) =>
+        MessageIds.GetUnixMilliseconds(message.Id, clock.GetUtcNow()) is { } time ? DateTimeOffset.FromUnixTimeMilliseconds(time) : null;
 }

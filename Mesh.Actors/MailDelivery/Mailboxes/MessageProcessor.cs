@@ -27,6 +27,9 @@ internal sealed class MessageProcessor<TState>(
     /// <inheritdoc cref="StoredMailbox.Limit"/>
     public int Limit => mailbox.Limit;
 
+    /// <summary>The due time of the last reminder that has run since the key was activated; null if none has run.</summary>
+    public DateTimeOffset? LastReminderDue { get; set; }
+
     private DurableKey Key => context.Key;
 
     /// <summary>Runs a batch of messages and commits it. Returns null if no message is ready, or if a suspect has to wait.</summary>
@@ -298,11 +301,16 @@ internal sealed class MessageProcessor<TState>(
                 _suspect = message.Name;
             }
 
+            if (tries.All == 0 && LastReminderDue is { } reminderDue)
+            {
+                MessageCall.WarnIfOvertaken(context, message, reminderDue);
+            }
+
             var failure = step switch
             {
                 MailStep.Park when unknownEnds < crashes.Limit => DeliveryFailure.NoAttemptsLeft,
                 MailStep.Park => DeliveryFailure.CrashedProcesses,
-                _ => await calls.RunAsync(context, message, changes, turn).ConfigureAwait(false),
+                _ => await calls.RunAsync(context, message, changes, turn, isRetry: tries.All > 0).ConfigureAwait(false),
             };
             if (changes.Entries?.Failure is not null)
             {

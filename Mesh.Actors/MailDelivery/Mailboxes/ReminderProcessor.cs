@@ -170,7 +170,10 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
 
         context.IsRunningMethod = true;
         var occurrence = new BackgroundCall(RequestKind.Reminder, requestId, call, reminder.Due);
+        var retried = reminder.Tries > 0 || reminder.UnknownEnds > 0 ? RunningCall.CurrentChain : null;
+        retried?.IsRetry = true;
         var failure = await turn.CallAsync(context.Service, changes, occurrence, context.Settings.MaxPayloadBytes).ConfigureAwait(false);
+        retried?.IsRetry = false;
         context.IsRunningMethod = false;
         return failure;
     }

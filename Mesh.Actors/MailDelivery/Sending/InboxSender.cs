@@ -35,6 +35,7 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
         ResetFunction.ThrowIfRunning();
         cancellationToken.ThrowIfCancellationRequested();
         _ = external.Store.Provider; // a missing store is the cause of other errors
+        var deriving = options.MessageId is null && RunningCall.Own is { Message: not null } own ? own : null;
         var recorded = external.Record(write, context);
         OutgoingMessage[] messages = [.. recorded.Select(pending => pending.Message)];
         if (messages.Length == 0)
@@ -64,12 +65,23 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
 
         // Also for duplicates: the attempt that has stored the messages may have lost its connection, or its process.
         external.Store.Notify(messages);
-        if (options is { OnDuplicate: { } onDuplicate, MessageId: not null })
+        if (options.MessageId is null && RunningCall.CurrentChain is { BelongsToRetry: true } retried)
         {
-            foreach (var item in items.ExceptBy(result.Stored.Select(stored => stored.Id), item => item.Id))
+            foreach (var message in result.Stored.DistinctBy(item => item.Receiver).Select(item => item.Messages[0]))
             {
-                onDuplicate(item.Receiver.Service, item.Receiver.Key);
+                external.GetLog(message).SendMayRepeat(retried.Service, retried.Key, message.To.Service, message.To.Key);
             }
+        }
+
+        var duplicates = items.ExceptBy(result.Stored.Select(stored => stored.Id), item => item.Id).DistinctBy(item => item.Receiver);
+        foreach (var message in options.MessageId is null && deriving is null ? [] : duplicates.Select(item => item.Messages[0]))
+        {
+            if (deriving is not null)
+            {
+                external.GetLog(message).EqualSendDropped(deriving.Service, deriving.Key, message.To.Service, message.To.Key);
+            }
+
+            options.OnDuplicate?.Invoke(message.To.Service, message.To.Key);
         }
     }
 
@@ -110,49 +122,44 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
         : SenderStore.Rejected(Reason.StoreUnavailable, $"{result.Detail}.");
 
     /// <summary>
-    /// Returns the ID of a send that a running message makes to one receiver. Like a nested call, the send has the same ID in each attempt
-    /// if it has the same content. An ID without the content would drop a different message of a later attempt.
+    /// Returns the ID of a message that a running message sends. Like a nested call, the message has the same ID in each attempt if it
+    /// has the same content. An ID without the content would drop a different message of a later attempt.
     /// </summary>
-    private static string DeriveMessageId(CallingRequest running, IGrouping<DurableKey, PendingMessage> receiver)
+    private static Guid DeriveId(CallingRequest running, PendingMessage pending)
     {
+        var (to, call) = (pending.Message.To, pending.Call);
         using var content = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        foreach (var call in receiver.Select(pending => pending.Call))
-        {
-            content.AppendData(Encoding.UTF8.GetBytes($"\0{call.Method}\0{call.Context?.Identity ?? Guid.Empty:N}"));
-            content.AppendData(call.Arguments);
-        }
-
-        return ParsedRequestId.Parse(running.NextId(receiver.Key.Service, receiver.Key.Key, content.GetHashAndReset())).CallName;
+        content.AppendData(Encoding.UTF8.GetBytes($"\0{call.Method}\0{call.Context?.Identity ?? Guid.Empty:N}"));
+        content.AppendData(call.Arguments);
+        return InboxItem.CreateId(to, ParsedRequestId.Parse(running.NextId(to.Service, to.Key, content.GetHashAndReset())).CallName);
     }
 
-    private InboxItem[] CreateItems(List<PendingMessage> recorded, string? messageId) =>
-    [
-        .. recorded.GroupBy(pending => pending.Message.To).Select(receiver => CreateItem(receiver, messageId)),
-    ];
-
-    private InboxItem CreateItem(IGrouping<DurableKey, PendingMessage> receiver, string? messageId)
+    private InboxItem[] CreateItems(List<PendingMessage> recorded, string? messageId)
     {
-        OutgoingMessage[] messages = [.. receiver.Select(pending => pending.Message)];
-        if (messageId is not null)
+        if (messageId is null && RunningCall.Own is { Message: { } running } call)
         {
-            return new(InboxItem.CreateId(receiver.Key, messageId), retention, messages);
+            // A derived ID must outlast only the automatic retries, and each duplicate renews it. Otherwise the inbox would fill up.
+            var keptFor = RandomIdRetention + call.RetryWindow;
+            return [.. recorded.Select(pending => new InboxItem(DeriveId(running, pending), keptFor, [pending.Message]))];
         }
 
-        // A derived ID must outlast only the automatic retries, and each duplicate renews it. A busy relay would otherwise fill the inbox.
-        return RunningCall.Own is { Message: { } running } call
-            ? new(InboxItem.CreateId(receiver.Key, DeriveMessageId(running, receiver)), RandomIdRetention + call.RetryWindow, messages)
-            : new(Guid.NewGuid(), RandomIdRetention, messages);
+        return
+        [
+            .. recorded.Select(pending => pending.Message).GroupBy(message => message.To).Select(receiver => messageId is null
+                ? new InboxItem(Guid.NewGuid(), RandomIdRetention, [.. receiver])
+                : new InboxItem(InboxItem.CreateId(receiver.Key, messageId), retention, [.. receiver])),
+        ];
     }
 
     private void Count(InboxItem[] items, SendResult? result)
     {
-        var stored = result?.Stored.Select(item => item.Id).ToHashSet();
-        foreach (var item in items)
+        var stored = result?.Stored.Select(item => item.Receiver).ToHashSet();
+        foreach (var receiver in items.Select(item => item.Receiver).Distinct())
         {
             var outcome = result?.Outcome != CommitOutcome.Committed ? SendOutcome.Failed
-                : stored!.Contains(item.Id) ? SendOutcome.Stored
+                : stored!.Contains(receiver) ? SendOutcome.Stored
                 : SendOutcome.Duplicate;
-            counts.Add(item.Receiver.Service, outcome);
+            counts.Add(receiver.Service, outcome);
         }
     }
 }

@@ -184,7 +184,8 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, No
         Volatile.Write(ref _announced, Math.Min(_announced, before.Number)); // numbers restart after the key has expired
         access.Accept();
         _hasSubscribers = after.HasSubscribers();
-        ((IKeyOutbox)state).Send(MessageTrace.AddCurrent([.. sent]));
+        var sentAt = ((IKeyOutbox)state).RunningSentAt; // an event keeps the time of its publication
+        ((IKeyOutbox)state).Send(MessageTrace.AddCurrent([.. sent.Select(message => message with { SentAt = sentAt })]));
         if (published.Count > 0)
         {
             state.AfterCommit(() => published.ForEach(live => Announce(key, after.Since, live)));

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.Persistence;
 
-/// <summary>Log events about the application's tables in a key's commit: 2780 to 2799 of <c>docs/reference/log-events.md</c>.</summary>
+/// <summary>Log events about the application's tables in a key's commit: 2780 to 2789 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class TableLog
 {
     [LoggerMessage(2780, LogLevel.Warning, "Table changes were rolled back, so a method of '{Service}' must run again. {Reason}")]

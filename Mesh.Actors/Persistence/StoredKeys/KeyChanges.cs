@@ -81,6 +81,9 @@ internal sealed class KeyChanges<T>(
     /// <inheritdoc/>
     public PassedChecks? RunningChecks { get; set; }
 
+    /// <inheritdoc/>
+    public DateTimeOffset? RunningSentAt { get; set; }
+
     /// <summary>Returns <see cref="Sent"/>, and the messages that the method has inserted in its own transaction.</summary>
     public IReadOnlyList<OutgoingMessage> GetOutgoing() => HasParticipants ? [.. Participants!.GetMessages(this), .. Sent] : Sent;
 

@@ -97,6 +97,9 @@ internal sealed record OutgoingMessage(DurableKey To, string Method, byte[] Body
     /// <summary>A random id, which the store assigns during the commit. A reminder that becomes a message keeps its id.</summary>
     public Guid? Id { get; init; }
 
+    /// <summary>The time that the store puts into a new <see cref="Id"/>; null for the time of the commit.</summary>
+    public DateTimeOffset? SentAt { get; init; }
+
     /// <summary>The attempts that were made before the call became a message, in the form of <see cref="MessageTries"/>.</summary>
     public int Tries { get; init; }
 }

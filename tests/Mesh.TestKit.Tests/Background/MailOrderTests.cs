@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Mesh.Broadcasting;
 using Mesh.MailDelivery;
 using Mesh.Storage;
 using Xunit.Abstractions;
@@ -15,6 +16,9 @@ public sealed class MailOrderTests(ITestOutputHelper output) : ClusterTest(outpu
         ValueTask NoteAfter(string text, int minutes);
 
         ValueTask Note(string text);
+
+        [On<Confirmed>]
+        ValueTask Confirm(Confirmed confirmed);
 
         /// <summary>Commits the first reminder together with the message that ends the spinning.</summary>
         ValueTask StartSpinning();
@@ -77,6 +81,34 @@ public sealed class MailOrderTests(ITestOutputHelper output) : ClusterTest(outpu
         Assert.Equal([.. confirmations, "release", "remind", "late", "archive"], await seat.Show());
     }
 
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(2, false)]
+    public async Task Event_WaitsAtItsTopicUntilAReminderHasRun_WarnsIfItWasPublishedInTime(int publishedAfterMinutes, bool warns)
+    {
+        await using var cluster = await StartAsync(mesh => mesh.AddService<ISeat, SeatService>());
+        var seat = cluster.Get<ISeat>("a");
+        var published = Clock.GetUtcNow() + (publishedAfterMinutes * Minute);
+        await seat.NoteAfter("release", minutes: 1);
+        await cluster.SendAsync(messages => messages.Publish("a", new Confirmed("first")));
+        await cluster.WaitUntilIdleAsync();
+        Clock.Advance(3 * Minute);
+        await cluster.WaitUntilIdleAsync();
+
+        // This is the row of an event that has waited in the mailbox of its topic key.
+        var topic = new TopicKey("confirmed", "a").ToDurable();
+        var waiting = new OutgoingMessage(topic, "publish", """{"value":{"text":"late"}}"""u8.ToArray())
+        {
+            Id = MessageIds.Create(Guid.NewGuid(), published),
+        };
+        await cluster.Database.RunAsync(tables => (tables.Send(waiting), true));
+        await cluster.SendAsync(messages => messages.Publish("a", new Confirmed("last")));
+        await cluster.WaitUntilIdleAsync();
+
+        Assert.Equal(["first", "release", "late", "last"], await seat.Show());
+        Assert.Equal(warns, Log.Any(line => line.Contains("Event arrived after a later reminder: seat/a", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task Turn_ReminderKeepsSettingItselfForThePast_RunsAMessage()
     {
@@ -87,6 +119,9 @@ public sealed class MailOrderTests(ITestOutputHelper output) : ClusterTest(outpu
 
         Assert.Equal(["stop"], await cluster.Get<ISeat>("a").Show());
     }
+
+    [MeshTopic("confirmed")]
+    public sealed record Confirmed(string Text);
 
     public sealed record Notes
     {
@@ -106,6 +141,8 @@ public sealed class MailOrderTests(ITestOutputHelper output) : ClusterTest(outpu
             state.Value = new() { All = state.Value.All.Add(text) };
             return default;
         }
+
+        public ValueTask Confirm(Confirmed confirmed) => Note(confirmed.Text);
 
         public ValueTask StartSpinning()
         {

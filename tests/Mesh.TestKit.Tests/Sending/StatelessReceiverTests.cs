@@ -125,6 +125,61 @@ public sealed class StatelessReceiverTests
     }
 
     [Theory]
+    [InlineData("2|2 2", "2 2", true, true)] // the first send of the retry may be a new, equal row
+    [InlineData("2 3|2 3 4", "2 3 4", true, true)]
+    [InlineData("2 3|3", "2 3", true, false)]
+    [InlineData("2|3", "2 3", false, true)]
+    [InlineData("2", "2", false, false)]
+    public async Task SendAsync_BatchInAMessageThatIsRetried_ReportsWhatItDid(string batches, string expected, bool drops, bool mayRepeat)
+    {
+        await using var cluster = await StartAsync(1, _ => { });
+        var mesh = cluster.Nodes[0].Services.GetRequiredService<IMesh>();
+        var duplicates = new List<string>();
+        var attempts = new Queue<string>(batches.Split('|'));
+        _handle = async number =>
+        {
+            if (number == 1)
+            {
+                int[] batch = [.. attempts.Dequeue().Split(' ').Select(int.Parse)];
+                await mesh.SendAsync(messages => Write(messages, ["b"], batch), new() { OnDuplicate = (_, key) => duplicates.Add(key) });
+                Assert.Empty(attempts); // fails each attempt but the last
+            }
+        };
+
+        await SendAndRetryAsync(cluster);
+
+        Assert.Equal(expected, string.Join(' ', GetReceived("b")));
+        Assert.Equal(drops ? "b" : "", string.Join(' ', duplicates));
+        Assert.Equal((drops, mayRepeat), (HasWarned("Send dropped as a repetition"), HasWarned("Send may be a repetition")));
+    }
+
+    [Theory]
+    [InlineData(null, 2)]
+    [InlineData("m1", 1)]
+    public async Task SendAsync_InAServiceThatARetriedMessageCalls_WarnsUnlessItHasAnId(string? messageId, int received)
+    {
+        await using var cluster = await StartAsync(1, _ => { });
+        var mesh = cluster.Nodes[0].Services.GetRequiredService<IMesh>();
+        _handle = async number =>
+        {
+            if (number == 1)
+            {
+                await mesh.Get<IMailer>("helper").Mail(2);
+                Assert.Equal(2, GetReceived("a").Count()); // fails the first attempt
+            }
+            else if (number == 2)
+            {
+                await mesh.SendAsync(messages => Write(messages, ["b"], [3]), new() { MessageId = messageId });
+            }
+        };
+
+        await SendAndRetryAsync(cluster);
+
+        Assert.Equal(received, GetReceived("b").Count());
+        Assert.Equal((false, messageId is null), (HasWarned("Send dropped as a repetition"), HasWarned("Send may be a repetition")));
+    }
+
+    [Theory]
     [InlineData(1, 0)]
     [InlineData(10, 511)]
     [InlineData(15, 4_095 + 7_200)]
@@ -183,6 +238,17 @@ public sealed class StatelessReceiverTests
             messages.To<IMailer>(key).Send(mailer => mailer.Mail(number));
         }
     }
+
+    private async Task SendAndRetryAsync(MeshTestCluster cluster)
+    {
+        await SendAsync(cluster, ["a"], 1);
+        await cluster.Settle();
+        _clock.Advance(TimeSpan.FromMinutes(1));
+        await cluster.WaitUntilIdleAsync();
+    }
+
+    private bool HasWarned(string text) =>
+        _log.Any(line => new[] { text, "mailer/a", "mailer/b", "MessageId" }.All(part => line.Contains(part, StringComparison.Ordinal)));
 
     private IEnumerable<int> GetReceived(string key) => _received.Where(one => one.Key == key).Select(one => one.Number);
 

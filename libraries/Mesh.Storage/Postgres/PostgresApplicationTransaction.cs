@@ -91,6 +91,10 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
             if (_connectionState == ApplicationTransactionState.Open)
             {
                 await _transaction.DisposeAsync().ConfigureAwait(false);
+                if (BeganReadOnly)
+                {
+                    await DiscardConnectionAsync().ConfigureAwait(false);
+                }
             }
         }
         finally
@@ -168,6 +172,31 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
         SqlState: PostgresErrorCodes.InvalidSqlStatementName or PostgresErrorCodes.DuplicatePreparedStatement
             or PostgresErrorCodes.UndefinedTable,
     };
+
+    /// <summary>Ends the session of a read-only connection, so that the next attempt connects again, and finds a new primary.</summary>
+    /// <remarks>
+    /// <c>ClearPool</c> has no effect on a data source, but Npgsql empties any pool when the server ends one of its sessions. With several
+    /// hosts, Npgsql would also avoid this host for the application's reads. It finds the primary among those hosts by itself.
+    /// </remarks>
+    private async Task DiscardConnectionAsync()
+    {
+        var settings = new NpgsqlConnectionStringBuilder(_connection.ConnectionString);
+        if (!settings.Pooling || settings.Host?.Contains(',', StringComparison.Ordinal) == true)
+        {
+            return;
+        }
+
+        try
+        {
+            await using var command = new NpgsqlCommand("select pg_terminate_backend(pg_backend_pid())", _connection);
+            command.CommandTimeout = 5;
+            await command.ExecuteNonQueryAsync().ConfigureAwait(false);
+        }
+        catch (Exception exception) when (exception is NpgsqlException or InvalidOperationException)
+        {
+            // Success is an error too (57P01). After any other error, the next attempt tries again.
+        }
+    }
 
     private async Task<CommitResult> SendAsync(KeyCommit commit)
     {

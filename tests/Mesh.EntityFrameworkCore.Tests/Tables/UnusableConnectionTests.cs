@@ -19,6 +19,10 @@ public sealed class UnusableConnectionTests(SharedPostgres postgres) : IClassFix
         AssertUsesNoAttemptAsync("set default_transaction_read_only = on", "reset all", "25006");
 
     [PostgresFact]
+    public Task MessageOrReminder_PooledConnectionsStayReadOnly_ConnectsAgain() =>
+        AssertUsesNoAttemptAsync("set default_transaction_read_only = on", "reset all", "25006", isPooled: true);
+
+    [PostgresFact]
     public async Task Call_LoginIsRefused_FailsOnceWithTheError()
     {
         await using var stock = await StartAsync("nologin");
@@ -61,9 +65,9 @@ public sealed class UnusableConnectionTests(SharedPostgres postgres) : IClassFix
         Assert.Equal(0, await stock.QueryAsync<long>("select count(*) from lines"));
     }
 
-    private async Task AssertUsesNoAttemptAsync(string fault, string repair, string sqlState)
+    private async Task AssertUsesNoAttemptAsync(string fault, string repair, string sqlState, bool isPooled = false)
     {
-        await using var stock = await StartAsync(fault);
+        await using var stock = await StartAsync(fault, isPooled);
         Func<Run, Task>[] scripts =
         [
             run => run.SaveLineAsync(),
@@ -92,14 +96,14 @@ public sealed class UnusableConnectionTests(SharedPostgres postgres) : IClassFix
             Eventually.Async(condition, () => string.Join('\n', stock.Log.TakeLast(10)), TimeSpan.FromMinutes(1));
     }
 
-    private async Task<StockCluster> StartAsync(string fault)
+    private async Task<StockCluster> StartAsync(string fault, bool isPooled = false)
     {
         // Without a pool, each attempt gets the current settings of the role.
         var database = await postgres.CreateDatabaseAsync();
         var stock = await StockCluster.StartAsync(
             database,
             services => services
-                .AddSingleton(_ => NpgsqlDataSource.Create($"{database};Username={_role};Pooling=false"))
+                .AddSingleton(_ => NpgsqlDataSource.Create($"{database};Username={_role};Pooling={isPooled}"))
                 .AddDbContext<StockDb>((provider, options) => options.UseNpgsql(provider.GetRequiredService<NpgsqlDataSource>())),
             mesh => mesh.Set("mesh.service-defaults.message-attempts", "1").Set("mesh.service-defaults.reminder-attempts", "1"));
         await stock.QueryAsync<int>($"create role {_role} login in role mesh; alter role {_role} {fault}");

@@ -23,7 +23,7 @@ internal sealed class StorePeers(StoreConnection connection, NodeContext node, F
 
         return $"Cannot send a message to '{service}', because the service does not use a store on all of its nodes. Give them a store "
             + "with UsePostgresCluster. In seed mode, a node with only stateless services also needs mesh.state.always-open = on. A "
-            + "stateless service needs a version of Mesh after 1.5.0 on all of its nodes.";
+            + "stateless service needs Mesh 1.6.0 or later on all of its nodes.";
     }
 
     /// <summary>

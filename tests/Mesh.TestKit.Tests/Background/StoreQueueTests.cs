@@ -19,7 +19,7 @@ public sealed class StoreQueueTests(ITestOutputHelper output) : ClusterTest(outp
         health.OnNotReached("jobs", full.Message);
         health.OnNotReached("jobs", "the disk is full");
 
-        await WaitUntilAsync(() => IsLogged("Store queue is full", "already waiting") && IsLogged("in the database", "the disk is full"));
-        Assert.False(IsLogged("in the database", "already waiting"));
+        await WaitUntilAsync(() => IsLogged("Store queue is full", "already waiting") && IsLogged("Failed to load or store", "the disk is full"));
+        Assert.False(IsLogged("Failed to load or store", "already waiting"));
     }
 }

@@ -5,7 +5,7 @@ namespace Mesh.Hosting;
 internal sealed class NamedStores
 {
     private readonly HashSet<StoreAddress> _named;
-    private readonly HashSet<string> _databasesOfApplication;
+    private readonly StoreAddress[] _ofApplication;
 
     /// <param name="test">The addresses that the test has supplied.</param>
     /// <param name="files">The addresses in the application's files, including the overridden addresses.</param>
@@ -13,7 +13,7 @@ internal sealed class NamedStores
     public NamedStores(IEnumerable<StoreAddress> test, IEnumerable<StoreAddress> files, IEnumerable<StoreAddress> application)
     {
         _named = [.. test.Except(files)];
-        _databasesOfApplication = [.. application.Except(_named).Select(address => address.Database)];
+        _ofApplication = [.. application.Except(_named)];
     }
 
     /// <summary>Whether the test has named a store. In a database of the test alone, code may add the role or the schema.</summary>
@@ -23,6 +23,9 @@ internal sealed class NamedStores
     /// <summary>Whether the test has named the tables of a context. In a database of the test alone, any role and schema will do.</summary>
     public bool HasTables(StoreAddress context) => _named.Contains(context) || HasDatabase(context);
 
+    /// <summary>Returns the application's address that a store's search path continues with; null if there is none.</summary>
+    public StoreAddress? FindFallback(StoreAddress store) => Array.Find(_ofApplication, store.FallsBackTo);
+
     private bool HasDatabase(StoreAddress address) =>
-        !_databasesOfApplication.Contains(address.Database) && _named.Any(named => named.Database == address.Database);
+        !_ofApplication.Any(other => other.Database == address.Database) && _named.Any(named => named.Database == address.Database);
 }

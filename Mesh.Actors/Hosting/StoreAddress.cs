@@ -37,6 +37,17 @@ internal sealed record StoreAddress(string Database, string? Role, string? Searc
     public bool Includes(StoreAddress other) =>
         other == new StoreAddress(Database, Role ?? other.Role, SearchPath ?? other.SearchPath, Options ?? other.Options);
 
+    /// <summary>Whether the search path continues with a schema of another address. Mesh uses the tables of any schema on the path.</summary>
+    public bool FallsBackTo(StoreAddress other) => Database == other.Database && GetSchemas().Skip(1).Contains(other.GetSchemas()[0]);
+
     public override string ToString() =>
         Database + (Role is null ? "" : $", role {Role}") + (SearchPath is null ? "" : $", schema {SearchPath}");
+
+    private string[] GetSchemas() =>
+    [
+        .. (SearchPath ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+            .Select(schema => schema.StartsWith('"') ? schema.Trim('"') : schema.ToLowerInvariant())
+            .Where(schema => schema != "$user")
+            .DefaultIfEmpty("public"),
+    ];
 }

@@ -137,6 +137,11 @@ internal sealed class TestDatabase(TestOverrides test)
                     + "even if the test repeats them");
         }
 
+        if (named.FindFallback(store) is { } fallback)
+        {
+            return ($"{store}", $"its search path continues with the schema of the application's {fallback}, whose tables Mesh would use");
+        }
+
         var contexts = registered.Select(other => StoreAddress.Parse(other.Target)).OfType<StoreAddress>();
         return contexts.FirstOrDefault(context => !named.HasTables(context)) is { } unnamed
             ? ($"{unnamed}", $"a DbContext or data source uses {unnamed}, which the test has not chosen")

@@ -25,7 +25,14 @@ internal sealed class TestOverrides(IConfiguration configuration, IServiceCollec
         .Select(setting => setting.Value!);
 
     /// <summary>The values in the application's own sources, including overridden values, each with its file name or null.</summary>
-    public IEnumerable<(string Value, string? File)> ApplicationValues =>
+    public IEnumerable<(string Value, string? File)> ApplicationValues => LoadedValues.Concat(
+        from value in ContentRoot is null ? [] : DevelopmentFile.ReadValues(ContentRoot)
+        select (value, (string?)DevelopmentFile.Name));
+
+    /// <summary>The folder of the application's files; null if it is unknown.</summary>
+    public string? ContentRoot { get; init; }
+
+    private IEnumerable<(string Value, string? File)> LoadedValues =>
         from setting in configuration.AsEnumerable()
         where !IsAssigned(setting.Key)
         from provider in ApplicationProviders
@@ -40,7 +47,7 @@ internal sealed class TestOverrides(IConfiguration configuration, IServiceCollec
 
     public static TestOverrides Watch(IHostApplicationBuilder builder)
     {
-        var overrides = new TestOverrides(builder.Configuration, builder.Services);
+        var overrides = new TestOverrides(builder.Configuration, builder.Services) { ContentRoot = builder.Environment.ContentRootPath };
         new HostBuildObserver(builder, overrides.OnApplicationConfigured).Start();
         return overrides;
     }
@@ -63,7 +70,7 @@ internal sealed class TestOverrides(IConfiguration configuration, IServiceCollec
 
     /// <summary>Returns the development file that supplies a setting; null for any other source.</summary>
     public string? FindDevelopmentFile(string key) =>
-        GetFile(FindProvider(key)) is ("appsettings.json" or "appsettings.Development.json" or "secrets.json") and var file ? file : null;
+        GetFile(FindProvider(key)) is ("appsettings.json" or DevelopmentFile.Name or "secrets.json") and var file ? file : null;
 
     /// <summary>Whether a setting has a value that the test has not supplied.</summary>
     public bool IsLeftToApplication(string key) => !string.IsNullOrEmpty(configuration[key]) && !IsAssigned(key) && !HasSupplied(key);

@@ -190,6 +190,28 @@ public sealed class TestDatabaseTests : IDisposable
     }
 
     [Fact]
+    public void Reset_TestRepeatsADevelopmentFileThatIsNotLoaded_IsRefused()
+    {
+        File.WriteAllText(Path.Combine(_directory.FullName, "appsettings.Development.json"), $$"""{ "shop": "{{Development}}" }""");
+        _settings.AddCommandLine([$"--shop={Development}"]);
+
+        Assert.Equal((Development, false), Choose(Development));
+    }
+
+    [Theory]
+    [InlineData("", "tests,public", false)]
+    [InlineData(";Search Path=mesh", "tests, Mesh", false)]
+    [InlineData(";Search Path=mesh,public", "tests,public", true)]
+    public void Reset_SearchPathHasSeveralSchemas_IsRefusedIfOneIsTheApplications(string ofDeveloper, string searchPath, bool canReset)
+    {
+        var test = $"{Development};Search Path={searchPath}";
+        AddFile("shop", Development + ofDeveloper);
+        _settings.AddCommandLine([$"--shop={test}"]);
+
+        Assert.Equal((test, canReset), Choose(test));
+    }
+
+    [Fact]
     public void Reset_TestRepeatsTheVariables_IsRefused()
     {
         AddVariable("ConnectionStrings__shop", Development);
@@ -230,7 +252,10 @@ public sealed class TestDatabaseTests : IDisposable
 
     private (string Database, bool CanReset) Choose(string configured, params (string Key, string? Value)[] overrides)
     {
-        var test = new TestOverrides(_settings, _services.AddLogging().AddSingleton<IConfiguration>(_settings));
+        var test = new TestOverrides(_settings, _services.AddLogging().AddSingleton<IConfiguration>(_settings))
+        {
+            ContentRoot = _directory.FullName,
+        };
         var database = new TestDatabase(test);
         test.OnApplicationConfigured();
         _settings.AddInMemoryCollection(overrides.ToDictionary());

@@ -65,6 +65,16 @@ internal sealed class PasswordRequests(Func<CancellationToken, ValueTask<string>
         return (await first.Unwrap().WaitAsync(cancellationToken).ConfigureAwait(false)).Text;
     }
 
+    /// <summary>Ends the reuse of a slow result, because the server has refused a login.</summary>
+    public void OnLoginRefused()
+    {
+        lock (_lock)
+        {
+            CollectResults();
+            _lastResult = null;
+        }
+    }
+
     /// <summary>Removes the requests that have ended. After a success, the other requests are left to their timeout.</summary>
     private void CollectResults()
     {

@@ -17,7 +17,7 @@ internal sealed record PostgresAccess
     public Func<CancellationToken, ValueTask<string>>? PasswordProvider { get; init; }
 
     /// <summary>Calls <see cref="PasswordProvider"/>; null without a provider, or before <see cref="SharePasswords"/>.</summary>
-    public PasswordRequests? Passwords { get; private init; }
+    public PasswordRequests? Passwords { get; init; }
 
     /// <summary>Whether the node belongs to a test, so that emptied tables are no sign of lost data or of a restore in progress.</summary>
     public bool IsForTest { get; init; }

@@ -87,6 +87,11 @@ internal sealed class PostgresSource : IAsyncDisposable
             catch (Exception failure) when (failure is NpgsqlException or TimeoutException or OperationCanceledException)
             {
                 Volatile.Write(ref _next, (server + 1) % _servers.Length); // also if the caller has timed out
+                if (IsLoginRefused(failure))
+                {
+                    _access.Passwords?.OnLoginRefused();
+                }
+
                 if (cancellation.IsCancellationRequested && failure.InnerException is DatabaseException)
                 {
                     throw; // a known cause says more than the cancellation
@@ -134,6 +139,11 @@ internal sealed class PostgresSource : IAsyncDisposable
             await server.DisposeAsync().ConfigureAwait(false);
         }
     }
+
+    /// <summary>Class 28 is "invalid authorization specification". PgBouncer reports a refused login as a protocol violation.</summary>
+    private static bool IsLoginRefused(Exception? failure) =>
+        failure is PostgresException { SqlState: ['2', '8', ..] or PostgresErrorCodes.ProtocolViolation }
+        || (failure is not null && IsLoginRefused(failure.InnerException));
 
     private NpgsqlMultiHostDataSource Build(NpgsqlConnectionStringBuilder settings, string host)
     {

@@ -1,6 +1,7 @@
 using System.Transactions;
 using Mesh.Storage.Postgres;
 using Mesh.Storage.Tests.Support;
+using Microsoft.Extensions.Time.Testing;
 using Npgsql;
 
 namespace Mesh.Storage.Tests.Postgres;
@@ -74,6 +75,27 @@ public sealed class PostgresAccessTests(PostgresServer server) : StoreTest(new P
         token = "current";
         await database.OpenAsync(default);
         Assert.Null(await database.ReadAsync(Key("anna")));
+    }
+
+    [StoreFact]
+    public async Task Open_SlowTokenHasExpired_DoesNotReuseIt()
+    {
+        var role = await CreateRoleWithPasswordAsync();
+        var clock = new FakeTimeProvider();
+        var tokens = new Queue<string>(["expired"]);
+        var passwords = new PasswordRequests(
+            _ =>
+            {
+                clock.Advance(TimeSpan.FromSeconds(3));
+                return new(tokens.TryDequeue(out var token) ? token : "current");
+            },
+            clock);
+        await using var database = new PostgresDatabase($"{ConnectionString};Username={role}", access: new() { Passwords = passwords });
+
+        Mentions.All((await Assert.ThrowsAsync<DatabaseException>(() => database.OpenAsync(default))).Message, "authentication failed");
+
+        Assert.Equal("current", await passwords.GetAsync(default));
+        await database.OpenAsync(default);
     }
 
     [StoreFact]

@@ -10,9 +10,9 @@ internal static partial class DeliveryWarningLog
         + "send")]
     public static partial void EqualSendDropped(this ILogger log, string service, string key, string receiver, string receiverKey);
 
-    [LoggerMessage(2791, LogLevel.Warning, "Send may be a repetition: while a message or a reminder was retried, {Service}/{Key} or a "
-        + "service that it calls has sent to {Receiver}/{ReceiverKey}. Mesh cannot tell whether an earlier attempt has sent that message "
-        + "too. Set SendOptions.MessageId to an ID that identifies what you send")]
+    [LoggerMessage(2791, LogLevel.Warning, "Send may be a repetition: while a message, a reminder or a step was retried, {Service}/{Key} "
+        + "or a service that it calls has sent to {Receiver}/{ReceiverKey}. Mesh cannot tell whether an earlier attempt has sent that "
+        + "message too. Set SendOptions.MessageId to an ID that identifies what you send")]
     public static partial void SendMayRepeat(this ILogger log, string service, string key, string receiver, string receiverKey);
 
     [LoggerMessage(2792, LogLevel.Warning, "Event arrived after a later reminder: {Service}/{Key} receives an event of '{Topic}' that was "

@@ -36,6 +36,7 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
     public async Task<StepReport> RunAsync(WorkflowDefinition definition, NodeContext node, IAttemptControl control)
     {
         StepFlow.Current = this;
+        RetriedStep.Current = Run > 1 ? new(definition.Service, Origin.Key) : null;
         var context = AmbientContext.Begin(Origin.Context);
         using var logScope = node.Log.BeginScope(new RequestLogScope(definition.Service, Origin.Key, Name));
         using var span = StartSpan(definition.Service, node.Name);

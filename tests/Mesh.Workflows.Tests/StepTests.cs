@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Xunit.Abstractions;
 
@@ -43,6 +44,22 @@ public sealed class StepTests(ITestOutputHelper output) : WorkflowTest(output)
         Assert.Equal("shipped", await CompleteAsync());
         Assert.Equal(["1 after 0", "2 after 1", "3 after 3", "4 after 7"], Effects);
         Assert.True(Guid.TryParse(Assert.Single(ids), out _));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Step_SendsInALaterAttempt_WarnsUnlessTheSendHasAnId(bool hasId)
+    {
+        await StartAsync(async run => run.Input == "sent" ? "" : await run.Context.StepAsync("send", async step =>
+        {
+            await step.Services.GetRequiredService<IMesh>().SendAsync(
+                messages => messages.To<IJob>("other").Send(job => job.StartAsync("sent")), new() { MessageId = hasId ? step.Id : null });
+            return step.Attempt == 1 ? throw new HttpRequestException("no route") : "done";
+        }));
+
+        Assert.Equal("done", await CompleteAsync());
+        Assert.Equal(!hasId, IsLogged("Send may be a repetition", $"job/{Key}", "job/other"));
     }
 
     [Fact]

@@ -65,7 +65,7 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
 
         // Also for duplicates: the attempt that has stored the messages may have lost its connection, or its process.
         external.Store.Notify(messages);
-        if (options.MessageId is null && RunningCall.CurrentChain is { BelongsToRetry: true } retried)
+        if (options.MessageId is null && FindRetriedWork() is { } retried)
         {
             foreach (var message in result.Stored.DistinctBy(item => item.Receiver).Select(item => item.Messages[0]))
             {
@@ -83,6 +83,17 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
 
             options.OnDuplicate?.Invoke(message.To.Service, message.To.Key);
         }
+    }
+
+    /// <summary>Returns the key whose message, reminder or step is being retried by the current code; null outside a retry.</summary>
+    private static (string Service, string Key)? FindRetriedWork()
+    {
+        if (RunningCall.CurrentChain is { BelongsToRetry: true } chain)
+        {
+            return (chain.Service, chain.Key);
+        }
+
+        return RetriedStep.Current is { } step ? (step.Service, step.Key) : null;
     }
 
     private static void Validate(SendOptions options)

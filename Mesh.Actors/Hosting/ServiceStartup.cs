@@ -47,7 +47,17 @@ internal sealed class ServiceStartup(
     /// <summary>
     /// Cancels the startup of a stopping node. The node stops waiting for its store and for constructors, and joins no cluster.
     /// </summary>
-    public void Abandon() => _abandoned.Cancel();
+    public void Abandon()
+    {
+        try
+        {
+            _abandoned.Cancel();
+        }
+        catch (ObjectDisposedException)
+        {
+            // A WebApplicationFactory stops the host while the application's own Run stops and disposes of it.
+        }
+    }
 
     /// <exception cref="MeshConfigurationException">Services cannot be created. The exception lists the reason for each.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)

@@ -19,6 +19,8 @@ public sealed class StoreTests : IDisposable
         }
 
         await using var again = await ForwardingCluster.StartAsync(hocon: hocon);
+        var registry = again.Nodes.Nodes[0].Upstreams;
+        await Eventually.Async(() => registry.IsLoaded, () => "the upstreams are not loaded", Patience);
 
         var document = await again.Gateway.GetFromJsonAsync<JsonElement>("/v1/upstreams/orders");
         Assert.Equal("cookie sid", document.GetProperty("key").GetString());

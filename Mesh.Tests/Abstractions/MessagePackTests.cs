@@ -11,7 +11,6 @@ using MessagePack.Formatters;
 namespace Mesh.Tests.Abstractions;
 
 /// <summary>Values as MessagePack, and types that it can't carry though JSON can.</summary>
-[Fast]
 public sealed class MessagePackTests
 {
     private static readonly MeshMessagePackAttribute Format = new();

@@ -11,7 +11,6 @@ using Microsoft.Extensions.Time.Testing;
 namespace Mesh.Tests.Dashboard;
 
 /// <summary>The page as a connected browser gets it, rendered from sample snapshots.</summary>
-[Fast]
 public sealed class PageTests : BunitContext
 {
     private const string Payload = "\"><img src=x onerror=alert(1)><script>alert(2)</script>";
@@ -32,6 +31,7 @@ public sealed class PageTests : BunitContext
     }
 
     [Fact]
+    [Fast]
     public void TheRingOfThreeNodesShowsTheirShares()
     {
         var page = Render<Home>();

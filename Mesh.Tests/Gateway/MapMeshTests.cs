@@ -12,7 +12,6 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Mesh.Tests.Gateway;
 
 /// <summary>The gateway embedded in a user's application.</summary>
-[Fast]
 public sealed class MapMeshTests
 {
     private static readonly (string, string) Browser = ("Accept", "text/html");

@@ -8,7 +8,6 @@ using Mesh.TypedServices;
 namespace Mesh.Tests.KeyHandlers;
 
 /// <summary>What a key with a store keeps, whatever becomes of its requests, its owners and the database.</summary>
-[Fast]
 public sealed class DurableKeyTests : IAsyncLifetime
 {
     private const double TimeForOneTry = 3; // in seconds, on a busy machine

@@ -17,7 +17,7 @@ public sealed class VoterChangeTests(ITestOutputHelper output)
     [Fact]
     public void ThereAreNeverTwoMajoritiesWhateverIsCutKilledOrDelayed()
     {
-        var seeds = SeedRange.SlowTier(lastSeed: 200);
+        var seeds = SeedRange.Later(lastSeed: 200);
         var (changes, fenced) = (0, 0);
         var watch = System.Diagnostics.Stopwatch.StartNew();
         Parallel.ForEach(seeds.All, new ParallelOptions { MaxDegreeOfParallelism = seeds.AtOnce }, seed =>

@@ -9,41 +9,42 @@ using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation;
 
-/// <summary>Runs the first seeds of each simulation in the fast tier. The simulation's own test class runs more seeds in the slow tier.</summary>
-[Fast]
+/// <summary>Runs the first seeds of each simulation, as a quick check. The simulation's own test class runs the later seeds.</summary>
 public sealed class FirstSeedsTests(ITestOutputHelper output)
 {
     [Fact]
-    public void Cluster_FirstSeeds_KeepsItsGuarantees() => SeedRange.FastTier.Check(seed => SimulatedRun.Run(seed), output);
+    [Fast]
+    public void Cluster_FirstSeeds_KeepsItsGuarantees() => SeedRange.First.Check(seed => SimulatedRun.Run(seed), output);
 
     [Fact]
-    public void Bank_FirstSeeds_LosesNoMoneyOrRequest() => SeedRange.FastTier.Check(seed => BankRun.Run(seed), output);
+    [Fast]
+    public void Bank_FirstSeeds_LosesNoMoneyOrRequest() => SeedRange.First.Check(seed => BankRun.Run(seed), output);
 
     [Fact]
-    public void Topics_FirstSeeds_DeliverEachEventOnceAndInOrder() => SeedRange.FastTier.Check(seed => NewsRun.Run(seed, TopicTests.Few), output);
+    public void Topics_FirstSeeds_DeliverEachEventOnceAndInOrder() => SeedRange.First.Check(seed => NewsRun.Run(seed, TopicTests.Few), output);
 
     [Fact]
-    public void Workflows_FirstSeeds_CompleteAndCallOnce() => SeedRange.FastTier.Check(seed => ShipmentRun.Run(seed, ShipmentTests.Few), output);
+    public void Workflows_FirstSeeds_CompleteAndCallOnce() => SeedRange.First.Check(seed => ShipmentRun.Run(seed, ShipmentTests.Few), output);
 
     [Fact]
-    public void WorkflowFeatures_FirstSeeds_AnswerOnce() => SeedRange.FastTier.Check(seed => TabRun.Run(seed, instances: 6), output);
+    public void WorkflowFeatures_FirstSeeds_AnswerOnce() => SeedRange.First.Check(seed => TabRun.Run(seed, instances: 6), output);
 
     [Fact]
-    public void Takeover_FirstSeeds_GivesNoStaleAnswer() => SeedRange.FastTier.Check(seed => TakeoverRun.Run(seed), output);
+    public void Takeover_FirstSeeds_GivesNoStaleAnswer() => SeedRange.First.Check(seed => TakeoverRun.Run(seed), output);
 
     [Fact]
     public void PausedMachines_FirstSeeds_GiveNoStaleAnswer() =>
-        SeedRange.FastTier.Check(seed => TakeoverRun.RunWithPauses(seed, Safeguards.All), output);
+        SeedRange.First.Check(seed => TakeoverRun.RunWithPauses(seed, Safeguards.All), output);
 
     [Fact]
-    public void Replicas_FirstSeeds_FormOneCluster() => SeedRange.FastTier.Check(ReplicaRun.Run, output);
+    public void Replicas_FirstSeeds_FormOneCluster() => SeedRange.First.Check(ReplicaRun.Run, output);
 
     [Fact]
     public void VoterChanges_FirstSeeds_NeverHaveTwoQuorums() =>
-        Assert.All(SeedRange.FastTier.All, seed => Assert.Null(new VoterChangeSimulation((int)seed).Run()));
+        Assert.All(SeedRange.First.All, seed => Assert.Null(new VoterChangeSimulation((int)seed).Run()));
 
     [Fact]
-    public void Handover_FirstSeeds_NeverHasTwoActiveNodes() => Assert.All(SeedRange.FastTier.All, seed =>
+    public void Handover_FirstSeeds_NeverHasTwoActiveNodes() => Assert.All(SeedRange.First.All, seed =>
     {
         var model = new HandoverModel((int)seed);
         model.Run(HandoverModelTests.Steps);

@@ -12,8 +12,8 @@ internal sealed record SeedRange(ulong From, ulong To, int AtOnce = 1)
 {
     private const int MostBroken = 10; // enough to see a pattern
 
-    /// <summary>The seeds of each simulation that the fast tier runs.</summary>
-    public static SeedRange FastTier { get; } = new(1, 3);
+    /// <summary>The seeds of each simulation that <see cref="FirstSeedsTests"/> runs.</summary>
+    public static SeedRange First { get; } = new(1, 3);
 
     public override string ToString() => $"seeds {From} to {To}";
 
@@ -29,8 +29,8 @@ internal sealed record SeedRange(ulong From, ulong To, int AtOnce = 1)
         }
     }
 
-    /// <summary>Returns the seeds that follow those of the fast tier, unless <c>MESH_SIMULATION_SEEDS</c> names others.</summary>
-    public static SeedRange SlowTier(ulong lastSeed) => FromEnvironment(new SeedRange(FastTier.To + 1, lastSeed));
+    /// <summary>Returns the seeds that follow <see cref="First"/>, unless <c>MESH_SIMULATION_SEEDS</c> names others.</summary>
+    public static SeedRange Later(ulong lastSeed) => FromEnvironment(new SeedRange(First.To + 1, lastSeed));
 
     /// <summary>Reads <c>MESH_SIMULATION_SEEDS=1..10000</c>.</summary>
     /// <param name="defaultSeeds">The seeds to run if the variable is not set.</param>

@@ -6,7 +6,7 @@ namespace Mesh.Tests.Simulation;
 public sealed class SimulationTests(ITestOutputHelper output)
 {
     [Fact]
-    public void NoSeedBreaksAPromise() => SeedRange.SlowTier(lastSeed: 30).Check(seed => SimulatedRun.Run(seed), output);
+    public void NoSeedBreaksAPromise() => SeedRange.Later(lastSeed: 30).Check(seed => SimulatedRun.Run(seed), output);
 
     [Fact]
     public void OneSeedIsReplayedWithItsLog() => SeedRange.Replay(seed => SimulatedRun.Run(seed, traced: true), output);

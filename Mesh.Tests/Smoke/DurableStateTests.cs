@@ -5,7 +5,6 @@ using Mesh.Tests.Support;
 namespace Mesh.Tests.Smoke;
 
 /// <summary>Nodes that are killed by SIGKILL while their services store state.</summary>
-[Fast]
 public sealed class DurableStateTests(PostgresServer postgres) : IClassFixture<PostgresServer>, IDisposable
 {
     private const int Keys = 12;
@@ -42,6 +41,7 @@ public sealed class DurableStateTests(PostgresServer postgres) : IClassFixture<P
         KillAnOwnerAsync($"mesh.state.postgres = \"{postgres.ConnectionTo("public")}\"");
 
     [Fact]
+    [Fast]
     public Task Owner_KilledWithTheDefaultStore_NextOwnerAnswersItsCallers() => KillAnOwnerAsync("");
 
     private async Task KillAnOwnerAsync(string hocon)

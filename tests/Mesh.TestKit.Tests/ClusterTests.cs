@@ -1,9 +1,7 @@
-using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests;
 
-[Fast]
 public sealed class ClusterTests(ITestOutputHelper output)
 {
     private readonly TestServices _test = new(output);

@@ -4,10 +4,10 @@ using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests;
 
-[Fast]
 public sealed class TypedServiceTests(ITestOutputHelper output)
 {
     [Fact]
+    [Fast]
     public async Task AServiceIsCalledByItsContract()
     {
         using var prices = new FakePrices { Cents = 450 };
@@ -22,6 +22,7 @@ public sealed class TypedServiceTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Fast]
     public async Task ACallThatIsRepeatedWithItsIdRunsOnce()
     {
         using var prices = new FakePrices();

@@ -3,11 +3,9 @@ using Xunit.Sdk;
 
 namespace Mesh.Tests.Support;
 
-/// <summary>Puts a test class into the fast tier, which <c>dotnet test</c> runs, by giving its tests the trait <c>Category=Fast</c>.</summary>
-/// <remarks>
-/// The slow tier is defined as all tests without this trait, and methods cannot have the attribute. Each class is therefore in exactly one tier.
-/// </remarks>
-[AttributeUsage(AttributeTargets.Class)]
+/// <summary>Puts a test or a class into the fast tier, which <c>dotnet test</c> runs, by giving it the trait <c>Category=Fast</c>.</summary>
+/// <remarks>The slow tier is defined as all tests without this trait, so each test is in exactly one tier.</remarks>
+[AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 [TraitDiscoverer("Mesh.Tests.Support." + nameof(FastTraitDiscoverer), "Mesh.TestSupport")]
 public sealed class FastAttribute : Attribute, ITraitAttribute;
 

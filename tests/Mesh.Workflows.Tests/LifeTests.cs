@@ -1,11 +1,9 @@
 using System.Security.Claims;
-using Mesh.Tests.Support;
 using Microsoft.AspNetCore.Authorization;
 using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests;
 
-[Fast]
 public sealed class LifeTests(ITestOutputHelper output) : CaseTest(output)
 {
     private static readonly WorkflowStartOptions Again = new() { Restart = WorkflowRestart.IfEnded };

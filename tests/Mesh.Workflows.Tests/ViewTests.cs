@@ -5,10 +5,10 @@ using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests;
 
-[Fast]
 public sealed class ViewTests(ITestOutputHelper output) : CaseTest(output)
 {
     [Fact]
+    [Fast]
     public async Task View_ThatTheMethodSets_IsReadableAfterTheEndAndAddsNoHistory()
     {
         await StartClusterAsync(PayAsync);

@@ -9,7 +9,6 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Mesh.Tests.Administration;
 
 /// <summary>The <c>mesh</c> commands that a node answers by itself: text, JSON, and what they reject.</summary>
-[Fast]
 public sealed class MeshCommandTests : IAsyncLifetime
 {
     private readonly RoutingRig _rig = new();

@@ -8,17 +8,17 @@ public sealed class BankTests(ITestOutputHelper output)
     private const ulong MaxSeeds = 1_000; // the search ends at the first seed that fails
 
     [Fact]
-    public void Bank_AnySeed_LosesNoMoneyOrRequest() => SeedRange.SlowTier(lastSeed: 100).Check(seed => BankRun.Run(seed), output);
+    public void Bank_AnySeed_LosesNoMoneyOrRequest() => SeedRange.Later(lastSeed: 100).Check(seed => BankRun.Run(seed), output);
 
     [Fact]
     public void Bank_AnySeedInReplicaMode_LosesNoMoneyOrRequest() =>
-        SeedRange.SlowTier(lastSeed: 30).Check(seed => BankRun.Run(seed, isReplica: true), output);
+        SeedRange.Later(lastSeed: 30).Check(seed => BankRun.Run(seed, isReplica: true), output);
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void BusyAccount_SharedCommits_LoseAndDoubleNothing(bool isReplica) =>
-        SeedRange.SlowTier(lastSeed: 25).Check(seed => BankRun.Run(seed, isReplica: isReplica, hasBusyAccount: true), output);
+        SeedRange.Later(lastSeed: 25).Check(seed => BankRun.Run(seed, isReplica: isReplica, hasBusyAccount: true), output);
 
     [Fact]
     public void BusyAccount_SameSeed_GivesTheSameRun() =>

@@ -6,7 +6,7 @@ namespace Mesh.Tests.Simulation.Replicas;
 public sealed class ReplicaSimulationTests(ITestOutputHelper output)
 {
     [Fact]
-    public void Replicas_AfterAnyFaults_FormOneClusterAndStopRestarting() => SeedRange.SlowTier(lastSeed: 100).Check(ReplicaRun.Run, output);
+    public void Replicas_AfterAnyFaults_FormOneClusterAndStopRestarting() => SeedRange.Later(lastSeed: 100).Check(ReplicaRun.Run, output);
 
     [Fact]
     public void OneSeed() => SeedRange.Replay(ReplicaRun.Run, output);

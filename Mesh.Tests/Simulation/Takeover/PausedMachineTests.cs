@@ -9,7 +9,7 @@ public sealed class PausedMachineTests(ITestOutputHelper output)
 
     [Fact]
     public void NoSeedGivesAStaleAnswerOrLosesADeposit() =>
-        SeedRange.SlowTier(lastSeed: 20).Check(seed => TakeoverRun.RunWithPauses(seed, Safeguards.All), output);
+        SeedRange.Later(lastSeed: 20).Check(seed => TakeoverRun.RunWithPauses(seed, Safeguards.All), output);
 
     [Fact]
     public void OneSeedIsReplayedWithItsLog() =>

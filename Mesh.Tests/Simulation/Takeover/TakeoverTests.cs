@@ -9,7 +9,7 @@ public sealed class TakeoverTests(ITestOutputHelper output)
 
     [Fact]
     public void NoSeedGivesAStaleAnswerOrLosesADeposit() =>
-        SeedRange.SlowTier(lastSeed: 20).Check(seed => TakeoverRun.Run(seed), output);
+        SeedRange.Later(lastSeed: 20).Check(seed => TakeoverRun.Run(seed), output);
 
     [Fact]
     public void OneSeedIsReplayedWithItsLog() => SeedRange.Replay(seed => TakeoverRun.Run(seed, traced: true), output);

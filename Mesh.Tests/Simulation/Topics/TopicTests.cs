@@ -15,7 +15,7 @@ public sealed class TopicTests(ITestOutputHelper output)
 
     [Fact]
     public void FewSubscribers_AnySeed_GetEachEventOnceAndInOrder() =>
-        SeedRange.SlowTier(lastSeed: 40).Check(seed => NewsRun.Run(seed, Few), output);
+        SeedRange.Later(lastSeed: 40).Check(seed => NewsRun.Run(seed, Few), output);
 
     /// <summary>Replays one seed with few subscribers, or with many if <c>MESH_SIMULATION_MANY</c> is set.</summary>
     [Fact]

@@ -15,11 +15,11 @@ public sealed class ShipmentTests(ITestOutputHelper output)
         SeedRange.FromEnvironment(new SeedRange(1, 2)).Check(seed => ShipmentRun.Run(seed, Many), output);
 
     [Fact]
-    public void FewWorkflows_UnderEachSeed_CompleteAndCallOnce() => SeedRange.SlowTier(lastSeed: 30).Check(seed => ShipmentRun.Run(seed, Few), output);
+    public void FewWorkflows_UnderEachSeed_CompleteAndCallOnce() => SeedRange.Later(lastSeed: 30).Check(seed => ShipmentRun.Run(seed, Few), output);
 
     [Fact]
     public void Workflows_WithOneWorkerOnEachNode_CompleteAndCallOnce() =>
-        SeedRange.SlowTier(lastSeed: 10).Check(seed => ShipmentRun.RunWithQueuedSteps(seed, Few, Safeguards.All), output);
+        SeedRange.Later(lastSeed: 10).Check(seed => ShipmentRun.RunWithQueuedSteps(seed, Few, Safeguards.All), output);
 
     [Fact]
     public void OneSeed_Replayed_WritesItsLog() => SeedRange.Replay(seed => ShipmentRun.Run(seed, Few, traced: true), output);

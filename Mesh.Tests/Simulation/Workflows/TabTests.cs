@@ -10,7 +10,7 @@ public sealed class TabTests(ITestOutputHelper output)
 
     [Fact]
     public void Tabs_UnderEachSeed_AnswerOnceAndKeepTheirLimit() =>
-        SeedRange.SlowTier(lastSeed: 10).Check(seed => TabRun.Run(seed, Few), output);
+        SeedRange.Later(lastSeed: 10).Check(seed => TabRun.Run(seed, Few), output);
 
     [Fact]
     public void OneSeed_Replayed_WritesItsLog() => SeedRange.Replay(seed => TabRun.Run(seed, Few, traced: true), output);

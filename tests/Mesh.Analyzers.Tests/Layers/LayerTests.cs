@@ -1,10 +1,7 @@
-using Mesh.Tests.Support;
-
 namespace Mesh.Tests.Layers;
 
 /// <summary>The top-level folders of Mesh.Actors are layers, and each may use only the layers below it.</summary>
 /// <remarks>This test is in the analyzer's test project because it also needs the C# compiler.</remarks>
-[Fast]
 public sealed class LayerTests
 {
     private static readonly string[] TypedServiceLayers =

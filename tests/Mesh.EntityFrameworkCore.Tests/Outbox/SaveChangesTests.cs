@@ -9,7 +9,6 @@ using Npgsql;
 namespace Mesh.EntityFrameworkCore.Tests.Outbox;
 
 /// <summary>What <c>SaveChanges</c> stores and delivers.</summary>
-[Fast]
 public sealed class SaveChangesTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     [PostgresFact]

@@ -3,7 +3,6 @@ using Mesh.Storage.Tests.Support;
 namespace Mesh.Storage.Tests.Postgres;
 
 [Collection(PostgresTests.Name)]
-[Fast]
 public sealed class PostgresStoreTests(PostgresServer server) : StoreContract(new PostgresTestDatabase(server));
 
 [Collection(PostgresTests.Name)]

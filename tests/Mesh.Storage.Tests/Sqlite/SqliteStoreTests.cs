@@ -2,7 +2,6 @@ using Mesh.Storage.Tests.Support;
 
 namespace Mesh.Storage.Tests.Sqlite;
 
-[Fast]
 public sealed class SqliteStoreTests() : StoreContract(new SqliteTestDatabase());
 
 public sealed class SqliteWaitingTests() : StoreWaitingContract(new SqliteTestDatabase());

@@ -5,7 +5,6 @@ using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Collections;
 
-[Fast]
 public sealed class CollectionTests(ITestOutputHelper output) : ClusterTest(output)
 {
     private readonly Pauses _pauses = new();
@@ -137,6 +136,7 @@ public sealed class CollectionTests(ITestOutputHelper output) : ClusterTest(outp
     }
 
     [Fact]
+    [Fast]
     public async Task DeletingAKeyDeletesItsEntries()
     {
         await using var cluster = await StartAsync();

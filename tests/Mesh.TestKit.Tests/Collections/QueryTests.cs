@@ -8,7 +8,6 @@ using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Collections;
 
-[Fast]
 public sealed class QueryTests(ITestOutputHelper output, SharedShelf shelf) : ClusterTest(output), IClassFixture<SharedShelf>
 {
     public static TheoryData<Expression<Func<Item, bool>>> Unanswerable =>
@@ -90,6 +89,7 @@ public sealed class QueryTests(ITestOutputHelper output, SharedShelf shelf) : Cl
     }
 
     [Fact]
+    [Fast]
     public async Task LongStringsAreFoundByEqualityAndByPrefix()
     {
         var cluster = await shelf.GetAsync();

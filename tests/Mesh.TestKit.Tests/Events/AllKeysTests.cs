@@ -45,12 +45,12 @@ public sealed class DigestService(IState<DigestEntries> state, IEvents events) :
     public ValueTask<ImmutableList<string>> Show() => new(state.Value.All);
 }
 
-[Fast]
 public sealed class AllKeysTests(ITestOutputHelper output) : NewspaperTests(output)
 {
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Fast]
     public async Task AllKeysTo_SeveralKeysPublish_DeliversEachEventOnceToThatKey(bool isStored)
     {
         await using var cluster = await StartAsync(isStored, nodes: 2, AddDigest);

@@ -3,10 +3,10 @@ using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Live;
 
-[Fast]
 public sealed class LiveObjectTests(ITestOutputHelper output) : EngineTest(output)
 {
     [Fact]
+    [Fast]
     public async Task AnObjectLastsUntilAMethodThatHasUsedItFails()
     {
         await StartAsync();

@@ -35,6 +35,7 @@ internal static class UpgradeScenarios
         ["1.4.0"] = "528ab85b1abd76cdb954e5f76f379877ad873b7c",
         ["1.5.0"] = "2aa5ac1edfe5a21e6c8760fcf620e0b75d0e2723",
         [LastBuildOf15] = "35dfcca55e461b97688015c6df7bdb186292e51b",
+        ["1.6.0"] = "8fc40efe4381d0507b01a8a1b25b650dab9ddc49",
     };
 
     internal static Scenario[] All { get; } =

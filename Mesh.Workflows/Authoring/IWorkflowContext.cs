@@ -9,7 +9,7 @@ namespace Mesh.Workflows;
 /// <remarks>
 /// Each operation has a name of 1 to 100 characters, which must be unique within the instance, or within one round of a loop. Build the
 /// name from an ID if the code repeats, as in <c>$"ship {line.Id}"</c>. To combine operations, use <see cref="Task.WhenAll(Task[])"/> and
-/// <see cref="Task.WhenAny(Task[])"/>.
+/// <see cref="RaceAsync"/>.
 /// </remarks>
 [SuppressMessage("Naming", "CA1716", Justification = "To is a keyword of Visual Basic only inside of statements.")]
 [SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter, and are released together.")]
@@ -115,8 +115,8 @@ public interface IWorkflowContext
 
     /// <summary>Returns the oldest signal of a type that has not been received, and waits for one if there is none.</summary>
     /// <remarks>
-    /// If several receives wait for one type, they get its signals in the order in which they began. A receive that has lost
-    /// <see cref="Task.WhenAny(Task[])"/> takes no signal unless the method uses its task again.
+    /// If several receives wait for one type, they get its signals in the order in which they began. To wait for a signal
+    /// or something else, use a timeout or <see cref="RaceAsync"/>, and not <see cref="Task.WhenAny(Task[])"/>.
     /// </remarks>
     /// <typeparam name="T">The parameter type of a signal method of the contract.</typeparam>
     /// <param name="name">The name of the operation.</param>
@@ -155,6 +155,17 @@ public interface IWorkflowContext
     Task<IWorkflowRequest<TRequest, TResult>?> ReceiveRequestAsync<TRequest, TResult>(
         string name, TimeSpan timeout, CancellationToken cancellationToken = default)
         where TRequest : class => throw new NotSupportedException($"{GetType()} does not implement ReceiveRequestAsync.");
+
+    /// <summary>Runs several contenders until the first one ends, and then ends the others. A losing receive takes no signal.</summary>
+    /// <remarks>
+    /// A contender is one operation, or an async method with several operations. When the race has a winner, every sleep and receive of
+    /// the contenders throws <see cref="OperationCanceledException"/>, and their token is canceled. The race then waits for their steps,
+    /// calls and children. If the winner has thrown an exception, the race throws that exception.
+    /// </remarks>
+    /// <param name="contenders">The contenders. Each begins its operations itself, and passes its token to them.</param>
+    /// <param name="cancellationToken">Cancels the token of the contenders.</param>
+    Task<RaceWinner> RaceAsync(IEnumerable<Func<CancellationToken, Task>> contenders, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType()} does not implement RaceAsync.");
 
     /// <summary>Sets the view of the instance. The next commit stores a copy of it, without an entry in the history.</summary>
     /// <typeparam name="TView">The type argument of the contract's <see cref="IWorkflowView{TView}"/>.</typeparam>

@@ -369,6 +369,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
                 : instance with { Phase = WorkflowPhase.Running, Error = null, BlockedAt = null, BlockedIn = null };
         }
 
+        (var inspections, execution.Inspections) = (execution.Inspections, 0);
         return new(instance)
         {
             Execution = hasEnded ? null : execution,
@@ -382,6 +383,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
             Late = _late,
             Dropped = hasEnded ? [.. execution.Open.Keys] : [],
             Unobserved = execution.TakeUnobserved(),
+            Inspections = inspections,
             Thrown = execution.Scheduler.Thrown.TakeUnhandled(),
         };
     }

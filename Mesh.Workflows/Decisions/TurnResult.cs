@@ -37,6 +37,9 @@ internal sealed record TurnResult(Instance Instance)
     /// <summary>The failures that no code had awaited when their round or the method ended.</summary>
     public IReadOnlyList<HistoryEntry> Unobserved { get; init; } = [];
 
+    /// <inheritdoc cref="Execution.Inspections"/>
+    public int Inspections { get; init; }
+
     /// <summary>The exceptions that may have ended a branch of the method.</summary>
     public IReadOnlyList<Exception> Thrown { get; init; } = [];
 }

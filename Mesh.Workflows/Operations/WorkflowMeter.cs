@@ -24,6 +24,11 @@ internal static class WorkflowMeter
         meter.CreateObservableCounter(
             "mesh.workflows.replays", () => Measure(engine => engine.Monitor.Replays), "{replay}", "Times that this node has read an instance's history.");
         meter.CreateObservableCounter(
+            "mesh.workflows.inspections",
+            () => Measure(engine => engine.Monitor.Inspections),
+            "{inspection}",
+            "Times that this node has inspected a workflow's tasks to find out whether a receive is still wanted.");
+        meter.CreateObservableCounter(
             "mesh.workflows.step.attempts",
             () => MeasureBy(engine => Enum.GetValues<StepEnding>()
                 .Select(ending => ($"{ending}".ToLowerInvariant(), engine.Monitor.CountAttempts(ending)))

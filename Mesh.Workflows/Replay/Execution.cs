@@ -119,6 +119,9 @@ internal sealed class Execution : IDisposable
     /// <summary>Counts the operations since the method last waited.</summary>
     public int OperationsWithoutWait { get; set; }
 
+    /// <summary>Counts how often Mesh has inspected the method's tasks for a receive, since the last turn.</summary>
+    public int Inspections { get; set; }
+
     /// <summary>The task of the method.</summary>
     public Task<RawJson?> Result { get; private set; } = Task.FromResult<RawJson?>(null);
 
@@ -188,6 +191,11 @@ internal sealed class Execution : IDisposable
             return Task.FromCanceled<T>(operation.Token);
         }
 
+        if (operation is { IsWait: true, Contender.HasEnded: true })
+        {
+            return Task.FromCanceled<T>(new(canceled: true));
+        }
+
         var completion = new TaskCompletionSource<T>();
         if (Recorded.Find(operation.Name) is { } recorded)
         {
@@ -199,7 +207,12 @@ internal sealed class Execution : IDisposable
             Recorded.MarkAskedFor(operation.Name);
         }
 
-        operation.Withdrawal = operation.IsWork ? default : operation.Token.Register(() => Withdraw(operation, completion));
+        if (!operation.IsWork)
+        {
+            operation.Withdraw = () => Withdraw(operation, completion);
+            operation.Withdrawal = operation.Token.Register(operation.Withdraw);
+        }
+
         operation.Task = completion.Task;
         operation.Run = Runs;
         operation.AskedAt = Now;
@@ -305,6 +318,12 @@ internal sealed class Execution : IDisposable
         }
     }
 
+    /// <summary>
+    /// Whether a receive is known to be wanted, without a look at any task: a race would have ended it, or the method has just begun it
+    /// and waits for nothing else.
+    /// </summary>
+    public bool IsExact(Operation receive) => receive.Contender is not null || (Open.Count == 1 && receive.Run == Runs);
+
     /// <summary>Returns the async methods of the workflow that have not ended.</summary>
     public IEnumerable<SuspendedMethod> FindMethods() =>
         SuspendedMethod.FindAll(Result, Open.Values.SelectMany(open => open.FirstWaiters ?? [open.Task]).Where(task => !task.IsCompleted));
@@ -374,22 +393,41 @@ internal sealed class Execution : IDisposable
         }
     }
 
-    private void Deliver(HistoryEntry entry) => Run(() =>
+    private void Deliver(HistoryEntry entry)
     {
-        if (entry.At > Now && entry.LateAfter is null)
+        NoteAwaitedReceives(entry);
+        Run(() =>
         {
-            Now = entry.At;
-        }
+            if (entry.At > Now && entry.LateAfter is null)
+            {
+                Now = entry.At;
+            }
 
-        if (entry.Kind == WorkflowOperationKind.Cancel)
+            if (entry.Kind == WorkflowOperationKind.Cancel)
+            {
+                _cancellation.Cancel();
+            }
+            else if (Open.Remove(entry.Name, out var operation))
+            {
+                operation.Complete(entry);
+            }
+        });
+    }
+
+    /// <summary>Remembers which code waits for the receives that can lose a <c>Task.WhenAny</c> against the next event.</summary>
+    private void NoteAwaitedReceives(HistoryEntry next)
+    {
+        foreach (var operation in Open.Values)
         {
-            _cancellation.Cancel();
+            if (operation is { Kind: WorkflowOperationKind.Receive, WasAwaited: false, Contender: null }
+                && Definition.Settings.InspectsTasks
+                && (next.Kind == WorkflowOperationKind.Cancel ? operation.Token != Token : operation.Name != next.Name))
+            {
+                Inspections++;
+                operation.FirstWaiters = TaskInterest.IsAwaited(operation.Task) ? [.. TaskInternals.GetWithWaiters(operation.Task)] : null;
+            }
         }
-        else if (Open.Remove(entry.Name, out var operation))
-        {
-            operation.Complete(entry);
-        }
-    });
+    }
 
     private void Run(Action action)
     {
@@ -410,15 +448,6 @@ internal sealed class Execution : IDisposable
         {
             DropWaits(prefix: "");
         }
-
-        foreach (var operation in Open.Values)
-        {
-            if (operation is { Kind: WorkflowOperationKind.Receive, WasAwaited: false }
-                && Definition.Settings.InspectsTasks && TaskInterest.IsAwaited(operation.Task))
-            {
-                operation.FirstWaiters = [.. TaskInternals.GetWithWaiters(operation.Task)];
-            }
-        }
     }
 
     private void Withdraw<T>(Operation operation, TaskCompletionSource<T> completion)
@@ -431,6 +460,7 @@ internal sealed class Execution : IDisposable
         }
         else if (Open.Remove(operation.Name))
         {
+            operation.Withdrawal.Unregister();
             completion.SetCanceled(operation.Token);
         }
     }

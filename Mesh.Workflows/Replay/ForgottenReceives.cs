@@ -10,7 +10,7 @@ internal static class ForgottenReceives
     /// </exception>
     public static void ThrowIfForgotten(Execution execution, string name)
     {
-        if (!execution.Open.TryGetValue(name, out var receive) || TaskInternals.HasContinuation(receive.Task))
+        if (!execution.Open.TryGetValue(name, out var receive) || execution.IsExact(receive) || TaskInternals.HasContinuation(receive.Task))
         {
             return;
         }

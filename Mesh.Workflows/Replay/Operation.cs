@@ -29,6 +29,9 @@ internal sealed class Operation(string name, WorkflowOperationKind kind, Cancell
     /// <summary>The receiver and the call, of a call or of the start of a child.</summary>
     public (DurableKey To, RecordedCall Call)? Message { get; init; }
 
+    /// <summary>The branch of a race that has asked; null outside a race.</summary>
+    public Contender? Contender { get; } = Contender.Current;
+
     /// <summary>The <see cref="Execution.Runs"/> at which the method asked.</summary>
     public long Run { get; set; }
 
@@ -55,6 +58,11 @@ internal sealed class Operation(string name, WorkflowOperationKind kind, Cancell
 
     /// <summary>Completes <see cref="Task"/>.</summary>
     public Action<HistoryEntry> Complete { get; set; } = static _ => { };
+
+    /// <summary>Cancels a wait that is still open.</summary>
+    public Action Withdraw { get; set; } = static () => { };
+
+    public bool IsWait => kind is WorkflowOperationKind.Sleep or WorkflowOperationKind.Receive;
 
     /// <summary>Whether the operation has effects, so that it cannot simply be dropped.</summary>
     public bool IsWork => kind is WorkflowOperationKind.Step or WorkflowOperationKind.Call or WorkflowOperationKind.Child;

@@ -19,7 +19,13 @@ internal sealed class ReceiveHolds(Execution execution)
     /// <param name="isFirstSignal">Whether the signal is the oldest in the queue.</param>
     public ReceiveHold? Find(Operation receive, bool isFirstSignal)
     {
-        if (!execution.Definition.Settings.InspectsTasks || TaskInterest.FindUnawaited(receive.Task) is not { } tasks)
+        if (!execution.Definition.Settings.InspectsTasks || execution.IsExact(receive))
+        {
+            return null;
+        }
+
+        execution.Inspections++;
+        if (TaskInterest.FindUnawaited(receive.Task) is not { } tasks)
         {
             return null;
         }

@@ -186,6 +186,23 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
             ? new WorkflowLoop<TState>(execution, fullName, round => new(execution, this, round)).RunAsync(state, condition, body)
             : Never<TState>();
 
+    public Task<RaceWinner> RaceAsync(IEnumerable<Func<CancellationToken, Task>> contenders, CancellationToken cancellationToken = default)
+    {
+        if (!IsUsable(nameof(RaceAsync)))
+        {
+            return Never<RaceWinner>();
+        }
+
+        Func<CancellationToken, Task>[] code = [.. contenders];
+        if (code.Length == 0)
+        {
+            Fail("invalid-operation", "RaceAsync has no contenders, so it would never end. Pass at least one contender.");
+            return Never<RaceWinner>();
+        }
+
+        return new WorkflowRace(execution).RunAsync(code, cancellationToken);
+    }
+
     /// <summary>Returns a task for an operation that has failed the turn.</summary>
     public static Task<T> Never<T>() => new TaskCompletionSource<T>().Task;
 

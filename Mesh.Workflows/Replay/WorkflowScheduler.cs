@@ -8,6 +8,7 @@ namespace Mesh.Workflows;
 internal sealed class WorkflowScheduler(bool checksThread, Action<WorkflowFaultException> onOtherThread) : SynchronizationContext
 {
     private readonly Queue<(SendOrPostCallback Callback, object? State)> _work = new();
+    private readonly Queue<TaskCompletionSource> _idleWaiters = new();
     private volatile int _thread;
     private WorkflowFaultException? _fault;
 
@@ -69,9 +70,9 @@ internal sealed class WorkflowScheduler(bool checksThread, Action<WorkflowFaultE
         try
         {
             action();
-            while (!HasFault && _work.TryDequeue(out var item))
+            while (!HasFault && TryRunNext())
             {
-                item.Callback(item.State);
+                // Each continuation can add further ones.
             }
         }
         catch (Exception exception) // from an async void method, or from a callback of a token
@@ -91,6 +92,14 @@ internal sealed class WorkflowScheduler(bool checksThread, Action<WorkflowFaultE
         }
     }
 
+    /// <summary>Returns a task that completes in the current run, when no other continuation is left.</summary>
+    public Task WhenIdle()
+    {
+        var waiter = new TaskCompletionSource();
+        _idleWaiters.Enqueue(waiter);
+        return waiter.Task;
+    }
+
     public override void Post(SendOrPostCallback d, object? state)
     {
         if (IsOnTurnThread)
@@ -104,4 +113,15 @@ internal sealed class WorkflowScheduler(bool checksThread, Action<WorkflowFaultE
     }
 
     public override SynchronizationContext CreateCopy() => this;
+
+    private bool TryRunNext()
+    {
+        if (_work.TryDequeue(out var item))
+        {
+            item.Callback(item.State);
+            return true;
+        }
+
+        return _idleWaiters.TryDequeue(out var waiter) && waiter.TrySetResult();
+    }
 }

@@ -11,6 +11,7 @@ internal sealed class WorkflowMonitor(string service, NodeContext node) : IDispo
     private long _started;
     private long _replays;
     private long _lostAttempts;
+    private long _inspections;
 
     public BlockedInstances Blocked { get; } = new(service, node);
 
@@ -19,6 +20,8 @@ internal sealed class WorkflowMonitor(string service, NodeContext node) : IDispo
     public long Replays => Volatile.Read(ref _replays);
 
     public long LostAttempts => Volatile.Read(ref _lostAttempts);
+
+    public long Inspections => Volatile.Read(ref _inspections);
 
     public long CountEnded(WorkflowPhase phase) => Volatile.Read(ref _ended[(int)phase]);
 
@@ -48,6 +51,7 @@ internal sealed class WorkflowMonitor(string service, NodeContext node) : IDispo
             node.ThrottledLog.Of(service).WorkflowRetried(key, service, before.Error?.Code);
         }
 
+        Interlocked.Add(ref _inspections, result.Inspections);
         foreach (var step in result.Lost)
         {
             Interlocked.Increment(ref _lostAttempts);

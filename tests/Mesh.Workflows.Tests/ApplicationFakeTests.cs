@@ -10,6 +10,7 @@ public sealed class ApplicationFakeTests
 
         Assert.Throws<NotSupportedException>(() => context.SetView(new CaseView("anna", CaseStage.Open)));
         await Assert.ThrowsAsync<NotSupportedException>(() => context.ReceiveRequestAsync<Withdrawal, int>("withdrawal"));
+        await Assert.ThrowsAsync<NotSupportedException>(() => context.RaceAsync([_ => Task.CompletedTask]));
     }
 
     /// <summary>Add no member to this class.</summary>

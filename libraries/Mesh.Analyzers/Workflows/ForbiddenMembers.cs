@@ -11,7 +11,7 @@ internal static class ForbiddenMembers
     public const string RunInStep = "Run the work in a step: await context.StepAsync(\"name\", step => ...)";
 
     private const string UseNow = "Use context.Now";
-    private const string RaceWithSleep = "For a timeout, use Task.WhenAny with context.SleepAsync, and then call Cancel";
+    private const string RaceWithSleep = "For a timeout, use context.RaceAsync with context.SleepAsync";
 
     /// <summary>Returns the finding for the use of a member; null if the member is allowed.</summary>
     public static Finding? Find(IOperation operation, ISymbol member)
@@ -48,7 +48,7 @@ internal static class ForbiddenMembers
         ("System.Threading.Tasks.Task", "Run") or ("System.Threading.Tasks.TaskFactory", "StartNew") => RunInStep,
         ("System.Threading.Tasks.Parallel" or "System.Threading.ThreadPool", _) or ("System.Threading.Thread", ".ctor") => RunInStep,
         ("System.Threading.Tasks.Task", "ContinueWith" or "Wait" or "WaitAll" or "WaitAny") => "Use await",
-        ("System.Threading.Tasks.Task", "WaitAsync") when TakesTime(member) => "For a timeout, use Task.WhenAny with context.SleepAsync",
+        ("System.Threading.Tasks.Task", "WaitAsync") when TakesTime(member) => RaceWithSleep,
         (_, "ConfigureAwait") when type.StartsWith("System.", StringComparison.Ordinal) && !KeepsContext(operation) => "Remove the call to ConfigureAwait",
         ("System.Threading.CancellationTokenSource", "CancelAfter") => RaceWithSleep,
         ("System.Threading.CancellationTokenSource", ".ctor") when TakesTime(member) => RaceWithSleep,

@@ -109,12 +109,14 @@ public sealed class RecipeTests : IAsyncLifetime
         var instance = await StartSnippetAsync(async (context, cancellationToken) =>
         {
             // recipe: docs/guides/workflows.md
-            var payment = context.ReceiveAsync<Payment>("payment", cancellationToken);
             var endOfMonth = new DateTimeOffset(2030, 2, 1, 0, 0, 0, TimeSpan.Zero);
-            var deadline = context.SleepUntilAsync("end of month", endOfMonth, cancellationToken);
-            var winner = await Task.WhenAny(payment, deadline);
-            await winner; // throws if the instance was cancelled
-            if (winner == deadline)
+            var winner = await context.RaceAsync(
+                [
+                    token => context.ReceiveAsync<Payment>("payment", token),
+                    token => context.SleepUntilAsync("end of month", endOfMonth, token),
+                ],
+                cancellationToken);
+            if (!winner.TryGetResult(out Payment? payment))
             {
                 throw MeshException.Refused("unpaid", "No payment arrived in time.");
             }

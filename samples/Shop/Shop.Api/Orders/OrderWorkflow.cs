@@ -37,19 +37,22 @@ public sealed class OrderWorkflow(ShopDb db, [Deterministic] IOptions<OrderOptio
         {
             var isUnpaid = order.Status == OrderStatus.AwaitingPayment;
 
-            // The two losers end with the round. Their signals stay queued for the next round.
-            var payment = round.ReceiveAsync<PaymentReceived>("payment", CancellationToken.None);
-            var withdrawal = round.ReceiveRequestAsync<Withdrawal, Order>("withdrawal", CancellationToken.None);
-            var timeout = round.SleepUntilAsync("timeout", isUnpaid ? paymentDue : end, CancellationToken.None);
-            var first = await Task.WhenAny(payment, withdrawal, timeout);
-            if (first == payment)
+            // The race ends the two losers. Their signals stay queued for the next round.
+            var winner = await round.RaceAsync(
+                [
+                    token => round.ReceiveAsync<PaymentReceived>("payment", token),
+                    token => round.ReceiveRequestAsync<Withdrawal, Order>("withdrawal", token),
+                    token => round.SleepUntilAsync("timeout", isUnpaid ? paymentDue : end, token),
+                ],
+                CancellationToken.None);
+            if (winner.TryGetResult(out PaymentReceived? payment))
             {
-                return AddPayment(round, order, (await payment).Amount);
+                return AddPayment(round, order, payment.Amount);
             }
 
-            if (first == withdrawal)
+            if (winner.TryGetResult(out IWorkflowRequest<Withdrawal, Order>? withdrawal))
             {
-                return Withdraw(round, order, await withdrawal);
+                return Withdraw(round, order, withdrawal);
             }
 
             return isUnpaid ? Release(round, order, OrderStatus.Expired) : order;

@@ -1,0 +1,35 @@
+namespace Mesh.Workflows;
+
+/// <summary>One branch of a <see cref="WorkflowRace"/>. It owns the operations that its code begins, also in helper methods.</summary>
+/// <param name="race">The race.</param>
+/// <param name="outer">The contender that has begun the race; null if the race is not nested.</param>
+internal sealed class Contender(WorkflowRace race, Contender? outer)
+{
+    private static readonly AsyncLocal<Contender?> Ambient = new();
+
+    /// <summary>The contender whose code is running; null outside a race.</summary>
+    public static Contender? Current => Ambient.Value;
+
+    /// <summary>Whether this contender's race or a race around it has a winner.</summary>
+    public bool HasEnded => race.IsDecided || outer?.HasEnded == true;
+
+    public bool BelongsTo(WorkflowRace other) => race == other || outer?.BelongsTo(other) == true;
+
+    /// <summary>Runs the contender's code until it first waits.</summary>
+    public Task Begin(Func<CancellationToken, Task> code, CancellationToken token)
+    {
+        Ambient.Value = this;
+        try
+        {
+            return code(token) ?? throw new InvalidOperationException("A contender of RaceAsync has returned null instead of a task.");
+        }
+        catch (Exception exception) // a lambda without async fails in the same way as an async lambda
+        {
+            return Task.FromException(exception);
+        }
+        finally
+        {
+            Ambient.Value = outer;
+        }
+    }
+}

@@ -1,0 +1,44 @@
+using Microsoft.CodeAnalysis.Diagnostics;
+
+namespace Mesh.Analyzers.Tests;
+
+public sealed class RaceAnalyzerTests
+{
+    private const string Race = """
+        await context.LoopAsync("a", 0, count => count < 3, async (round, count) =>
+        {
+            var winner = await round.RaceAsync(
+                [end => round.ReceiveAsync<Uri>("b", end), end => round.SleepAsync("c", default, end),
+                    end => round.StepAsync("d", _ => 1, end)],
+                token);
+            return winner.TryGetResult(out Uri link) ? count + 1 : count;
+        });
+        """;
+
+    [Theory]
+    [InlineData("""await Task.WhenAny(context.ReceiveAsync<Uri>("a"), context.SleepAsync("b", default));""")]
+    [InlineData("""var a = context.ReceiveAsync<Uri>("a", token); await Task.WhenAny(a, context.SleepAsync("b", default));""")]
+    [InlineData("""Task[] all = [context.ReceiveRequestAsync<Uri, int>("a"), context.SleepAsync("b", default)]; await Task.WhenAny(all);""")]
+    public async Task WhenAny_WithAReceiveThatIsNotEnded_NamesRaceAsync(string code) =>
+        Assert.Matches("warning MESH231.*RaceAsync", Assert.Single(await AnalyzeAsync(code, new RaceAnalyzer())));
+
+    [Theory]
+    [InlineData("""await Task.WhenAny(context.StepAsync("a", _ => 1), context.SleepAsync("b", default));""")]
+    [InlineData("""var a = await context.ReceiveAsync<string>("a"); await Task.WhenAny(context.SleepAsync(a, default));""")]
+    [InlineData("""var end = new CancellationTokenSource(); await Task.WhenAny(context.ReceiveAsync<Uri>("a", end.Token)); end.Cancel();""")]
+    [InlineData(Race)]
+    public async Task Race_WithoutAnOpenReceive_HasNoFinding(string code) => Assert.Empty(await AnalyzeAsync(code, new RaceAnalyzer()));
+
+    [Fact]
+    public async Task RaceAsync_InALoop_IsDeterministic() => Assert.Empty(await AnalyzeAsync(Race, new DeterminismAnalyzer()));
+
+    private static Task<string[]> AnalyzeAsync(string code, DiagnosticAnalyzer analyzer) => AnalyzerTests.AnalyzeAsync(
+        $$"""
+        using Mesh.Workflows;
+        public sealed class Order : IWorkflowDefinition<string>
+        {
+            public async Task RunAsync(IWorkflowContext context, string input, CancellationToken token) { {{code}} }
+        }
+        """,
+        analyzer);
+}

@@ -31,6 +31,9 @@ public sealed record WorkflowStatus<TResult>
     /// <summary>The method names of the signals that have arrived, and that the workflow has not received.</summary>
     public IReadOnlyList<string> UnreceivedSignals { get; init; } = [];
 
+    /// <summary>The latest 20 signals that the workflow has received, but may not have read or handled to the end.</summary>
+    public IReadOnlyList<UnhandledSignal> UnhandledSignals { get; init; } = [];
+
     /// <summary>The instance's <see cref="IWorkflowView{TView}">view</see>; null if it has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JsonElement? View { get; init; }
@@ -43,6 +46,12 @@ public sealed record WorkflowStatus<TResult>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public WorkflowFailure? ReplacedFailure { get; init; }
 }
+
+/// <summary>A signal that a workflow has received, but may not have read or handled to the end.</summary>
+/// <param name="Receive">The name of the receive that has taken the signal.</param>
+/// <param name="Method">The signal's method name.</param>
+/// <param name="At">When the receive took the signal.</param>
+public sealed record UnhandledSignal(string Receive, string Method, DateTimeOffset At);
 
 /// <summary>The failure of an earlier run of a workflow instance. It is kept until the instance is deleted.</summary>
 /// <param name="EndedAt">When the run ended.</param>
@@ -114,6 +123,10 @@ public sealed record WorkflowEvent(long Number, string Name, WorkflowOperationKi
 
     /// <summary>Whether the operation was added to the code after the instance had passed its place, and ran later.</summary>
     public bool IsLate { get; init; }
+
+    /// <summary>Whether the signal of this receive is among <see cref="WorkflowStatus{TResult}.UnhandledSignals"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool MayBeUnhandled { get; init; }
 }
 
 /// <summary>An error of a workflow instance or of one of its operations.</summary>

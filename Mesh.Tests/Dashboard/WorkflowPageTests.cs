@@ -55,6 +55,19 @@ public sealed class WorkflowPageTests(WorkflowPageTests.Node node) : IClassFixtu
     }
 
     [Fact]
+    public async Task InstancePage_WithAnUnreadSignal_NamesItsReceive()
+    {
+        var delivery = await SampleWorkflow.StartAsync(node.Host, "unread", SampleWorkflow.Forgetful);
+        await delivery.Pay(new(1));
+        await delivery.Pay(new(2));
+
+        var page = await GetAsync((await GetAsync("workflows?prefix=unread")).FindLink("unread")!);
+
+        Mentions.All(page.Text, "that may be unhandled", "pay in 'deposit'");
+        Assert.Contains(">may be unhandled<", page.Html, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task OpenOperationsShowTheirErrorsAndLinkToChildren()
     {
         await SampleWorkflow.StartAsync(node.Host, "parent", SampleWorkflow.Troubled);

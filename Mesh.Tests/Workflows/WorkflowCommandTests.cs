@@ -44,6 +44,17 @@ public sealed class WorkflowCommandTests(WorkflowNode node) : IClassFixture<Work
     }
 
     [Fact]
+    public async Task Show_WithAnUnreadSignal_NamesItsReceive()
+    {
+        var delivery = await SampleWorkflow.StartAsync(node.Host, "unread", SampleWorkflow.Forgetful);
+
+        await delivery.Pay(new(1));
+        await delivery.Pay(new(2));
+
+        Mentions.All(await node.GetOutputAsync("show", "delivery", "unread"), "pay in 'deposit'", "may be unhandled: {");
+    }
+
+    [Fact]
     public async Task ShowPagesTheHistory()
     {
         await SampleWorkflow.StartAsync(node.Host, "long", labels: 2);

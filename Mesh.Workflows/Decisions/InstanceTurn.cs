@@ -360,6 +360,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
         {
             instance = MethodEnd.Apply(instance, execution, Now);
             execution.CloseFailures(prefix: "");
+            execution.Signals.Close(prefix: "");
             execution.Dispose();
         }
         else
@@ -370,7 +371,8 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
         }
 
         (var inspections, execution.Inspections) = (execution.Inspections, 0);
-        return new(instance)
+        var unhandled = execution.Signals.Take(instance);
+        return new(instance with { Unhandled = NotedSignal.Append(instance.Unhandled, unhandled) })
         {
             Execution = hasEnded ? null : execution,
             History = history.TakeChanges(),
@@ -383,6 +385,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
             Late = _late,
             Dropped = hasEnded ? [.. execution.Open.Keys] : [],
             Unobserved = execution.TakeUnobserved(),
+            Unhandled = unhandled,
             Inspections = inspections,
             Thrown = execution.Scheduler.Thrown.TakeUnhandled(),
         };

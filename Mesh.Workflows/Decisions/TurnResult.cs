@@ -37,6 +37,9 @@ internal sealed record TurnResult(Instance Instance)
     /// <summary>The failures that no code had awaited when their round or the method ended.</summary>
     public IReadOnlyList<HistoryEntry> Unobserved { get; init; } = [];
 
+    /// <summary>The signals that this turn has added to <see cref="Instance.Unhandled"/>.</summary>
+    public IReadOnlyList<NotedSignal> Unhandled { get; init; } = [];
+
     /// <inheritdoc cref="Execution.Inspections"/>
     public int Inspections { get; init; }
 

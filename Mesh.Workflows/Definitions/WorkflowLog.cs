@@ -141,4 +141,12 @@ internal static partial class WorkflowLog
         "Cancellation incomplete: more than {Max} sent starts wait for key '{Key}' of '{Service}', and only the oldest {Max} were "
         + "stopped. Cancel or terminate the instance again when its backlog is smaller.")]
     public static partial void TooManyWaitingStarts(this ILogger log, int max, string key, string service);
+
+    [LoggerMessage(
+        2570,
+        LogLevel.Warning,
+        "Signal may be unhandled: key '{Key}' of '{Service}' may not have read or finished {Count} of its signals, the first of which is "
+        + "'{Signal}' in '{Receive}'. Check the instance's history. Race only the receive with RaceAsync, and handle the signal afterward")]
+    public static partial void SignalsMayBeUnhandled(
+        this ILogger log, string key, string service, int count, string signal, string receive);
 }

@@ -24,6 +24,11 @@ internal static class WorkflowMeter
         meter.CreateObservableCounter(
             "mesh.workflows.replays", () => Measure(engine => engine.Monitor.Replays), "{replay}", "Times that this node has read an instance's history.");
         meter.CreateObservableCounter(
+            "mesh.workflows.signals.unhandled",
+            () => Measure(engine => engine.Monitor.UnhandledSignals),
+            "{signal}",
+            "Signals that workflows on this node have received, but may not have read or finished.");
+        meter.CreateObservableCounter(
             "mesh.workflows.inspections",
             () => Measure(engine => engine.Monitor.Inspections),
             "{inspection}",

@@ -104,6 +104,10 @@ internal static class WorkflowOutput
             ("Signals", status.UnreceivedSignals.Count == 0
                 ? null
                 : $"not received: {string.Join(", ", status.UnreceivedSignals.CountBy(name => name).Select(same => $"{same.Key} ({same.Value})"))}"),
+            ("Check", status.UnhandledSignals.Count == 0
+                ? null
+                : "may be unhandled: "
+                    + string.Join(", ", status.UnhandledSignals.Select(signal => $"{signal.Method} in '{signal.Receive}'"))),
         ];
         var lines = facts.Where(fact => fact.Value is not null).SelectMany(fact => LabelledText.Parts(fact.Label, fact.Value!));
         return status.Open.Count == 0 ? lines : lines.Append(Output.LineOf("")).Concat(Output.Table(
@@ -130,6 +134,7 @@ internal static class WorkflowOutput
     private static string DescribeOutcome(WorkflowEvent entry) => entry switch
     {
         { Error: { } error } => $"{error.Code}: {error.Message}",
+        { Value: { } value, MayBeUnhandled: true } => $"may be unhandled: {value.GetRawText()}",
         { Value: { } value } => value.GetRawText(),
         { Kind: WorkflowOperationKind.Receive } => "timed out",
         { IsLate: true } => "caught up",

@@ -7,11 +7,36 @@ internal sealed class Contender(WorkflowRace race, Contender? outer)
 {
     private static readonly AsyncLocal<Contender?> Ambient = new();
 
+    private readonly Dictionary<string, NotedSignal> _handling = []; // by method
+
     /// <summary>The contender whose code is running; null outside a race.</summary>
     public static Contender? Current => Ambient.Value;
 
     /// <summary>Whether this contender's race or a race around it has a winner.</summary>
     public bool HasEnded => race.IsDecided || outer?.HasEnded == true;
+
+    /// <summary>The <see cref="Operation.Run"/> of the contender's latest operation.</summary>
+    public long LastRun { get; private set; }
+
+    /// <summary>The signals that the contender has received, without those for whose successor it has asked.</summary>
+    public IEnumerable<NotedSignal> Handling => _handling.Values;
+
+    public void OnReceived(NotedSignal signal)
+    {
+        _handling[signal.Method] = signal;
+        outer?.OnReceived(signal);
+    }
+
+    public void OnBegun(Operation operation)
+    {
+        LastRun = operation.Run;
+        if (operation.Kind == WorkflowOperationKind.Receive)
+        {
+            _handling.Remove(operation.Target!);
+        }
+
+        outer?.OnBegun(operation);
+    }
 
     public bool BelongsTo(WorkflowRace other) => race == other || outer?.BelongsTo(other) == true;
 

@@ -57,6 +57,7 @@ internal sealed class Execution : IDisposable
 
         Recorded = new(current, definition, _start.Retry);
         Output = new(instance);
+        Signals = new(this);
     }
 
     /// <summary>Raised when the execution is dropped, for example because its turn was not committed.</summary>
@@ -82,6 +83,8 @@ internal sealed class Execution : IDisposable
     public RecordedOutcomes Recorded { get; }
 
     public MethodOutput Output { get; }
+
+    public SignalWatch Signals { get; }
 
     /// <summary>What the method is waiting for, in the order in which it asked.</summary>
     public OrderedDictionary<string, Operation> Open { get; } = [];
@@ -240,6 +243,7 @@ internal sealed class Execution : IDisposable
             }
         };
         Open[operation.Name] = operation;
+        Signals.OnBegun(operation);
         return completion.Task;
     }
 
@@ -313,6 +317,7 @@ internal sealed class Execution : IDisposable
             if (Open.GetAt(index).Value is { IsWork: false } wait && wait.Name.StartsWith(prefix, StringComparison.Ordinal))
             {
                 wait.Withdrawal.Unregister();
+                Signals.OnDropped(wait);
                 Open.RemoveAt(index);
             }
         }
@@ -396,6 +401,9 @@ internal sealed class Execution : IDisposable
     private void Deliver(HistoryEntry entry)
     {
         NoteAwaitedReceives(entry);
+        var ending = entry.Kind == WorkflowOperationKind.Cancel ? null : Open.GetValueOrDefault(entry.Name);
+        var unread = Signals.OnEvent(entry, ending) is { } signal && !Signals.IsRead(ending!) ? signal : null;
+        var viewVersion = Output.ViewVersion;
         Run(() =>
         {
             if (entry.At > Now && entry.LateAfter is null)
@@ -412,6 +420,11 @@ internal sealed class Execution : IDisposable
                 operation.Complete(entry);
             }
         });
+        if (unread is not null && OperationsWithoutWait + RoundsWithoutWait == 0 && viewVersion == Output.ViewVersion
+            && !Result.IsCompleted)
+        {
+            Signals.OnNoReaction(unread, ending!);
+        }
     }
 
     /// <summary>Remembers which code waits for the receives that can lose a <c>Task.WhenAny</c> against the next event.</summary>

@@ -32,6 +32,9 @@ internal sealed class Operation(string name, WorkflowOperationKind kind, Cancell
     /// <summary>The branch of a race that has asked; null outside a race.</summary>
     public Contender? Contender { get; } = Contender.Current;
 
+    /// <summary>The <see cref="SignalWatch.Cause"/> at which the method asked.</summary>
+    public SignalCause? Cause { get; set; }
+
     /// <summary>The <see cref="Execution.Runs"/> at which the method asked.</summary>
     public long Run { get; set; }
 

@@ -7,6 +7,7 @@ namespace Mesh.Workflows;
 internal sealed class WorkflowLoop<TState>(Execution execution, string name, Func<string, WorkflowContext> createContext)
 {
     private readonly long _viewVersionAtStart = execution.Output.ViewVersion;
+    private readonly SignalCause? _causeAtStart = execution.Signals.Cause;
 
     private WorkflowValues Values => execution.Definition.Values;
 
@@ -74,6 +75,8 @@ internal sealed class WorkflowLoop<TState>(Execution execution, string name, Fun
 
         var value = Values.WriteChecked(state, "The state of", name);
         execution.CloseFailures(prefix);
+        execution.Signals.Close(prefix);
+        execution.Signals.Cause = _causeAtStart; // a replay does not know the signals of finished rounds
         var ids = context.End().Concat(execution.Recorded.TakeRound(prefix));
         foreach (var id in execution.Definition.Safeguards.IsOn(Safeguard.LoopsDiscardRounds) ? ids : [])
         {

@@ -20,6 +20,7 @@ internal sealed class WorkflowRace(Execution execution)
         var winner = Array.IndexOf(tasks, first);
 
         IsDecided = true;
+        execution.Signals.Report(contenders.Where((_, index) => index != winner).SelectMany(loser => loser.Handling));
         EndLosers(end);
 
         // A loser may begin a compensation when its operation ends, so its code must have run before the race looks for open work.

@@ -17,13 +17,15 @@ internal readonly struct InstanceDisplay(bool showsCauses)
         IsCancellationRequested = instance.CancelledAt is not null,
         Open = [.. instance.Open.Select(CreateOperation)],
         UnreceivedSignals = [.. instance.Signals.Select(signal => signal.Method)],
+        UnhandledSignals = [.. (instance.Unhandled ?? []).Select(signal => signal.ToPublic())],
         View = instance.View?.ToElement(),
         TimeoutAt = instance.IsActive ? instance.TimeoutAt : null,
         ReplacedFailure = instance.ReplacedFailure?.ToPublic(showsCauses),
     };
 
     /// <exception cref="MeshException">The limit is out of range.</exception>
-    public async ValueTask<IReadOnlyList<WorkflowEvent>> ReadHistoryAsync(IStateMap<long, RawJson> history, long after, int limit)
+    public async ValueTask<IReadOnlyList<WorkflowEvent>> ReadHistoryAsync(
+        Instance instance, IStateMap<long, RawJson> history, long after, int limit)
     {
         if (limit is < 1 or > MaxPageSize)
         {
@@ -34,7 +36,7 @@ internal readonly struct InstanceDisplay(bool showsCauses)
         await foreach (var (number, json) in history.Entries(KeyRange.After(after), limit: limit).ConfigureAwait(false))
         {
             var row = HistoryRow.Parse(number, json);
-            events.Add(CreateEvent(row));
+            events.Add(CreateEvent(row, instance));
             if ((bytes += row.Bytes) >= MaxPageBytes)
             {
                 break;
@@ -57,7 +59,7 @@ internal readonly struct InstanceDisplay(bool showsCauses)
         QueuedAt = open.QueuedAt,
     };
 
-    private WorkflowEvent CreateEvent(HistoryRow row) => new(row.Number, row.Entry.Name, row.Entry.Kind, row.Entry.At)
+    private WorkflowEvent CreateEvent(HistoryRow row, Instance instance) => new(row.Number, row.Entry.Name, row.Entry.Kind, row.Entry.At)
     {
         StartedAt = row.Entry.StartedAt,
         Target = row.Entry.Target,
@@ -65,5 +67,6 @@ internal readonly struct InstanceDisplay(bool showsCauses)
         Error = row.Entry.Error?.ToPublic(showsCauses),
         FailedAttempts = row.Entry.Failures,
         IsLate = row.Entry.LateAfter is not null,
+        MayBeUnhandled = instance.Unhandled?.Exists(signal => signal.Receive == row.Entry.Name) == true,
     };
 }

@@ -12,6 +12,7 @@ internal sealed class WorkflowMonitor(string service, NodeContext node) : IDispo
     private long _replays;
     private long _lostAttempts;
     private long _inspections;
+    private long _unhandledSignals;
 
     public BlockedInstances Blocked { get; } = new(service, node);
 
@@ -22,6 +23,8 @@ internal sealed class WorkflowMonitor(string service, NodeContext node) : IDispo
     public long LostAttempts => Volatile.Read(ref _lostAttempts);
 
     public long Inspections => Volatile.Read(ref _inspections);
+
+    public long UnhandledSignals => Volatile.Read(ref _unhandledSignals);
 
     public long CountEnded(WorkflowPhase phase) => Volatile.Read(ref _ended[(int)phase]);
 
@@ -78,6 +81,12 @@ internal sealed class WorkflowMonitor(string service, NodeContext node) : IDispo
         {
             var type = exception.GetType().Name;
             node.ThrottledLog.Of($"{service} {type}").WorkflowBranchThrew(exception, key, service, type);
+        }
+
+        if (result.Unhandled is [var signal, ..]) // not throttled, because each key may need a repair
+        {
+            Interlocked.Add(ref _unhandledSignals, result.Unhandled.Count);
+            node.Log.SignalsMayBeUnhandled(key, service, result.Unhandled.Count, signal.Method, signal.Receive);
         }
 
         if (after.IsLarge && !before.IsLarge)

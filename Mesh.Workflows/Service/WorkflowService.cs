@@ -54,7 +54,7 @@ internal class WorkflowService<TContract, TInput, TResult, TState> : IWorkflow<T
             (Instance.IsActive ? await _engine.Ends.WaitAsync(Instance.Id, cancellationToken).ConfigureAwait(false) : null) ?? Instance);
 
     public ValueTask<IReadOnlyList<WorkflowEvent>> GetHistoryAsync(long after = 0, int limit = 100) =>
-        ForCallers.ReadHistoryAsync(_store.History, after, limit);
+        ForCallers.ReadHistoryAsync(_store.Instance, _store.History, after, limit);
 
     /// <summary>The body of each signal method.</summary>
     /// <param name="value">The signal.</param>
@@ -155,7 +155,7 @@ internal class WorkflowService<TContract, TInput, TResult, TState> : IWorkflow<T
     ValueTask<WorkflowStatus<JsonElement?>> IWorkflowSystem.StatusAsync() => new(ShowToOperator(Instance));
 
     ValueTask<IReadOnlyList<WorkflowEvent>> IWorkflowSystem.HistoryAsync(long after, int limit) =>
-        ForOperators.ReadHistoryAsync(_store.History, after, limit);
+        ForOperators.ReadHistoryAsync(_store.Instance, _store.History, after, limit);
 
     private static WorkflowStatus<JsonElement?> ShowToOperator(Instance instance) =>
         ForOperators.CreateStatus(instance, result => result?.ToElement());

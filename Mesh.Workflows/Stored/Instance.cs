@@ -62,6 +62,9 @@ internal sealed record Instance
     /// <summary>The signals that the method has not received, oldest first.</summary>
     public ImmutableList<WaitingSignal> Signals { get; init; } = [];
 
+    /// <summary>The latest signals that the method may not have handled; null for none. Releases before 1.6 drop the list.</summary>
+    public ImmutableList<NotedSignal>? Unhandled { get; init; }
+
     /// <summary>How the waiting signals would start the next run; null if no signal would. Releases up to 1.5 drop the list.</summary>
     public ImmutableList<RunStart>? Starts { get; init; }
 

@@ -29,5 +29,9 @@ internal static class TaskInterest
         return tasks;
     }
 
+    /// <summary>Whether a method waits for a task, with no combinator between them that could end without that task.</summary>
+    public static bool IsJoinedBy(Task method, Task task) =>
+        TaskInternals.GetWithWaiters(task) is var waiters && waiters.Contains(method) && !waiters.Any(TaskInternals.IsRace);
+
     public static bool IsAwaited(Task task) => FindUnawaited(task) is null;
 }

@@ -47,8 +47,10 @@ internal static class TaskInternals
     public static object? FindStateMachine(Task task) => task.IsCompleted ? null : Read(task, "StateMachine");
 
     /// <summary>Whether a task belongs to <c>WhenAll</c>, <c>WhenAny</c>, <c>Unwrap</c> or <c>WaitAsync</c>.</summary>
-    public static bool IsCombinator(Task task) => task.GetType().Name.Split('`')[0]
-        is "WhenAllPromise" or "TwoTaskWhenAnyPromise" or "CompleteOnInvokePromise" or "UnwrapPromise" or "CancellationPromise";
+    public static bool IsCombinator(Task task) => IsRace(task) || task.GetType().Name.Split('`')[0] is "WhenAllPromise" or "UnwrapPromise";
+
+    public static bool IsRace(Task task) =>
+        task.GetType().Name.Split('`')[0] is "TwoTaskWhenAnyPromise" or "CompleteOnInvokePromise" or "CancellationPromise";
 
     public static object? FindResult(Task task) => Read(task, "m_result");
 

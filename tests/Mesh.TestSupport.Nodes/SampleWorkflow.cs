@@ -25,6 +25,9 @@ internal sealed class SampleWorkflow : IWorkflowDefinition<DeliveryOrder, string
     /// <summary>Is blocked by an exception.</summary>
     public const string Buggy = "buggy";
 
+    /// <summary>Waits for two payments, and only polls the first.</summary>
+    public const string Forgetful = "forgetful";
+
     /// <summary>The message of the workflow's exceptions, which only operators may see.</summary>
     public const string Secret = "password <img src=x> rejected";
 
@@ -62,6 +65,13 @@ internal sealed class SampleWorkflow : IWorkflowDefinition<DeliveryOrder, string
             await Task.WhenAll(
                 context.To<IDelivery>($"{context.Key}/gift").RunAsync("gift", new DeliveryOrder("mug"), cancellationToken),
                 context.StepAsync("notify", _ => Task.FromException(new IOException(Secret)), options, cancellationToken));
+        }
+
+        if (input.Item == Forgetful)
+        {
+            var deposit = context.ReceiveAsync<DeliveryPayment>("deposit", cancellationToken);
+            var rest = await context.ReceiveAsync<DeliveryPayment>("rest", cancellationToken);
+            return $"{box} for {rest.Cents}, {deposit.Status}";
         }
 
         var payment = await context.ReceiveAsync<DeliveryPayment>("payment", cancellationToken);

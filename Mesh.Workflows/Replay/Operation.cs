@@ -50,6 +50,9 @@ internal sealed class Operation(string name, WorkflowOperationKind kind, Cancell
     /// <summary>The tasks that waited for a receive, directly or indirectly, when code first awaited the receive.</summary>
     public Task[]? FirstWaiters { get; set; }
 
+    /// <summary>The search that has found no code that can use a receive; null if there is no such search.</summary>
+    public FruitlessSearch? Search { get; set; }
+
     /// <summary>The <see cref="Execution.Now"/> at which the method asked.</summary>
     public DateTimeOffset AskedAt { get; set; }
 

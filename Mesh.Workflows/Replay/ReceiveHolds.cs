@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Mesh.Workflows;
 
 /// <summary>
@@ -8,10 +10,11 @@ namespace Mesh.Workflows;
 internal sealed class ReceiveHolds(Execution execution)
 {
     private readonly Dictionary<string, long> _latestAwaited = [];
+    private readonly Dictionary<object, bool> _holders = new(ReferenceEqualityComparer.Instance);
     private ILookup<Task, (Task Method, TaskUse Use)>? _uses;
 
     private ILookup<Task, (Task Method, TaskUse Use)> Uses => _uses ??= execution.FindMethods()
-        .SelectMany(method => method.GetUses().Select(found => (Method: method.Task, found.Task, found.Use)))
+        .SelectMany(method => method.GetUses(_holders).Select(found => (Method: method.Task, found.Task, found.Use)))
         .ToLookup(found => found.Task, found => (found.Method, found.Use));
 
     /// <summary>Returns null if the receive takes its signal now.</summary>
@@ -36,7 +39,8 @@ internal sealed class ReceiveHolds(Execution execution)
             return ReceiveHold.Abandoned;
         }
 
-        var uses = tasks.SelectMany(task => Uses[task]).ToArray();
+        var uses = IsStillUnused(receive, tasks) ? [] : tasks.SelectMany(task => Uses[task]).ToArray();
+        receive.Search = uses.Length == 0 ? new(execution.Runs, receive.Search?.Methods ?? []) : null;
         if (uses.Length == 0)
         {
             // A receive that has never lost a race may be polled from a place that the search does not reach.
@@ -67,6 +71,21 @@ internal sealed class ReceiveHolds(Execution execution)
     private static bool IsUnderstood(Task waiter) =>
         waiter.IsCompleted || TaskInternals.IsCombinator(waiter) || TaskInternals.FindStateMachine(waiter) is not null;
 
+    /// <summary>Continues an earlier search with the methods that have moved to another await, so that an event costs little.</summary>
+    private bool IsStillUnused(Operation receive, List<Task> tasks)
+    {
+        if (receive.Search is not { } search)
+        {
+            return false;
+        }
+
+        var begun = execution.Open.Values.Where(open => open.Run > search.Run).Select(open => open.Task);
+        return !SuspendedMethod.FindAll(execution.Result, begun)
+            .Where(search.TryAdd)
+            .SelectMany(method => method.GetUses(_holders))
+            .Any(found => tasks.Contains(found.Task));
+    }
+
     /// <summary>Whether a method waits for the workflow's own code, such as a semaphore, and not for an operation.</summary>
     private bool WaitsAtGate(Task method) =>
         !TaskInternals.GetWithWaiters(execution.Open.Values.Select(open => open.Task)).Contains(method);
@@ -91,6 +110,20 @@ internal sealed class ReceiveHolds(Execution execution)
         }
 
         return run;
+    }
+}
+
+/// <summary>A search that has found no code that can use a receive.</summary>
+/// <param name="Run">The <see cref="Execution.Runs"/> at which it was last continued.</param>
+/// <param name="Methods">The tasks of the methods that it has covered, each with its await.</param>
+internal sealed record FruitlessSearch(long Run, ConditionalWeakTable<Task, RemainingCode> Methods)
+{
+    /// <summary>Returns false if the search has already covered a method at its current await.</summary>
+    public bool TryAdd(SuspendedMethod method)
+    {
+        var isCovered = Methods.TryGetValue(method.Task, out var code) && code == method.Code;
+        Methods.AddOrUpdate(method.Task, method.Code);
+        return !isCovered;
     }
 }
 

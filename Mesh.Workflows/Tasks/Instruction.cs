@@ -37,6 +37,9 @@ internal sealed record Instruction(int Offset, OpCode Code)
         ? (Member is MethodInfo method && method.ReturnType != typeof(void) ? 1 : 0)
         : CountValues(Code.StackBehaviourPush);
 
+    /// <summary>Coverlet inserts a constant and this call, which are not part of the method.</summary>
+    private bool CountsCoverage => Member?.DeclaringType?.Namespace == "Coverlet.Core.Instrumentation.Tracker";
+
     /// <summary>Decodes a method. Returns no instructions if the method has no IL, or names a member that cannot be loaded.</summary>
     public static Instruction[] ReadAll(MethodInfo method)
     {
@@ -59,7 +62,7 @@ internal sealed record Instruction(int Offset, OpCode Code)
             return [];
         }
 
-        return [.. instructions];
+        return [.. instructions.Where((_, index) => !instructions.Skip(index).Take(2).Any(next => next.CountsCoverage))];
     }
 
     public bool Loads(FieldInfo field) => (Code == OpCodes.Ldfld || Code == OpCodes.Ldflda) && Member!.HasSameMetadataDefinitionAs(field);

@@ -115,7 +115,7 @@ internal sealed class RemainingCode
 
     private HashSet<int> FindReachable(Func<int, bool> endsPath)
     {
-        var indexes = _code.Index().ToDictionary(pair => pair.Item.Offset, pair => pair.Index);
+        var offsets = Array.ConvertAll(_code, instruction => instruction.Offset);
         var (reached, pending) = (new HashSet<int>(), new Stack<int>([_start]));
         while (pending.TryPop(out var index))
         {
@@ -129,7 +129,7 @@ internal sealed class RemainingCode
 
             foreach (var offset in instruction.Targets.Concat(GetHandlers(instruction.Offset)))
             {
-                pending.Push(indexes[offset]);
+                pending.Push(Array.BinarySearch(offsets, offset) is var found && found >= 0 ? found : ~found); // a counter has no index
             }
 
             if (instruction.FallsThrough)

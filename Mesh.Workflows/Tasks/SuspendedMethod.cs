@@ -39,7 +39,8 @@ internal sealed class SuspendedMethod
     }
 
     /// <summary>Returns the tasks that the method may still use. A task inside another value counts as inspected.</summary>
-    public IEnumerable<(Task Task, TaskUse Use)> GetUses()
+    /// <param name="holders">Whether objects refer to any task. Branches share this knowledge, because they often share large data.</param>
+    public IEnumerable<(Task Task, TaskUse Use)> GetUses(Dictionary<object, bool> holders)
     {
         var visited = new HashSet<object>(ReferenceEqualityComparer.Instance);
         foreach (var (field, value) in GetVariables(visited, IsDeadLocal).ToArray())
@@ -57,7 +58,8 @@ internal sealed class SuspendedMethod
                 yield return (task, use);
             }
 
-            foreach (var task in NestedTasks.Find(value, visited).Except(tasks))
+            var nested = !visited.Contains(value) && HoldsTask(value, holders) ? NestedTasks.Find(value, visited) : [];
+            foreach (var task in nested.Except(tasks))
             {
                 yield return (task, TaskUse.Inspect);
             }
@@ -98,6 +100,10 @@ internal sealed class SuspendedMethod
             }
         }
     }
+
+    private static bool HoldsTask(object value, Dictionary<object, bool> holders) => holders.TryGetValue(value, out var holds)
+        ? holds
+        : holders[value] = NestedTasks.Find(value, new(ReferenceEqualityComparer.Instance)).Any();
 
     private static Task[] GetTasks(object value)
     {

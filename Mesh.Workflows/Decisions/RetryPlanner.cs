@@ -51,9 +51,10 @@ internal sealed class RetryPlanner(
             [.. Current.Where(row => CanRunAgain(row.Entry) && (siblings.Contains(row.Entry.Name) || planned.Contains(row.Number)))];
         if (definition.Settings.InspectsTasks && (plan is null || !all.All(row => planned.Contains(row.Number))))
         {
-            plan = Try(all, out _) ?? TryGated(all) ?? plan;
+            plan = Try(all, out _) ?? TryGated(all, unseen: []) ?? plan;
         }
 
+        plan = TryWithUnseen(all) ?? plan;
         if (plan is null && definition.Safeguards.IsOn(Safeguard.RetriesRespectCompensation))
         {
             return (null, $"it has acted on the failure of '{cause.Entry.Name}', for example by compensating, or its code has changed");
@@ -126,12 +127,22 @@ internal sealed class RetryPlanner(
         return new(trial.Late.Count == 0 ? AddOpenWork(reopened, execution) : reopened, [.. failed.Select(row => row.Number)]);
     }
 
-    /// <summary>Plans a retry in which the failed operations run as the method's semaphores admit them.</summary>
-    private RetryPlan? TryGated(HistoryRow[] failed)
+    /// <summary>Adds the failures that no code had seen before the method threw, as in a window of <c>Task.WhenAny</c>.</summary>
+    /// <returns>Null if there are no further such failures, or if the replay does not allow the retry.</returns>
+    private RetryPlan? TryWithUnseen(HistoryRow[] known)
+    {
+        HistoryRow[] others = [.. Current.Where(row => CanRunAgain(row.Entry)).Except(known)];
+        var unseen = others.Length > 0 ? replayer.FindUnseenFailures(key, Reopen([]), rows) : [];
+        HistoryRow[] added = [.. others.Where(row => unseen.Contains(row.Entry.Name))];
+        return added.Length > 0 ? TryGated([.. known.Concat(added).OrderBy(row => row.Number)], unseen) : null;
+    }
+
+    /// <summary>Plans a retry in which the failed operations run as the method reaches them.</summary>
+    private RetryPlan? TryGated(HistoryRow[] failed, HashSet<string> unseen)
     {
         failed = AddCancelled(failed);
         var reopened = Reopen([]);
-        if (!replayer.ReachesWithOpenGates(key, reopened, [.. rows.Except(failed)], failed.Select(row => row.Entry.Name)))
+        if (!replayer.ReachesWithOpenGates(key, reopened, [.. rows.Except(failed)], failed.Select(row => row.Entry.Name), unseen))
         {
             return null;
         }

@@ -230,7 +230,7 @@ internal sealed class Execution : IDisposable
             }
             else if (entry.Error is { } error)
             {
-                Failures.Add(new(entry, Definition.Settings.InspectsTasks ? TaskInternals.GetWithWaiters(completion.Task) : []));
+                Failures.Add(new(entry, Definition.Settings.InspectsTasks ? TaskInternals.GetWithWaiters(completion.Task) : [], Runs));
                 completion.SetException(error.ToException(Definition.Values.Json));
             }
             else if (entry.IsVoid && !operation.CanCatchUp)
@@ -239,7 +239,7 @@ internal sealed class Execution : IDisposable
             }
             else
             {
-                completion.SetResult(read(entry.Value));
+                completion.SetResult(WasSkipped(entry.Name) ? default! : read(entry.Value));
             }
         };
         Open[operation.Name] = operation;

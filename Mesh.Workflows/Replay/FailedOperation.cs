@@ -3,7 +3,8 @@ namespace Mesh.Workflows;
 /// <summary>A failure that an execution has delivered to its method.</summary>
 /// <param name="Entry">The entry of the failure.</param>
 /// <param name="Tasks">The task of the operation, and all tasks that were waiting for it.</param>
-internal sealed record FailedOperation(HistoryEntry Entry, HashSet<Task> Tasks)
+/// <param name="Run">The <see cref="Execution.Runs"/> at which the method got the failure.</param>
+internal sealed record FailedOperation(HistoryEntry Entry, HashSet<Task> Tasks, long Run)
 {
     /// <summary>Whether the failure has stopped at a task that no code has awaited.</summary>
     public bool IsUnobserved => Tasks.Any(TaskInternals.HasUnobservedException);

@@ -82,8 +82,48 @@ internal sealed class Replayer(
         Execution CreateExecution() => new(definition, key, instance, rows, CreateListener(key, instance.Id)) { IsSilent = isSilent };
     }
 
-    /// <summary>Whether the method asks for all recorded and some further operations if its semaphores admit every branch.</summary>
-    public bool ReachesWithOpenGates(string key, Instance instance, IReadOnlyList<HistoryRow> rows, IEnumerable<string> operations)
+    /// <summary>Returns the failures that the method has first seen when it threw, such as those of a final <c>Task.WhenAll</c>.</summary>
+    public HashSet<string> FindUnseenFailures(string key, Instance instance, IReadOnlyList<HistoryRow> rows)
+    {
+        try
+        {
+            using var whole = Replay(key, instance, rows, isSilent: true).Execution;
+            using var execution = new Execution(definition, key, instance, rows, static _ => { }) { IsSilent = true };
+            execution.Begin(activator);
+            var unseen = new HashSet<FailedOperation>();
+            while (execution.Runs + 1 < whole.ThrewInRun && execution.TryDeliverRecorded())
+            {
+                // A message in the same run may be a compensation.
+                if (execution.Failures is [.., { IsUnobserved: true } failure] && failure.Run == execution.Runs
+                    && execution.OperationsWithoutWait == execution.Open.Values.Count(open => open.Run == execution.Runs))
+                {
+                    unseen.Add(failure);
+                }
+            }
+
+            unseen.RemoveWhere(failure => !failure.IsUnobserved);
+            execution.TryDeliverRecorded();
+            _ = execution.Result.Exception; // the method's own task does not count as unobserved
+            unseen.RemoveWhere(failure => failure.IsUnobserved);
+            if (unseen.Count > 0 && execution.OperationsWithoutWait == 0)
+            {
+                unseen.UnionWith(execution.Failures.Where(failure => failure.Run == execution.Runs)); // the last branch of the fan-out
+            }
+
+            return [.. unseen.Select(failure => failure.Entry.Name)];
+        }
+        catch (WorkflowFaultException)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>
+    /// Whether the method asks for all recorded and some further operations if its semaphores admit every branch, and if the operations
+    /// whose failures it has not seen succeed.
+    /// </summary>
+    public bool ReachesWithOpenGates(
+        string key, Instance instance, IReadOnlyList<HistoryRow> rows, IEnumerable<string> operations, HashSet<string> unseen)
     {
         using var execution = new Execution(definition, key, instance, rows, static _ => { }) { IsSilent = true };
         try
@@ -97,6 +137,12 @@ internal sealed class Replayer(
                     // A branch that ends releases its semaphore by itself.
                 }
 
+                if (execution.Open.Values.FirstOrDefault(open => unseen.Contains(open.Name)) is { } failed)
+                {
+                    execution.Skip(failed);
+                    continue;
+                }
+
                 gate = gate is not null && HoldsBranch(gate) ? gate : FindGate();
                 if (gate is null)
                 {
@@ -106,7 +152,8 @@ internal sealed class Replayer(
                 execution.Scheduler.Run(() => gate.Release());
             }
 
-            return execution.Recorded.FirstRequired is null && operations.All(execution.Open.ContainsKey);
+            return execution.Recorded.FirstRequired is null
+                && operations.All(name => execution.Open.ContainsKey(name) || execution.WasSkipped(name));
         }
         catch (WorkflowFaultException)
         {

@@ -277,6 +277,58 @@ public sealed class RetryTests(ITestOutputHelper output) : CaseTest(output)
         }
     }
 
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(3, 1)]
+    [InlineData(3, 2)]
+    [InlineData(2, 5)]
+    public async Task Retry_OfASlidingWindow_RunsExactlyTheFailedSteps(int width, int failsEvery)
+    {
+        await StartCaseAsync(async run =>
+        {
+            await Assert.ThrowsAsync<MeshException>(async () => await await Task.WhenAny(Flaky(run, "optional")));
+            return $"{(await RunWindowAsync(width, order => run.Context.StepAsync($"ship {order}", _ => Ship(order), Twice))).Sum()}";
+        });
+        await Cluster.RunToEnd(Case);
+
+        _isDown = false;
+        await Case.RetryAsync();
+
+        Assert.Equal("36", (await Cluster.RunToEnd(Case)).Result);
+        Assert.Equal(Enumerable.Range(0, 9).Select(order => $"{order}"), Effects.Order());
+
+        int Ship(int order)
+        {
+            Record(_isDown && order % failsEvery == 0 ? throw new IOException() : $"{order}");
+            return order;
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public Task Retry_OfASlidingWindowWhoseBranchesHaveCompensated_IsRefused(bool sends) => AssertNotRetryableAsync(
+        "acted on the failure",
+        async run => $"{await RunWindowAsync(2, async order =>
+        {
+            try
+            {
+                await Flaky(run, $"ship {order}");
+                return order;
+            }
+            finally
+            {
+                if (sends)
+                {
+                    run.Context.To<IStock>("tea").Send($"release {order}", stock => stock.Reserve(-1));
+                }
+                else
+                {
+                    await Step(run.Context, $"release {order}");
+                }
+            }
+        })}");
+
     [Fact]
     public Task Retry_OfAFanOutWhoseBranchesHaveCompensated_IsRefused() => AssertNotRetryableAsync(
         "acted on the failure",
@@ -380,6 +432,23 @@ public sealed class RetryTests(ITestOutputHelper output) : CaseTest(output)
         _isDown = false;
         await RunAsync("a", seconds: 5);
         Assert.Empty((await Operations.ListRetryingAsync("case", keyPrefix: "a", limit: 2, continuationToken: null, default)).Items);
+    }
+
+    private static async Task<int[]> RunWindowAsync(int width, Func<int, Task<int>> begin)
+    {
+        List<Task<int>> running = [], all = [];
+        for (var order = 0; order < 9; order++)
+        {
+            if (running.Count == width)
+            {
+                running.Remove(await Task.WhenAny(running));
+            }
+
+            running.Add(begin(order));
+            all.Add(running[^1]);
+        }
+
+        return await Task.WhenAll(all);
     }
 
     private Task Flaky(Run run, string name) => run.Context.StepAsync(name, _ => Record(_isDown ? throw new IOException() : name), Twice);

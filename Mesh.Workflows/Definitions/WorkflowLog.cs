@@ -149,4 +149,18 @@ internal static partial class WorkflowLog
         + "'{Signal}' in '{Receive}'. Check the instance's history. Race only the receive with RaceAsync, and handle the signal afterward")]
     public static partial void SignalsMayBeUnhandled(
         this ILogger log, string key, string service, int count, string signal, string receive);
+
+    [LoggerMessage(
+        2571,
+        LogLevel.Warning,
+        "Task inspection is limited: Mesh cannot read the async methods of '{Service}', because {Why}. A receive that has lost "
+        + "Task.WhenAny can take a signal, and events 2551 and 2560 and the retry of a fan-out can be incomplete. Use RaceAsync")]
+    public static partial void TaskInspectionLimited(this ILogger log, string service, string why);
+
+    [LoggerMessage(
+        2572,
+        LogLevel.Warning,
+        "Captured variables are not copied: the steps of '{Service}' can see later values of the method's variables, and the method's "
+        + "own services, because {Why}. Capture only variables that never change, and get services from step.Services")]
+    public static partial void ClosuresUnknown(this ILogger log, string service, string why);
 }

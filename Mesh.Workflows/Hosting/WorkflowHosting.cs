@@ -152,6 +152,19 @@ internal sealed class WorkflowHosting : IMeshExtension
                 log.TaskInspectionUnavailable(Environment.Version);
             }
 
+            foreach (var definition in engines.Select(engine => engine.Definition))
+            {
+                if (CompilerPatterns.FindUnknownMethod(definition.Shape.Class) is { } method)
+                {
+                    log.TaskInspectionLimited(definition.Service, method);
+                }
+
+                if (CompilerPatterns.FindUnknownClosure(definition.Shape.Class) is { } closure)
+                {
+                    log.ClosuresUnknown(definition.Service, closure);
+                }
+            }
+
             var meter = provider.GetRequiredService<IMeterFactory>().Create(MeshMeters.Services);
             WorkflowMeter.Create(meter, engines, provider.GetRequiredService<NodeLimits>());
             return Task.CompletedTask;

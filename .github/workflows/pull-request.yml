@@ -29,7 +29,7 @@ jobs:
           - format secrets words recipes manual version github fast sbom
           - slow
           - compat faults
-          - packages previous
+          - packages races previous
           - docs site brokers
           - dashboard ipv6 containers
     steps:

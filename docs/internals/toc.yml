@@ -138,7 +138,7 @@
     href: decisions/0044-workflow-views-requests-limits.md
   - name: 45. Waiting instances are entries of a sparse index
     href: decisions/0045-waiting-steps.md
-  - name: 46. A signal stays queued until code can see it
+  - name: 46. Races are exact, and a signal in doubt is reported
     href: decisions/0046-unreceived-signals.md
   - name: 50. A send belongs to the transaction in which its code runs
     href: decisions/0050-one-rule-for-sending.md

@@ -160,7 +160,8 @@ public interface IWorkflowContext
     /// <remarks>
     /// A contender is one operation, or an async method with several operations. When the race has a winner, every sleep and receive of
     /// the contenders throws <see cref="OperationCanceledException"/>, and their token is canceled. The race then waits for their steps,
-    /// calls and children. If the winner has thrown an exception, the race throws that exception.
+    /// calls and children. If the winner has thrown an exception, the race throws that exception. It also throws if a loser fails with
+    /// an exception other than a cancellation. A loser that completes anyway is in <see cref="RaceWinner.AlsoCompleted"/>.
     /// </remarks>
     /// <param name="contenders">The contenders. Each begins its operations itself, and passes its token to them.</param>
     /// <param name="cancellationToken">Cancels the token of the contenders.</param>

@@ -10,6 +10,9 @@ public sealed class RaceWinner(int index, Task task)
     /// <summary>The position of the contender, starting at 0.</summary>
     public int Index => index;
 
+    /// <summary>The losers that have completed anyway, for example because a step could no longer be canceled.</summary>
+    public IReadOnlyList<RaceWinner> AlsoCompleted { get; init; } = [];
+
     /// <summary>Returns whether the contender's task is a <see cref="Task{TResult}"/> of a type, with a result other than null.</summary>
     /// <typeparam name="T">The declared result type of a contender.</typeparam>
     /// <param name="result">The result.</param>

@@ -372,7 +372,10 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
 
         (var inspections, execution.Inspections) = (execution.Inspections, 0);
         var unhandled = execution.Signals.Take(instance);
-        return new(instance with { Unhandled = NotedSignal.Append(instance.Unhandled, unhandled) })
+
+        // A method that is catching up has not reached its latest signals.
+        var unread = execution.IsReplaying ? instance.Unread : NotedSignal.Append(stored: null, execution.Signals.Unread);
+        return new(instance with { Unhandled = NotedSignal.Append(instance.Unhandled, unhandled), Unread = unread })
         {
             Execution = hasEnded ? null : execution,
             History = history.TakeChanges(),
@@ -386,6 +389,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
             Dropped = hasEnded ? [.. execution.Open.Keys] : [],
             Unobserved = execution.TakeUnobserved(),
             Unhandled = unhandled,
+            CompletedLosers = execution.TakeCompletedLosers(),
             Inspections = inspections,
             Thrown = execution.Scheduler.Thrown.TakeUnhandled(),
         };

@@ -73,7 +73,7 @@ internal readonly record struct NextEvent(HistoryEntry Entry, WaitingSignal? Sig
             var wasHeld = definition.Settings.InspectsTasks
                 && execution.Now > instance.Signals[arrival].At && execution.Now > receive.AskedAt;
             var candidate = new Candidate(at, Rank: 1, wait, arrival, position) { WasHeld = wasHeld };
-            if (candidate.IsBefore(first) && (holds ??= new(execution)).Find(receive, isFirstSignal: arrival == 0) is { } hold)
+            if (candidate.IsBefore(first) && FindHold(receive, isFirstSignal: arrival == 0) is { } hold)
             {
                 (held ??= new()).Push((candidate, hold));
             }
@@ -81,6 +81,18 @@ internal readonly record struct NextEvent(HistoryEntry Entry, WaitingSignal? Sig
             {
                 Consider(candidate);
             }
+        }
+
+        ReceiveHold? FindHold(Operation receive, bool isFirstSignal)
+        {
+            if (!definition.Settings.InspectsTasks || execution.IsExact(receive))
+            {
+                return null;
+            }
+
+            execution.Inspections++;
+            holds ??= new(execution.Result, execution.Open.Values, execution.Runs, execution.Token);
+            return holds.Find(receive, isFirstSignal);
         }
     }
 

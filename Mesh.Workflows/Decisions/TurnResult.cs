@@ -40,11 +40,21 @@ internal sealed record TurnResult(Instance Instance)
     /// <summary>The signals that this turn has added to <see cref="Instance.Unhandled"/>.</summary>
     public IReadOnlyList<NotedSignal> Unhandled { get; init; } = [];
 
+    /// <inheritdoc cref="Execution.CompletedLosers"/>
+    public IReadOnlyList<string> CompletedLosers { get; init; } = [];
+
     /// <inheritdoc cref="Execution.Inspections"/>
     public int Inspections { get; init; }
 
     /// <summary>The exceptions that may have ended a branch of the method.</summary>
     public IReadOnlyList<Exception> Thrown { get; init; } = [];
+
+    /// <summary>Returns the result for an instance that has ended without a turn, so that its method will read no further signal.</summary>
+    public static TurnResult CreateForEnded(Instance instance)
+    {
+        NotedSignal[] unread = [.. (instance.Unread ?? []).Except(instance.Unhandled ?? [])];
+        return new(instance with { Unhandled = NotedSignal.Append(instance.Unhandled, unread), Unread = null }) { Unhandled = unread };
+    }
 }
 
 /// <summary>What a turn needs to know of its node.</summary>

@@ -163,4 +163,11 @@ internal static partial class WorkflowLog
         "Captured variables are not copied: the steps of '{Service}' can see later values of the method's variables, and the method's "
         + "own services, because {Why}. Capture only variables that never change, and get services from step.Services")]
     public static partial void ClosuresUnknown(this ILogger log, string service, string why);
+
+    [LoggerMessage(
+        2573,
+        LogLevel.Warning,
+        "Race loser completed: '{Operation}' of key '{Key}' of '{Service}' was in progress when its contender lost RaceAsync, and the "
+        + "contender has completed anyway. Check that the workflow handles RaceWinner.AlsoCompleted")]
+    public static partial void RaceLoserCompleted(this ILogger log, string operation, string key, string service);
 }

@@ -7,7 +7,8 @@ internal sealed class Contender(WorkflowRace race, Contender? outer)
 {
     private static readonly AsyncLocal<Contender?> Ambient = new();
 
-    private readonly Dictionary<string, NotedSignal> _handling = []; // by method
+    private readonly List<Operation> _begun = [];
+    private readonly List<NotedSignal> _received = [];
 
     /// <summary>The contender whose code is running; null outside a race.</summary>
     public static Contender? Current => Ambient.Value;
@@ -15,46 +16,54 @@ internal sealed class Contender(WorkflowRace race, Contender? outer)
     /// <summary>Whether this contender's race or a race around it has a winner.</summary>
     public bool HasEnded => race.IsDecided || outer?.HasEnded == true;
 
-    /// <summary>The <see cref="Operation.Run"/> of the contender's latest operation.</summary>
-    public long LastRun { get; private set; }
+    /// <summary>The task of the contender's code; null until the code first waits.</summary>
+    public Task? Task { get; private set; }
 
-    /// <summary>The signals that the contender has received, without those for whose successor it has asked.</summary>
-    public IEnumerable<NotedSignal> Handling => _handling.Values;
+    /// <summary>The latest operation, unless another operation of the contender was open when it began.</summary>
+    public Operation? SoleOperation => _begun is [var sole] ? sole : null;
 
-    public void OnReceived(NotedSignal signal)
-    {
-        _handling[signal.Method] = signal;
-        outer?.OnReceived(signal);
-    }
+    /// <summary>The open operations, including those of nested races.</summary>
+    public IEnumerable<Operation> Open => _begun.Where(race.IsOpen);
+
+    /// <summary>The signals that the contender has received, except those of finished rounds.</summary>
+    public IReadOnlyList<NotedSignal> Received => _received;
 
     public void OnBegun(Operation operation)
     {
-        LastRun = operation.Run;
-        if (operation.Kind == WorkflowOperationKind.Receive)
-        {
-            _handling.Remove(operation.Target!);
-        }
-
+        _begun.RemoveAll(earlier => !race.IsOpen(earlier));
+        _begun.Add(operation);
         outer?.OnBegun(operation);
     }
 
-    public bool BelongsTo(WorkflowRace other) => race == other || outer?.BelongsTo(other) == true;
+    public void OnReceived(NotedSignal signal)
+    {
+        _received.Add(signal);
+        outer?.OnReceived(signal);
+    }
 
-    /// <summary>Runs the contender's code until it first waits.</summary>
+    public void OnRoundEnded(string prefix)
+    {
+        _received.RemoveAll(signal => signal.Receive.StartsWith(prefix, StringComparison.Ordinal));
+        outer?.OnRoundEnded(prefix);
+    }
+
+    /// <summary>Runs the contender's code until it first waits. A lambda without async ends in the same way as an async lambda.</summary>
     public Task Begin(Func<CancellationToken, Task> code, CancellationToken token)
     {
         Ambient.Value = this;
         try
         {
-            return code(token) ?? throw new InvalidOperationException("A contender of RaceAsync has returned null instead of a task.");
+            Task = code(token) ?? throw new InvalidOperationException("A contender of RaceAsync has returned null instead of a task.");
         }
-        catch (Exception exception) // a lambda without async fails in the same way as an async lambda
+        catch (Exception exception)
         {
-            return Task.FromException(exception);
+            Task = exception is OperationCanceledException ? Task.FromCanceled(new(canceled: true)) : Task.FromException(exception);
         }
         finally
         {
             Ambient.Value = outer;
         }
+
+        return Task;
     }
 }

@@ -92,6 +92,9 @@ internal sealed class Execution : IDisposable
     /// <summary>The names of the messages and events that a replay has sent, because they were added to the code.</summary>
     public List<string> LateMessages { get; } = [];
 
+    /// <summary>The operations whose contenders have completed after they had lost a race, since the last turn.</summary>
+    public List<string> CompletedLosers { get; } = [];
+
     /// <summary>The failures that the method has been given, except those of finished rounds.</summary>
     public List<FailedOperation> Failures { get; } = [];
 
@@ -186,6 +189,9 @@ internal sealed class Execution : IDisposable
 
     public bool WasSkipped(string name) => _skipped?.Contains(name) == true;
 
+    /// <summary>Opens an operation that has no result.</summary>
+    public Task Ask(Operation operation) => Ask(operation, static _ => default(NoValue));
+
     /// <summary>Opens an operation. The task never completes if the operation breaks a rule.</summary>
     public Task<T> Ask<T>(Operation operation, Func<RawJson?, T> read)
     {
@@ -243,6 +249,7 @@ internal sealed class Execution : IDisposable
             }
         };
         Open[operation.Name] = operation;
+        operation.Contender?.OnBegun(operation);
         Signals.OnBegun(operation);
         return completion.Task;
     }
@@ -324,14 +331,10 @@ internal sealed class Execution : IDisposable
     }
 
     /// <summary>
-    /// Whether a receive is known to be wanted, without a look at any task: a race would have ended it, or the method has just begun it
-    /// and waits for nothing else.
+    /// Whether a receive is known to be wanted, without a look at any task. The method or a contender has begun the receive last, and
+    /// waits for no other operation.
     /// </summary>
-    public bool IsExact(Operation receive) => receive.Contender is not null || (Open.Count == 1 && receive.Run == Runs);
-
-    /// <summary>Returns the async methods of the workflow that have not ended.</summary>
-    public IEnumerable<SuspendedMethod> FindMethods() =>
-        SuspendedMethod.FindAll(Result, Open.Values.SelectMany(open => open.FirstWaiters ?? [open.Task]).Where(task => !task.IsCompleted));
+    public bool IsExact(Operation receive) => receive.Contender?.SoleOperation == receive || (Open.Count == 1 && receive.Run == Runs);
 
     /// <summary>Forgets the failures of a round or a method that has ended, and notes those that no code has seen.</summary>
     public void CloseFailures(string prefix)
@@ -347,6 +350,13 @@ internal sealed class Execution : IDisposable
         HistoryEntry[] entries = [.. _unobserved];
         _unobserved.Clear();
         return entries;
+    }
+
+    public string[] TakeCompletedLosers()
+    {
+        string[] names = [.. CompletedLosers];
+        CompletedLosers.Clear();
+        return names;
     }
 
     public void Dispose()
@@ -421,9 +431,9 @@ internal sealed class Execution : IDisposable
             }
         });
         if (unread is not null && OperationsWithoutWait + RoundsWithoutWait == 0 && viewVersion == Output.ViewVersion
-            && !Result.IsCompleted)
+            && !Result.IsCompleted && ending!.Contender?.Task?.IsCompleted != true)
         {
-            Signals.OnNoReaction(unread, ending!);
+            Signals.OnNoReaction(unread, ending);
         }
     }
 
@@ -432,12 +442,12 @@ internal sealed class Execution : IDisposable
     {
         foreach (var operation in Open.Values)
         {
-            if (operation is { Kind: WorkflowOperationKind.Receive, WasAwaited: false, Contender: null }
+            if (operation is { Kind: WorkflowOperationKind.Receive, WasAwaited: false } && operation.Contender?.SoleOperation != operation
                 && Definition.Settings.InspectsTasks
                 && (next.Kind == WorkflowOperationKind.Cancel ? operation.Token != Token : operation.Name != next.Name))
             {
                 Inspections++;
-                operation.FirstWaiters = TaskInterest.IsAwaited(operation.Task) ? [.. TaskInternals.GetWithWaiters(operation.Task)] : null;
+                operation.NoteWaiters();
             }
         }
     }

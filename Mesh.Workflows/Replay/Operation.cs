@@ -4,16 +4,11 @@ using Mesh.Storage;
 namespace Mesh.Workflows;
 
 /// <summary>An operation that the method has asked for in this execution, and is waiting for.</summary>
-internal sealed class Operation(string name, WorkflowOperationKind kind, CancellationToken token)
+internal sealed class Operation(string name, WorkflowOperationKind kind, CancellationToken token) : InspectedOperation(token)
 {
     public string Name => name;
 
     public WorkflowOperationKind Kind => kind;
-
-    public CancellationToken Token => token;
-
-    /// <inheritdoc cref="WorkflowOperation.Target"/>
-    public string? Target { get; init; }
 
     /// <summary>Whether a step or a call can be caught up, because the method does not need its result.</summary>
     public bool CanCatchUp { get; init; }
@@ -35,23 +30,11 @@ internal sealed class Operation(string name, WorkflowOperationKind kind, Cancell
     /// <summary>The <see cref="SignalWatch.Cause"/> at which the method asked.</summary>
     public SignalCause? Cause { get; set; }
 
-    /// <summary>The <see cref="Execution.Runs"/> at which the method asked.</summary>
-    public long Run { get; set; }
-
     /// <summary>The number of the latest recorded entry that the method had seen when it asked.</summary>
     public long After { get; set; }
 
     /// <summary>The <see cref="OpenRequest.Id"/> of the request that a receive has got.</summary>
     public string? Request { get; set; }
-
-    /// <summary>Whether code has awaited a receive. If no code awaits it any longer, the receive has lost a race.</summary>
-    public bool WasAwaited => FirstWaiters is not null;
-
-    /// <summary>The tasks that waited for a receive, directly or indirectly, when code first awaited the receive.</summary>
-    public Task[]? FirstWaiters { get; set; }
-
-    /// <summary>The search that has found no code that can use a receive; null if there is no such search.</summary>
-    public FruitlessSearch? Search { get; set; }
 
     /// <summary>The <see cref="Execution.Now"/> at which the method asked.</summary>
     public DateTimeOffset AskedAt { get; set; }
@@ -59,10 +42,7 @@ internal sealed class Operation(string name, WorkflowOperationKind kind, Cancell
     /// <summary>Ends a wait when its token is cancelled.</summary>
     public CancellationTokenRegistration Withdrawal { get; set; }
 
-    /// <summary>The task that the method holds.</summary>
-    public Task Task { get; set; } = Task.CompletedTask;
-
-    /// <summary>Completes <see cref="Task"/>.</summary>
+    /// <summary>Completes <see cref="InspectedOperation.Task"/>.</summary>
     public Action<HistoryEntry> Complete { get; set; } = static _ => { };
 
     /// <summary>Cancels a wait that is still open.</summary>

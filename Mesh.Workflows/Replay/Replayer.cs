@@ -163,7 +163,7 @@ internal sealed class Replayer(
         // The semaphore of an injected service must not be released.
         bool HoldsBranch(SemaphoreSlim semaphore) => TaskInternals.HasWaiterOn(semaphore, execution.Scheduler);
 
-        SemaphoreSlim? FindGate() => execution.FindMethods()
+        SemaphoreSlim? FindGate() => InspectedOperation.FindMethods(execution.Result, execution.Open.Values)
             .SelectMany(method => method.GetVariables())
             .Select(variable => variable.Value)
             .OfType<SemaphoreSlim>()

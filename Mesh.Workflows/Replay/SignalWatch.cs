@@ -13,23 +13,25 @@ internal sealed class SignalWatch(Execution execution)
     /// <summary>The latest signal that has led to the code that is running; null if there is none.</summary>
     public SignalCause? Cause { get; set; }
 
+    /// <summary>The signals that would be reported if the method ended now, oldest first.</summary>
+    public NotedSignal[] Unread => _unanswered.Count == 0 ? [] : [.. _unanswered.Values.SelectMany(same => same).OrderBy(one => one.At)];
+
     /// <summary>Whether a receive is known to be awaited by code that reads it, although that code may begin nothing afterward.</summary>
     /// <remarks>Call it while the receive is open.</remarks>
     public bool IsRead(Operation receive)
     {
-        if (receive.Contender is { } contender)
+        if (execution.IsExact(receive))
         {
-            return contender.LastRun == receive.Run;
+            return receive.Contender is null; // a contender may also wait for a task from outside its race
         }
 
-        return execution.IsExact(receive)
-            || (execution.Definition.Settings.InspectsTasks && TaskInterest.IsJoinedBy(execution.Result, receive.Task));
+        return execution.Definition.Settings.InspectsTasks
+            && TaskInterest.IsJoinedBy(receive.Contender?.Task ?? execution.Result, receive.Task);
     }
 
     public void OnBegun(Operation operation)
     {
         operation.Cause = Cause;
-        operation.Contender?.OnBegun(operation);
         if (operation.Kind == WorkflowOperationKind.Receive && _unanswered.Remove(operation.Target!, out var earlier))
         {
             Report(earlier);
@@ -81,6 +83,7 @@ internal sealed class SignalWatch(Execution execution)
     /// <summary>Reports the signals of a round or a method that has ended.</summary>
     public void Close(string prefix)
     {
+        Contender.Current?.OnRoundEnded(prefix);
         foreach (var signals in _unanswered.Values)
         {
             Report(signals.Where(IsClosed));

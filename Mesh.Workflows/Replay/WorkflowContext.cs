@@ -44,8 +44,8 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
         string name, Func<StepContext, Task> body, StepOptions? options = null, CancellationToken cancellationToken = default)
     {
         return Claim(name) is { } fullName
-            ? Step<bool>(fullName, WithoutResult(Copy(fullName, body)), options, null, cancellationToken)
-            : Never<bool>();
+            ? Step<NoValue>(fullName, WithoutResult(Copy(fullName, body)), options, null, cancellationToken)
+            : Never<NoValue>();
 
         static Func<StepContext, Task<RawJson?>> WithoutResult(Func<StepContext, Task> body) => async step =>
         {
@@ -55,13 +55,13 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
     }
 
     public Task SleepAsync(string name, TimeSpan duration, CancellationToken cancellationToken = default) => Claim(name) is { } fullName
-        ? execution.Ask(new(fullName, WorkflowOperationKind.Sleep, cancellationToken) { Duration = ToLimit(duration) }, static _ => true)
-        : Never<bool>();
+        ? execution.Ask(new(fullName, WorkflowOperationKind.Sleep, cancellationToken) { Duration = ToLimit(duration) })
+        : Never<NoValue>();
 
     public Task SleepUntilAsync(string name, DateTimeOffset time, CancellationToken cancellationToken = default) =>
         Claim(name) is { } fullName
-            ? execution.Ask(new(fullName, WorkflowOperationKind.Sleep, cancellationToken) { Until = time }, static _ => true)
-            : Never<bool>();
+            ? execution.Ask(new(fullName, WorkflowOperationKind.Sleep, cancellationToken) { Until = time })
+            : Never<NoValue>();
 
     public Task<T> ReceiveAsync<T>(string name, CancellationToken cancellationToken = default)
         where T : class => Receive<T>(name, timeout: null, cancellationToken);

@@ -9,7 +9,7 @@ internal sealed class WorkflowRace(Execution execution)
 {
     public bool IsDecided { get; private set; }
 
-    private IEnumerable<Operation> Open => execution.Open.Values.Where(operation => operation.Contender?.BelongsTo(this) == true);
+    public bool IsOpen(Operation operation) => execution.Open.ContainsKey(operation.Name);
 
     public async Task<RaceWinner> RunAsync(IReadOnlyList<Func<CancellationToken, Task>> code, CancellationToken cancellationToken)
     {
@@ -18,28 +18,47 @@ internal sealed class WorkflowRace(Execution execution)
         Task[] tasks = [.. contenders.Select((contender, index) => contender.Begin(code[index], end.Token))];
         var first = await Task.WhenAny(tasks).ConfigureAwait(true);
         var winner = Array.IndexOf(tasks, first);
+        int[] losers = [.. Enumerable.Range(0, tasks.Length).Where(index => index != winner)];
 
         IsDecided = true;
-        execution.Signals.Report(contenders.Where((_, index) => index != winner).SelectMany(loser => loser.Handling));
-        EndLosers(end);
+        execution.Signals.Report(losers.SelectMany(loser => contenders[loser].Received));
+        var working = Array.ConvertAll(contenders, contender => contender.Open.FirstOrDefault(operation => operation.IsWork)?.Name);
+        await EndAsync(contenders, end).ConfigureAwait(true);
+
+        var completed = Array.FindAll(losers, loser => tasks[loser].IsCompletedSuccessfully);
+        if (!execution.IsReplaying)
+        {
+            execution.CompletedLosers.AddRange(completed.Select(loser => working[loser]).OfType<string>());
+        }
+
+        var outcome = first.IsFaulted ? first : Array.Find(tasks, task => task.IsFaulted) ?? first;
+        if (outcome != first || first.IsCanceled)
+        {
+            execution.Signals.Report(contenders[winner].Received); // the method does not get the winner's result
+        }
+
+        await outcome.ConfigureAwait(true);
+        return new(winner, first) { AlsoCompleted = [.. completed.Select(loser => new RaceWinner(loser, tasks[loser]))] };
+    }
+
+    /// <summary>Ends all waits, also those that were not given the token, and then waits for the remaining work.</summary>
+    private async Task EndAsync(Contender[] contenders, CancellationTokenSource end)
+    {
+        Cancel(contenders, end);
 
         // A loser may begin a compensation when its operation ends, so its code must have run before the race looks for open work.
         await execution.Scheduler.WhenIdle().ConfigureAwait(true);
-        while (Open.FirstOrDefault() is { } work)
+        while (contenders.SelectMany(contender => contender.Open).FirstOrDefault() is { } work)
         {
             await new TaskEnd(work.Task);
             await execution.Scheduler.WhenIdle().ConfigureAwait(true);
         }
-
-        await first.ConfigureAwait(true);
-        return new(winner, first);
     }
 
-    /// <summary>Also ends the waits that were not given the token.</summary>
-    private void EndLosers(CancellationTokenSource end)
+    private static void Cancel(Contender[] contenders, CancellationTokenSource end)
     {
         end.Cancel();
-        foreach (var wait in Open.Where(operation => operation.IsWait).ToArray())
+        foreach (var wait in contenders.SelectMany(contender => contender.Open).Where(operation => operation.IsWait).ToArray())
         {
             wait.Withdraw();
         }

@@ -20,8 +20,8 @@ internal sealed class WorkflowTarget<T>(WorkflowContext context, Execution execu
 
     public Task CallAsync(string name, Func<T, ValueTask> method) =>
         Create(name, WorkflowOperationKind.Call, method, canCatchUp: true) is { } call
-            ? execution.Ask(call, static _ => true)
-            : WorkflowContext.Never<bool>();
+            ? execution.Ask(call)
+            : WorkflowContext.Never<NoValue>();
 
     public void Send(string name, Func<T, ValueTask> method)
     {

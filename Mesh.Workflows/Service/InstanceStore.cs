@@ -112,7 +112,7 @@ internal sealed class InstanceStore(
     }
 
     /// <summary>Stores an instance that has ended without a turn.</summary>
-    public Instance End(Instance instance) => Apply(new(instance));
+    public Instance End(Instance instance) => Apply(TurnResult.CreateForEnded(instance));
 
     /// <summary>Stores a new run that has ended before its method has run.</summary>
     public void EndAtStart(Instance run, RawJson input)

@@ -83,6 +83,11 @@ internal sealed class WorkflowMonitor(string service, NodeContext node) : IDispo
             node.ThrottledLog.Of($"{service} {type}").WorkflowBranchThrew(exception, key, service, type);
         }
 
+        foreach (var operation in result.CompletedLosers)
+        {
+            node.ThrottledLog.Of(service).RaceLoserCompleted(operation, key, service);
+        }
+
         if (result.Unhandled is [var signal, ..]) // not throttled, because each key may need a repair
         {
             Interlocked.Add(ref _unhandledSignals, result.Unhandled.Count);

@@ -37,9 +37,6 @@ internal sealed record Instruction(int Offset, OpCode Code)
         ? (Member is MethodInfo method && method.ReturnType != typeof(void) ? 1 : 0)
         : CountValues(Code.StackBehaviourPush);
 
-    /// <summary>Coverlet inserts a constant and this call, which are not part of the method.</summary>
-    private bool CountsCoverage => Member?.DeclaringType?.Namespace == "Coverlet.Core.Instrumentation.Tracker";
-
     /// <summary>Decodes a method. Returns no instructions if the method has no IL, or names a member that cannot be loaded.</summary>
     public static Instruction[] ReadAll(MethodInfo method)
     {
@@ -54,6 +51,8 @@ internal sealed record Instruction(int Offset, OpCode Code)
                 var start = offset + code.Size;
                 var end = start + GetOperandBytes(code, bytes.AsSpan(start));
                 instructions.Add(new Instruction(offset, code).WithOperand(bytes[start..end], end, method));
+                var counter = MeasureCoverageCounter(instructions);
+                instructions.RemoveRange(instructions.Count - counter, counter);
                 offset = end;
             }
         }
@@ -62,12 +61,21 @@ internal sealed record Instruction(int Offset, OpCode Code)
             return [];
         }
 
-        return [.. instructions.Where((_, index) => !instructions.Skip(index).Take(2).Any(next => next.CountsCoverage))];
+        return [.. instructions];
     }
 
     public bool Loads(FieldInfo field) => (Code == OpCodes.Ldfld || Code == OpCodes.Ldflda) && Member!.HasSameMetadataDefinitionAs(field);
 
     public bool Stores(FieldInfo field) => Code == OpCodes.Stfld && Member!.HasSameMetadataDefinitionAs(field);
+
+    /// <summary>Returns how many of the last instructions a coverage tool has inserted. Microsoft's tool sets a byte at an address.</summary>
+    private static int MeasureCoverageCounter(List<Instruction> code) => code switch
+    {
+        [.., _, { Member.DeclaringType.Namespace: "Coverlet.Core.Instrumentation.Tracker" }] => 2,
+        [.., { Code.Name: "ldc.i8" }, { Constant: 1 }, { Code.Name: "stind.i1" }] => 3,
+        [.., { Member.DeclaringType.Namespace: "Microsoft.CodeCoverage.Instrumentation.Static.Tracker" }, _, _, _, { Code.Name: "stind.i1" }] => 5,
+        _ => 0,
+    };
 
     /// <summary>Counts the parts of a name such as <c>Popref_popi_pop1</c>, which has one part for each value.</summary>
     private static int CountValues(StackBehaviour behavior) =>

@@ -31,7 +31,8 @@ internal static class TaskInterest
 
     /// <summary>Whether a method waits for a task, with no combinator between them that could end without that task.</summary>
     public static bool IsJoinedBy(Task method, Task task) =>
-        TaskInternals.GetWithWaiters(task) is var waiters && waiters.Contains(method) && !waiters.Any(TaskInternals.IsRace);
+        TaskInternals.GetWithWaiters(task) is var waiters && waiters.Contains(method)
+        && !waiters.Except(TaskInternals.GetWithWaiters(method)).Any(TaskInternals.IsRace);
 
     public static bool IsAwaited(Task task) => FindUnawaited(task) is null;
 }

@@ -124,6 +124,7 @@ public sealed class RaceTests(ITestOutputHelper output) : WorkflowTest(output)
         await DeployAsync<SecondBuild>(RunAsync);
 
         Assert.Equal("1 2", await CompleteAsync());
+        Assert.Empty((await Job.GetStatusAsync()).UnhandledSignals);
 
         static async Task<string> RunAsync(Run run)
         {
@@ -148,6 +149,69 @@ public sealed class RaceTests(ITestOutputHelper output) : WorkflowTest(output)
     }
 
     [Fact]
+    public async Task Winner_WithoutAResult_HasNoBoolean()
+    {
+        await StartAsync(async run =>
+        {
+            var context = run.Context;
+            RaceWinner[] winners =
+            [
+                await context.RaceAsync([end => context.SleepAsync("sleep", Day, end)]),
+                await context.RaceAsync([end => context.SleepUntilAsync("until", context.Now, end)]),
+                await context.RaceAsync([_ => Step(context, "step")]),
+                await context.RaceAsync([_ => context.To<IStock>("tea").CallAsync("call", stock => new(stock.SetOutOfOrder(false)))]),
+                await context.RaceAsync([end => context.StepAsync("check", _ => false, end)]),
+            ];
+            return string.Join(' ', winners.Select(winner => winner.TryGetResult(out bool result) ? $"{result}" : "none"));
+        });
+
+        Assert.Equal("none none none none False", await CompleteAsync());
+    }
+
+    [Fact]
+    public async Task WhenAny_InsideAContender_LeavesTheSignalForALaterReceive()
+    {
+        await StartAsync(async run =>
+        {
+            var winner = await run.Context.RaceAsync([_ => RemindAsync(), end => run.Context.SleepAsync("month", 30 * Day, end)]);
+            return winner.TryGetResult(out Payment? payment) ? payment.Note : "expired";
+
+            async Task<Payment> RemindAsync()
+            {
+                await Task.WhenAny(run.Context.ReceiveAsync<Payment>("early"), run.Context.SleepAsync("day", Day));
+                await run.Context.SleepAsync("remind", Day);
+                return await run.Context.ReceiveAsync<Payment>("late");
+            }
+        });
+        await Cluster.RunFor(Job, 1.5 * Day);
+
+        await Job.Pay(new(1, "paid"));
+
+        Assert.Equal("paid", await CompleteAsync());
+        Assert.Empty((await Job.GetStatusAsync()).UnhandledSignals);
+    }
+
+    [Fact]
+    public async Task Loser_WhoseStepSucceedsAfterTheWinner_IsListedAndLogged()
+    {
+        await RaceAgainstAChargeAsync(() => "receipt");
+
+        Assert.Equal("1, also 0: receipt", await CompleteAsync());
+        await WaitUntilAsync(() => IsLogged("Race loser completed", "'charge'", $"'{Key}'"));
+    }
+
+    [Fact]
+    public async Task Loser_WhoseStepFailsAfterTheWinner_FailsTheRace()
+    {
+        await RaceAgainstAChargeAsync(() => throw MeshException.Refused("declined", "The card was declined."));
+
+        var status = await Cluster.RunToEnd(Job);
+
+        Assert.Equal("declined", status.Error?.Code);
+        Assert.Equal("stop", Assert.Single(status.UnhandledSignals).Receive);
+    }
+
+    [Fact]
     public async Task Race_OfACancelledInstance_Throws()
     {
         await StartAsync(async run => $"{await run.Context.RaceAsync([end => run.Context.ReceiveAsync<Payment>("a", end)], run.Token)}");
@@ -163,6 +227,30 @@ public sealed class RaceTests(ITestOutputHelper output) : WorkflowTest(output)
         await StartAsync(async run => $"{await run.Context.RaceAsync([])}");
 
         AssertBlocked(await SettleAsync(), "invalid-operation", "at least one contender");
+    }
+
+    /// <summary>Lets a signal win while a step is running, and then lets the step end.</summary>
+    private async Task RaceAgainstAChargeAsync(Func<string> charge)
+    {
+        var entered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var lost = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await StartAsync(async run =>
+        {
+            var winner = await run.Context.RaceAsync(
+                [end => run.Context.StepAsync("charge", ChargeAsync, end), end => run.Context.ReceiveAsync<Approval>("stop", end)]);
+            var late = winner.AlsoCompleted.Single();
+            return $"{winner.Index}, also {late.Index}: {(late.TryGetResult(out string? receipt) ? receipt : "")}";
+        });
+        await entered.Task.WaitAsync(Timeout);
+        await Job.Approve(new());
+        lost.SetResult();
+
+        async Task<string> ChargeAsync(StepContext step)
+        {
+            entered.TrySetResult();
+            await lost.Task;
+            return charge();
+        }
     }
 
     private long CountInspections() => Cluster.Nodes[0].Services.GetServices<WorkflowEngine>().Single().Monitor.Inspections;

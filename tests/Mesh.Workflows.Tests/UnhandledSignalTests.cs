@@ -50,11 +50,50 @@ public sealed class UnhandledSignalTests(ITestOutputHelper output) : WorkflowTes
     }
 
     [Theory]
-    [InlineData(true, true)]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Signal_ThatIsUnreadAtATimeoutOrATermination_IsReported(bool timesOut)
+    {
+        Configure = mesh => mesh.AddWorkflow<ICase, FirstBuild>(options => options.Timeout = Day);
+        await StartClusterAsync(async run =>
+        {
+            _ = run.Context.ReceiveAsync<Payment>("payment");
+            await run.Context.SleepAsync("week", 7 * Day);
+            return "";
+        });
+        var instance = Cluster.Get<ICase>(Key);
+        await instance.StartAsync("input");
+        await instance.Pay(new(1));
+        Assert.Empty((await instance.GetStatusAsync()).UnhandledSignals);
+
+        await (timesOut ? default : instance.TerminateAsync());
+
+        var status = await Cluster.RunToEnd(instance);
+        Assert.Equal((WorkflowPhase.Terminated, "payment"), (status.Phase, Assert.Single(status.UnhandledSignals).Receive));
+        await WaitUntilAsync(() => IsLogged(Warning, $"'{Key}'", "'payment'"));
+    }
+
+    [Fact]
+    public async Task Contender_ThatLosesWhileItWaitsForASecondSignal_ReportsTheFirst()
+    {
+        await StartAsync(async run =>
+        {
+            return $"{(await run.Context.RaceAsync([_ => AddAsync(), end => run.Context.SleepAsync("day", Day, end)])).Index}";
+
+            async Task<int> AddAsync() =>
+                (await run.Context.ReceiveAsync<Payment>("first")).Cents + (await run.Context.ReceiveAsync<Payment>("second")).Cents;
+        });
+
+        await Job.Pay(new(1));
+
+        await AssertReportedAsync("first");
+    }
+
+    [Theory]
     [InlineData(true, false)]
     [InlineData(false, true)]
     [InlineData(false, false)]
-    public async Task Listener_ThatLoses_IsReportedOnlyWhileItHandlesASignal(bool usesRace, bool hasFinished)
+    public async Task Listener_ThatLoses_IsReportedWhileItHandlesASignal(bool usesRace, bool hasFinished)
     {
         await StartAsync(async run =>
         {

@@ -53,6 +53,11 @@ public sealed class ExpenseWorkflow : IWorkflowDefinition<string, string>
             var approver = GetLateApproverAsync(context, day);
             return await Task.WhenAny(approver, WaitAsync(context, day)) == approver ? "ann" : await RemindAsync(context, day);
         },
+        ["any in a contender"] = async (context, day) =>
+        {
+            var winner = await context.RaceAsync([_ => Races!["any receive"](context, day)]);
+            return winner.TryGetResult(out string? approver) ? approver : null;
+        },
         ["any late cancellation"] = async (context, day) =>
         {
             using var race = new CancellationTokenSource();

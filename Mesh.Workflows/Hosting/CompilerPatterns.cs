@@ -24,6 +24,11 @@ internal static class CompilerPatterns
             return $"'{closure.Name}' is not a closure of the C# compiler";
         }
 
+        if (!ReplacesServices())
+        {
+            return $"the delegates of .NET {Environment.Version} have an unknown form";
+        }
+
         return CopiesQueries() ? null : $"the LINQ queries of .NET {Environment.Version} have an unknown form";
     }
 
@@ -43,6 +48,12 @@ internal static class CompilerPatterns
     private static bool IsUnknownClosure(Type type) => type.IsClass && type.IsDefined(typeof(CompilerGeneratedAttribute))
         && !ApplicationObjects.IsClosure(type) && ApplicationObjects.GetFields(type).Length > 0
         && !type.IsAssignableTo(typeof(IAsyncStateMachine)) && !type.IsAssignableTo(typeof(IEnumerator));
+
+    private static bool ReplacesServices()
+    {
+        var (service, fresh) = (new object(), new object());
+        return new ServiceSubstitution([service], [fresh], _ => false).Apply(() => service)() == fresh;
+    }
 
     private static bool CopiesQueries()
     {

@@ -7,27 +7,25 @@ namespace Mesh.Workflows;
 /// workflow's code runs again.
 /// </summary>
 /// <remarks>The history records which receive has got a signal, so a replay never depends on this decision.</remarks>
-internal sealed class ReceiveHolds(Execution execution)
+/// <param name="workflow">The task of the workflow's method.</param>
+/// <param name="operations">The open operations, in the order in which the method asked.</param>
+/// <param name="runs">The number of times that the method has begun or continued.</param>
+/// <param name="token">The token that the method has got.</param>
+internal sealed class ReceiveHolds(Task workflow, IEnumerable<InspectedOperation> operations, long runs, CancellationToken token)
 {
     private readonly Dictionary<string, long> _latestAwaited = [];
     private readonly Dictionary<object, bool> _holders = new(ReferenceEqualityComparer.Instance);
     private ILookup<Task, (Task Method, TaskUse Use)>? _uses;
 
-    private ILookup<Task, (Task Method, TaskUse Use)> Uses => _uses ??= execution.FindMethods()
+    private ILookup<Task, (Task Method, TaskUse Use)> Uses => _uses ??= InspectedOperation.FindMethods(workflow, operations)
         .SelectMany(method => method.GetUses(_holders).Select(found => (Method: method.Task, found.Task, found.Use)))
         .ToLookup(found => found.Task, found => (found.Method, found.Use));
 
     /// <summary>Returns null if the receive takes its signal now.</summary>
     /// <param name="receive">The receive.</param>
     /// <param name="isFirstSignal">Whether the signal is the oldest in the queue.</param>
-    public ReceiveHold? Find(Operation receive, bool isFirstSignal)
+    public ReceiveHold? Find(InspectedOperation receive, bool isFirstSignal)
     {
-        if (!execution.Definition.Settings.InspectsTasks || execution.IsExact(receive))
-        {
-            return null;
-        }
-
-        execution.Inspections++;
         if (TaskInterest.FindUnawaited(receive.Task) is not { } tasks)
         {
             return null;
@@ -40,7 +38,7 @@ internal sealed class ReceiveHolds(Execution execution)
         }
 
         var uses = IsStillUnused(receive, tasks) ? [] : tasks.SelectMany(task => Uses[task]).ToArray();
-        receive.Search = uses.Length == 0 ? new(execution.Runs, receive.Search?.Methods ?? []) : null;
+        receive.Search = uses.Length == 0 ? new(runs, receive.Search?.Methods ?? []) : null;
         if (uses.Length == 0)
         {
             // A receive that has never lost a race may be polled from a place that the search does not reach.
@@ -50,7 +48,7 @@ internal sealed class ReceiveHolds(Execution execution)
         }
 
         // A delay would be visible to a helper that reads the time or a variable, and to code that cancels the receive before its await.
-        var hasOwnToken = receive.Token.CanBeCanceled && receive.Token != execution.Token;
+        var hasOwnToken = receive.Token.CanBeCanceled && receive.Token != token;
         if (tasks.Count > 1 || hasOwnToken || uses.Any(found => found.Use.HasFlag(TaskUse.Inspect)))
         {
             return null;
@@ -72,15 +70,15 @@ internal sealed class ReceiveHolds(Execution execution)
         waiter.IsCompleted || TaskInternals.IsCombinator(waiter) || TaskInternals.FindStateMachine(waiter) is not null;
 
     /// <summary>Continues an earlier search with the methods that have moved to another await, so that an event costs little.</summary>
-    private bool IsStillUnused(Operation receive, List<Task> tasks)
+    private bool IsStillUnused(InspectedOperation receive, List<Task> tasks)
     {
         if (receive.Search is not { } search)
         {
             return false;
         }
 
-        var begun = execution.Open.Values.Where(open => open.Run > search.Run).Select(open => open.Task);
-        return !SuspendedMethod.FindAll(execution.Result, begun)
+        var begun = operations.Where(open => open.Run > search.Run).Select(open => open.Task);
+        return !SuspendedMethod.FindAll(workflow, begun)
             .Where(search.TryAdd)
             .SelectMany(method => method.GetUses(_holders))
             .Any(found => tasks.Contains(found.Task));
@@ -88,24 +86,24 @@ internal sealed class ReceiveHolds(Execution execution)
 
     /// <summary>Whether a method waits for the workflow's own code, such as a semaphore, and not for an operation.</summary>
     private bool WaitsAtGate(Task method) =>
-        !TaskInternals.GetWithWaiters(execution.Open.Values.Select(open => open.Task)).Contains(method);
+        !TaskInternals.GetWithWaiters(operations.Select(open => open.Task)).Contains(method);
 
     private bool HasParallelBranch(Task method)
     {
         var callers = TaskInternals.GetWithWaiters(method);
-        return execution.FindMethods()
+        return InspectedOperation.FindMethods(workflow, operations)
             .Any(other => !callers.Contains(other.Task) && !TaskInternals.GetWithWaiters(other.Task).Contains(method));
     }
 
-    private bool HasCompetitor(Operation receive, Task[] racers) => Uses.Any(uses =>
+    private bool HasCompetitor(InspectedOperation receive, Task[] racers) => Uses.Any(uses =>
         uses.Key != receive.Task && uses.Any(found => found.Use != TaskUse.Inspect && racers.Contains(found.Method)));
 
-    /// <summary>Returns the <see cref="Operation.Run"/> of the latest awaited receive of a signal; 0 if there is none.</summary>
+    /// <summary>Returns the <see cref="InspectedOperation.Run"/> of the latest awaited receive of a signal; 0 if there is none.</summary>
     private long GetLatestAwaited(string signal)
     {
         if (!_latestAwaited.TryGetValue(signal, out var run))
         {
-            run = execution.Open.Values.LastOrDefault(open => open.Target == signal && TaskInterest.IsAwaited(open.Task))?.Run ?? 0;
+            run = operations.LastOrDefault(open => open.Target == signal && TaskInterest.IsAwaited(open.Task))?.Run ?? 0;
             _latestAwaited[signal] = run;
         }
 
@@ -114,7 +112,7 @@ internal sealed class ReceiveHolds(Execution execution)
 }
 
 /// <summary>A search that has found no code that can use a receive.</summary>
-/// <param name="Run">The <see cref="Execution.Runs"/> at which it was last continued.</param>
+/// <param name="Run">The run of the method at which it was last continued.</param>
 /// <param name="Methods">The tasks of the methods that it has covered, each with its await.</param>
 internal sealed record FruitlessSearch(long Run, ConditionalWeakTable<Task, RemainingCode> Methods)
 {
@@ -130,13 +128,13 @@ internal sealed record FruitlessSearch(long Run, ConditionalWeakTable<Task, Rema
 /// <summary>Says how long a receive that nothing awaits leaves its signal in the queue.</summary>
 /// <param name="receive">The receive, if the code may still await it; otherwise null.</param>
 /// <param name="racers">The tasks of the methods that may enter the receive into a race.</param>
-internal sealed class ReceiveHold(Operation? receive, Task[] racers)
+internal sealed class ReceiveHold(InspectedOperation? receive, Task[] racers)
 {
     public static ReceiveHold Abandoned { get; } = new(receive: null, []);
 
     /// <summary>Whether the signal must come before a later event, because a later await would otherwise have another outcome.</summary>
     /// <param name="next">The operation that ends next; null for the cancellation of the instance.</param>
-    public bool EndsBefore(Operation? next)
+    public bool EndsBefore(InspectedOperation? next)
     {
         if (receive is null)
         {

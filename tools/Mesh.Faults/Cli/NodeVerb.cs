@@ -35,6 +35,7 @@ internal static class NodeVerb
             safeguards,
             services => services
                 .AddJournalDatabase()
+                .AddReportDatabase()
                 .AddSingleton<DatabaseDecorator>(
                     database => UnsafeDatabase.IsNeeded(safeguards) ? new UnsafeDatabase(database, safeguards) : database)
                 .AddSingleton(provider => new Store(
@@ -50,6 +51,7 @@ internal static class NodeVerb
                 NewsServices.AddTo(mesh);
                 JournalServices.AddTo(mesh);
                 BacklogServices.AddTo(mesh);
+                ContainmentServices.AddTo(mesh);
                 NumberList.AddTo(mesh);
                 if (Environment.GetEnvironmentVariable(TallyService.Variable) is { Length: > 0 })
                 {

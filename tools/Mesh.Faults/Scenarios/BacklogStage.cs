@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Mesh.Faults.Databases;
 using Mesh.Faults.Processes;
+using Mesh.Faults.Records;
 using Mesh.Faults.Services;
 using Mesh.Faults.Traffic;
 
@@ -18,6 +19,8 @@ internal sealed class BacklogStage(ScenarioContext context, ScenarioDatabase dat
     private const double JoinSeconds = 120;
 
     private static readonly TimeSpan DefaultTimeLimit = TimeSpan.FromMinutes(12);
+
+    private readonly RunFiles _runs = new(context.Folder);
 
     internal ScenarioDatabase Database => database;
 
@@ -69,12 +72,24 @@ internal sealed class BacklogStage(ScenarioContext context, ScenarioDatabase dat
     /// <param name="bad">The number of a further message, which follows the first quarter; null for none.</param>
     /// <param name="maxKeys">The maximum number of keys.</param>
     internal Task SendMessagesAsync(int total, int? bad = null, int maxKeys = DefaultKeys) =>
-        SendAsync("sendMessages", total, bad, (first, count) => new { first, count, keys = Math.Clamp(total / 20, 1, maxKeys) });
+        SendMessagesAsync(total, bad is { } number ? [number] : [], maxKeys);
+
+    /// <summary>Sends messages to keys that each get at least 20.</summary>
+    /// <param name="total">The number of ordinary messages.</param>
+    /// <param name="bad">The consecutive numbers of further messages, which follow the first quarter.</param>
+    /// <param name="maxKeys">The maximum number of keys for ordinary messages.</param>
+    internal Task SendMessagesAsync(int total, int[] bad, int maxKeys = DefaultKeys) => SendAsync("sendMessages", total, bad, (first, count) =>
+        new { first, count, keys = first <= BacklogServices.LastCulprit ? int.MaxValue : Math.Clamp(total / 20, 1, maxKeys) });
 
     /// <summary>Starts jobs, whose keys are their numbers.</summary>
     /// <param name="total">The number of ordinary jobs.</param>
     /// <param name="bad">The number of a further job, which follows the first quarter; null for none.</param>
-    internal Task StartJobsAsync(int total, int? bad = null) => SendAsync("startJobs", total, bad, (first, count) => new { first, count });
+    internal Task StartJobsAsync(int total, int? bad = null) => StartJobsAsync(total, bad is { } number ? [number] : []);
+
+    /// <summary>Starts jobs, whose keys are their numbers.</summary>
+    /// <param name="total">The number of ordinary jobs.</param>
+    /// <param name="bad">The consecutive numbers of further jobs, which follow the first quarter.</param>
+    internal Task StartJobsAsync(int total, int[] bad) => SendAsync("startJobs", total, bad, (first, count) => new { first, count });
 
     /// <summary>Waits until each message is handled or parked, and each job has ended or is blocked.</summary>
     internal async Task DrainAsync()
@@ -138,27 +153,20 @@ internal sealed class BacklogStage(ScenarioContext context, ScenarioDatabase dat
     }
 
     /// <summary>Reads the runs that the processes have begun for a service.</summary>
-    internal IReadOnlyList<BacklogRun> ReadRuns(string service) =>
-    [
-        .. Directory.GetFiles(context.Folder, "*.runs")
-            .SelectMany(File.ReadLines)
-            .Select(line => line.Split(' '))
-            .Where(words => words[1] == service)
-            .Select(words => new BacklogRun(int.Parse(words[0], null), int.Parse(words[2], null), int.Parse(words[3], null))),
-    ];
+    internal IReadOnlyList<BacklogRun> ReadRuns(string service) => _runs.Read(service);
 
     /// <summary>Returns the folders that a node reads. Every release gets <c>replica.conf</c> from this build.</summary>
     private static IEnumerable<string> GetFolders(string assembly) =>
         new[] { assembly, SelfProcess.Assembly }.Distinct().Select(file => Path.GetDirectoryName(file)!);
 
-    private async Task SendAsync(string method, int total, int? bad, Func<int, int, object> createArguments)
+    private async Task SendAsync(string method, int total, int[] bad, Func<int, int, object> createArguments)
     {
-        using var caller = new RepeatingCaller([cluster[1].Address.Gateway]);
-        var before = bad is null ? 0 : total / 4;
+        using var caller = new RepeatingCaller(cluster.Nodes.Select(node => node.Address.Gateway));
+        var before = bad.Length == 0 ? 0 : total / 4;
         await SendRangeAsync(0, before);
-        if (bad is { } number)
+        if (bad.Length > 0)
         {
-            await SendRangeAsync(number, 1);
+            await SendBatchAsync(bad);
         }
 
         await SendRangeAsync(before, total - before);
@@ -176,9 +184,3 @@ internal sealed class BacklogStage(ScenarioContext context, ScenarioDatabase dat
         }
     }
 }
-
-/// <summary>A run of a message's method or of a step that has begun.</summary>
-/// <param name="ProcessId">The process of the run.</param>
-/// <param name="Number">The number of the message or job.</param>
-/// <param name="RunNumber">The value of <c>step.Run</c>; 0 for a message.</param>
-internal sealed record BacklogRun(int ProcessId, int Number, int RunNumber);

@@ -15,7 +15,7 @@ internal static class ScenarioCatalog
             LongScenarios.All, BankScenarios.All, CartScenarios.All, PausedMachineScenarios.All, DatabaseScenarios.All,
             AlertScenarios.All, NewsScenarios.All, ReplicaScenarios.All, ReplicaMigrationScenarios.All, ApplicationScenarios.All,
             IndexScenarios.All, WorkflowScenarios.All, TableScenarios.All, BacklogScenarios.All, DueWorkflowScenarios.All,
-            TakeScenarios.All,
+            TakeScenarios.All, FloodScenarios.All, CulpritScenarios.All, HangScenarios.All, ConnectionScenarios.All,
         }
             .SelectMany(scenarios => scenarios)
             .OrderBy(scenario => int.Parse(scenario.Row.TrimEnd([.. "abcdefghijklmnopqrstuvwxyz"]), null))

@@ -44,6 +44,11 @@ internal static class BacklogServices
     /// <summary>The number of the message that always fails.</summary>
     internal const int Failing = -2;
 
+    /// <summary>
+    /// Messages and jobs with this number or a lower one end their process. Each has its own key, which is long enough to be found in a log.
+    /// </summary>
+    internal const int LastCulprit = -7_000_001;
+
     /// <summary>While this file exists, the dependency of all messages and jobs is unavailable.</summary>
     internal const string OutageFile = "outage";
 
@@ -52,6 +57,7 @@ internal static class BacklogServices
     private static readonly TimeSpan WorkTime = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan StallTime = TimeSpan.FromSeconds(3);
     private static readonly string? Folder = Environment.GetEnvironmentVariable(Variable);
+    private static readonly string? Node = Environment.GetEnvironmentVariable("MESH_NODE_NAME");
 
     private static readonly Lazy<FileStream> Runs = new(() => new(
         Path.Combine(Folder!, $"{Environment.ProcessId}.runs"), FileMode.Append, FileAccess.Write, FileShare.Read, bufferSize: 0));
@@ -69,16 +75,22 @@ internal static class BacklogServices
         }
     }
 
-    private static async Task WorkAsync(string service, int number, int run = 0)
+    /// <summary>Writes the beginning of a run to the file of this process.</summary>
+    internal static void RecordRun(string service, int number, int run = 0)
     {
+        var time = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
         lock (Runs)
         {
-            Runs.Value.Write(Encoding.UTF8.GetBytes($"{Environment.ProcessId} {service} {number} {run}\n"));
+            Runs.Value.Write(Encoding.UTF8.GetBytes($"{Environment.ProcessId} {service} {number} {run} {Node} {time}\n"));
         }
+    }
 
-        if (number == Poison)
+    private static async Task WorkAsync(string service, int number, int run = 0)
+    {
+        RecordRun(service, number, run);
+        if (number is Poison or <= LastCulprit)
         {
-            await CrashAsync(stallsFirst: service == Job);
+            await CrashAsync(stallsFirst: number == Poison && service == Job);
         }
 
         await Task.Delay(_isStalled ? Timeout.InfiniteTimeSpan : WorkTime);

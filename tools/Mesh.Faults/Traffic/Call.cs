@@ -19,6 +19,9 @@ internal sealed record Call(string Service, string Key, string Method, object Ar
     /// <summary>When its caller gives up, who then does not make the call again; null for one who waits, and does.</summary>
     internal TimeSpan? GiveUpAfter { get; init; }
 
+    /// <summary>The deadline of each attempt; null for the longest that nodes allow.</summary>
+    internal TimeSpan? Deadline { get; init; }
+
     /// <summary>Returns the query of a service. A query has no key and no method.</summary>
     internal static Call Query(string service, object query) => new(service, Key: "", Method: "", query);
 

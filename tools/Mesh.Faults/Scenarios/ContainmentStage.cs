@@ -1,0 +1,106 @@
+using System.Diagnostics;
+using System.Text.Json;
+using Mesh.Faults.Services;
+using Mesh.Faults.Traffic;
+
+namespace Mesh.Faults.Scenarios;
+
+/// <summary>Three supervised replicas with <see cref="ContainmentServices"/> and <see cref="BacklogServices"/>, and their database.</summary>
+internal sealed class ContainmentStage(ScenarioContext context, BacklogStage backlog, Supervisor supervisor)
+{
+    private const int Replicas = 3;
+    private const double FormSeconds = 120;
+
+    internal BacklogStage Backlog => backlog;
+
+    internal Cluster Cluster => backlog.Cluster;
+
+    internal Supervisor Supervisor => supervisor;
+
+    internal static async Task<ContainmentStage> StartAsync(ScenarioContext context)
+    {
+        var database = await ReplicaScenarios.StartDatabaseAsync(context);
+        context.IsReplicaMode = true;
+        var cluster = context.Prepare(Replicas, setUp: (setup, _) => (setup with
+        {
+            Variables = setup.Variables
+                .SetItem(BacklogServices.Variable, context.Folder)
+                .SetItem(ContainmentServices.Variable, database.ConnectionString)
+                .SetItem("MESH_LOG_FORMAT", "json"),
+        }).WithStore(database.ConnectionString));
+        await Cluster.StartAsync(cluster.Nodes);
+        if (await cluster.AgreeWithinAsync(FormSeconds, cluster.Nodes) is null)
+        {
+            throw new TimeoutException($"The replicas did not form a cluster: {cluster.Seen}");
+        }
+
+        return new(context, new BacklogStage(context, database, cluster), context.Supervise(cluster));
+    }
+
+    /// <summary>Creates a caller that waits for each answer, even if a busy replica is slow to report its readiness.</summary>
+    internal RepeatingCaller CreateCaller() => new(Cluster.Nodes.Select(node => node.Address.Gateway)) { IsBehindLoadBalancer = true };
+
+    /// <summary>Repeats a call until it has a result.</summary>
+    /// <exception cref="InvalidOperationException">The service has refused the call, or has not answered for three minutes.</exception>
+    internal static async Task RequireReplyAsync(RepeatingCaller caller, Call call)
+    {
+        var result = await caller.CallAsync(call);
+        if (!result.IsReplied)
+        {
+            throw new InvalidOperationException($"Failed to call {call.Path}: {result.Code ?? caller.FirstUnwanted}");
+        }
+    }
+
+    /// <summary>Waits for a condition, and returns whether it became true in time.</summary>
+    internal async Task<bool> WaitUntilAsync(double seconds, Func<Task<bool>> condition)
+    {
+        var watch = Stopwatch.StartNew();
+        while (!await condition())
+        {
+            if (watch.Elapsed.TotalSeconds > seconds)
+            {
+                return false;
+            }
+
+            await context.DelayAsync(0.5);
+        }
+
+        return true;
+    }
+
+    /// <inheritdoc cref="WaitUntilAsync(double, Func{Task{bool}})"/>
+    internal Task<bool> WaitUntilAsync(double seconds, Func<bool> condition) => WaitUntilAsync(seconds, () => Task.FromResult(condition()));
+
+    /// <summary>Counts the instances of a workflow that have completed; null while the database does not answer.</summary>
+    internal Task<long?> CountCompletedAsync(string service) => backlog.Database.AskAsync(BacklogStage.CountInstances(service, "Completed"));
+
+    internal void PromiseNoProcessEnded() => context.Promise("no process ends", supervisor.Ended.Count == 0, $"{supervisor.Ended.Count} ended");
+
+    /// <summary>Reads the log events of all replicas. Other output and a line that is still being written are left out.</summary>
+    internal IReadOnlyList<LogEvent> ReadLog() =>
+    [
+        .. Cluster.Nodes
+            .SelectMany(node => File.ReadLines(node.OutputPath))
+            .Where(line => line.StartsWith("{\"time\"", StringComparison.Ordinal))
+            .Select(ParseEvent)
+            .OfType<LogEvent>(),
+    ];
+
+    private static LogEvent? ParseEvent(string line)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<LogEvent>(line, JsonSerializerOptions.Web);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+}
+
+/// <summary>A line of a node's log in the JSON format.</summary>
+internal sealed record LogEvent(DateTimeOffset Time, string Level, int EventId, string Message)
+{
+    internal bool Mentions(string text) => Message.Contains(text, StringComparison.Ordinal);
+}

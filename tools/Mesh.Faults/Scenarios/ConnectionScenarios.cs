@@ -10,6 +10,9 @@ internal static class ConnectionScenarios
     /// <summary>Less than the time for which a job holds its connection.</summary>
     private const double MaxQuerySeconds = 3;
 
+    /// <summary>A busy machine can delay single queries. A lack of connections delays many.</summary>
+    private const int MaxSlowQueries = 2;
+
     private const double StallSeconds = 45;
     private const int QueriesPerRound = 12;
     private const string Connections = "select count(*) from pg_stat_activity where backend_type = 'client backend'";
@@ -31,9 +34,9 @@ internal static class ConnectionScenarios
         var queries = new List<QueryOutcome>();
         long completed = 0;
         long peakConnections = 0;
-        while (completed < jobs && sinceProgress.Elapsed.TotalSeconds < StallSeconds && queries.All(IsGood))
+        while (completed < jobs && sinceProgress.Elapsed.TotalSeconds < StallSeconds && AreGood(queries))
         {
-            for (var turn = 0; turn < QueriesPerRound && queries.All(query => query.Seconds <= MaxQuerySeconds); turn++)
+            for (var turn = 0; turn < QueriesPerRound && queries.Count(IsSlow) <= MaxSlowQueries; turn++)
             {
                 queries.Add(await QueryAsync(caller, turn));
                 await context.DelayAsync(0.1);
@@ -48,9 +51,12 @@ internal static class ConnectionScenarios
         }
 
         var errors = queries.Select(query => query.Error).OfType<string>().ToList();
-        context.Promise("no query of the endpoint fails", errors.Count == 0, $"{errors.Count} of {queries.Count} {errors.FirstOrDefault()}".TrimEnd());
-        context.Promise("the slowest query of the endpoint", MaxQuerySeconds, TimeSpan.FromSeconds(queries.Max(query => query.Seconds)));
-        if (queries.All(IsGood))
+        context.Promise(
+            "no query of the endpoint fails", errors.Count == 0, $"{errors.Count} of {queries.Count} {errors.FirstOrDefault()}".TrimEnd());
+        var slow = queries.Count(IsSlow);
+        context.Promise($"at most {MaxSlowQueries} queries take more than {MaxQuerySeconds} s", slow <= MaxSlowQueries, $"{slow}");
+        context.ReportFigure("slowest query", TimeSpan.FromSeconds(queries.Max(query => query.Seconds)));
+        if (AreGood(queries))
         {
             await stage.Backlog.CheckInstancesAsync(ReportServices.Job, jobs);
         }
@@ -60,13 +66,16 @@ internal static class ConnectionScenarios
         context.ReportFigure("most connections to PostgreSQL", $"{peakConnections}");
     }
 
-    private static bool IsGood(QueryOutcome query) => query is { Error: null, Seconds: <= MaxQuerySeconds };
+    private static bool IsSlow(QueryOutcome query) => query.Seconds > MaxQuerySeconds;
+
+    private static bool AreGood(List<QueryOutcome> queries) =>
+        queries.All(query => query.Error is null) && queries.Count(IsSlow) <= MaxSlowQueries;
 
     private static Call CreateQuery(int turn) => new(ReportServices.Endpoint, $"user-{turn}", "read", new { }) { Turn = turn };
 
     private static async Task<QueryOutcome> QueryAsync(RepeatingCaller caller, int turn)
     {
-        var result = await caller.CallAsync(CreateQuery(turn) with { GiveUpAfter = TimeSpan.FromSeconds(10) });
+        var result = await caller.CallAsync(CreateQuery(turn) with { GiveUpAfter = TimeSpan.FromSeconds(20) });
         return result.IsReplied ? result.Read<QueryOutcome>() : new(result.Took.TotalSeconds, caller.FirstUnwanted ?? "no answer");
     }
 }

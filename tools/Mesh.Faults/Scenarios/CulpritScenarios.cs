@@ -26,7 +26,8 @@ internal static class CulpritScenarios
     private static Scenario Create(string row, string fault, int messages, int jobs)
     {
         int[] numbers = [.. Enumerable.Range(BacklogServices.LastCulprit - messages - jobs + 1, messages + jobs)];
-        return new(row, $"three replicas: {fault}", Tier.Night, Needs.Postgres, context => RunAsync(context, numbers[..messages], numbers[messages..]));
+        return new(row, $"three replicas: {fault}", Tier.Night, Needs.Postgres, context =>
+            RunAsync(context, numbers[..messages], numbers[messages..]));
     }
 
     private static async Task RunAsync(ScenarioContext context, int[] badMessages, int[] badJobs)
@@ -47,7 +48,8 @@ internal static class CulpritScenarios
         context.Promise("the backlog drains", failure is null, failure ?? $"in {watch.Elapsed.TotalSeconds:0} s");
         var runs = ReadCulpritRuns(stage);
         var crashes = runs.GroupBy(run => run.ProcessId, (_, crash) => crash.Min(run => run.Time)).Order().ToList();
-        context.ReportFigure("crashes, in seconds after the first", string.Join(", ", crashes.Select(time => $"{(time - crashes[0]).TotalSeconds:0}")));
+        context.ReportFigure(
+            "crashes, in seconds after the first", string.Join(", ", crashes.Select(time => $"{(time - crashes[0]).TotalSeconds:0}")));
         context.ReportFigure("fewest ready replicas", $"{readiness.FewestReady}");
         if (failure is not null)
         {
@@ -63,7 +65,8 @@ internal static class CulpritScenarios
 
     /// <summary>Watches the replicas until the backlog has drained.</summary>
     /// <returns>Why the run has stopped early; null if it has not.</returns>
-    private static async Task<string?> WatchAsync(ScenarioContext context, ContainmentStage stage, ReadinessWatch readiness, Task sending, int culprits)
+    private static async Task<string?> WatchAsync(
+        ScenarioContext context, ContainmentStage stage, ReadinessWatch readiness, Task sending, int culprits)
     {
         var unfinished = $"select ({BacklogStage.WaitingMessages}) + ({BacklogStage.CountInstances(BacklogServices.Job, "Running")})";
         var sinceProgress = Stopwatch.StartNew();
@@ -132,7 +135,10 @@ internal static class CulpritScenarios
         {
             var text = await stage.Backlog.Database.ReadTextAsync($"select concat(string_agg(key, ' ')) from {rows}");
             var keys = text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(key => int.Parse(key, null)).Order().ToList();
-            context.Promise($"exactly the culprits are {outcome}", keys.SequenceEqual(expected.Order()), $"{keys.Count}: [{string.Join(", ", keys.Take(10))}]");
+            context.Promise(
+                $"exactly the culprits are {outcome}",
+                keys.SequenceEqual(expected.Order()),
+                $"{keys.Count}: [{string.Join(", ", keys.Take(10))}]");
         }
     }
 }

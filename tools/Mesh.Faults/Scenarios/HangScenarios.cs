@@ -146,7 +146,8 @@ internal static class HangScenarios
         }
 
         Task<long?> CountEffectsAsync(string service) => stage.Backlog.Database.AskAsync(
-            $"select count(*) from mesh_state, json_array_elements_text(state->'all') as number where service = '{service}' and number = '{FirstHung}'");
+            "select count(*) from mesh_state, json_array_elements_text(state->'all') as effects (number) "
+            + $"where service = '{service}' and number = '{FirstHung}'");
     }
 
     private static void PromiseForEach(ScenarioContext context, string what, string[] services, HashSet<string> kept)

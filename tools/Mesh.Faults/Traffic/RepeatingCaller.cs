@@ -75,7 +75,8 @@ internal sealed class RepeatingCaller : IDisposable
     private async Task<Answer?> TryAsync(Gateway gateway, Call call)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(gateway.Address, call.Path)) { Content = JsonContent.Create(call.Arguments) };
-        request.Headers.Add("Mesh-Deadline-Ms", (call.Deadline ?? Deadline).TotalMilliseconds.ToString(CultureInfo.InvariantCulture));
+        var deadline = call.Deadline ?? Deadline;
+        request.Headers.Add("Mesh-Deadline-Ms", deadline.TotalMilliseconds.ToString(CultureInfo.InvariantCulture));
         if (call.Id is not null)
         {
             request.Headers.Add("Mesh-Request-Id", call.Id);

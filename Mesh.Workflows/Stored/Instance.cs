@@ -65,7 +65,7 @@ internal sealed record Instance
     /// <summary>The latest signals that the method may not have handled; null for none. Releases before 1.7 drop the list.</summary>
     public ImmutableList<NotedSignal>? Unhandled { get; init; }
 
-    /// <summary>The signals that become <see cref="Unhandled"/> if the run ends without a turn. Releases before 1.7 drop the list.</summary>
+    /// <summary>The signals that become <see cref="Unhandled"/> if the run ends without a turn. Releases before 1.7 drop them.</summary>
     public ImmutableList<NotedSignal>? Unread { get; init; }
 
     /// <summary>How the waiting signals would start the next run; null if no signal would. Releases up to 1.5 drop the list.</summary>

@@ -10,6 +10,8 @@ namespace Mesh.Workflows;
 /// <param name="Code">The operation.</param>
 internal sealed record Instruction(int Offset, OpCode Code)
 {
+    private const string MicrosoftTracker = "Microsoft.CodeCoverage.Instrumentation.Static.Tracker";
+
     private static readonly FrozenDictionary<short, OpCode> Codes =
         typeof(OpCodes).GetFields().Select(member => member.GetValue(null)).OfType<OpCode>().ToFrozenDictionary(code => code.Value);
 
@@ -68,12 +70,12 @@ internal sealed record Instruction(int Offset, OpCode Code)
 
     public bool Stores(FieldInfo field) => Code == OpCodes.Stfld && Member!.HasSameMetadataDefinitionAs(field);
 
-    /// <summary>Returns how many of the last instructions a coverage tool has inserted. Microsoft's tool sets a byte at an address.</summary>
+    /// <summary>Returns how many of the last instructions a coverage tool has inserted. Microsoft's tool sets a byte.</summary>
     private static int MeasureCoverageCounter(List<Instruction> code) => code switch
     {
         [.., _, { Member.DeclaringType.Namespace: "Coverlet.Core.Instrumentation.Tracker" }] => 2,
         [.., { Code.Name: "ldc.i8" }, { Constant: 1 }, { Code.Name: "stind.i1" }] => 3,
-        [.., { Member.DeclaringType.Namespace: "Microsoft.CodeCoverage.Instrumentation.Static.Tracker" }, _, _, _, { Code.Name: "stind.i1" }] => 5,
+        [.., { Member.DeclaringType.Namespace: MicrosoftTracker }, _, _, _, { Code.Name: "stind.i1" }] => 5,
         _ => 0,
     };
 

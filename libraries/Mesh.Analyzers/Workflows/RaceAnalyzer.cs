@@ -96,8 +96,8 @@ public sealed class RaceAnalyzer : DiagnosticAnalyzer
         ? body.SemanticModel?.GetDeclaredSymbol(body.Syntax) is IMethodSymbol method
             && method.Name.EndsWith("RunAsync", StringComparison.Ordinal) && method.ContainingType.IsWorkflow()
         : body.Parent is IAnonymousFunctionOperation
-            && body.GetAncestors().OfType<IInvocationOperation>().FirstOrDefault()?.TargetMethod is { Name: "LoopAsync" or "RaceAsync" } owner
-            && owner.ContainingType.IsContext();
+            && body.GetAncestors().OfType<IInvocationOperation>().FirstOrDefault()?.TargetMethod is { } owner
+            && owner.Name is "LoopAsync" or "RaceAsync" && owner.ContainingType.IsContext();
 
     private static bool Follows(IOperation later, IOperation earlier) => later.Syntax.SpanStart >= earlier.Syntax.Span.End;
 }

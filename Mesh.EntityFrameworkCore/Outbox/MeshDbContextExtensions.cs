@@ -16,6 +16,7 @@ public static class MeshDbContextExtensions
     {
         ArgumentNullException.ThrowIfNull(options);
         ((IDbContextOptionsBuilderInfrastructure)options).AddOrUpdateExtension(new OutboxOptionsExtension());
+        TransactionOptionsExtension.AddTo(options);
         return options;
     }
 
@@ -27,8 +28,8 @@ public static class MeshDbContextExtensions
     /// <summary>Returns an object that adds messages and events to the context. The next <c>SaveChanges</c> stores them.</summary>
     /// <remarks>
     /// The context tracks each message like an added row. A message stays in the context if <c>SaveChanges</c> fails, and is discarded if
-    /// you clear the change tracker, dispose of the context, or roll back the transaction in which you have sent it. Mesh delivers the
-    /// message after its transaction has been committed. In a key's method, that is the key's commit.
+    /// you clear the change tracker, dispose of the context, or roll back the transaction or savepoint in which you have sent it. Mesh
+    /// delivers the message after its transaction has been committed. In a key's method, that is the key's commit.
     /// </remarks>
     /// <param name="context">A context whose options call <see cref="UseMeshOutbox(DbContextOptionsBuilder)"/>.</param>
     /// <exception cref="InvalidOperationException">
@@ -39,7 +40,7 @@ public static class MeshDbContextExtensions
     {
         ArgumentNullException.ThrowIfNull(context);
         var failed = $"Cannot send messages from {context.GetType().Name}";
-        var interceptor = context.GetInfrastructure().GetService<OutboxInterceptor>() ?? throw new InvalidOperationException(
+        var interceptor = OutboxInterceptor.Find(context) ?? throw new InvalidOperationException(
             $"{failed}, because its options lack the outbox. Call UseMeshOutbox() after UseNpgsql(…).");
         if (!ContextServices.IsNpgsql(context))
         {

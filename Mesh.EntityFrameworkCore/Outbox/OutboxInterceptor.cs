@@ -11,6 +11,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
 namespace Mesh.EntityFrameworkCore.Outbox;
@@ -21,6 +22,7 @@ internal sealed class OutboxInterceptor
     : DbCommandInterceptor, ISaveChangesInterceptor, IDbTransactionInterceptor, IResettableService, IDisposable
 {
     private readonly TrackedMessages _tracked = new();
+    private Guid _committedId; // interceptors run while a committed transaction is still the current one
     private (Guid TransactionId, List<OutgoingMessage> Messages)? _uncommitted;
     private MeshOutbox _outbox = null!; // set before the first message is tracked
     private OutboxAddress? _address; // set by the first save that has a message
@@ -28,13 +30,30 @@ internal sealed class OutboxInterceptor
     private bool _isInKey; // Mesh saves such a context, unless its method has failed
     private bool _hasCheckedKeys; // since the last save
 
+    public static OutboxInterceptor? Find(DbContext context) => context.GetInfrastructure().GetService<OutboxInterceptor>();
+
+    /// <summary>Tells <c>SendAsync</c> in the caller's flow about the transaction that a task begins, if it begins one.</summary>
+    public static Task<T> Watch<T>(DbContext context, Task<T> task)
+    {
+        if (task is Task<IDbContextTransaction> begun && Find(context) is { } outbox)
+        {
+            var connection = context.GetService<IRelationalConnection>();
+            OpenTransactions.Add(() => begun.IsCompletedSuccessfully && connection.CurrentTransaction == begun.Result
+                && outbox._committedId != begun.Result.TransactionId);
+        }
+
+        return task;
+    }
+
+    /// <inheritdoc cref="TrackedMessages.Mark"/>
+    public Func<bool> Mark(DbContext context) => _tracked.Mark(context);
+
     public IOutgoingMessages CreateRecorder(DbContext context, MeshOutbox outbox)
     {
         var sender = GetSender(context);
         outbox.ThrowIfUnsupported();
         _outbox = outbox;
-        _isInKey = MeshExecutionStrategy.Find(context)?.Session is not null;
-        _tracked.OnDiscarded ??= message => _outbox.Messages.GetLog(message).MessageRolledBack(GetMethod(message), message.To.Service);
+        _tracked.Outbox = outbox;
         if (context.Model.FindEntityType(OutboxModel.EntityName) is null)
         {
             throw new InvalidOperationException(
@@ -79,7 +98,7 @@ internal sealed class OutboxInterceptor
     public int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
         (_isSaveUnfinished, _hasCheckedKeys) = (false, false);
-        if (_tracked.TakeSaved(hasWritten: result > 0) is { Count: > 0 } saved)
+        if (_tracked.TakeSaved(eventData.Context!, hasWritten: result > 0) is { Count: > 0 } saved)
         {
             NotifyAfterCommit(eventData.Context!, saved);
         }
@@ -126,7 +145,7 @@ internal sealed class OutboxInterceptor
         }
 
         _tracked.FollowTransaction(context);
-        if (_tracked.Unseen.Exists(IsPending))
+        if (_tracked.Unseen.Exists(message => message.IsPending))
         {
             throw new InvalidOperationException(
                 $"Cannot commit the transaction of {context.GetType().Name}, because the context has unsaved messages. The transaction "
@@ -144,6 +163,7 @@ internal sealed class OutboxInterceptor
 
     public void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData)
     {
+        _committedId = eventData.TransactionId;
         _tracked.OnCommitted(eventData.TransactionId);
         if (_uncommitted is var (transactionId, messages) && transactionId == eventData.TransactionId)
         {
@@ -199,15 +219,13 @@ internal sealed class OutboxInterceptor
 
     private static string GetMethod(OutgoingMessage message) => StoredCall.GetMethod(message.Method);
 
-    private static bool IsPending(TrackedMessage message) => message.Row.State == EntityState.Added;
-
     private void Add(DbContext context, DbContextId lease, PendingMessage pending)
     {
         ObjectDisposedException.ThrowIf(context.ContextId != lease, context); // a pooled context may serve another request by now
         _ = GetSender(context);
+        _isInKey = MeshExecutionStrategy.Find(context)?.Session is { Transactions.HasEnded: false };
         pending = _outbox.AddId(pending);
         var row = OutboxModel.CreateRow(pending.Message);
-        _tracked.FollowTransaction(context);
         _tracked.Add(context, row, pending);
         WarnOfMistakes(context, row, pending.Message);
     }
@@ -215,7 +233,7 @@ internal sealed class OutboxInterceptor
     /// <summary>Only warns, because a correct application can do each of these things on purpose.</summary>
     private void WarnOfMistakes(DbContext context, Dictionary<string, object> row, OutgoingMessage message)
     {
-        if (_isSaveUnfinished && _tracked.All.SkipLast(1).Any(IsPending))
+        if (_isSaveUnfinished && _tracked.All.SkipLast(1).Any(earlier => earlier.IsPending))
         {
             _outbox.Messages.GetLog(message).SentAfterFailedSave(GetMethod(message), message.To.Service);
         }

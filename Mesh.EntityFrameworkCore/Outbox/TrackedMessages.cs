@@ -1,52 +1,44 @@
 using System.Transactions;
+using Mesh.Capabilities;
 using Mesh.EntityFrameworkCore.Tables;
 using Mesh.MailDelivery;
+using Mesh.Persistence;
 using Mesh.Storage;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
+using Microsoft.Extensions.Logging;
 
 namespace Mesh.EntityFrameworkCore.Outbox;
 
 /// <summary>A message that a context tracks as a row.</summary>
-/// <param name="Rows">The context's set of such rows.</param>
-/// <param name="Values">The row.</param>
-/// <param name="Pending">The message.</param>
-/// <param name="SentIn">The transaction that was open at the send; null for none.</param>
-internal sealed record TrackedMessage(
-    DbSet<Dictionary<string, object>> Rows, Dictionary<string, object> Values, PendingMessage Pending, ObservedTransaction? SentIn)
+internal sealed class TrackedMessage(DbSet<Dictionary<string, object>> rows, Dictionary<string, object> values, PendingMessage pending)
 {
     /// <summary>Looked up each time, because an entry keeps its state after <see cref="ChangeTracker.Clear"/>.</summary>
-    public EntityEntry Row => Rows.Entry(Values);
+    public EntityEntry Row => rows.Entry(values);
 
-    public OutgoingMessage Message => Pending.Message;
+    public PendingMessage Pending => pending;
+
+    public OutgoingMessage Message => pending.Message;
+
+    public bool IsPending => Row.State == EntityState.Added;
+
+    /// <summary>The transaction that was open at the send; null for none, and in a key's method.</summary>
+    public ObservedTransaction? SentIn { get; init; }
 
     /// <summary>Whether a save has tried to store the message.</summary>
     public bool WasSeen { get; set; }
+
+    /// <summary>Whether a save has written the message, and the context has accepted that.</summary>
+    public bool WasSaved { get; set; }
+
+    /// <summary>Whether the message was rolled back, so that only a repeated save can store it.</summary>
+    public bool IsRolledBack { get; set; }
+
+    public bool IsSameSend(TrackedMessage other) => pending.Call.Context?.Identity == other.Pending.Call.Context?.Identity
+        && pending.Call.Arguments.AsSpan().SequenceEqual(other.Pending.Call.Arguments);
 }
 
-/// <summary>What the outbox knows about a transaction of the application.</summary>
-/// <param name="identity">EF Core's ID of the transaction, or the transaction of a <see cref="TransactionScope"/>.</param>
-internal sealed class ObservedTransaction(object identity)
-{
-    public object Identity => identity;
-
-    public bool IsCommitted { get; set; }
-
-    /// <summary>Known only for a <see cref="TransactionScope"/>. EF Core does not report the disposal of a transaction.</summary>
-    public bool HasEnded { get; set; }
-
-    /// <summary>Whether the context has accepted changes in the transaction. A later save would not store those again.</summary>
-    public bool HasAcceptedChanges { get; set; }
-
-    /// <summary>The application's changes in the latest save that had messages.</summary>
-    public List<EntityEntry> Changes { get; set; } = [];
-
-    /// <summary>Whether the next save stores the same changes that this transaction has tried to store.</summary>
-    public bool CanBeRepeated() => !HasAcceptedChanges && Changes.Count > 0
-        && Changes.TrueForAll(entry => entry.State is not (EntityState.Unchanged or EntityState.Detached));
-}
-
-/// <summary>The unsaved messages of one context. A message ends with the transaction in which it was sent.</summary>
+/// <summary>The unsaved messages of one context. A message ends with the transaction or savepoint in which it was sent.</summary>
 /// <remarks>
 /// There is one exception: a repeated save keeps its messages. An override of <c>SaveChanges</c> takes each domain event only once, so an
 /// execution strategy would otherwise store the rows without their events.
@@ -55,77 +47,84 @@ internal sealed class TrackedMessages
 {
     private readonly List<TrackedMessage> _messages = [];
     private ObservedTransaction? _latest;
-    private List<TrackedMessage> _repeatable = [];
-    private bool _hasSaveBegun; // in the current transaction
+    private SaveAttempt? _attempt; // the latest save whose messages can be rolled back
+    private List<TrackedMessage> _repeated = []; // the rolled-back messages in the running save
+    private bool _hasFurtherChanges; // whether the running save has more changes than the save that it repeats
+    private bool _hasSavepoint;
+    private int _acceptedSaves;
 
     public IReadOnlyList<TrackedMessage> All => _messages;
 
     /// <summary>The messages that no save has seen. They are at the end of the list.</summary>
     public List<TrackedMessage> Unseen => _messages[(_messages.FindLastIndex(message => message.WasSeen) + 1)..];
 
-    /// <summary>Called for each message that is discarded because of a rollback.</summary>
-    public Action<OutgoingMessage>? OnDiscarded { get; set; }
+    /// <summary>Has the log. Set before the first message is added.</summary>
+    public MeshOutbox Outbox { get; set; } = null!;
 
     public void Add(DbContext context, Dictionary<string, object> row, PendingMessage pending)
     {
+        FollowTransaction(context);
+        if (_latest is { HasUnsavedMessages: null } transaction)
+        {
+            transaction.Enlist(() => Unseen.Exists(message => message.SentIn == transaction && message.IsPending));
+        }
+
         var rows = context.Set<Dictionary<string, object>>(OutboxModel.EntityName);
         rows.Add(row);
-        _messages.Add(new(rows, row, pending, _latest));
-        if (_hasSaveBegun) // an interceptor sends after the outbox has seen the start of the save
+        _messages.Add(new(rows, row, pending) { SentIn = _latest });
+        RemoveReplaced([_messages[^1]]); // an interceptor sends after the outbox has seen the start of the save
+    }
+
+    /// <summary>Returns the function for a rollback to a new savepoint. It returns whether earlier messages were lost.</summary>
+    public Func<bool> Mark(DbContext context)
+    {
+        FollowTransaction(context);
+        _hasSavepoint = true;
+        var (earlier, acceptedSaves) = (_messages.ToArray(), _acceptedSaves);
+        var unsaved = _messages.FindAll(message => message is { IsRolledBack: false, IsPending: true });
+        return () =>
         {
-            RemoveReplaced(context, [_messages[^1]]);
-        }
+            RollBack(_messages.Except(earlier), _ => _acceptedSaves != acceptedSaves);
+            var lost = unsaved.FindAll(message => message.WasSaved || message.Row.State == EntityState.Unchanged);
+            lost.ForEach(message => Log(message, TableLog.EarlierMessageRolledBack));
+            return lost.Count > 0;
+        };
     }
 
     /// <summary>Decides which messages a save includes.</summary>
     public void BeginSave(DbContext context)
     {
-        RemoveDiscarded();
-        RemoveReplaced(context, Unseen);
+        RollBackEnded();
+        _repeated = _messages.FindAll(message => message is { IsRolledBack: true, IsPending: true });
+        if (_repeated.Count > 0)
+        {
+            var changes = EntitySnapshot.GetChanges(context);
+            _hasFurtherChanges = changes.Count > _attempt!.Count;
+            if (!_attempt.IsRepeatedBy(changes))
+            {
+                var savesItsRows = changes.Exists(_attempt.Includes);
+                _repeated.ForEach(message => Discard(message, savesItsRows ? TableLog.SaveNotRepeated : SendLog.MessageRolledBack));
+                _repeated.Clear();
+            }
+
+            RemoveReplaced(Unseen);
+        }
+
         MarkSeen(context, hasDetectedChanges: false);
-        _hasSaveBegun = true;
     }
 
     /// <summary>Notices the end of a transaction and the start of the next. Call this before a send, a save and a commit.</summary>
     public void FollowTransaction(DbContext context)
     {
-        var identity = FindTransaction(context);
-        if (Equals(identity, _latest?.Identity))
+        // A key's own transaction does not count, because the context ends together with it.
+        var identity = MeshExecutionStrategy.Find(context)?.Session is null
+            ? (object?)ContextServices.FindTransaction(context)?.TransactionId ?? ContextServices.FindAmbientTransaction(context)
+            : null;
+        if (!Equals(identity, _latest?.Identity))
         {
-            return;
+            _latest = identity is null ? null : new(identity);
+            RollBackEnded();
         }
-
-        _hasSaveBegun = false;
-        var observed = _latest = identity is null ? null : new(identity);
-        (identity as Transaction)?.TransactionCompleted += (_, completed) =>
-        {
-            observed!.IsCommitted = completed.Transaction?.TransactionInformation.Status == TransactionStatus.Committed;
-            observed.HasEnded = true;
-        };
-        RemoveDiscarded();
-    }
-
-    /// <summary>Removes the messages of transactions that were rolled back, and the rows that the application has detached.</summary>
-    private void RemoveDiscarded()
-    {
-        _repeatable = [];
-        foreach (var transaction in _messages.Where(WasRolledBack).GroupBy(message => message.SentIn!))
-        {
-            var canBeRepeated = transaction.Key.CanBeRepeated();
-            foreach (var message in transaction)
-            {
-                if (canBeRepeated && message.WasSeen)
-                {
-                    _repeatable.Add(message);
-                    continue;
-                }
-
-                message.Row.State = EntityState.Detached;
-                OnDiscarded?.Invoke(message.Message);
-            }
-        }
-
-        _messages.RemoveAll(message => message.Row.State == EntityState.Detached);
     }
 
     /// <summary>Notes that a save includes all messages.</summary>
@@ -134,7 +133,7 @@ internal sealed class TrackedMessages
     public void MarkSeen(DbContext context, bool hasDetectedChanges)
     {
         _messages.ForEach(message => message.WasSeen = true);
-        if (_latest is not { HasAcceptedChanges: false } transaction)
+        if (!_messages.Exists(message => _hasSavepoint || message.SentIn is not null))
         {
             return;
         }
@@ -144,7 +143,7 @@ internal sealed class TrackedMessages
         tracker.AutoDetectChangesEnabled = detectsChanges && !hasDetectedChanges;
         try
         {
-            transaction.Changes = [.. GetChanges(context)];
+            _attempt = new(EntitySnapshot.GetChanges(context));
         }
         finally
         {
@@ -153,68 +152,103 @@ internal sealed class TrackedMessages
     }
 
     /// <summary>Returns the messages of a successful save, and stops tracking those whose changes the context has accepted.</summary>
-    public List<OutgoingMessage> TakeSaved(bool hasWritten)
+    public List<OutgoingMessage> TakeSaved(DbContext context, bool hasWritten)
     {
         var saved = _messages.ConvertAll(message => message.Message);
-        _messages.RemoveAll(TryDetach);
-        _repeatable.Clear();
-        _latest?.HasAcceptedChanges |= hasWritten && _messages.Count == 0;
+        _repeated.Clear();
+
+        // After SaveChanges(acceptAllChangesOnSuccess: false), a row stays tracked, and a retry saves it again.
+        foreach (var message in _messages.Where(message => !message.IsPending))
+        {
+            (message.WasSaved, message.Row.State) = (true, EntityState.Detached);
+        }
+
+        _messages.RemoveAll(message => message.WasSaved);
+        if (hasWritten && _messages.Count == 0)
+        {
+            _acceptedSaves++;
+            _latest?.HasAcceptedChanges = true;
+        }
+        else if (_messages is [.., { WasSeen: true }])
+        {
+            MarkSeen(context, hasDetectedChanges: true); // the save has generated values
+        }
+
         return saved;
     }
 
     public void OnCommitted(Guid transactionId) => _latest?.IsCommitted |= transactionId.Equals(_latest.Identity);
 
+    /// <summary>Called when the context is disposed of, which can be before the end of its <see cref="TransactionScope"/>.</summary>
     public void Clear()
     {
+        _latest?.HasUnsavedMessages = static () => false; // a pooled context will serve another request
+        Unseen.ForEach(message => message.SentIn?.HasUnsavedMessages = static () => true);
         _messages.Clear();
-        _repeatable.Clear();
-        _latest = null;
+        _repeated.Clear();
+        (_latest, _attempt, _hasSavepoint) = (null, null, false);
     }
 
-    /// <summary>After <c>SaveChanges(acceptAllChangesOnSuccess: false)</c>, a row stays tracked, and a retry saves it again.</summary>
-    private static bool TryDetach(TrackedMessage message)
+    private void RollBackEnded() => RollBack(
+        _messages.Where(message => message.SentIn is { IsCommitted: false } sentIn
+            && (sentIn.Identity is Transaction ? sentIn.HasEnded : sentIn != _latest)),
+        message => message.SentIn!.HasAcceptedChanges);
+
+    /// <summary>Discards the messages that no save can repeat. Also forgets the rows that the application has detached.</summary>
+    private void RollBack(IEnumerable<TrackedMessage> messages, Predicate<TrackedMessage> hasLostAcceptedChanges)
     {
-        var row = message.Row;
-        if (row.State == EntityState.Added)
+        _repeated.Clear();
+        foreach (var message in messages.Where(message => message.IsPending).ToList())
+        {
+            message.IsRolledBack = true;
+            if (!message.WasSeen || hasLostAcceptedChanges(message))
+            {
+                Discard(message, SendLog.MessageRolledBack);
+            }
+        }
+
+        _messages.RemoveAll(message => message.Row.State == EntityState.Detached);
+    }
+
+    /// <summary>A repeated save must not store a message twice. With further changes, each send can belong to a row of its own.</summary>
+    private void RemoveReplaced(List<TrackedMessage> sent)
+    {
+        if (_repeated.Count > 0)
+        {
+            sent.RemoveAll(message => TryReplace(message, mustBeSame: true));
+            sent.ForEach(message => TryReplace(message, mustBeSame: false));
+        }
+    }
+
+    private bool TryReplace(TrackedMessage message, bool mustBeSame)
+    {
+        var earlier = _repeated.Find(one => one.Message.To == message.Message.To && one.Message.Method == message.Message.Method
+            && (!mustBeSame || one.IsSameSend(message)));
+        if (earlier is null)
         {
             return false;
         }
 
-        row.State = EntityState.Detached;
+        _repeated.Remove(earlier);
+        if (_hasFurtherChanges)
+        {
+            Log(message, SendLog.SentAfterFailedSave);
+        }
+        else
+        {
+            Discard(earlier, mustBeSame ? SendLog.MessageRolledBack : TableLog.SaveNotRepeated);
+        }
+
         return true;
     }
 
-    /// <summary>A key's own transaction does not count, because the context ends together with it.</summary>
-    private static object? FindTransaction(DbContext context)
+    private void Discard(TrackedMessage message, Action<ILogger, string, string> log)
     {
-        if (MeshExecutionStrategy.Find(context)?.Session is { } session)
-        {
-            return session.Transactions.Current?.TransactionId;
-        }
-
-        return (object?)ContextServices.FindTransaction(context)?.TransactionId ?? ContextServices.FindAmbientTransaction(context);
+        message.Row.State = EntityState.Detached;
+        _messages.Remove(message);
+        Log(message, log);
     }
 
-    private static IEnumerable<EntityEntry> GetChanges(DbContext context) => context.ChangeTracker.Entries()
-        .Where(entry => entry.State != EntityState.Unchanged && entry.Metadata.Name != OutboxModel.EntityName);
-
-    /// <summary>A retry that sends again replaces its earlier message. Code that has changed further entities is no retry.</summary>
-    private void RemoveReplaced(DbContext context, List<TrackedMessage> sent)
-    {
-        var changeCount = _repeatable.Count == 0 ? 0 : GetChanges(context).Count();
-        foreach (var message in sent.Select(tracked => tracked.Message))
-        {
-            var earlier = _repeatable.Find(
-                one => one.Message.To == message.To && one.Message.Method == message.Method && one.SentIn!.Changes.Count == changeCount);
-            if (earlier is not null)
-            {
-                earlier.Row.State = EntityState.Detached;
-                _repeatable.Remove(earlier);
-                OnDiscarded?.Invoke(earlier.Message);
-            }
-        }
-    }
-
-    private bool WasRolledBack(TrackedMessage message) => message is { SentIn: { IsCommitted: false } sentIn, Row.State: EntityState.Added }
-        && (sentIn.Identity is Transaction ? sentIn.HasEnded : sentIn != _latest);
+    private void Log(TrackedMessage tracked, Action<ILogger, string, string> log) =>
+        log(Outbox.Messages.GetLog(tracked.Message), StoredCall.GetMethod(tracked.Message.Method), tracked.Message.To.Service);
 }

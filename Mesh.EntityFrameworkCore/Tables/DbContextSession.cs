@@ -163,6 +163,14 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         }
 
         await Transactions.CloseAsync().ConfigureAwait(false);
+        if (Transactions.RolledBack.HasLostEarlierChanges)
+        {
+            throw Part.Refuse(
+                "Cannot store the method's changes, because a rollback has undone rows or messages from before its transaction or "
+                + "savepoint. To keep those, call SaveChanges before BeginTransaction or CreateSavepoint. To discard them, move them "
+                + "into the transaction.");
+        }
+
         if (!Transactions.RolledBack.TryDiscard())
         {
             throw Part.Refuse(
@@ -182,7 +190,8 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         var mustSave = hasChanges || (Part.CanWrite && context.ChangeTracker.Entries().Any());
         for (var saves = 0; mustSave; saves++)
         {
-            if (_unacceptedInsert is { State: EntityState.Added })
+            if (_unacceptedInsert is { State: EntityState.Added, Entity: var inserted }
+                && context.ChangeTracker.Entries().Any(entry => entry.Entity == inserted))
             {
                 throw Part.Refuse(
                     "Cannot save the context of IMeshDb, because it would insert the same rows again. Call "

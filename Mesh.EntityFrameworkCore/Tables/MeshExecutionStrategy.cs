@@ -1,3 +1,4 @@
+using Mesh.EntityFrameworkCore.Outbox;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -33,7 +34,7 @@ internal sealed class MeshExecutionStrategy(IExecutionStrategyFactory factory, I
         Func<DbContext, TState, CancellationToken, Task<TResult>> operation,
         Func<DbContext, TState, CancellationToken, Task<ExecutionResult<TResult>>>? verifySucceeded,
         CancellationToken cancellationToken = default) => Session is null
-        ? _configured.ExecuteAsync(state, operation, verifySucceeded, cancellationToken)
+        ? OutboxInterceptor.Watch(current.Context, _configured.ExecuteAsync(state, operation, verifySucceeded, cancellationToken))
         : RunAsync(Session, state, operation, cancellationToken);
 
     // EF Core passes the DatabaseFacade as the state only where the application opens the connection, or begins a transaction.

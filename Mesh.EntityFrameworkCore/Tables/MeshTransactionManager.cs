@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Transactions;
+using Mesh.EntityFrameworkCore.Outbox;
 using Microsoft.EntityFrameworkCore.Storage;
 using IsolationLevel = System.Data.IsolationLevel;
 
@@ -21,7 +22,7 @@ internal sealed class MeshTransactionManager(IRelationalConnection connection, M
 
     public IDbContextTransaction BeginTransaction(IsolationLevel isolationLevel) =>
         OfMethod?.BeginAsync(isolationLevel, isAsync: false, CancellationToken.None).GetAwaiter().GetResult()
-        ?? connection.BeginTransaction(isolationLevel);
+        ?? OutboxInterceptor.Watch(connection.Context, Task.FromResult(connection.BeginTransaction(isolationLevel))).Result;
 
     public Task<IDbContextTransaction> BeginTransactionAsync(CancellationToken cancellationToken = default) =>
         BeginTransactionAsync(IsolationLevel.Unspecified, cancellationToken);
@@ -29,7 +30,7 @@ internal sealed class MeshTransactionManager(IRelationalConnection connection, M
     public Task<IDbContextTransaction> BeginTransactionAsync(
         IsolationLevel isolationLevel, CancellationToken cancellationToken = default) =>
         OfMethod?.BeginAsync(isolationLevel, isAsync: true, cancellationToken)
-        ?? connection.BeginTransactionAsync(isolationLevel, cancellationToken);
+        ?? OutboxInterceptor.Watch(connection.Context, connection.BeginTransactionAsync(isolationLevel, cancellationToken));
 
     public void CommitTransaction()
     {

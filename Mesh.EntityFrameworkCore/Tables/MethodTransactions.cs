@@ -16,7 +16,6 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
     private readonly List<TransactionEvents> _undecided = [];
     private TransactionEvents? _implicit;
     private IDbContextTransaction? _readOnly;
-    private KeyTransaction? _ofKey;
     private bool _hasBegunSavepoint;
 
     /// <summary>The application's open transaction; null if there is none.</summary>
@@ -24,23 +23,29 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
 
     public RolledBackChanges RolledBack { get; } = new(context);
 
+    /// <summary>Whether the key's transaction has ended, so that Mesh saves the context no more.</summary>
+    public bool HasEnded { get; private set; }
+
     private IRelationalConnection Connection => context.GetService<IRelationalConnection>();
 
+    private MeshTransaction KeyTransaction => Connection.CurrentTransaction as MeshTransaction ?? throw part.Refuse(
+        "Cannot use savepoints in a key's method, because the context replaces IRelationalTransactionFactory. Remove that replacement.");
+
     /// <summary>Code that begins its own transactions sees only those. Other code sees the key's transaction after a write.</summary>
-    public IDbContextTransaction? GetVisible()
+    public IDbContextTransaction? GetVisible() => _hasBegunSavepoint ? Current
+        : Connection.CurrentTransaction is null || !part.CanWrite ? Connection.CurrentTransaction
+        : KeyTransaction;
+
+    /// <summary>Returns the action for a rollback to a new savepoint. Its argument tells whether earlier messages were lost.</summary>
+    public Action<bool>? Mark(bool isTransaction)
     {
-        if (_hasBegunSavepoint)
+        if (!part.CanWrite)
         {
-            return Current;
+            return null;
         }
 
-        var transaction = Connection.CurrentTransaction;
-        if (transaction is null || !part.CanWrite)
-        {
-            return transaction;
-        }
-
-        return _ofKey ??= new(transaction, part);
+        var undoCall = part.MarkCall();
+        return RolledBack.Mark(isTransaction) + (_ => undoCall());
     }
 
     public async Task<IDbContextTransaction> BeginAsync(IsolationLevel isolationLevel, bool isAsync, CancellationToken cancellationToken)
@@ -69,9 +74,8 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
         // This precedes the savepoint, so that an interceptor's SET LOCAL also applies to writes that follow a rollback.
         await events.OnStartedAsync(cancellationToken).ConfigureAwait(false);
         await transaction.SaveAsync(SavepointTransaction.Name, cancellationToken).ConfigureAwait(false);
-        var discardSends = part.MarkSends();
-        RolledBack.OnBegun();
-        return Current = new(new KeyTransaction(Connection.CurrentTransaction!, part), events, part, OnEnded);
+        KeyTransaction.OnCreated(SavepointTransaction.Name);
+        return Current = new(KeyTransaction, events, part, OnEnded);
 
         void OnEnded(bool isCommitted)
         {
@@ -79,11 +83,7 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
             if (isCommitted)
             {
                 _undecided.Add(events);
-                return;
             }
-
-            discardSends();
-            RolledBack.OnRolledBack();
         }
     }
 
@@ -111,7 +111,7 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
     public async ValueTask OnEndedAsync(CommitOutcome? outcome)
     {
         Current?.Abandon();
-        Current = null;
+        (Current, HasEnded) = (null, true);
         if (_undecided.Count > 0 && RunningCall.CurrentChain is { } chain)
         {
             RunningCall.Inherit(chain); // the commit is over, so an interceptor can send as it does in an endpoint

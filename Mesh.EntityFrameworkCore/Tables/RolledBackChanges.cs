@@ -1,6 +1,5 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
-using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Mesh.EntityFrameworkCore.Tables;
 
@@ -11,25 +10,45 @@ namespace Mesh.EntityFrameworkCore.Tables;
 /// </remarks>
 internal sealed class RolledBackChanges(DbContext context)
 {
-    /// <summary>The entity of the outbox, which discards its own rows.</summary>
-    public const string MessageEntity = "MeshOutboxMessage";
+    private readonly Dictionary<object, EntitySnapshot> _rolledBack = new(ReferenceEqualityComparer.Instance);
+    private HashSet<object> _changedEarlier = []; // unsaved when the savepoint of the latest rollback was created
+    private HashSet<object>? _saved; // tracked after the latest save; null before the first savepoint
+    private HashSet<object>? _savedWithLoss; // the same, if a rollback has undone changes from before its savepoint
+    private bool _hasRolledBackTransaction; // a rollback to a named savepoint covers only the changed entities
 
-    private readonly Dictionary<object, Snapshot> _rolledBack = new(ReferenceEqualityComparer.Instance);
-    private readonly HashSet<object> _changedEarlier = new(ReferenceEqualityComparer.Instance); // unsaved when a transaction began
+    /// <summary>Whether a rollback has undone changes from before its savepoint, and the method has not cleared the tracker.</summary>
+    public bool HasLostEarlierChanges =>
+        _savedWithLoss is { } saved && (saved.Count == 0 || GetEntries().Any(entry => saved.Contains(entry.Entity)));
 
-    public void OnBegun()
+    /// <inheritdoc cref="MethodTransactions.Mark"/>
+    public Action<bool> Mark(bool isTransaction)
     {
-        _changedEarlier.UnionWith([.. GetEntries().Where(HasOtherChange).Select(entry => entry.Entity)]);
         context.ChangeTracker.Tracked -= OnTracked;
         context.ChangeTracker.Tracked += OnTracked; // EF Core removes the handler when a context returns to its pool
-    }
-
-    public void OnRolledBack()
-    {
-        foreach (var entry in GetEntries())
+        var changes = EntitySnapshot.GetChanges(context);
+        var unsaved = EntitySnapshot.TakeAll(isTransaction ? [] : changes);
+        var earlier = changes.FindAll(entry => _changedEarlier.Contains(entry.Entity) || HasOtherChange(entry));
+        var (savedBefore, hadLoss) = (_saved ??= [], _savedWithLoss is not null);
+        return hasLostMessages =>
         {
-            _rolledBack[entry.Entity] = new(entry);
-        }
+            var hasSaved = _saved != savedBefore;
+            if (hasLostMessages || (hasSaved && earlier.Exists(WasSaved)))
+            {
+                _savedWithLoss = hadLoss && _savedWithLoss is { Count: 0 } ? _savedWithLoss : _saved;
+            }
+            else if (!hadLoss)
+            {
+                _savedWithLoss = null; // this rollback covers what an inner rollback has lost
+            }
+
+            _changedEarlier = ToSet(hasSaved ? [] : earlier);
+            _hasRolledBackTransaction |= isTransaction;
+            var covered = isTransaction ? GetEntries() : EntitySnapshot.GetChanges(context);
+            foreach (var entry in covered.Where(entry => !EntitySnapshot.Matches(unsaved, entry)))
+            {
+                _rolledBack[entry.Entity] = new(entry);
+            }
+        };
     }
 
     /// <summary>Called after a save, which has stored the changes.</summary>
@@ -37,13 +56,15 @@ internal sealed class RolledBackChanges(DbContext context)
     {
         _rolledBack.Clear();
         _changedEarlier.Clear();
+        _hasRolledBackTransaction = false;
+        _saved = _saved is null ? null : ToSet(GetEntries());
     }
 
     /// <summary>Detaches the entities. Returns false if the context also has changes from before or after the transaction.</summary>
     public bool TryDiscard()
     {
         var entries = _rolledBack.Count == 0 ? [] : GetEntries().ToList();
-        if (!entries.Exists(entry => _rolledBack.ContainsKey(entry.Entity)))
+        if (!entries.Exists(entry => _rolledBack.ContainsKey(entry.Entity) && (_hasRolledBackTransaction || IsChanged(entry))))
         {
             return true;
         }
@@ -60,33 +81,24 @@ internal sealed class RolledBackChanges(DbContext context)
         return GetEntries().All(entry => entry.State == EntityState.Unchanged && !_rolledBack.ContainsKey(entry.Entity));
     }
 
+    private static HashSet<object> ToSet(IEnumerable<EntityEntry> entries) =>
+        new(entries.Select(entry => entry.Entity), ReferenceEqualityComparer.Instance);
+
+    private static bool IsChanged(EntityEntry entry) => entry.State != EntityState.Unchanged;
+
     /// <summary>An entity that the application has detached and attached again no longer belongs to an earlier transaction.</summary>
     private void OnTracked(object? sender, EntityTrackedEventArgs tracked)
     {
         _rolledBack.Remove(tracked.Entry.Entity);
         _changedEarlier.Remove(tracked.Entry.Entity);
+        _savedWithLoss = _savedWithLoss?.Contains(tracked.Entry.Entity) == true ? null : _savedWithLoss;
     }
 
-    private bool HasOtherChange(EntityEntry entry) =>
-        entry.State != EntityState.Unchanged && (!_rolledBack.TryGetValue(entry.Entity, out var snapshot) || !snapshot.Matches(entry));
+    /// <summary>An entry keeps its state after <see cref="ChangeTracker.Clear"/>, so a cleared change does not count.</summary>
+    private bool WasSaved(EntityEntry entry) =>
+        entry.State is EntityState.Unchanged or EntityState.Detached || _saved!.Contains(entry.Entity);
 
-    private IEnumerable<EntityEntry> GetEntries() => context.ChangeTracker.Entries().Where(entry => entry.Metadata.Name != MessageEntity);
+    private bool HasOtherChange(EntityEntry entry) => IsChanged(entry) && !EntitySnapshot.Matches(_rolledBack, entry);
 
-    /// <summary>An entity's state and values. <see cref="PropertyValues.Clone"/> would share a mutable value, such as a list.</summary>
-    private sealed class Snapshot
-    {
-        private readonly EntityState _state;
-        private readonly Dictionary<IProperty, object?> _values;
-
-        public Snapshot(EntityEntry entry)
-        {
-            var values = entry.CurrentValues;
-            _state = entry.State;
-            _values = values.Properties.ToDictionary(
-                property => property, property => property.GetValueComparer().Snapshot(values[property]));
-        }
-
-        public bool Matches(EntityEntry entry) =>
-            entry.State == _state && _values.All(pair => pair.Key.GetValueComparer().Equals(entry.CurrentValues[pair.Key], pair.Value));
-    }
+    private IEnumerable<EntityEntry> GetEntries() => EntitySnapshot.GetEntries(context);
 }

@@ -6,11 +6,11 @@ using Microsoft.EntityFrameworkCore.Storage;
 namespace Mesh.EntityFrameworkCore.Tables;
 
 /// <summary>What <c>BeginTransaction</c> returns in a key's method: a savepoint in the key's transaction.</summary>
-/// <param name="outer">The key's transaction, which tracks the savepoints inside this savepoint.</param>
+/// <param name="outer">The key's transaction, which tracks the savepoints.</param>
 /// <param name="events">Calls the interceptors.</param>
 /// <param name="part">Learns of errors.</param>
 /// <param name="onEnded">Called with true after a commit, and with false after a rollback.</param>
-internal sealed class SavepointTransaction(KeyTransaction outer, TransactionEvents events, TablePart part, Action<bool> onEnded)
+internal sealed class SavepointTransaction(MeshTransaction outer, TransactionEvents events, TablePart part, Action<bool> onEnded)
     : IDbContextTransaction, IInfrastructure<DbTransaction>
 {
     public const string Name = "mesh_application";
@@ -69,6 +69,7 @@ internal sealed class SavepointTransaction(KeyTransaction outer, TransactionEven
         }
 
         _hasEnded = true;
+        outer.OnReleased(Name);
         onEnded(true);
     }
 
@@ -89,6 +90,8 @@ internal sealed class SavepointTransaction(KeyTransaction outer, TransactionEven
         {
             await Instance.RollbackAsync(Name).ConfigureAwait(false);
             await Instance.ReleaseAsync(Name).ConfigureAwait(false);
+            outer.OnRolledBack(Name);
+            outer.OnReleased(Name);
             onEnded(false);
         }
         catch (Exception exception) // detecting the context's changes runs the application's code

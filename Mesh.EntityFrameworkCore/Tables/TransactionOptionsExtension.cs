@@ -15,24 +15,24 @@ internal sealed class TransactionOptionsExtension : IDbContextOptionsExtension
 #pragma warning disable EF1001 // The container supplies the other arguments, so only the name of this type must stay the same.
     private static readonly ObjectFactory CreateDependencies = ActivatorUtilities.CreateFactory(
         typeof(Microsoft.EntityFrameworkCore.Storage.Internal.RelationalDatabaseFacadeDependencies),
-        [typeof(IDbContextTransactionManager), typeof(IExecutionStrategyFactory)]);
+        [typeof(IDbContextTransactionManager), typeof(IExecutionStrategy), typeof(IExecutionStrategyFactory)]);
 #pragma warning restore EF1001
 
     public DbContextOptionsExtensionInfo Info => field ??= new MeshExtensionInfo(this, "Tables");
 
-    public static void AddTo(DbContextOptionsBuilder options) =>
+    public static void AddTo(DbContextOptionsBuilder options)
+    {
+        options.ReplaceService<IRelationalTransactionFactory, RelationalTransactionFactory, MeshTransaction.Factory>();
         ((IDbContextOptionsBuilderInfrastructure)options).AddOrUpdateExtension(new TransactionOptionsExtension());
+    }
 
     public void ApplyServices(IServiceCollection services) => services.AddScoped(static provider =>
     {
         var transactions = provider.GetRequiredService<IDbContextTransactionManager>();
-        var strategies = provider.GetRequiredService<IExecutionStrategyFactory>();
-        if (provider.GetRequiredService<IExecutionStrategy>() is MeshExecutionStrategy mesh && transactions is IRelationalConnection own)
-        {
-            (transactions, strategies) = (new MeshTransactionManager(own, mesh), mesh);
-        }
-
-        return (IRelationalDatabaseFacadeDependencies)CreateDependencies(provider, [transactions, strategies]);
+        var strategy = provider.GetRequiredService<IExecutionStrategy>() as MeshExecutionStrategy
+            ?? new(provider.GetRequiredService<IExecutionStrategyFactory>(), provider.GetRequiredService<ICurrentDbContext>());
+        transactions = transactions is IRelationalConnection own ? new MeshTransactionManager(own, strategy) : transactions;
+        return (IRelationalDatabaseFacadeDependencies)CreateDependencies(provider, [transactions, strategy, strategy]);
     });
 
     public void Validate(IDbContextOptions options)

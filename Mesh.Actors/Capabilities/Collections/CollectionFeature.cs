@@ -60,6 +60,8 @@ internal sealed class CollectionFeature : IKeyFeature
 
         public override void Validate() => Collections.Committed.ThrowIfFailed();
 
+        public override Undo Mark() => Collections.Mark();
+
         public override void Apply() => key.Collections = Collections.Changes;
     }
 }

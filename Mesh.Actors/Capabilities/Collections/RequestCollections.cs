@@ -54,6 +54,13 @@ internal sealed class RequestCollections(RequestAccess access, ICommittedEntries
 
     public void ClearAll() => Change(_ => CollectionChanges.AllCleared);
 
+    /// <inheritdoc cref="UnitOfWork.Mark"/>
+    public Undo Mark()
+    {
+        var marked = _changes;
+        return () => !ReferenceEquals(Interlocked.Exchange(ref _changes, marked), marked);
+    }
+
     /// <summary>Returns the value of an entry; null if there is none.</summary>
     public async ValueTask<byte[]?> FindAsync(string name, string key, CancellationToken cancellationToken)
     {

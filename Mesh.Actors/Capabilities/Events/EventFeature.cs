@@ -39,6 +39,8 @@ internal sealed class EventFeature : IKeyFeature
 
         public static SubscriptionPart Get(UnitOfWork work) => work.GetPart(static work => new SubscriptionPart(work, MessagePart.Get(work)));
 
+        public override Undo Mark() => Subscriptions.Mark();
+
         public override void Apply()
         {
             var (recorded, exceedsLimit) = Subscriptions.Result;

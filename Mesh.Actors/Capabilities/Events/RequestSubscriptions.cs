@@ -52,6 +52,21 @@ internal sealed class RequestSubscriptions(RequestMessages messages, DurableKey 
         }
     }
 
+    /// <inheritdoc cref="UnitOfWork.Mark"/>
+    public Undo Mark()
+    {
+        var marked = Result;
+        return () =>
+        {
+            lock (_lock)
+            {
+                var hasChanged = (_current, _exceedsLimit) != marked;
+                (_current, _exceedsLimit) = marked;
+                return hasChanged;
+            }
+        };
+    }
+
     public void UnsubscribeAll()
     {
         foreach (var topicKey in Result.Recorded.GetTopicKeys())

@@ -16,8 +16,6 @@ internal sealed class TransientEventPart(UnitOfWork work, TransientPublisher pub
     private readonly List<(TopicKey To, byte[] Json)> _events = [];
     private int _bytes;
 
-    public override int SentCount => _events.Count;
-
     /// <exception cref="InvalidOperationException">The call is read-only or has ended, or its events exceed the limit.</exception>
     public static void Add(UnitOfWork work, TransientPublisher publisher, in TopicKey to, byte[] json)
     {
@@ -29,13 +27,18 @@ internal sealed class TransientEventPart(UnitOfWork work, TransientPublisher pub
         }
     }
 
-    public override void DiscardSentAfter(int count)
+    public override Undo Mark()
     {
-        lock (work.Access)
+        var (count, bytes) = (_events.Count, _bytes);
+        return () =>
         {
-            _bytes -= _events.Skip(count).Sum(discarded => TransientQueue.GetSize(discarded.Json));
-            _events.RemoveRange(count, _events.Count - count);
-        }
+            lock (work.Access)
+            {
+                _bytes = bytes;
+                _events.RemoveRange(count, _events.Count - count);
+                return false;
+            }
+        };
     }
 
     public override void Apply()

@@ -26,8 +26,6 @@ internal sealed class MessagePart : WorkPart
 
     public MessageRecorder Recorder { get; }
 
-    public override int SentCount => Messages.Count;
-
     public IKeyOutbox Outbox { get; }
 
     public RequestMessages Messages { get; }
@@ -35,7 +33,7 @@ internal sealed class MessagePart : WorkPart
     /// <summary>Requires <see cref="ServiceNeeds.Store"/> or <see cref="ServiceNeeds.Topics"/>.</summary>
     public static MessagePart Get(UnitOfWork work) => work.GetPart(static work => new MessagePart(work));
 
-    public override void DiscardSentAfter(int count) => Messages.DiscardAfter(count);
+    public override Undo Mark() => Messages.Mark();
 
     public override void Apply()
     {

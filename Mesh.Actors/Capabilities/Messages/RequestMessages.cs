@@ -1,6 +1,4 @@
-using Mesh.Broadcasting;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Capabilities;
 
@@ -23,8 +21,6 @@ internal sealed class RequestMessages(RequestAccess access, OutboxSettings setti
 
     /// <inheritdoc cref="IKeyOutbox.RunningMessage"/>
     public MessageName? Incoming { get; init; }
-
-    public int Count => _sent.Count;
 
     /// <exception cref="InvalidOperationException">The messages exceed the limits of one request or one send.</exception>
     public static void ThrowIfTooMany(int count, long bytes)
@@ -68,19 +64,18 @@ internal sealed class RequestMessages(RequestAccess access, OutboxSettings setti
         }
     }
 
-    /// <summary>Discards later messages and events. Subscriptions stay, because the key keeps its own record of them.</summary>
-    public void DiscardAfter(int count)
+    /// <inheritdoc cref="UnitOfWork.Mark"/>
+    public Undo Mark()
     {
-        lock (_sent)
+        var (count, bytes) = (_sent.Count, _bytes);
+        return () =>
         {
-            for (var i = _sent.Count - 1; i >= count; i--)
+            lock (_sent)
             {
-                if (_sent[i] is not { To.Service: TopicKey.Service, Method: TopicMessage.Subscribe or TopicMessage.Unsubscribe })
-                {
-                    _bytes -= _sent[i].Body.Length;
-                    _sent.RemoveAt(i);
-                }
+                _bytes = bytes;
+                _sent.RemoveRange(count, _sent.Count - count);
+                return false;
             }
-        }
+        };
     }
 }

@@ -27,6 +27,8 @@ internal sealed class ReminderPart(IKeyReminders key, RequestAccess access) : Wo
     private ReminderSet _before = key.Reminders;
     private RequestReminders? _reminders; // null if the call only deletes the key
 
+    private ReminderSet Current => _reminders?.Current ?? _before;
+
     /// <summary>Requires <see cref="ServiceNeeds.Store"/>.</summary>
     public static ReminderPart Get(UnitOfWork work) =>
         work.GetPart(static work => new ReminderPart((IKeyReminders)work.Target, work.Access));
@@ -40,7 +42,20 @@ internal sealed class ReminderPart(IKeyReminders key, RequestAccess access) : Wo
         _reminders?.CancelAll();
     }
 
-    public override void Apply() => key.Reminders = _reminders?.Current ?? _before;
+    public override void Apply() => key.Reminders = Current;
+
+    /// <inheritdoc/>
+    public override Undo Mark()
+    {
+        var marked = Current;
+        return () =>
+        {
+            var hasChanged = Current != marked;
+            _before = marked;
+            _reminders?.Restore(marked);
+            return hasChanged;
+        };
+    }
 }
 
 /// <summary>A <see cref="KeyState"/> that has reminders.</summary>

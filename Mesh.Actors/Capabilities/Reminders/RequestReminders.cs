@@ -17,6 +17,9 @@ internal abstract class RequestReminders
     /// <summary>The reminders after the request's changes.</summary>
     public abstract ReminderSet Current { get; }
 
+    /// <summary>Replaces the request's changes with an earlier value of <see cref="Current"/>.</summary>
+    public abstract void Restore(ReminderSet reminders);
+
     /// <summary>Cancels all reminders.</summary>
     public abstract void CancelAll();
 
@@ -122,6 +125,14 @@ internal abstract class RequestReminders
         {
             ArgumentNullException.ThrowIfNull(name);
             return Change(all => all.Remove(name));
+        }
+
+        public override void Restore(ReminderSet reminders)
+        {
+            lock (_gate)
+            {
+                _current = reminders;
+            }
         }
 
         public override void CancelAll() => Change(all => all.RemoveAll());

@@ -28,6 +28,9 @@ internal abstract class RequestState : CallChanges
     /// <inheritdoc/>
     public sealed override RequestState State => this;
 
+    /// <inheritdoc cref="UnitOfWork.Mark"/>
+    public abstract Undo Mark();
+
     /// <inheritdoc cref="CallChanges.EndAsync"/>
     public abstract void End();
 

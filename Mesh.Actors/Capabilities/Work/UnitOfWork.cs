@@ -12,6 +12,7 @@ internal sealed class UnitOfWork : CallChanges
     private readonly KeyFeatures _features;
     private volatile WorkPart? _firstPart; // a linked list in the order of creation, which is extended under the lock of Access
     private Action? _onCommitted;
+    private Dictionary<WorkPart, Undo>? _initialMarks; // of the parts that were created after the first savepoint
     private bool _isAccepted;
 
     public UnitOfWork(KeyFeatures features, ServiceContract contract, in Request request, CallTarget target, bool isReadOnly)
@@ -61,6 +62,7 @@ internal sealed class UnitOfWork : CallChanges
             {
                 part = create(this);
                 Append(part);
+                _initialMarks?.Add(part, part.Mark());
             }
 
             return part;
@@ -92,21 +94,30 @@ internal sealed class UnitOfWork : CallChanges
         }
     }
 
-    /// <summary>Returns an action that discards the messages and events that the call sends from now on.</summary>
-    public Action MarkSends()
+    /// <summary>Creates a savepoint. Returns a function that undoes what the call changes and sends from now on.</summary>
+    public Undo Mark()
     {
-        var counts = new Dictionary<WorkPart, int>();
-        for (var part = _firstPart; part is not null; part = part.Next)
+        var marks = new Dictionary<WorkPart, Undo>();
+        lock (Access)
         {
-            counts[part] = part.SentCount;
+            _initialMarks ??= [];
         }
 
+        for (var part = _firstPart; part is not null; part = part.Next)
+        {
+            marks[part] = part.Mark();
+        }
+
+        var undoState = State.Mark();
         return () =>
         {
+            var hasChanged = undoState();
             for (var part = _firstPart; part is not null; part = part.Next)
             {
-                part.DiscardSentAfter(counts.GetValueOrDefault(part));
+                hasChanged |= (marks.GetValueOrDefault(part) ?? _initialMarks[part])();
             }
+
+            return hasChanged;
         };
     }
 

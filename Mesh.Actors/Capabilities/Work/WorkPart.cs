@@ -6,13 +6,8 @@ internal abstract class WorkPart
     /// <summary>Only <see cref="UnitOfWork"/> uses this link, which saves each call a list.</summary>
     public WorkPart? Next { get; set; }
 
-    /// <summary>The number of messages and events that the part holds.</summary>
-    public virtual int SentCount => 0;
-
-    /// <summary>Discards the messages and events beyond an earlier <see cref="SentCount"/>.</summary>
-    public virtual void DiscardSentAfter(int count)
-    {
-    }
+    /// <inheritdoc cref="UnitOfWork.Mark"/>
+    public virtual Undo Mark() => static () => false;
 
     /// <summary>Returns the failure that counts instead of an exception of the method or a filter; null if the part knows none.</summary>
     public virtual Exception? FindCause(Exception exception) => null;

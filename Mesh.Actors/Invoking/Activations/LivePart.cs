@@ -48,6 +48,18 @@ internal sealed class LivePart : WorkPart, IKeyActivation
         (_keepsActive, _isKeyDeleted) = (false, true);
     }
 
+    /// <summary>Covers the timers and <see cref="KeepActive"/>. Live objects belong to no transaction.</summary>
+    public override Undo Mark()
+    {
+        var (marked, undoTimers) = ((_keepsActive, _isKeyDeleted), Timers.Mark());
+        return () =>
+        {
+            var hasChanged = undoTimers() || (_keepsActive, _isKeyDeleted) != marked;
+            (_keepsActive, _isKeyDeleted) = marked;
+            return hasChanged;
+        };
+    }
+
     public override void Apply()
     {
         if (_isKeyDeleted)

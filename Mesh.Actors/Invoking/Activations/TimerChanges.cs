@@ -47,6 +47,16 @@ internal sealed class TimerChanges(RequestAccess access, Func<IEnumerable<string
         }
     }
 
+    /// <inheritdoc cref="UnitOfWork.Mark"/>
+    public Undo Mark()
+    {
+        lock (_settings)
+        {
+            var (settings, stopsAll) = (_settings.ToArray(), _stopsAll);
+            return () => Restore(settings, stopsAll);
+        }
+    }
+
     /// <summary>Call this after the request's access has ended.</summary>
     public void ApplyTo(TimerTable table, TimeSpan now)
     {
@@ -58,6 +68,22 @@ internal sealed class TimerChanges(RequestAccess access, Func<IEnumerable<string
         foreach (var (name, setting) in _settings)
         {
             table.Set(name, setting, now);
+        }
+    }
+
+    private bool Restore(KeyValuePair<string, TimerSetting?>[] settings, bool stopsAll)
+    {
+        lock (_settings)
+        {
+            var hasChanged = _stopsAll != stopsAll || !_settings.SequenceEqual(settings);
+            _stopsAll = stopsAll;
+            _settings.Clear();
+            foreach (var (name, setting) in settings)
+            {
+                _settings[name] = setting;
+            }
+
+            return hasChanged;
         }
     }
 

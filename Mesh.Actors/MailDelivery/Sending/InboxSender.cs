@@ -43,6 +43,11 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
             return;
         }
 
+        if (OpenTransactions.Exist)
+        {
+            external.GetLog(messages[0]).SentOutsideTransaction(recorded[0].Call.Method, messages[0].To.Service);
+        }
+
         var items = CreateItems(recorded, options.MessageId);
         var open = await external.Store.GetAsync(cancellationToken).ConfigureAwait(false);
         SendResult? result = null;

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.Persistence;
 
-/// <summary>Log events about the application's tables in a key's commit: 2780 to 2789 of <c>docs/reference/log-events.md</c>.</summary>
+/// <summary>Log events about the application's tables and transactions: 2780 to 2789 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class TableLog
 {
     [LoggerMessage(2780, LogLevel.Warning, "Table changes were rolled back, so a method of '{Service}' must run again. {Reason}")]
@@ -11,4 +11,22 @@ internal static partial class TableLog
     [LoggerMessage(2781, LogLevel.Warning, "Failed to dispose of the scope of a call to '{Service}', or to run its transaction "
         + "interceptors. The call's outcome is not affected")]
     public static partial void ScopeDisposalFailed(this ILogger log, Exception exception, string service);
+
+    [LoggerMessage(2784, LogLevel.Warning, "A rollback has undone changes of a key: a method of '{Service}' changed its state, "
+        + "collections, reminders, timers or subscriptions in a transaction or savepoint that was rolled back. To keep a change, make it "
+        + "after the rollback, or commit the transaction")]
+    public static partial void KeyChangesRolledBack(this ILogger log, string service);
+
+    [LoggerMessage(2785, LogLevel.Warning, "Message discarded although its rows are saved: '{Method}' to '{Service}' was sent in a "
+        + "transaction that was rolled back, and a later save has other values or another such message. If the message still applies, "
+        + "send it again. Otherwise, call ChangeTracker.Clear() after the rollback")]
+    public static partial void SaveNotRepeated(this ILogger log, string method, string service);
+
+    [LoggerMessage(2786, LogLevel.Warning, "Message from before a savepoint was rolled back: '{Method}' to '{Service}' was saved only "
+        + "after the savepoint. To keep such a message, call SaveChanges before you create the savepoint")]
+    public static partial void EarlierMessageRolledBack(this ILogger log, string method, string service);
+
+    [LoggerMessage(2787, LogLevel.Warning, "SendAsync ignores the open transaction of a DbContext: '{Method}' to '{Service}' is "
+        + "delivered even if that transaction is rolled back. To join the transaction, send with db.Messages()")]
+    public static partial void SentOutsideTransaction(this ILogger log, string method, string service);
 }

@@ -26,6 +26,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     private readonly ConnectionBudget _budget;
     private readonly SharedConnections _sharedConnections;
     private readonly MeshCallKind _kind;
+    private readonly RequestContext? _context = AmbientContext.Current;
     private readonly List<OutgoingMessage> _inserted = []; // the connection allows one insert at a time
     private ITableSession? _session;
     private volatile Task<DbTransaction>? _beginning;
@@ -59,9 +60,6 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
 
     /// <inheritdoc/>
     public IReadOnlyList<OutgoingMessage> Messages => _inserted;
-
-    /// <inheritdoc/>
-    public override int SentCount => _inserted.Count;
 
     private bool CountsAttempts => _kind is MeshCallKind.Message or MeshCallKind.Event or MeshCallKind.Reminder;
 
@@ -115,11 +113,29 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// <summary>Records messages that an outbox has inserted in the transaction.</summary>
     public void OnInserted(IEnumerable<OutgoingMessage> messages) => _inserted.AddRange(messages);
 
-    /// <inheritdoc cref="UnitOfWork.MarkSends"/>
-    public Action MarkSends() => _work.MarkSends();
+    /// <summary>Returns the action for a rollback to a new savepoint, which undoes the call's changes from now on.</summary>
+    public Action MarkCall()
+    {
+        var undo = _work.Mark();
+        return () =>
+        {
+            if (undo())
+            {
+                _node.ThrottledLog.Of(_work.Contract.Name).KeyChangesRolledBack(_work.Contract.Name);
+            }
+        };
+    }
 
     /// <inheritdoc/>
-    public override void DiscardSentAfter(int count) => _inserted.RemoveRange(count, _inserted.Count - count);
+    public override Undo Mark()
+    {
+        var count = _inserted.Count;
+        return () =>
+        {
+            _inserted.RemoveRange(count, _inserted.Count - count);
+            return false;
+        };
+    }
 
     /// <summary>Returns the exception for a misuse. The call then stores nothing, even if the method catches the exception.</summary>
     public Exception Refuse(string message, Exception? cause = null) => Fail(new InvalidOperationException(message, cause));
@@ -393,6 +409,9 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// <summary>Rolls back unless the transaction is committed, and returns the connection to its pool.</summary>
     private async Task ReleaseAsync(CommitOutcome? outcome)
     {
+        // The call's own context has ended, but interceptors and the disposal of scoped services still work for its caller.
+        AmbientContext.Hide();
+        var context = AmbientContext.Begin(_context);
         try
         {
             await ((Task?)_beginning ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -414,6 +433,10 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         {
             var service = _work.Contract.Name;
             _node.ThrottledLog.Of($"{service} scope").ScopeDisposalFailed(exception, service);
+        }
+        finally
+        {
+            context?.End();
         }
     }
 }

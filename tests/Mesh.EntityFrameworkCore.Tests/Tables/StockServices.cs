@@ -66,6 +66,8 @@ public sealed record Run(string Key, IMeshTransaction Transaction, IMesh Mesh)
 
     public IMessages Messages { get; init; } = null!;
 
+    public IState<Tally> State { get; init; } = null!;
+
     public LineRepository Repository { get; init; } = null!;
 
     public IStateMap<string, int> Totals { get; init; } = null!;
@@ -137,8 +139,8 @@ public sealed class StockService(
         return ChangeOnlyTables();
     }
 
-    public async ValueTask ChangeOnlyTables() =>
-        await scripts.RunAsync(new(key.Value, transaction, mesh) { Db = db.Context, Messages = messages, Repository = repository });
+    public async ValueTask ChangeOnlyTables() => await scripts.RunAsync(
+        new(key.Value, transaction, mesh) { Db = db.Context, Messages = messages, State = state, Repository = repository });
 
     public ValueTask Look() => ChangeOnlyTables();
 

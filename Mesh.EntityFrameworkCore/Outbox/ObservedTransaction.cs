@@ -1,0 +1,60 @@
+using System.Transactions;
+
+namespace Mesh.EntityFrameworkCore.Outbox;
+
+/// <summary>What the outbox knows about a transaction of the application. Fails a scope's commit if a message is unsaved.</summary>
+/// <param name="identity">EF Core's ID of the transaction, or the transaction of a <see cref="TransactionScope"/>.</param>
+internal sealed class ObservedTransaction(object identity) : IEnlistmentNotification
+{
+    public object Identity => identity;
+
+    public bool IsCommitted { get; set; }
+
+    /// <summary>Known only for a <see cref="TransactionScope"/>. EF Core does not report the disposal of a transaction.</summary>
+    public bool HasEnded { get; private set; }
+
+    /// <summary>Whether the context has accepted changes in the transaction. A later save would not store those again.</summary>
+    public bool HasAcceptedChanges { get; set; }
+
+    /// <summary>Null until the first send.</summary>
+    public Func<bool>? HasUnsavedMessages { get; set; }
+
+    /// <summary>Called at the first send.</summary>
+    public void Enlist(Func<bool> hasUnsavedMessages)
+    {
+        HasUnsavedMessages = hasUnsavedMessages;
+        if (identity is not Transaction ambient)
+        {
+            return;
+        }
+
+        ambient.TransactionCompleted += (_, completed) =>
+            (IsCommitted, HasEnded) = (completed.Transaction?.TransactionInformation.Status == TransactionStatus.Committed, true);
+
+        // This option votes in phase 0. A second participant in phase 1 would make Npgsql use PREPARE TRANSACTION.
+        if (!HasEnded)
+        {
+            ambient.EnlistVolatile(this, EnlistmentOptions.EnlistDuringPrepareRequired);
+        }
+    }
+
+    public void Prepare(PreparingEnlistment preparingEnlistment)
+    {
+        if (HasUnsavedMessages!())
+        {
+            preparingEnlistment.ForceRollback(new InvalidOperationException(
+                "Cannot commit the TransactionScope, because a DbContext has unsaved messages. The transaction would store its changes "
+                + "without them. Call SaveChanges before Complete."));
+        }
+        else
+        {
+            preparingEnlistment.Done();
+        }
+    }
+
+    public void Commit(Enlistment enlistment) => enlistment.Done();
+
+    public void Rollback(Enlistment enlistment) => enlistment.Done();
+
+    public void InDoubt(Enlistment enlistment) => enlistment.Done();
+}

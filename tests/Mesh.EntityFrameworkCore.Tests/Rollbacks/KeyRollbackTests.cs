@@ -1,0 +1,165 @@
+using System.Collections.Concurrent;
+using System.Data.Common;
+using Mesh.EntityFrameworkCore.Tests.Outbox;
+using Mesh.EntityFrameworkCore.Tests.Support;
+using Mesh.EntityFrameworkCore.Tests.Tables;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.EntityFrameworkCore.Tests.Rollbacks;
+
+/// <summary>A rollback in a key's method covers everything that the key's commit stores.</summary>
+public sealed class KeyRollbackTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
+{
+    [MeshService("wallet")]
+    public interface IWallet
+    {
+        ValueTask ChangeAroundRollback(bool deletesKey);
+
+        ValueTask ChangeReplacedObject();
+
+        [ReadOnly]
+        ValueTask<string> Show();
+    }
+
+    [PostgresFact]
+    public async Task Rollback_KeyIsChangedOrDeleted_KeepsOnlyTheChangesBeforeAndAfter()
+    {
+        await using var stock = await StartAsync();
+
+        foreach (var deletesKey in new[] { false, true })
+        {
+            var wallet = stock.Cluster.Get<IWallet>($"{deletesKey}");
+            await wallet.ChangeAroundRollback(deletesKey);
+
+            Assert.Equal("before after, before, before, False", await wallet.Show());
+        }
+
+        Mentions.Any(stock.Log, "A rollback has undone changes of a key", "wallet");
+    }
+
+    [PostgresFact]
+    public async Task Rollback_ReplacedStateObjectIsChanged_IsRefused()
+    {
+        await using var stock = await StartAsync();
+
+        var failure = await Assert.ThrowsAsync<MeshException>(async () => await stock.Cluster.Get<IWallet>("a").ChangeReplacedObject());
+
+        Mentions.All(failure.Message, "Read IState.Value again");
+    }
+
+    [PostgresFact]
+    public async Task Rollback_UndoesAnEarlierRowOrMessage_IsRefusedUnlessTheyWereSavedFirst()
+    {
+        await using var stock = await StartAsync();
+        Action<Run>[] changes = [run => run.AddLine(), run => run.Db.Messages().To<IMisspelled>("a").Send(journal => journal.Add("1"))];
+        foreach (var change in changes)
+        {
+            var key = stock.Scripts.Add(async run =>
+            {
+                change(run);
+                await (run.Attempt == 2 ? run.Db.SaveChangesAsync() : Task.CompletedTask);
+                await using var transaction = await run.Db.Database.BeginTransactionAsync();
+                await run.SaveLineAsync();
+            });
+
+            var failure = await Assert.ThrowsAsync<MeshException>(async () => await stock.Get(key).Change());
+            await stock.Get(key).Change();
+
+            Mentions.All(failure.Message, "from before its transaction", "SaveChanges before BeginTransaction");
+            await stock.AssertStoredAsync(key, count: 1, rows: change == changes[0] ? 1 : 0);
+        }
+
+        Assert.Equal(1, await stock.QueryAsync<int>("select count(*) from runtime.mesh_message"));
+    }
+
+    [PostgresFact]
+    public async Task Interceptor_AfterTheCommit_HasTheRequestContextAndIsWarnedOfAnUnsavedMessage()
+    {
+        var (connection, interceptor) = (await postgres.CreateDatabaseAsync(), new AfterCommit());
+        await using var stock = await StockCluster.StartAsync(
+            connection,
+            services => services.AddDbContext<StockDb>(
+                options => options.UseNpgsql(connection).UseMeshOutbox().AddInterceptors(interceptor)),
+            mesh => mesh.AddContext<Tenant>());
+        var services = stock.Cluster.Nodes[0].Services;
+        interceptor.Tenant = services.GetRequiredService<IMeshContext<Tenant>>();
+
+        var key = stock.Scripts.Add(run => run.SaveLineAsync());
+        await services.GetRequiredService<IMesh>().WithContext(new Tenant("acme")).Get<IStock>(key).Change();
+
+        Assert.Equal(["acme"], interceptor.Seen);
+        Mentions.Any(stock.Log, "Messages were never saved", "jornal");
+    }
+
+    private async Task<StockCluster> StartAsync() =>
+        await StockCluster.StartAsync(await postgres.CreateDatabaseAsync(), configure: mesh => mesh.AddService<IWallet, WalletService>());
+
+    public sealed class Wallet
+    {
+        public List<string> Notes { get; init; } = [];
+    }
+
+    private sealed class WalletService(
+        IState<Wallet> state, IMeshDb<StockDb> db, IStateMap<string, int> entries, IReminders<IWallet> reminders, IKeyActivation activation)
+        : IWallet
+    {
+        public async ValueTask ChangeAroundRollback(bool deletesKey)
+        {
+            Change("before");
+            await using (await db.Context.Database.BeginTransactionAsync())
+            {
+                if (deletesKey)
+                {
+                    state.DeleteKey();
+                }
+
+                Change("inside");
+                activation.KeepActive = true;
+            }
+
+            state.Value.Notes.Add("after");
+        }
+
+        public async ValueTask ChangeReplacedObject()
+        {
+            var wallet = state.Value;
+            await using (await db.Context.Database.BeginTransactionAsync())
+            {
+                wallet.Notes.Add("inside");
+            }
+
+            wallet.Notes.Add("after");
+        }
+
+        public async ValueTask<string> Show() => string.Join(
+            ", ",
+            string.Join(' ', state.Value.Notes),
+            string.Join(' ', await entries.Entries().Select(entry => entry.Key).ToListAsync()),
+            string.Join(' ', reminders.All.Keys),
+            activation.KeepActive);
+
+        private void Change(string name)
+        {
+            state.Value.Notes.Add(name);
+            entries.Set(name, 1);
+            reminders.Set(name, TimeSpan.FromDays(1), wallet => wallet.ChangeReplacedObject());
+        }
+    }
+
+    private sealed class AfterCommit : DbTransactionInterceptor
+    {
+        public IMeshContext<Tenant> Tenant { get; set; } = null!;
+
+        public ConcurrentQueue<string> Seen { get; } = new();
+
+        public override Task TransactionCommittedAsync(
+            DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default)
+        {
+            Seen.Enqueue(Tenant.TryGetValue(out var tenant) ? tenant.Name : "nobody");
+            eventData.Context!.Messages().To<IMisspelled>("a").Send(journal => journal.Add("1"));
+            return Task.CompletedTask;
+        }
+    }
+}

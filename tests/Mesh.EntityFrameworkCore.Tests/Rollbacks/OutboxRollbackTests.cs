@@ -1,0 +1,133 @@
+using System.Transactions;
+using Mesh.EntityFrameworkCore.Tests.Outbox;
+using Mesh.EntityFrameworkCore.Tests.Support;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.EntityFrameworkCore.Tests.Rollbacks;
+
+/// <summary>Rollbacks outside a key, and what Mesh reports about them.</summary>
+public sealed class OutboxRollbackTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
+{
+    private const string SendsByItself = "SendAsync ignores the open transaction";
+
+    [PostgresFact]
+    public async Task Save_EntityIsChangedAfterARollback_DiscardsTheMessageAndWarns()
+    {
+        await using var app = await StartAsync();
+        var db = app.CreateContext();
+        var order = db.Orders.Add(new() { CustomerName = "a name that is too long" }).Entity;
+        await using (await db.Database.BeginTransactionAsync())
+        {
+            Send(db, "ship");
+            await Assert.ThrowsAsync<DbUpdateException>(() => db.SaveChangesAsync());
+        }
+
+        order.CustomerName = "declined";
+        await db.SaveChangesAsync();
+
+        await app.ExpectUntouchedAsync("a");
+        Mentions.Any(app.Log, "Message discarded although its rows are saved", "journal");
+    }
+
+    [PostgresFact]
+    public async Task Save_StrategyRetriesWithAnotherTimestamp_KeepsTheMessage()
+    {
+        var (connection, failure) = (await postgres.CreateDatabaseAsync(), new TransientFailure(FailingStep.Commit));
+        await using var app = await ShopApp.StartWithTablesAsync(
+            connection, services => services.AddDbContext<ShopDb>(options => failure.Configure(options, connection)));
+        var db = app.CreateContext();
+        var (order, attempts) = (db.Orders.Add(new()).Entity, 0);
+        failure.Arm();
+
+        await db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            await using var transaction = await db.Database.BeginTransactionAsync();
+            order.CustomerName = $"stamp {++attempts}";
+            if (attempts == 1)
+            {
+                Send(db, "event");
+            }
+
+            await db.SaveChangesAsync(acceptAllChangesOnSuccess: false);
+            await transaction.CommitAsync();
+        });
+
+        await app.ExpectAsync("a", "event");
+        Assert.Equal((2, 1), (attempts, await db.Orders.CountAsync()));
+    }
+
+    [PostgresFact]
+    public async Task RollbackToSavepoint_UnsavedMessages_DiscardsTheLaterAndWarnsOfALostEarlierMessage()
+    {
+        await using var app = await StartAsync();
+        var db = app.CreateContext();
+        await using var transaction = await db.Database.BeginTransactionAsync();
+        Send(db, "lost");
+        await transaction.CreateSavepointAsync("first");
+        await db.SaveChangesAsync();
+        await transaction.RollbackToSavepointAsync("first");
+        Send(db, "before");
+        await transaction.CreateSavepointAsync("second");
+        Send(db, "after");
+        await transaction.RollbackToSavepointAsync("second");
+
+        await db.SaveChangesAsync();
+        await transaction.CommitAsync();
+
+        await app.ExpectAsync("a", "before");
+        Mentions.Any(app.Log, "Message from before a savepoint was rolled back", "journal");
+    }
+
+    [PostgresFact]
+    public async Task TransactionScope_MessageIsUnsaved_FailsTheCommitAlsoAfterTheContextIsDisposed()
+    {
+        await using var app = await StartAsync();
+
+        foreach (var disposes in new[] { false, true })
+        {
+            var error = await Assert.ThrowsAsync<TransactionAbortedException>(async () =>
+            {
+                using var scope = new TransactionScope(TransactionScopeAsyncFlowOption.Enabled);
+                var db = app.CreateContext();
+                db.Orders.Add(new());
+                await db.SaveChangesAsync();
+                Send(db, "job");
+                await (disposes ? db.DisposeAsync() : default);
+                scope.Complete();
+            });
+
+            Mentions.All(error.InnerException!.Message, "unsaved messages", "SaveChanges");
+        }
+
+        Assert.Equal(0, await app.CreateContext().Orders.CountAsync());
+    }
+
+    [PostgresFact]
+    public async Task SendAsync_InATransaction_IsDeliveredAndWarns()
+    {
+        await using var app = await StartAsync();
+        var (db, mesh) = (app.CreateContext(), app.Services.GetRequiredService<IMesh>());
+        await (await db.Database.BeginTransactionAsync()).CommitAsync();
+        await mesh.SendAsync(messages => messages.To<IJournal>("a").Send(journal => journal.Add("1")));
+        Assert.DoesNotContain(app.Log, line => line.Contains(SendsByItself, StringComparison.Ordinal));
+
+        await using (await db.Database.BeginTransactionAsync())
+        {
+            await mesh.SendAsync(messages => messages.To<IJournal>("a").Send(journal => journal.Add("2")));
+        }
+
+        await using (await db.Database.BeginTransactionAsync(System.Data.IsolationLevel.Serializable))
+        {
+            await mesh.SendAsync(messages => messages.To<IMisspelled>("a").Send(journal => journal.Add("3")));
+        }
+
+        await app.ExpectAsync("a", "1 2");
+        Mentions.Any(app.Log, SendsByItself, "journal", "db.Messages()");
+        Mentions.Any(app.Log, SendsByItself, "jornal");
+    }
+
+    private static void Send(DbContext db, string line) => db.Messages().To<IJournal>("a").Send(journal => journal.Add(line));
+
+    private async Task<ShopApp> StartAsync() => await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+}

@@ -1,0 +1,147 @@
+namespace Mesh.EntityFrameworkCore.Tests.Rollbacks;
+
+internal enum Operation
+{
+    AddRow,
+    AddInvalidRow,
+    ChangeRow,
+    Send,
+    SendFromKey,
+    ChangeState,
+    Save,
+    SaveWithoutAccepting,
+    Clear,
+    Begin,
+    Commit,
+    Rollback,
+    Dispose,
+    CreateSavepoint,
+    RollbackToSavepoint,
+    ReleaseSavepoint,
+}
+
+/// <param name="Operation">What the step does.</param>
+/// <param name="Id">Names the row, the message or the savepoint.</param>
+/// <param name="Version">The new value of a changed row, or 1 for a save that must fail.</param>
+internal sealed record Step(Operation Operation, int Id = 0, int Version = 0)
+{
+    public override string ToString() => $"{Operation}({Id},{Version})";
+}
+
+/// <summary>What a script must store: all that no rollback covers, except as the table in <c>sending.md</c> says.</summary>
+internal sealed class RollbackModel
+{
+    public const int Invalid = -1;
+
+    private readonly List<string> _written = [];
+    private readonly Dictionary<int, int> _rows = []; // the versions of the unsaved rows
+    private readonly List<int> _messages = []; // unsaved
+    private readonly HashSet<int> _tried = []; // the messages that a save has tried to store
+    private readonly HashSet<int> _rolledBackMessages = [];
+    private readonly HashSet<int> _rolledBackRows = [];
+    private readonly List<Frame> _frames = [];
+    private Dictionary<int, int> _attempt = [];
+    private int _saves;
+    private bool _isCleared; // since the latest accepted save
+
+    public int Depth => _frames.Count;
+
+    public IReadOnlyDictionary<int, int> UnsavedRows => _rows;
+
+    /// <summary>Whether a key's method has left changes that Mesh cannot tell from those of a rollback.</summary>
+    public bool MayBeRefused { get; private set; }
+
+    /// <summary>Whether a rollback has undone rows or messages from before its savepoint. A key's method must then fail.</summary>
+    public bool HasLostEarlierChanges { get; private set; }
+
+    public void Apply(Step step)
+    {
+        switch (step.Operation)
+        {
+            case Operation.AddRow or Operation.AddInvalidRow or Operation.ChangeRow:
+                _rows[step.Id] = step.Version;
+                break;
+            case Operation.Send:
+                _messages.Remove(step.Id); // a retry sends the same message again
+                _rolledBackMessages.Remove(step.Id);
+                _tried.Remove(step.Id);
+                _frames.ForEach(frame => frame.Messages.Remove(step.Id));
+                _messages.Add(step.Id);
+                break;
+            case Operation.SendFromKey or Operation.ChangeState:
+                _written.Add(step.Operation == Operation.ChangeState ? "state" : $"message{step.Id}");
+                break;
+            case Operation.Save or Operation.SaveWithoutAccepting:
+                Save(accepts: step.Operation == Operation.Save);
+                break;
+            case Operation.Clear:
+                _rows.Clear();
+                _messages.Clear();
+                (HasLostEarlierChanges, _isCleared) = (false, true);
+                break;
+            case Operation.Begin or Operation.CreateSavepoint:
+                _frames.Add(new(_written.Count, _saves, [.. _rows.Keys], [.. _messages], HasLostEarlierChanges));
+                break;
+            case Operation.Commit or Operation.ReleaseSavepoint:
+                _frames.RemoveRange(step.Id, Depth - step.Id);
+                break;
+            default:
+                RollBack(_frames[step.Id]);
+                var kept = step.Operation == Operation.RollbackToSavepoint ? step.Id + 1 : 0;
+                _frames.RemoveRange(kept, Depth - kept);
+                break;
+        }
+    }
+
+    /// <summary>Applies Mesh's final save, which ignores the rows of a rollback, and returns what is stored.</summary>
+    public string Finish()
+    {
+        _rolledBackRows.ToList().ForEach(row => _rows.Remove(row));
+        Save(accepts: true);
+        return string.Join(' ', _written.Order(StringComparer.Ordinal));
+    }
+
+    private void Save(bool accepts)
+    {
+        // The exception "repeated save": a rolled-back message is stored only together with the same rows.
+        if (_attempt.Count == 0 || _attempt.Except(_rows).Any())
+        {
+            _messages.RemoveAll(_rolledBackMessages.Contains);
+        }
+
+        _tried.UnionWith(_messages);
+        _attempt = new(_rows);
+        if (_rows.ContainsValue(Invalid) || _rows.Count + _messages.Count == 0)
+        {
+            return;
+        }
+
+        _written.AddRange([.. _rows.Select(row => $"row{row.Key}v{row.Value}"), .. _messages.Select(message => $"message{message}")]);
+        if (accepts)
+        {
+            _saves++;
+            _isCleared = false;
+            _rows.Clear();
+            _messages.Clear();
+        }
+    }
+
+    private void RollBack(Frame frame)
+    {
+        // The exception "unsaved before the savepoint": such rows and messages belong to the save that writes them.
+        var earlier = frame.Rows.Except(_rolledBackRows).Where(row => !_rows.ContainsKey(row)).Select(row => $"row{row}v")
+            .Concat(frame.Messages.Except(_rolledBackMessages).Except(_messages).Select(message => $"message{message} "));
+        var undone = string.Concat(_written.Skip(frame.Written).Select(effect => $"{effect} "));
+        var hasLost = frame.Saves != _saves && earlier.Any(effect => undone.Contains(effect, StringComparison.Ordinal));
+        MayBeRefused |= hasLost || _rows.Count > 0 || frame.Rows.Count > 0 || frame.Saves != _saves;
+        HasLostEarlierChanges = (hasLost && !_isCleared) || (frame.HadLoss && HasLostEarlierChanges);
+
+        _written.RemoveRange(frame.Written, _written.Count - frame.Written);
+        _rolledBackRows.UnionWith(_rows.Keys.Except(frame.Rows));
+        var later = _messages.Except(frame.Messages).ToList();
+        _rolledBackMessages.UnionWith(later);
+        _messages.RemoveAll(message => later.Contains(message) && (frame.Saves != _saves || !_tried.Contains(message)));
+    }
+
+    private sealed record Frame(int Written, int Saves, HashSet<int> Rows, HashSet<int> Messages, bool HadLoss);
+}

@@ -16,18 +16,13 @@ internal sealed class ObservedTransaction(object identity) : IEnlistmentNotifica
     /// <summary>Whether the context has accepted changes in the transaction. A later save would not store those again.</summary>
     public bool HasAcceptedChanges { get; set; }
 
-    /// <summary>Null until the first send.</summary>
-    public Func<bool>? HasUnsavedMessages { get; set; }
+    /// <summary>Null until the first send in a <see cref="TransactionScope"/>.</summary>
+    public Func<bool>? HasUnsavedMessages { get; private set; }
 
-    /// <summary>Called at the first send.</summary>
-    public void Enlist(Func<bool> hasUnsavedMessages)
+    /// <summary>Called at the first send in a <see cref="TransactionScope"/>.</summary>
+    public void Enlist(Transaction ambient, Func<bool> hasUnsavedMessages)
     {
         HasUnsavedMessages = hasUnsavedMessages;
-        if (identity is not Transaction ambient)
-        {
-            return;
-        }
-
         ambient.TransactionCompleted += (_, completed) =>
             (IsCommitted, HasEnded) = (completed.Transaction?.TransactionInformation.Status == TransactionStatus.Committed, true);
 
@@ -36,6 +31,13 @@ internal sealed class ObservedTransaction(object identity) : IEnlistmentNotifica
         {
             ambient.EnlistVolatile(this, EnlistmentOptions.EnlistDuringPrepareRequired);
         }
+    }
+
+    /// <summary>Keeps the current answer, because a pooled context will serve another request before the scope ends.</summary>
+    public void OnContextDisposed()
+    {
+        var hasUnsavedMessages = HasUnsavedMessages?.Invoke() ?? false;
+        HasUnsavedMessages = () => hasUnsavedMessages;
     }
 
     public void Prepare(PreparingEnlistment preparingEnlistment)

@@ -21,7 +21,6 @@ namespace Mesh.EntityFrameworkCore.Outbox;
 internal sealed class OutboxInterceptor
     : DbCommandInterceptor, ISaveChangesInterceptor, IDbTransactionInterceptor, IResettableService, IDisposable
 {
-    private readonly TrackedMessages _tracked = new();
     private Guid _committedId; // interceptors run while a committed transaction is still the current one
     private (Guid TransactionId, List<OutgoingMessage> Messages)? _uncommitted;
     private MeshOutbox _outbox = null!; // set before the first message is tracked
@@ -29,6 +28,8 @@ internal sealed class OutboxInterceptor
     private bool _isSaveUnfinished; // a flag, because EF Core reports only some failures to an interceptor
     private bool _isInKey; // Mesh saves such a context, unless its method has failed
     private bool _hasCheckedKeys; // since the last save
+
+    public TrackedMessages Tracked { get; } = new();
 
     public static OutboxInterceptor? Find(DbContext context) => context.GetInfrastructure().GetService<OutboxInterceptor>();
 
@@ -45,15 +46,12 @@ internal sealed class OutboxInterceptor
         return task;
     }
 
-    /// <inheritdoc cref="TrackedMessages.Mark"/>
-    public Func<bool> Mark(DbContext context) => _tracked.Mark(context);
-
     public IOutgoingMessages CreateRecorder(DbContext context, MeshOutbox outbox)
     {
         var sender = GetSender(context);
         outbox.ThrowIfUnsupported();
         _outbox = outbox;
-        _tracked.Outbox = outbox;
+        Tracked.Outbox = outbox;
         if (context.Model.FindEntityType(OutboxModel.EntityName) is null)
         {
             throw new InvalidOperationException(
@@ -98,7 +96,14 @@ internal sealed class OutboxInterceptor
     public int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
         (_isSaveUnfinished, _hasCheckedKeys) = (false, false);
-        if (_tracked.TakeSaved(eventData.Context!, hasWritten: result > 0) is { Count: > 0 } saved)
+        if (Tracked.All.Any(message => message.HasLostKeyChanges))
+        {
+            throw FindCommit(eventData.Context!)!.Refuse(
+                "Cannot repeat the save of a rolled-back message, because the rollback has also undone changes of the key. Call "
+                + "ChangeTracker.Clear() after the rollback, and repeat the changes and the send before you call SaveChanges.");
+        }
+
+        if (Tracked.TakeSaved(eventData.Context!, hasWritten: result > 0) is { Count: > 0 } saved)
         {
             NotifyAfterCommit(eventData.Context!, saved);
         }
@@ -112,13 +117,13 @@ internal sealed class OutboxInterceptor
 
     public void SaveChangesFailed(DbContextErrorEventData eventData)
     {
-        if (_tracked.All.Count == 0)
+        if (Tracked.All.Count == 0)
         {
             return;
         }
 
         _isSaveUnfinished = true;
-        _tracked.MarkSeen(eventData.Context!, hasDetectedChanges: true);
+        Tracked.MarkSeen(eventData.Context!, hasDetectedChanges: true);
         if (eventData.Exception is DbUpdateException { InnerException: MeshException refusal })
         {
             ExceptionDispatchInfo.Throw(refusal); // from PrepareCommandAsync
@@ -139,13 +144,13 @@ internal sealed class OutboxInterceptor
 
     public InterceptionResult TransactionCommitting(DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
     {
-        if (_tracked.All is not [.., { WasSeen: false }] || eventData.Context is not { } context)
+        if (Tracked.All is not [.., { WasSeen: false }] || eventData.Context is not { } context)
         {
             return result;
         }
 
-        _tracked.FollowTransaction(context);
-        if (_tracked.Unseen.Exists(message => message.IsPending))
+        Tracked.FollowTransaction(context);
+        if (Tracked.Unseen.Exists(message => message.IsPending))
         {
             throw new InvalidOperationException(
                 $"Cannot commit the transaction of {context.GetType().Name}, because the context has unsaved messages. The transaction "
@@ -164,7 +169,7 @@ internal sealed class OutboxInterceptor
     public void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData)
     {
         _committedId = eventData.TransactionId;
-        _tracked.OnCommitted(eventData.TransactionId);
+        Tracked.OnCommitted(eventData.TransactionId);
         if (_uncommitted is var (transactionId, messages) && transactionId == eventData.TransactionId)
         {
             _outbox.Messages.Store.Notify(messages);
@@ -180,15 +185,31 @@ internal sealed class OutboxInterceptor
         return Task.CompletedTask;
     }
 
+    public void RolledBackToSavepoint(DbTransaction transaction, TransactionEventData eventData)
+    {
+        if (eventData.Context is { } context && ContextServices.FindTransaction(context) is not MeshTransaction
+            && Tracked.All.LastOrDefault(message => message is { SentIn: not null, IsPending: true }) is { Message: var kept })
+        {
+            _outbox.Messages.GetLog(kept).SavepointNotFollowed(GetMethod(kept), kept.To.Service);
+        }
+    }
+
+    public Task RolledBackToSavepointAsync(
+        DbTransaction transaction, TransactionEventData eventData, CancellationToken cancellationToken = default)
+    {
+        RolledBackToSavepoint(transaction, eventData);
+        return Task.CompletedTask;
+    }
+
     /// <summary>Called when the context returns to its pool.</summary>
     public void ResetState()
     {
-        if (!_isInKey && _tracked.Unseen is [.., { Message: var last }] unseen)
+        if (!_isInKey && Tracked.Unseen is [.., { Message: var last }] unseen)
         {
             _outbox.Messages.GetLog(last).MessagesNotSaved(unseen.Count, GetMethod(last), last.To.Service);
         }
 
-        _tracked.Clear();
+        Tracked.Clear();
         _uncommitted = null;
         (_isSaveUnfinished, _hasCheckedKeys) = (false, false);
     }
@@ -226,14 +247,14 @@ internal sealed class OutboxInterceptor
         _isInKey = MeshExecutionStrategy.Find(context)?.Session is { Transactions.HasEnded: false };
         pending = _outbox.AddId(pending);
         var row = OutboxModel.CreateRow(pending.Message);
-        _tracked.Add(context, row, pending);
+        Tracked.Add(context, row, pending);
         WarnOfMistakes(context, row, pending.Message);
     }
 
     /// <summary>Only warns, because a correct application can do each of these things on purpose.</summary>
     private void WarnOfMistakes(DbContext context, Dictionary<string, object> row, OutgoingMessage message)
     {
-        if (_isSaveUnfinished && _tracked.All.SkipLast(1).Any(earlier => earlier.IsPending))
+        if (_isSaveUnfinished && Tracked.All.SkipLast(1).Any(earlier => earlier.IsPending))
         {
             _outbox.Messages.GetLog(message).SentAfterFailedSave(GetMethod(message), message.To.Service);
         }
@@ -253,33 +274,33 @@ internal sealed class OutboxInterceptor
     {
         if (ContextServices.IsNpgsql(context))
         {
-            _tracked.FollowTransaction(context);
+            Tracked.FollowTransaction(context);
         }
 
-        if (_tracked.All.Count == 0)
+        if (Tracked.All.Count == 0)
         {
             return;
         }
 
-        _tracked.BeginSave(context);
+        Tracked.BeginSave(context);
         var hasFailedBefore = _isSaveUnfinished;
         _isSaveUnfinished = true;
-        await AdmitAsync(context, _tracked.All, cancellationToken).ConfigureAwait(false);
+        await AdmitAsync(context, Tracked.All, cancellationToken).ConfigureAwait(false);
         _isSaveUnfinished = hasFailedBefore; // the application's interceptors run next, and may send
     }
 
     private async ValueTask PrepareCommandAsync(DbCommand command, CommandEventData eventData, CancellationToken cancellationToken)
     {
-        if (_tracked.All.Count == 0 || eventData.CommandSource != CommandSource.SaveChanges)
+        if (Tracked.All.Count == 0 || eventData.CommandSource != CommandSource.SaveChanges)
         {
             return;
         }
 
         _isSaveUnfinished = true;
-        if (_tracked.Unseen is { Count: > 0 } unseen) // an interceptor of the application has sent these during the save
+        if (Tracked.Unseen is { Count: > 0 } unseen) // an interceptor of the application has sent these during the save
         {
             await AdmitAsync(eventData.Context!, unseen, cancellationToken).ConfigureAwait(false);
-            _tracked.MarkSeen(eventData.Context!, hasDetectedChanges: true);
+            Tracked.MarkSeen(eventData.Context!, hasDetectedChanges: true);
         }
 
         OutboxModel.Address(command, _address!);

@@ -18,7 +18,9 @@ internal sealed class OutboxOptionsExtension : IDbContextOptionsExtension
         services.AddSingleton<IInterceptor>(EnsureCreatedInterceptor.Instance);
         services.AddScoped<OutboxInterceptor>();
         services.AddScoped<IInterceptor>(provider => provider.GetRequiredService<OutboxInterceptor>());
-        services.AddScoped<IResettableService>(provider => provider.GetRequiredService<OutboxInterceptor>());
+
+        // The interceptor comes first, so that it still sees the change tracker of a context that returns to its pool.
+        services.Insert(0, ServiceDescriptor.Scoped<IResettableService>(provider => provider.GetRequiredService<OutboxInterceptor>()));
     }
 
     public void Validate(IDbContextOptions options)

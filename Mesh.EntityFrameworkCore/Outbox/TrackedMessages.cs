@@ -6,6 +6,8 @@ using Mesh.Persistence;
 using Mesh.Storage;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Update;
 using Microsoft.Extensions.Logging;
 
 namespace Mesh.EntityFrameworkCore.Outbox;
@@ -16,6 +18,8 @@ internal sealed class TrackedMessage(DbSet<Dictionary<string, object>> rows, Dic
     /// <summary>Looked up each time, because an entry keeps its state after <see cref="ChangeTracker.Clear"/>.</summary>
     public EntityEntry Row => rows.Entry(values);
 
+    public object Entity => values;
+
     public PendingMessage Pending => pending;
 
     public OutgoingMessage Message => pending.Message;
@@ -24,6 +28,9 @@ internal sealed class TrackedMessage(DbSet<Dictionary<string, object>> rows, Dic
 
     /// <summary>The transaction that was open at the send; null for none, and in a key's method.</summary>
     public ObservedTransaction? SentIn { get; init; }
+
+    /// <summary>Whether a transaction or savepoint of the application was open at the send.</summary>
+    public bool CanBeRolledBack { get; init; }
 
     /// <summary>Whether a save has tried to store the message.</summary>
     public bool WasSeen { get; set; }
@@ -34,7 +41,16 @@ internal sealed class TrackedMessage(DbSet<Dictionary<string, object>> rows, Dic
     /// <summary>Whether the message was rolled back, so that only a repeated save can store it.</summary>
     public bool IsRolledBack { get; set; }
 
-    public bool IsSameSend(TrackedMessage other) => pending.Call.Context?.Identity == other.Pending.Call.Context?.Identity
+    /// <summary>Whether that rollback was <c>RollbackToSavepoint</c>.</summary>
+    public bool IsRolledBackToName { get; set; }
+
+    /// <summary>Whether that rollback has also undone changes of the key, which no save repeats.</summary>
+    public bool HasLostKeyChanges { get; set; }
+
+    public bool HasSameTarget(TrackedMessage other) => Message.To == other.Message.To && Message.Method == other.Message.Method;
+
+    public bool IsSameSend(TrackedMessage other) => HasSameTarget(other)
+        && pending.Call.Context?.Identity == other.Pending.Call.Context?.Identity
         && pending.Call.Arguments.AsSpan().SequenceEqual(other.Pending.Call.Arguments);
 }
 
@@ -47,10 +63,10 @@ internal sealed class TrackedMessages
 {
     private readonly List<TrackedMessage> _messages = [];
     private ObservedTransaction? _latest;
-    private SaveAttempt? _attempt; // the latest save whose messages can be rolled back
+    private Dictionary<object, EntitySnapshot>? _attempt; // the changes of the latest save whose messages can be rolled back
+    private TrackedMessage[] _lostWithState = [];
     private List<TrackedMessage> _repeated = []; // the rolled-back messages in the running save
     private bool _hasFurtherChanges; // whether the running save has more changes than the save that it repeats
-    private bool _hasSavepoint;
     private int _acceptedSaves;
 
     public IReadOnlyList<TrackedMessage> All => _messages;
@@ -58,36 +74,46 @@ internal sealed class TrackedMessages
     /// <summary>The messages that no save has seen. They are at the end of the list.</summary>
     public List<TrackedMessage> Unseen => _messages[(_messages.FindLastIndex(message => message.WasSeen) + 1)..];
 
+    /// <summary>Whether a rollback has taken a message from before its savepoint, and has kept a change of the state from then.</summary>
+    public bool HasLostMessagesOfState => _lostWithState.Length > 0;
+
     /// <summary>Has the log. Set before the first message is added.</summary>
     public MeshOutbox Outbox { get; set; } = null!;
 
     public void Add(DbContext context, Dictionary<string, object> row, PendingMessage pending)
     {
         FollowTransaction(context);
-        if (_latest is { HasUnsavedMessages: null } transaction)
+        if (_latest is { Identity: Transaction ambient, HasUnsavedMessages: null } transaction)
         {
-            transaction.Enlist(() => Unseen.Exists(message => message.SentIn == transaction && message.IsPending));
+            var tracker = context.GetService<IUpdateAdapterFactory>().Create(); // works while the context is being disposed of
+            transaction.Enlist(ambient, () => Unseen.Exists(message => message.SentIn == transaction
+                && tracker.Entries.Any(entry => entry.ToEntityEntry().Entity == message.Entity)));
         }
 
         var rows = context.Set<Dictionary<string, object>>(OutboxModel.EntityName);
         rows.Add(row);
-        _messages.Add(new(rows, row, pending) { SentIn = _latest });
-        RemoveReplaced([_messages[^1]]); // an interceptor sends after the outbox has seen the start of the save
+        var canBeRolledBack = _latest is not null || MeshExecutionStrategy.Find(context)?.Session is { Transactions.HasSavepoints: true };
+        var added = new TrackedMessage(rows, row, pending) { SentIn = _latest, CanBeRolledBack = canBeRolledBack };
+        _messages.Add(added);
+        _lostWithState = HasLostMessagesOfState ? Array.FindAll(_lostWithState, lost => !lost.HasSameTarget(added)) : [];
+        RemoveReplaced([added]); // an interceptor sends after the outbox has seen the start of the save
     }
 
-    /// <summary>Returns the function for a rollback to a new savepoint. It returns whether earlier messages were lost.</summary>
-    public Func<bool> Mark(DbContext context)
+    /// <summary>Returns the action for a rollback to a new savepoint. Its argument is whether changes of the key are undone too.</summary>
+    public Action<bool> Mark(DbContext context, bool isNamed, bool hasChangedState)
     {
         FollowTransaction(context);
-        _hasSavepoint = true;
-        var (earlier, acceptedSaves) = (_messages.ToArray(), _acceptedSaves);
+        var (earlier, acceptedSaves, lostEarlier) = (_messages.ToArray(), _acceptedSaves, _lostWithState);
         var unsaved = _messages.FindAll(message => message is { IsRolledBack: false, IsPending: true });
-        return () =>
+        return hasUndoneKeyChanges =>
         {
-            RollBack(_messages.Except(earlier), _ => _acceptedSaves != acceptedSaves);
+            var later = _messages.Except(earlier).ToList();
+            later.ForEach(message => message.IsRolledBackToName = isNamed);
+            later.ForEach(message => message.HasLostKeyChanges |= hasUndoneKeyChanges);
+            RollBack(later, _ => _acceptedSaves != acceptedSaves);
             var lost = unsaved.FindAll(message => message.WasSaved || message.Row.State == EntityState.Unchanged);
-            lost.ForEach(message => Log(message, TableLog.EarlierMessageRolledBack));
-            return lost.Count > 0;
+            lost.ForEach(message => Log(message, TableLog.EarlierChangeRolledBack));
+            _lostWithState = hasChangedState ? [.. lostEarlier, .. lost] : lostEarlier;
         };
     }
 
@@ -100,10 +126,16 @@ internal sealed class TrackedMessages
         {
             var changes = EntitySnapshot.GetChanges(context);
             _hasFurtherChanges = changes.Count > _attempt!.Count;
-            if (!_attempt.IsRepeatedBy(changes))
+            changes.RemoveAll(entry => !_attempt.ContainsKey(entry.Entity));
+            if (changes.Count == 0)
             {
-                var savesItsRows = changes.Exists(_attempt.Includes);
-                _repeated.ForEach(message => Discard(message, savesItsRows ? TableLog.SaveNotRepeated : SendLog.MessageRolledBack));
+                _repeated.ForEach(DiscardRolledBack);
+                _repeated.Clear();
+            }
+            else if (changes.Count(entry => _attempt[entry.Entity].IsRepeatedBy(entry)) < _attempt.Count)
+            {
+                _repeated.ForEach(message =>
+                    Discard(message, Unseen.Exists(message.IsSameSend) ? SendLog.MessageRolledBack : TableLog.SaveNotRepeated));
                 _repeated.Clear();
             }
 
@@ -133,7 +165,7 @@ internal sealed class TrackedMessages
     public void MarkSeen(DbContext context, bool hasDetectedChanges)
     {
         _messages.ForEach(message => message.WasSeen = true);
-        if (!_messages.Exists(message => _hasSavepoint || message.SentIn is not null))
+        if (!_messages.Exists(message => message.CanBeRolledBack))
         {
             return;
         }
@@ -143,7 +175,8 @@ internal sealed class TrackedMessages
         tracker.AutoDetectChangesEnabled = detectsChanges && !hasDetectedChanges;
         try
         {
-            _attempt = new(EntitySnapshot.GetChanges(context));
+            _attempt = EntitySnapshot.GetChanges(context).ToDictionary<EntityEntry, object, EntitySnapshot>(
+                entry => entry.Entity, entry => new(entry), ReferenceEqualityComparer.Instance);
         }
         finally
         {
@@ -182,11 +215,11 @@ internal sealed class TrackedMessages
     /// <summary>Called when the context is disposed of, which can be before the end of its <see cref="TransactionScope"/>.</summary>
     public void Clear()
     {
-        _latest?.HasUnsavedMessages = static () => false; // a pooled context will serve another request
-        Unseen.ForEach(message => message.SentIn?.HasUnsavedMessages = static () => true);
+        Unseen.ForEach(message => message.SentIn?.OnContextDisposed());
+        _latest?.OnContextDisposed();
         _messages.Clear();
         _repeated.Clear();
-        (_latest, _attempt, _hasSavepoint) = (null, null, false);
+        (_latest, _attempt, _lostWithState) = (null, null, []);
     }
 
     private void RollBackEnded() => RollBack(
@@ -203,7 +236,7 @@ internal sealed class TrackedMessages
             message.IsRolledBack = true;
             if (!message.WasSeen || hasLostAcceptedChanges(message))
             {
-                Discard(message, SendLog.MessageRolledBack);
+                DiscardRolledBack(message);
             }
         }
 
@@ -222,8 +255,7 @@ internal sealed class TrackedMessages
 
     private bool TryReplace(TrackedMessage message, bool mustBeSame)
     {
-        var earlier = _repeated.Find(one => one.Message.To == message.Message.To && one.Message.Method == message.Message.Method
-            && (!mustBeSame || one.IsSameSend(message)));
+        var earlier = _repeated.Find(one => mustBeSame ? one.IsSameSend(message) : one.HasSameTarget(message));
         if (earlier is null)
         {
             return false;
@@ -241,6 +273,9 @@ internal sealed class TrackedMessages
 
         return true;
     }
+
+    private void DiscardRolledBack(TrackedMessage message) =>
+        Discard(message, message.IsRolledBackToName ? TableLog.SavepointDiscardedMessage : SendLog.MessageRolledBack);
 
     private void Discard(TrackedMessage message, Action<ILogger, string, string> log)
     {

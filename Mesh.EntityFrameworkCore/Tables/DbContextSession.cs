@@ -163,14 +163,6 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         }
 
         await Transactions.CloseAsync().ConfigureAwait(false);
-        if (Transactions.RolledBack.HasLostEarlierChanges)
-        {
-            throw Part.Refuse(
-                "Cannot store the method's changes, because a rollback has undone rows or messages from before its transaction or "
-                + "savepoint. To keep those, call SaveChanges before BeginTransaction or CreateSavepoint. To discard them, move them "
-                + "into the transaction.");
-        }
-
         if (!Transactions.RolledBack.TryDiscard())
         {
             throw Part.Refuse(

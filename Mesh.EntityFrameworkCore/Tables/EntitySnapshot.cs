@@ -21,13 +21,19 @@ internal sealed class EntitySnapshot(EntityEntry entry)
     public static List<EntityEntry> GetChanges(DbContext context) =>
         [.. GetEntries(context).Where(entry => entry.State != EntityState.Unchanged)];
 
-    public static Dictionary<object, EntitySnapshot> TakeAll(IEnumerable<EntityEntry> entries) =>
-        new(entries.Select(entry => KeyValuePair.Create(entry.Entity, new EntitySnapshot(entry))), ReferenceEqualityComparer.Instance);
+    public bool Matches(EntityEntry later) => later.State == _state && !GetDifferences(later).Any();
 
-    public static bool Matches(Dictionary<object, EntitySnapshot> snapshots, EntityEntry entry) =>
-        snapshots.TryGetValue(entry.Entity, out var snapshot) && entry.State == snapshot._state
-        && snapshot._values.All(pair => pair.Key.GetValueComparer().Equals(entry.CurrentValues[pair.Key], pair.Value));
+    /// <summary>Like <see cref="Matches"/>, but allows what each save can renew: a timestamp, and a concurrency stamp.</summary>
+    public bool IsRepeatedBy(EntityEntry later) => later.State == _state && GetDifferences(later).All(
+        property => IsLaterTimestamp(property, later) || (property.IsConcurrencyToken && _values[property] is Guid));
 
     private static Dictionary<IProperty, object?> Copy(PropertyValues values) =>
         values.Properties.ToDictionary(property => property, property => property.GetValueComparer().Snapshot(values[property]));
+
+    private bool IsLaterTimestamp(IProperty property, EntityEntry later) =>
+        property.GetRelationalTypeMapping().StoreType.StartsWith("timestamp", StringComparison.Ordinal)
+        && _values[property] is IComparable earlier && earlier.CompareTo(later.CurrentValues[property]) < 0;
+
+    private IEnumerable<IProperty> GetDifferences(EntityEntry later) =>
+        _values.Keys.Where(property => !property.GetValueComparer().Equals(later.CurrentValues[property], _values[property]));
 }

@@ -13,12 +13,12 @@ namespace Mesh.EntityFrameworkCore.Tables;
 internal sealed class MeshExecutionStrategy(IExecutionStrategyFactory factory, ICurrentDbContext current)
     : IExecutionStrategy, IExecutionStrategyFactory
 {
-    private readonly IExecutionStrategy _configured = factory.Create();
+    public IExecutionStrategy Configured { get => field ??= factory.Create(); init; }
 
     /// <summary>Null unless the context belongs to a key's method.</summary>
     public DbContextSession? Session { get; set; }
 
-    public bool RetriesOnFailure => _configured.RetriesOnFailure;
+    public bool RetriesOnFailure => Configured.RetriesOnFailure;
 
     public static MeshExecutionStrategy? Find(DbContext? context) => context?.GetService<IExecutionStrategy>() as MeshExecutionStrategy;
 
@@ -27,14 +27,14 @@ internal sealed class MeshExecutionStrategy(IExecutionStrategyFactory factory, I
 
     public TResult Execute<TState, TResult>(
         TState state, Func<DbContext, TState, TResult> operation, Func<DbContext, TState, ExecutionResult<TResult>>? verifySucceeded) =>
-        Session is null ? _configured.Execute(state, operation, verifySucceeded) : Run(Session, state, operation);
+        Session is null ? Configured.Execute(state, operation, verifySucceeded) : Run(Session, state, operation);
 
     public Task<TResult> ExecuteAsync<TState, TResult>(
         TState state,
         Func<DbContext, TState, CancellationToken, Task<TResult>> operation,
         Func<DbContext, TState, CancellationToken, Task<ExecutionResult<TResult>>>? verifySucceeded,
         CancellationToken cancellationToken = default) => Session is null
-        ? OutboxInterceptor.Watch(current.Context, _configured.ExecuteAsync(state, operation, verifySucceeded, cancellationToken))
+        ? OutboxInterceptor.Watch(current.Context, Configured.ExecuteAsync(state, operation, verifySucceeded, cancellationToken))
         : RunAsync(Session, state, operation, cancellationToken);
 
     // EF Core passes the DatabaseFacade as the state only where the application opens the connection, or begins a transaction.

@@ -2,7 +2,9 @@ using System.Data.Common;
 using Mesh.EntityFrameworkCore.Outbox;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.EntityFrameworkCore.Tables;
 
@@ -19,6 +21,14 @@ internal sealed class MeshTransaction(
     private const string AutoSavepoint = "__EFSavePoint";
 
     private readonly List<(string Name, Action Undo)> _savepoints = [];
+
+    public bool HasSavepoints => _savepoints.Count > 0;
+
+    /// <summary>Returns the current transaction. If the application's own factory has created it, returns a second object for it.</summary>
+    public static MeshTransaction GetCurrent(IRelationalConnection connection) => connection.CurrentTransaction as MeshTransaction ?? new(
+        connection, connection.CurrentTransaction!.GetDbTransaction(), connection.CurrentTransaction!.TransactionId,
+        connection.Context.GetService<IDiagnosticsLogger<DbLoggerCategory.Database.Transaction>>(), isOwned: false,
+        connection.Context.GetService<ISqlGenerationHelper>());
 
     public override void CreateSavepoint(string name)
     {
@@ -64,14 +74,16 @@ internal sealed class MeshTransaction(
         }
 
         var context = Connection.Context;
-        var undoSends = OutboxInterceptor.Find(context)?.Mark(context);
-        var undoCall = MeshExecutionStrategy.Find(context)?.Session?.Transactions.Mark(isTransaction: name == SavepointTransaction.Name);
+        var session = MeshExecutionStrategy.Find(context)?.Session is { Part.CanWrite: true } writing ? writing : null;
+        var undoCall = session?.Transactions.Mark();
+        var undoSends = OutboxInterceptor.Find(context)?.Tracked.Mark(
+            context, isNamed: name != SavepointTransaction.Name, hasChangedState: session is { Part.HasChangedState: true });
         _savepoints.Add((name, Undo));
 
         void Undo()
         {
-            var hasLostEarlierMessages = undoSends?.Invoke() ?? false;
-            undoCall?.Invoke(hasLostEarlierMessages);
+            var hasUndoneKeyChanges = undoCall?.Invoke() ?? false;
+            undoSends?.Invoke(hasUndoneKeyChanges);
         }
     }
 
@@ -97,11 +109,35 @@ internal sealed class MeshTransaction(
 
     private void RemoveFrom(int index) => _savepoints.RemoveRange(index, _savepoints.Count - index);
 
-    internal sealed class Factory(RelationalTransactionFactoryDependencies dependencies) : IRelationalTransactionFactory
+    /// <summary>Replaces EF Core's default factory, and yields to a factory of the application.</summary>
+    internal sealed class Factory(IServiceProvider services, ISqlGenerationHelper sql) : IRelationalTransactionFactory
     {
+        private IRelationalTransactionFactory? _ofApplication;
+
+        public static void AddTo(DbContextOptionsBuilder options)
+        {
+            if (FindReplacement(options.Options, typeof(RelationalTransactionFactory)) is null)
+            {
+                options.ReplaceService<IRelationalTransactionFactory, RelationalTransactionFactory, Factory>();
+            }
+        }
+
         public RelationalTransaction Create(
             IRelationalConnection connection, DbTransaction transaction, Guid transactionId,
-            IDiagnosticsLogger<DbLoggerCategory.Database.Transaction> logger, bool transactionOwned) =>
-            new MeshTransaction(connection, transaction, transactionId, logger, transactionOwned, dependencies.SqlGenerationHelper);
+            IDiagnosticsLogger<DbLoggerCategory.Database.Transaction> logger, bool transactionOwned)
+        {
+            // EF Core prefers Mesh's replacement of one implementation to the application's replacement of any implementation.
+            if (FindReplacement(connection.Context.GetService<IDbContextOptions>(), implementation: null) is not { } type)
+            {
+                return new MeshTransaction(connection, transaction, transactionId, logger, transactionOwned, sql);
+            }
+
+            _ofApplication ??= (IRelationalTransactionFactory)ActivatorUtilities.CreateInstance(services, type);
+            return _ofApplication.Create(connection, transaction, transactionId, logger, transactionOwned);
+        }
+
+        private static Type? FindReplacement(IDbContextOptions options, Type? implementation) =>
+            options.FindExtension<CoreOptionsExtension>()?.ReplacedServices
+                ?.GetValueOrDefault((typeof(IRelationalTransactionFactory), implementation));
     }
 }

@@ -1,6 +1,8 @@
 using System.Data;
 using System.Data.Common;
+using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.EntityFrameworkCore.Outbox;
 using Mesh.Persistence;
 using Mesh.Storage;
 using Microsoft.EntityFrameworkCore;
@@ -16,6 +18,7 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
     private readonly List<TransactionEvents> _undecided = [];
     private TransactionEvents? _implicit;
     private IDbContextTransaction? _readOnly;
+    private MeshTransaction? _ofKey;
     private bool _hasBegunSavepoint;
 
     /// <summary>The application's open transaction; null if there is none.</summary>
@@ -26,26 +29,31 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
     /// <summary>Whether the key's transaction has ended, so that Mesh saves the context no more.</summary>
     public bool HasEnded { get; private set; }
 
+    public bool HasSavepoints => _ofKey is { HasSavepoints: true };
+
     private IRelationalConnection Connection => context.GetService<IRelationalConnection>();
 
-    private MeshTransaction KeyTransaction => Connection.CurrentTransaction as MeshTransaction ?? throw part.Refuse(
-        "Cannot use savepoints in a key's method, because the context replaces IRelationalTransactionFactory. Remove that replacement.");
+    private MeshTransaction KeyTransaction => _ofKey ??= MeshTransaction.GetCurrent(Connection);
 
     /// <summary>Code that begins its own transactions sees only those. Other code sees the key's transaction after a write.</summary>
     public IDbContextTransaction? GetVisible() => _hasBegunSavepoint ? Current
         : Connection.CurrentTransaction is null || !part.CanWrite ? Connection.CurrentTransaction
         : KeyTransaction;
 
-    /// <summary>Returns the action for a rollback to a new savepoint. Its argument tells whether earlier messages were lost.</summary>
-    public Action<bool>? Mark(bool isTransaction)
+    /// <inheritdoc cref="UnitOfWork.Mark"/>
+    public Undo Mark()
     {
-        if (!part.CanWrite)
+        var (undo, unsaved) = (part.MarkCall(), EntitySnapshot.GetChanges(context));
+        return () =>
         {
-            return null;
-        }
+            // An entry keeps its state after ChangeTracker.Clear, so a cleared change does not count.
+            if (unsaved.Find(entry => entry.State is EntityState.Unchanged or EntityState.Detached) is { } saved)
+            {
+                part.OnEarlierRowRolledBack(saved.Metadata.DisplayName());
+            }
 
-        var undoCall = part.MarkCall();
-        return RolledBack.Mark(isTransaction) + (_ => undoCall());
+            return undo();
+        };
     }
 
     public async Task<IDbContextTransaction> BeginAsync(IsolationLevel isolationLevel, bool isAsync, CancellationToken cancellationToken)
@@ -75,6 +83,7 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
         await events.OnStartedAsync(cancellationToken).ConfigureAwait(false);
         await transaction.SaveAsync(SavepointTransaction.Name, cancellationToken).ConfigureAwait(false);
         KeyTransaction.OnCreated(SavepointTransaction.Name);
+        RolledBack.OnBegun();
         return Current = new(KeyTransaction, events, part, OnEnded);
 
         void OnEnded(bool isCommitted)
@@ -83,7 +92,10 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
             if (isCommitted)
             {
                 _undecided.Add(events);
+                return;
             }
+
+            RolledBack.OnRolledBack();
         }
     }
 
@@ -104,8 +116,17 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
     public ValueTask CloseAsync() => (Current ?? _readOnly)?.DisposeAsync() ?? default;
 
     /// <summary>Called after the last save.</summary>
-    public Task OnCommittingAsync(CancellationToken cancellationToken) =>
-        _implicit?.OnCommittingAsync(cancellationToken) ?? Task.CompletedTask;
+    public Task OnCommittingAsync(CancellationToken cancellationToken)
+    {
+        if (_ofKey is not null && OutboxInterceptor.Find(context) is { Tracked.HasLostMessagesOfState: true })
+        {
+            throw part.Refuse(
+                "Cannot store the state, because a rollback has undone a message from before its transaction or savepoint. To keep the "
+                + "message, call SaveChanges before BeginTransaction or CreateSavepoint. Otherwise, send it inside the transaction.");
+        }
+
+        return _implicit?.OnCommittingAsync(cancellationToken) ?? Task.CompletedTask;
+    }
 
     /// <inheritdoc cref="ITableSession.OnEndedAsync"/>
     public async ValueTask OnEndedAsync(CommitOutcome? outcome)

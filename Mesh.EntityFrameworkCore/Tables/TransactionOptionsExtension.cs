@@ -22,15 +22,17 @@ internal sealed class TransactionOptionsExtension : IDbContextOptionsExtension
 
     public static void AddTo(DbContextOptionsBuilder options)
     {
-        options.ReplaceService<IRelationalTransactionFactory, RelationalTransactionFactory, MeshTransaction.Factory>();
+        MeshTransaction.Factory.AddTo(options);
         ((IDbContextOptionsBuilderInfrastructure)options).AddOrUpdateExtension(new TransactionOptionsExtension());
     }
 
     public void ApplyServices(IServiceCollection services) => services.AddScoped(static provider =>
     {
         var transactions = provider.GetRequiredService<IDbContextTransactionManager>();
-        var strategy = provider.GetRequiredService<IExecutionStrategy>() as MeshExecutionStrategy
-            ?? new(provider.GetRequiredService<IExecutionStrategyFactory>(), provider.GetRequiredService<ICurrentDbContext>());
+        var configured = provider.GetRequiredService<IExecutionStrategy>();
+        var factory = provider.GetRequiredService<IExecutionStrategyFactory>();
+        var strategy = configured as MeshExecutionStrategy
+            ?? new(factory, provider.GetRequiredService<ICurrentDbContext>()) { Configured = configured };
         transactions = transactions is IRelationalConnection own ? new MeshTransactionManager(own, strategy) : transactions;
         return (IRelationalDatabaseFacadeDependencies)CreateDependencies(provider, [transactions, strategy, strategy]);
     });

@@ -63,10 +63,13 @@ internal sealed partial class StateInMemory<T> : KeyState
     {
         private T? _value;
         private byte[]? _originalJson; // the JSON of the mutable object that the service got; null after an assignment
-        private Dictionary<T, byte[]>? _rolledBack; // the mutable objects that a rollback has replaced, with their JSON at that time
+        private RestoredState<T>? _restored; // null until the first savepoint
         private Change _change;
         private bool _isCleared;
         private bool _hasEnded;
+
+        public override bool HasChanges =>
+            _change != Change.None || (_value is not null && !IsImmutable && !WriteValue().AsSpan().SequenceEqual(_originalJson));
 
         public T Value
         {
@@ -99,20 +102,40 @@ internal sealed partial class StateInMemory<T> : KeyState
 
         public override Undo Mark()
         {
+            var restored = _restored ??= new(key._json, WriteValue);
+            var refusal = restored.Check();
             var marked = (Value: _value, _originalJson, Change: _change, _isCleared);
-            var json = _value is null || IsImmutable ? null : key._json.Write(_value);
+            var markedJson = _value is null || IsImmutable ? null : WriteValue();
             return () =>
             {
-                var latest = _value;
-                var hasChanged = _change != marked.Change || (_change == Change.Assigned && !ReferenceEquals(latest, marked.Value));
+                var (latest, latestChange) = (_value, _change);
+                if (latest is null && marked.Value is null && latestChange == marked.Change)
+                {
+                    restored.Refusal = refusal;
+                    return false; // the method has not used the state
+                }
+
+                var undoneJson = WriteValue();
                 (_value, _originalJson, _change, _isCleared) = marked;
-                return (!IsImmutable && (_value ?? latest) is { } held && RestoreObject(held, json)) || hasChanged;
+                var json = markedJson ?? WriteValue();
+                if (!IsImmutable)
+                {
+                    _value ??= LoadValue(); // sets the original JSON
+                    _value = restored.ChooseObject(json, latest, marked.Value);
+                }
+
+                restored.Refusal = refusal;
+                return restored.OnRolledBack(undoneJson, json) || latestChange != marked.Change;
             };
         }
 
         public override void Accept()
         {
-            ThrowIfRolledBackObjectChanged();
+            if (_restored?.Check() is { } refusal)
+            {
+                throw new InvalidOperationException(refusal);
+            }
+
             if (isReadOnly)
             {
                 ThrowIfChanged();
@@ -129,41 +152,7 @@ internal sealed partial class StateInMemory<T> : KeyState
 
         public override void End() => _hasEnded = true;
 
-        /// <summary>Keeps the object that the service may hold, or replaces it if it has changed. Returns whether it has changed.</summary>
-        /// <param name="held">The object.</param>
-        /// <param name="markedJson">Its JSON at the savepoint; null if the service had not read the state yet.</param>
-        private bool RestoreObject(T held, byte[]? markedJson)
-        {
-            var json = key._json.Write(held);
-            if (json.AsSpan().SequenceEqual(markedJson ?? key._json.Write(LoadValue())))
-            {
-                _value = held;
-                return false;
-            }
-
-            _value = markedJson is null ? null : key._json.Read(markedJson);
-            _rolledBack ??= new(ReferenceEqualityComparer.Instance);
-            _rolledBack[held] = json;
-            return true;
-        }
-
-        private void ThrowIfRolledBackObjectChanged()
-        {
-            if (_rolledBack is null)
-            {
-                return;
-            }
-
-            foreach (var (held, json) in _rolledBack)
-            {
-                if (!ReferenceEquals(held, _value) && !key._json.Write(held).AsSpan().SequenceEqual(json))
-                {
-                    throw new InvalidOperationException(
-                        "Cannot store the state, because the method has changed an object that a rollback has replaced. Read "
-                        + "IState.Value again after the rollback.");
-                }
-            }
-        }
+        private byte[] WriteValue() => key._json.Write(_value ?? key.Read(_change == Change.Cleared ? null : key._current));
 
         private T LoadValue()
         {

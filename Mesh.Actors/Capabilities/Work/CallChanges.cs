@@ -28,6 +28,9 @@ internal abstract class RequestState : CallChanges
     /// <inheritdoc/>
     public sealed override RequestState State => this;
 
+    /// <summary>Whether the call has assigned, cleared or changed the state so far.</summary>
+    public abstract bool HasChanges { get; }
+
     /// <inheritdoc cref="UnitOfWork.Mark"/>
     public abstract Undo Mark();
 

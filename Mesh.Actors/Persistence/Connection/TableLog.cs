@@ -13,8 +13,8 @@ internal static partial class TableLog
     public static partial void ScopeDisposalFailed(this ILogger log, Exception exception, string service);
 
     [LoggerMessage(2784, LogLevel.Warning, "A rollback has undone changes of a key: a method of '{Service}' changed its state, "
-        + "collections, reminders, timers or subscriptions in a transaction or savepoint that was rolled back. To keep a change, make it "
-        + "after the rollback, or commit the transaction")]
+        + "collections, reminders, timers or subscriptions in a transaction or savepoint that was rolled back. Remove any code that "
+        + "undoes those changes too. To keep a change, make it outside of the transaction")]
     public static partial void KeyChangesRolledBack(this ILogger log, string service);
 
     [LoggerMessage(2785, LogLevel.Warning, "Message discarded although its rows are saved: '{Method}' to '{Service}' was sent in a "
@@ -22,11 +22,20 @@ internal static partial class TableLog
         + "send it again. Otherwise, call ChangeTracker.Clear() after the rollback")]
     public static partial void SaveNotRepeated(this ILogger log, string method, string service);
 
-    [LoggerMessage(2786, LogLevel.Warning, "Message from before a savepoint was rolled back: '{Method}' to '{Service}' was saved only "
-        + "after the savepoint. To keep such a message, call SaveChanges before you create the savepoint")]
-    public static partial void EarlierMessageRolledBack(this ILogger log, string method, string service);
+    [LoggerMessage(2786, LogLevel.Warning, "Earlier row or message was rolled back: '{Name}' of '{Service}' was added before a "
+        + "transaction or savepoint, but saved inside it. To keep it, call SaveChanges first. Otherwise, add it inside the transaction")]
+    public static partial void EarlierChangeRolledBack(this ILogger log, string name, string service);
 
     [LoggerMessage(2787, LogLevel.Warning, "SendAsync ignores the open transaction of a DbContext: '{Method}' to '{Service}' is "
         + "delivered even if that transaction is rolled back. To join the transaction, send with db.Messages()")]
     public static partial void SentOutsideTransaction(this ILogger log, string method, string service);
+
+    [LoggerMessage(2788, LogLevel.Warning, "RollbackToSavepoint has discarded an unsaved message: '{Method}' to '{Service}'. Unsaved "
+        + "rows stay in the context. If you save those rows, send the message again")]
+    public static partial void SavepointDiscardedMessage(this ILogger log, string method, string service);
+
+    [LoggerMessage(2789, LogLevel.Warning, "A rollback to a savepoint has kept an unsaved message: '{Method}' to '{Service}'. Mesh cannot "
+        + "follow savepoints, because the context replaces IRelationalTransactionFactory. To discard the message, call "
+        + "ChangeTracker.Clear()")]
+    public static partial void SavepointNotFollowed(this ILogger log, string method, string service);
 }

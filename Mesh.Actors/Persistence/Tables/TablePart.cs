@@ -56,6 +56,9 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// </summary>
     public bool CanWrite => !_work.Access.IsReadOnly && _kind != MeshCallKind.Hook;
 
+    /// <inheritdoc cref="RequestState.HasChanges"/>
+    public bool HasChangedState => _work.State.HasChanges;
+
     public DurableKey Key => new(_work.Contract.Name, _work.Key);
 
     /// <inheritdoc/>
@@ -113,18 +116,25 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// <summary>Records messages that an outbox has inserted in the transaction.</summary>
     public void OnInserted(IEnumerable<OutgoingMessage> messages) => _inserted.AddRange(messages);
 
-    /// <summary>Returns the action for a rollback to a new savepoint, which undoes the call's changes from now on.</summary>
-    public Action MarkCall()
+    /// <inheritdoc cref="UnitOfWork.Mark"/>
+    public Undo MarkCall()
     {
-        var undo = _work.Mark();
+        var (undo, service) = (_work.Mark(), _work.Contract.Name);
         return () =>
         {
-            if (undo())
+            var hasChanged = undo();
+            if (hasChanged)
             {
-                _node.ThrottledLog.Of(_work.Contract.Name).KeyChangesRolledBack(_work.Contract.Name);
+                _node.ThrottledLog.Of(service).KeyChangesRolledBack(service);
             }
+
+            return hasChanged;
         };
     }
+
+    /// <summary>Reports that a rollback has undone a row that was unsaved when the savepoint was created.</summary>
+    public void OnEarlierRowRolledBack(string entity) =>
+        _node.ThrottledLog.Of($"{_work.Contract.Name} {entity}").EarlierChangeRolledBack(entity, _work.Contract.Name);
 
     /// <inheritdoc/>
     public override Undo Mark()

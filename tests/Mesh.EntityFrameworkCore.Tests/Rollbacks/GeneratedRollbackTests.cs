@@ -1,6 +1,8 @@
+using Dapper;
 using Mesh.EntityFrameworkCore.Tests.Tables;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
+using Npgsql;
 
 namespace Mesh.EntityFrameworkCore.Tests.Rollbacks;
 
@@ -8,6 +10,8 @@ namespace Mesh.EntityFrameworkCore.Tests.Rollbacks;
 public sealed class GeneratedRollbackTests(StockFixture fixture) : IClassFixture<StockFixture>
 {
     private const int Seeds = 150;
+
+    private static readonly string[] Refusals = ["Cannot save the context", "Cannot store the state", "Cannot repeat the save"];
 
     private StockCluster Stock => fixture.Stock;
 
@@ -28,9 +32,10 @@ public sealed class GeneratedRollbackTests(StockFixture fixture) : IClassFixture
             var key = Stock.Scripts.Add(run => script.RunAsync(run.Db, run.Key, run));
             var error = await Record.ExceptionAsync(
                 () => isInKey ? Stock.Get(key).ChangeOnlyTables().AsTask() : RunOutsideAsync(script, key));
-            var isRefused = isInKey && script.Model.MayBeRefused
-                && error?.Message.Contains("SaveChanges", StringComparison.Ordinal) == true;
-            var expected = isRefused ? "" : isInKey && script.Model.HasLostEarlierChanges ? "a refusal" : script.Model.Finish();
+            var modeled = script.Model.Finish();
+            var isRefused = isInKey && (script.Model.MayBeRefused || script.Model.MustBeRefused)
+                && Refusals.Any(refusal => error?.Message.Contains(refusal, StringComparison.Ordinal) == true);
+            var expected = isRefused ? "" : script.Model.MustBeRefused ? "a refusal" : modeled;
             var stored = await ReadStoredAsync(key);
             refusals += isRefused ? 1 : 0;
             if (stored != expected || (error is not null && !isRefused))
@@ -53,7 +58,8 @@ public sealed class GeneratedRollbackTests(StockFixture fixture) : IClassFixture
 
     private async Task<string> ReadStoredAsync(string key)
     {
-        var names = await Stock.QueryAsync<string[]>(
+        await using var connection = Stock.Cluster.Nodes[0].Services.GetRequiredService<NpgsqlDataSource>().CreateConnection();
+        var names = await connection.ExecuteScalarAsync<string[]>(
             """
             select array(select split_part(code, '/', 2) from lines where key = @key
               union all select split_part(key, '/', 2) from runtime.mesh_message where key like @key || '/%')

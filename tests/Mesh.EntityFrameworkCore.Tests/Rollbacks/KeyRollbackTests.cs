@@ -19,6 +19,17 @@ public sealed class KeyRollbackTests(SharedPostgres postgres) : IClassFixture<Sh
 
         ValueTask ChangeReplacedObject();
 
+        ValueTask ChangeAfterTwoRollbacks();
+
+        ValueTask UndoByHand();
+
+        ValueTask ListenAroundRollback();
+
+        ValueTask Note(string note);
+
+        [On<OrderPlaced>(ByRequest = true)]
+        ValueTask OnPlaced(OrderPlaced placed);
+
         [ReadOnly]
         ValueTask<string> Show();
     }
@@ -40,6 +51,42 @@ public sealed class KeyRollbackTests(SharedPostgres postgres) : IClassFixture<Sh
     }
 
     [PostgresFact]
+    public async Task Rollback_MutableStateIsHeld_KeepsLaterChangesAndUndoesNothingTwice()
+    {
+        await using var stock = await StartAsync();
+        var (twice, byHand) = (stock.Cluster.Get<IWallet>("twice"), stock.Cluster.Get<IWallet>("by hand"));
+
+        await twice.ChangeAfterTwoRollbacks();
+        await byHand.UndoByHand();
+
+        Assert.Equal(("before after, , , False", "before, , , False"), (await twice.Show(), await byHand.Show()));
+    }
+
+    [PostgresFact]
+    public async Task Rollback_TimersAndSubscriptionsAreChanged_KeepsOnlyTheEarlierOnes()
+    {
+        await using var stock = await StartAsync();
+        var wallet = stock.Cluster.Get<IWallet>("a");
+
+        await wallet.ListenAroundRollback();
+        await WaitForAsync("timer");
+        await stock.Cluster.SendAsync(messages =>
+        {
+            messages.Publish("inside", new OrderPlaced("inside"));
+            messages.Publish("before", new OrderPlaced("event"));
+        });
+        await WaitForAsync("event");
+
+        Assert.Equal("timer event, , , False", await wallet.Show());
+
+        Task WaitForAsync(string note) => Eventually.Async(
+            async () => (await wallet.Show()).Contains(note, StringComparison.Ordinal)
+                && await stock.QueryAsync<int>("select count(*) from runtime.mesh_message") == 0,
+            () => $"the note '{note}' is missing",
+            TimeSpan.FromMinutes(1));
+    }
+
+    [PostgresFact]
     public async Task Rollback_ReplacedStateObjectIsChanged_IsRefused()
     {
         await using var stock = await StartAsync();
@@ -47,31 +94,6 @@ public sealed class KeyRollbackTests(SharedPostgres postgres) : IClassFixture<Sh
         var failure = await Assert.ThrowsAsync<MeshException>(async () => await stock.Cluster.Get<IWallet>("a").ChangeReplacedObject());
 
         Mentions.All(failure.Message, "Read IState.Value again");
-    }
-
-    [PostgresFact]
-    public async Task Rollback_UndoesAnEarlierRowOrMessage_IsRefusedUnlessTheyWereSavedFirst()
-    {
-        await using var stock = await StartAsync();
-        Action<Run>[] changes = [run => run.AddLine(), run => run.Db.Messages().To<IMisspelled>("a").Send(journal => journal.Add("1"))];
-        foreach (var change in changes)
-        {
-            var key = stock.Scripts.Add(async run =>
-            {
-                change(run);
-                await (run.Attempt == 2 ? run.Db.SaveChangesAsync() : Task.CompletedTask);
-                await using var transaction = await run.Db.Database.BeginTransactionAsync();
-                await run.SaveLineAsync();
-            });
-
-            var failure = await Assert.ThrowsAsync<MeshException>(async () => await stock.Get(key).Change());
-            await stock.Get(key).Change();
-
-            Mentions.All(failure.Message, "from before its transaction", "SaveChanges before BeginTransaction");
-            await stock.AssertStoredAsync(key, count: 1, rows: change == changes[0] ? 1 : 0);
-        }
-
-        Assert.Equal(1, await stock.QueryAsync<int>("select count(*) from runtime.mesh_message"));
     }
 
     [PostgresFact]
@@ -102,8 +124,8 @@ public sealed class KeyRollbackTests(SharedPostgres postgres) : IClassFixture<Sh
     }
 
     private sealed class WalletService(
-        IState<Wallet> state, IMeshDb<StockDb> db, IStateMap<string, int> entries, IReminders<IWallet> reminders, IKeyActivation activation)
-        : IWallet
+        IState<Wallet> state, IMeshDb<StockDb> db, IStateMap<string, int> entries, IReminders<IWallet> reminders, IKeyActivation activation,
+        ITimers<IWallet> timers, IEvents events) : IWallet
     {
         public async ValueTask ChangeAroundRollback(bool deletesKey)
         {
@@ -132,6 +154,49 @@ public sealed class KeyRollbackTests(SharedPostgres postgres) : IClassFixture<Sh
 
             wallet.Notes.Add("after");
         }
+
+        public async ValueTask ChangeAfterTwoRollbacks()
+        {
+            state.Value.Notes.Add("before");
+            await using var transaction = await db.Context.Database.BeginTransactionAsync();
+            await transaction.CreateSavepointAsync("inner");
+            state.Value.Notes.Add("inside");
+            await transaction.RollbackToSavepointAsync("inner");
+            var wallet = state.Value;
+            await transaction.RollbackAsync();
+            wallet.Notes.Add("after");
+        }
+
+        public async ValueTask UndoByHand()
+        {
+            var wallet = state.Value;
+            wallet.Notes.Add("before");
+            await using (await db.Context.Database.BeginTransactionAsync())
+            {
+                wallet.Notes.Add("inside");
+            }
+
+            wallet.Notes.RemoveAt(wallet.Notes.Count - 1);
+        }
+
+        public async ValueTask ListenAroundRollback()
+        {
+            timers.Once("before", TimeSpan.FromMilliseconds(50), wallet => wallet.Note("timer"));
+            events.Subscribe<OrderPlaced>("before");
+            await using var transaction = await db.Context.Database.BeginTransactionAsync();
+            timers.Cancel("before");
+            events.Unsubscribe<OrderPlaced>("before");
+            timers.Once("inside", TimeSpan.FromMilliseconds(1), wallet => wallet.Note("inside"));
+            events.Subscribe<OrderPlaced>("inside");
+        }
+
+        public ValueTask Note(string note)
+        {
+            state.Value.Notes.Add(note);
+            return default;
+        }
+
+        public ValueTask OnPlaced(OrderPlaced placed) => Note(placed.Order);
 
         public async ValueTask<string> Show() => string.Join(
             ", ",

@@ -31,30 +31,88 @@ public sealed class OutboxRollbackTests(SharedPostgres postgres) : IClassFixture
     }
 
     [PostgresFact]
-    public async Task Save_StrategyRetriesWithAnotherTimestamp_KeepsTheMessage()
+    public async Task Save_StrategyRetries_KeepsTheMessageWithAnotherTimestampButNotWithOtherValues()
     {
         var (connection, failure) = (await postgres.CreateDatabaseAsync(), new TransientFailure(FailingStep.Commit));
         await using var app = await ShopApp.StartWithTablesAsync(
-            connection, services => services.AddDbContext<ShopDb>(options => failure.Configure(options, connection)));
-        var db = app.CreateContext();
-        var (order, attempts) = (db.Orders.Add(new()).Entity, 0);
-        failure.Arm();
+            connection, services => services.AddDbContext<ShopDb, StampedDb>(options => failure.Configure(options, connection)));
 
-        await db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        foreach (var secondName in new[] { "declined", "paid" })
         {
-            await using var transaction = await db.Database.BeginTransactionAsync();
-            order.CustomerName = $"stamp {++attempts}";
-            if (attempts == 1)
+            var db = app.CreateContext();
+            var (order, attempts) = (db.Orders.Add(new()).Entity, 0);
+            failure.Arm();
+            await db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
             {
-                Send(db, "event");
-            }
+                await using var transaction = await db.Database.BeginTransactionAsync();
+                order.CustomerName = ++attempts == 1 ? "paid" : secondName;
+                if (attempts == 1)
+                {
+                    Send(db, $"then-{secondName}");
+                }
 
+                await db.SaveChangesAsync(acceptAllChangesOnSuccess: false);
+                await transaction.CommitAsync();
+            });
+        }
+
+        await app.ExpectAsync("a", "then-paid");
+        Mentions.Any(app.Log, "Message discarded although its rows are saved", "journal");
+    }
+
+    [PostgresFact]
+    public async Task Save_RetriedByHandWithAnotherTimestamp_KeepsTheMessage()
+    {
+        var connection = await postgres.CreateDatabaseAsync();
+        await using var app = await ShopApp.StartWithTablesAsync(
+            connection, services => services.AddDbContext<ShopDb, StampedDb>(options => options.UseNpgsql(connection).UseMeshOutbox()));
+        var db = app.CreateContext();
+        db.Orders.Add(new());
+        await using (await db.Database.BeginTransactionAsync())
+        {
+            Send(db, "event");
             await db.SaveChangesAsync(acceptAllChangesOnSuccess: false);
-            await transaction.CommitAsync();
-        });
+        }
+
+        await db.SaveChangesAsync();
 
         await app.ExpectAsync("a", "event");
-        Assert.Equal((2, 1), (attempts, await db.Orders.CountAsync()));
+    }
+
+    [PostgresFact]
+    public async Task TransactionScope_ContextIsDisposedFirst_CommitsOnlyIfTheUnsavedMessageWasCleared()
+    {
+        foreach (var isPooled in new[] { false, true })
+        {
+            var connection = await postgres.CreateDatabaseAsync();
+            await using var app = await ShopApp.StartWithTablesAsync(
+                connection,
+                isPooled ? services => services.AddDbContextPool<ShopDb>(options => options.UseNpgsql(connection).UseMeshOutbox()) : null);
+
+            await Assert.ThrowsAsync<TransactionAbortedException>(() => RunScopeAsync(app, clears: false));
+            await RunScopeAsync(app, clears: true);
+
+            Assert.Equal(1, await app.CreateContext().Orders.CountAsync());
+            await app.ExpectUntouchedAsync("a");
+        }
+
+        static async Task RunScopeAsync(ShopApp app, bool clears)
+        {
+            using var scope = new TransactionScope(TransactionScopeAsyncFlowOption.Enabled);
+            await using (var services = app.Services.CreateAsyncScope())
+            {
+                var db = services.ServiceProvider.GetRequiredService<ShopDb>();
+                db.Orders.Add(new());
+                await db.SaveChangesAsync();
+                Send(db, "job");
+                if (clears)
+                {
+                    db.ChangeTracker.Clear();
+                }
+            }
+
+            scope.Complete();
+        }
     }
 
     [PostgresFact]
@@ -76,7 +134,7 @@ public sealed class OutboxRollbackTests(SharedPostgres postgres) : IClassFixture
         await transaction.CommitAsync();
 
         await app.ExpectAsync("a", "before");
-        Mentions.Any(app.Log, "Message from before a savepoint was rolled back", "journal");
+        Mentions.Any(app.Log, "Earlier row or message was rolled back", "journal");
     }
 
     [PostgresFact]
@@ -130,4 +188,28 @@ public sealed class OutboxRollbackTests(SharedPostgres postgres) : IClassFixture
     private static void Send(DbContext db, string line) => db.Messages().To<IJournal>("a").Send(journal => journal.Add(line));
 
     private async Task<ShopApp> StartAsync() => await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+
+    /// <summary>Gives its orders a later timestamp and a new concurrency stamp in each save.</summary>
+    public sealed class StampedDb(DbContextOptions<StampedDb> options) : ShopDb(options)
+    {
+        private int _saves;
+
+        public override Task<int> SaveChangesAsync(bool acceptAllChangesOnSuccess, CancellationToken cancellationToken = default)
+        {
+            foreach (var order in ChangeTracker.Entries<Order>())
+            {
+                order.Property("SavedAt").CurrentValue = DateTime.UnixEpoch.AddDays(++_saves);
+                order.Property("Stamp").CurrentValue = Guid.NewGuid();
+            }
+
+            return base.SaveChangesAsync(acceptAllChangesOnSuccess, cancellationToken);
+        }
+
+        protected override void OnModelCreating(ModelBuilder modelBuilder)
+        {
+            base.OnModelCreating(modelBuilder);
+            modelBuilder.Entity<Order>().Property<DateTime>("SavedAt");
+            modelBuilder.Entity<Order>().Property<Guid>("Stamp").IsConcurrencyToken();
+        }
+    }
 }

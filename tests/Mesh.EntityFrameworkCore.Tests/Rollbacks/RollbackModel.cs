@@ -37,12 +37,17 @@ internal sealed class RollbackModel
     private readonly Dictionary<int, int> _rows = []; // the versions of the unsaved rows
     private readonly List<int> _messages = []; // unsaved
     private readonly HashSet<int> _tried = []; // the messages that a save has tried to store
+    private readonly HashSet<int> _accepted = []; // the messages that a save has stored at the first attempt
     private readonly HashSet<int> _rolledBackMessages = [];
+    private readonly HashSet<int> _messagesWithoutState = [];
     private readonly HashSet<int> _rolledBackRows = [];
     private readonly List<Frame> _frames = [];
     private Dictionary<int, int> _attempt = [];
     private int _saves;
-    private bool _isCleared; // since the latest accepted save
+    private bool _hasRolledBackTransaction;
+    private bool _isStateRestored; // since the latest savepoint was created
+    private bool _hasSavedWithoutState;
+    private bool _isStateInDoubt; // it has lost an earlier message, or was changed again after a rollback
 
     public int Depth => _frames.Count;
 
@@ -51,8 +56,8 @@ internal sealed class RollbackModel
     /// <summary>Whether a key's method has left changes that Mesh cannot tell from those of a rollback.</summary>
     public bool MayBeRefused { get; private set; }
 
-    /// <summary>Whether a rollback has undone rows or messages from before its savepoint. A key's method must then fail.</summary>
-    public bool HasLostEarlierChanges { get; private set; }
+    /// <summary>Whether a key's method must fail, because Mesh would otherwise store its state without a message, or the reverse.</summary>
+    public bool MustBeRefused => _hasSavedWithoutState || _isStateInDoubt;
 
     public void Apply(Step step)
     {
@@ -65,11 +70,13 @@ internal sealed class RollbackModel
                 _messages.Remove(step.Id); // a retry sends the same message again
                 _rolledBackMessages.Remove(step.Id);
                 _tried.Remove(step.Id);
+                _messagesWithoutState.Remove(step.Id);
                 _frames.ForEach(frame => frame.Messages.Remove(step.Id));
                 _messages.Add(step.Id);
                 break;
             case Operation.SendFromKey or Operation.ChangeState:
                 _written.Add(step.Operation == Operation.ChangeState ? "state" : $"message{step.Id}");
+                _isStateInDoubt |= step.Operation == Operation.ChangeState && _isStateRestored;
                 break;
             case Operation.Save or Operation.SaveWithoutAccepting:
                 Save(accepts: step.Operation == Operation.Save);
@@ -77,25 +84,26 @@ internal sealed class RollbackModel
             case Operation.Clear:
                 _rows.Clear();
                 _messages.Clear();
-                (HasLostEarlierChanges, _isCleared) = (false, true);
                 break;
             case Operation.Begin or Operation.CreateSavepoint:
-                _frames.Add(new(_written.Count, _saves, [.. _rows.Keys], [.. _messages], HasLostEarlierChanges));
+                _frames.Add(new(_written.Count, _saves, [.. _rows.Keys], [.. _messages], _isStateInDoubt));
+                _isStateRestored = false;
                 break;
             case Operation.Commit or Operation.ReleaseSavepoint:
                 _frames.RemoveRange(step.Id, Depth - step.Id);
                 break;
             default:
-                RollBack(_frames[step.Id]);
+                RollBack(_frames[step.Id], isTransaction: step.Operation != Operation.RollbackToSavepoint);
                 var kept = step.Operation == Operation.RollbackToSavepoint ? step.Id + 1 : 0;
                 _frames.RemoveRange(kept, Depth - kept);
                 break;
         }
     }
 
-    /// <summary>Applies Mesh's final save, which ignores the rows of a rollback, and returns what is stored.</summary>
+    /// <summary>Applies Mesh's final save, which ignores the rows of a rolled-back transaction, and returns what is stored.</summary>
     public string Finish()
     {
+        MayBeRefused = _hasRolledBackTransaction && _rows.Count > 0;
         _rolledBackRows.ToList().ForEach(row => _rows.Remove(row));
         Save(accepts: true);
         return string.Join(' ', _written.Order(StringComparer.Ordinal));
@@ -116,32 +124,37 @@ internal sealed class RollbackModel
             return;
         }
 
+        _hasSavedWithoutState |= _messages.Exists(_messagesWithoutState.Contains);
         _written.AddRange([.. _rows.Select(row => $"row{row.Key}v{row.Value}"), .. _messages.Select(message => $"message{message}")]);
         if (accepts)
         {
             _saves++;
-            _isCleared = false;
+            _accepted.UnionWith(_messages.Except(_rolledBackMessages));
             _rows.Clear();
             _messages.Clear();
         }
     }
 
-    private void RollBack(Frame frame)
+    private void RollBack(Frame frame, bool isTransaction)
     {
         // The exception "unsaved before the savepoint": such rows and messages belong to the save that writes them.
-        var earlier = frame.Rows.Except(_rolledBackRows).Where(row => !_rows.ContainsKey(row)).Select(row => $"row{row}v")
-            .Concat(frame.Messages.Except(_rolledBackMessages).Except(_messages).Select(message => $"message{message} "));
-        var undone = string.Concat(_written.Skip(frame.Written).Select(effect => $"{effect} "));
-        var hasLost = frame.Saves != _saves && earlier.Any(effect => undone.Contains(effect, StringComparison.Ordinal));
-        MayBeRefused |= hasLost || _rows.Count > 0 || frame.Rows.Count > 0 || frame.Saves != _saves;
-        HasLostEarlierChanges = (hasLost && !_isCleared) || (frame.HadLoss && HasLostEarlierChanges);
+        var undone = _written[frame.Written..];
+        _written.RemoveRange(frame.Written, undone.Count);
+        var hasLostMessage = frame.Messages.Any(_accepted.Contains);
+        _isStateInDoubt = frame.WasStateInDoubt || (hasLostMessage && _written.Contains("state"));
 
-        _written.RemoveRange(frame.Written, _written.Count - frame.Written);
-        _rolledBackRows.UnionWith(_rows.Keys.Except(frame.Rows));
         var later = _messages.Except(frame.Messages).ToList();
+        if (undone.Contains("state"))
+        {
+            _isStateRestored = true;
+            _messagesWithoutState.UnionWith(later);
+        }
+
+        _hasRolledBackTransaction |= isTransaction;
+        _rolledBackRows.UnionWith(isTransaction ? _rows.Keys.Except(frame.Rows) : []);
         _rolledBackMessages.UnionWith(later);
         _messages.RemoveAll(message => later.Contains(message) && (frame.Saves != _saves || !_tried.Contains(message)));
     }
 
-    private sealed record Frame(int Written, int Saves, HashSet<int> Rows, HashSet<int> Messages, bool HadLoss);
+    private sealed record Frame(int Written, int Saves, HashSet<int> Rows, HashSet<int> Messages, bool WasStateInDoubt);
 }

@@ -107,7 +107,7 @@ internal sealed class RollbackScript
                 Add(Operation.Clear);
                 break;
             case < 16 when Model.Depth == 0:
-                AddAttempts();
+                AddAttempts(isInKey);
                 break;
             case < 15 when Model.Depth > 0:
                 Add(Operation.CreateSavepoint, Model.Depth);
@@ -128,9 +128,14 @@ internal sealed class RollbackScript
     }
 
     /// <summary>A transaction whose commit fails, and possibly its retry. One message is sent once, and one in each attempt.</summary>
-    private void AddAttempts()
+    private void AddAttempts(bool isInKey)
     {
         Add(Operation.Begin);
+        if (isInKey && _random.Next(4) == 0)
+        {
+            Add(Operation.ChangeState);
+        }
+
         Add(Operation.AddRow, NextId);
         Add(Operation.Send, NextId);
         var repeated = NextId;

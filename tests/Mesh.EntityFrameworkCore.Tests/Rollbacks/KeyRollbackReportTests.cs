@@ -1,0 +1,157 @@
+using Mesh.EntityFrameworkCore.Tests.Outbox;
+using Mesh.EntityFrameworkCore.Tests.Tables;
+using Microsoft.EntityFrameworkCore;
+
+namespace Mesh.EntityFrameworkCore.Tests.Rollbacks;
+
+/// <summary>What Mesh refuses, reports and accepts after a rollback in a key's method.</summary>
+public sealed class KeyRollbackReportTests(StockFixture fixture) : IClassFixture<StockFixture>
+{
+    private StockCluster Stock => fixture.Stock;
+
+    [PostgresFact]
+    public async Task Rollback_UndoesAnEarlierRow_SucceedsAndWarns()
+    {
+        var key = Stock.Scripts.Add(async run =>
+        {
+            run.AddLine();
+            await using var transaction = await run.Db.Database.BeginTransactionAsync();
+            await run.Db.SaveChangesAsync();
+            await transaction.RollbackAsync();
+        });
+
+        await Stock.Get(key).Change();
+
+        await Stock.AssertStoredAsync(key, count: 1, rows: 0);
+        Mentions.Any(Stock.Log, "Earlier row or message was rolled back", "'Line' of 'stock'");
+    }
+
+    [PostgresFact]
+    public async Task Rollback_UndoesAnEarlierMessage_IsRefusedOnlyIfTheStateWouldBeStoredWithoutIt()
+    {
+        var key = Stock.Scripts.Add(async run =>
+        {
+            Send(run);
+            await using (await run.Db.Database.BeginTransactionAsync())
+            {
+                await run.SaveLineAsync();
+            }
+
+            if (run.Attempt == 3)
+            {
+                Send(run);
+            }
+        });
+
+        var failure = await Assert.ThrowsAsync<MeshException>(async () => await Stock.Get(key).Change());
+        await Stock.Get(key).ChangeOnlyTables();
+        Assert.Equal(0, await CountMessagesAsync(key));
+        await Stock.Get(key).Change();
+
+        Mentions.All(failure.Message, "from before its transaction", "SaveChanges before BeginTransaction");
+        Mentions.Any(Stock.Log, "Earlier row or message was rolled back", "jornal");
+        await Stock.AssertStoredAsync(key, count: 1, rows: 0);
+        Assert.Equal(1, await CountMessagesAsync(key));
+    }
+
+    [PostgresFact]
+    public async Task Save_RepeatsAMessageWhoseStateIsUndone_IsRefusedUnlessTheMethodRepeatsEverything()
+    {
+        var key = Stock.Scripts.Add(async run =>
+        {
+            await using (await run.Db.Database.BeginTransactionAsync())
+            {
+                AddToCount(run, 1);
+                run.AddLine();
+                Send(run);
+                await run.Db.SaveChangesAsync(acceptAllChangesOnSuccess: false);
+            }
+
+            await using var retry = await run.Db.Database.BeginTransactionAsync();
+            if (run.Attempt == 2)
+            {
+                AddToCount(run, 1);
+                Send(run);
+            }
+
+            await run.Db.SaveChangesAsync();
+            await retry.CommitAsync();
+        });
+
+        var failure = await Assert.ThrowsAsync<MeshException>(async () => await Stock.Get(key).ChangeOnlyTables());
+        await Stock.Get(key).ChangeOnlyTables();
+
+        Mentions.All(failure.Message, "Cannot repeat the save", "ChangeTracker.Clear()");
+        await Stock.AssertStoredAsync(key, count: 1, rows: 1);
+        Assert.Equal(1, await CountMessagesAsync(key));
+    }
+
+    [PostgresFact]
+    public async Task Rollback_StateIsUndoneByHand_IsNeverUndoneTwice()
+    {
+        var key = Stock.Scripts.Add(async run =>
+        {
+            var before = run.State.Value;
+            await using (await run.Db.Database.BeginTransactionAsync())
+            {
+                AddToCount(run, 10);
+            }
+
+            run.State.Value = run.Attempt == 1 ? new() { Count = run.State.Value.Count - 10 } : before;
+        });
+
+        var failure = await Assert.ThrowsAsync<MeshException>(async () => await Stock.Get(key).Change());
+        await Stock.Get(key).Change();
+
+        Mentions.All(failure.Message, "undo a change twice", "Remove code");
+        await Stock.AssertStoredAsync(key, count: 1, rows: 0);
+    }
+
+    [PostgresFact]
+    public async Task RollbackToSavepoint_RowAndMessageAreUnsaved_KeepsTheRowAndWarnsOfTheMessage()
+    {
+        var key = Stock.Scripts.Add(async run =>
+        {
+            await run.SaveLineAsync();
+            await run.Db.Database.CurrentTransaction!.CreateSavepointAsync("item");
+            run.AddLine();
+            Send(run);
+            await run.Db.Database.CurrentTransaction!.RollbackToSavepointAsync("item");
+        });
+
+        await Stock.Get(key).Change();
+
+        await Stock.AssertStoredAsync(key, count: 1, rows: 2);
+        Assert.Equal(0, await CountMessagesAsync(key));
+        Mentions.Any(Stock.Log, "RollbackToSavepoint has discarded an unsaved message", "jornal");
+    }
+
+    [PostgresFact]
+    public async Task Save_NoTransactionIsOpen_ReadsEntitiesNoMoreOftenForAMessage()
+    {
+        var scans = new List<int>();
+        var key = Stock.Scripts.Add(async run =>
+        {
+            await (await run.Db.Database.BeginTransactionAsync()).CommitAsync();
+            var count = 0;
+            run.Db.ChangeTracker.DetectingAllChanges += (_, _) => count++;
+            await run.SaveLineAsync();
+            scans.Add(count);
+            Send(run);
+            count = 0;
+            await run.SaveLineAsync();
+            scans.Add(count);
+        });
+
+        await Stock.Get(key).Change();
+
+        Assert.Equal(scans[0], scans[1]);
+    }
+
+    private static void AddToCount(Run run, int amount) => run.State.Value = new() { Count = run.State.Value.Count + amount };
+
+    private static void Send(Run run) => run.Db.Messages().To<IMisspelled>($"to/{run.Key}/x").Send(journal => journal.Add("1"));
+
+    private Task<int> CountMessagesAsync(string key) =>
+        Stock.QueryAsync<int>("select count(*) from runtime.mesh_message where key = 'to/' || @key || '/x'", new { key });
+}

@@ -35,6 +35,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     private Exception? _failure; // fails the call even if the method catches it
     private volatile bool _hasEnded;
     private bool _isEnlisted;
+    private bool _hasUndoneChanges; // reported only if the call succeeds, because a failure undoes everything anyway
 
     private TablePart(UnitOfWork work, MeshCallKind kind)
     {
@@ -119,15 +120,11 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// <inheritdoc cref="UnitOfWork.Mark"/>
     public Undo MarkCall()
     {
-        var (undo, service) = (_work.Mark(), _work.Contract.Name);
+        var undo = _work.Mark();
         return () =>
         {
             var hasChanged = undo();
-            if (hasChanged)
-            {
-                _node.ThrottledLog.Of(service).KeyChangesRolledBack(service);
-            }
-
+            _hasUndoneChanges |= hasChanged;
             return hasChanged;
         };
     }
@@ -252,6 +249,11 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// <inheritdoc/>
     public override void Apply()
     {
+        if (_hasUndoneChanges)
+        {
+            _node.ThrottledLog.Of(_work.Contract.Name).KeyChangesRolledBack(_work.Contract.Name);
+        }
+
         if (_transaction is not null)
         {
             _work.Target.Enlist(this);

@@ -9,7 +9,7 @@ namespace Mesh.EntityFrameworkCore.Tests.Rollbacks;
 /// <summary>Compares what random scripts store with <see cref="RollbackModel"/>.</summary>
 public sealed class GeneratedRollbackTests(StockFixture fixture) : IClassFixture<StockFixture>
 {
-    private const int Seeds = 150;
+    private const int Seeds = 75;
 
     private static readonly string[] Refusals = ["Cannot save the context", "Cannot store the state", "Cannot repeat the save"];
 

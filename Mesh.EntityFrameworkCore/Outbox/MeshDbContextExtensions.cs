@@ -40,7 +40,7 @@ public static class MeshDbContextExtensions
     {
         ArgumentNullException.ThrowIfNull(context);
         var failed = $"Cannot send messages from {context.GetType().Name}";
-        var interceptor = OutboxInterceptor.Find(context) ?? throw new InvalidOperationException(
+        var interceptor = IContextOutbox.Find(context) as OutboxInterceptor ?? throw new InvalidOperationException(
             $"{failed}, because its options lack the outbox. Call UseMeshOutbox() after UseNpgsql(…).");
         if (!ContextServices.IsNpgsql(context))
         {

@@ -11,7 +11,6 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
-using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
 namespace Mesh.EntityFrameworkCore.Outbox;
@@ -19,8 +18,9 @@ namespace Mesh.EntityFrameworkCore.Outbox;
 /// <summary>Follows the messages of one context through <c>SaveChanges</c>, and notifies their receivers after the commit.</summary>
 /// <remarks>The change tracker decides what is stored. A missed notification only delays a message until the sweep finds it.</remarks>
 internal sealed class OutboxInterceptor
-    : DbCommandInterceptor, ISaveChangesInterceptor, IDbTransactionInterceptor, IResettableService, IDisposable
+    : DbCommandInterceptor, ISaveChangesInterceptor, IDbTransactionInterceptor, IContextOutbox, IResettableService, IDisposable
 {
+    private readonly TrackedMessages _tracked = new();
     private Guid _committedId; // interceptors run while a committed transaction is still the current one
     private (Guid TransactionId, List<OutgoingMessage> Messages)? _uncommitted;
     private MeshOutbox _outbox = null!; // set before the first message is tracked
@@ -29,21 +29,15 @@ internal sealed class OutboxInterceptor
     private bool _isInKey; // Mesh saves such a context, unless its method has failed
     private bool _hasCheckedKeys; // since the last save
 
-    public TrackedMessages Tracked { get; } = new();
+    public bool HasLostMessagesOfState => _tracked.HasLostMessagesOfState;
 
-    public static OutboxInterceptor? Find(DbContext context) => context.GetInfrastructure().GetService<OutboxInterceptor>();
+    public Action<bool> Mark(DbContext context, bool isNamed, bool hasChangedState) => _tracked.Mark(context, isNamed, hasChangedState);
 
-    /// <summary>Tells <c>SendAsync</c> in the caller's flow about the transaction that a task begins, if it begins one.</summary>
-    public static Task<T> Watch<T>(DbContext context, Task<T> task)
+    public void Watch(DbContext context, Task<IDbContextTransaction> begun)
     {
-        if (task is Task<IDbContextTransaction> begun && Find(context) is { } outbox)
-        {
-            var connection = context.GetService<IRelationalConnection>();
-            OpenTransactions.Add(() => begun.IsCompletedSuccessfully && connection.CurrentTransaction == begun.Result
-                && outbox._committedId != begun.Result.TransactionId);
-        }
-
-        return task;
+        var connection = context.GetService<IRelationalConnection>();
+        OpenTransactions.Add(() => begun.IsCompletedSuccessfully && connection.CurrentTransaction == begun.Result
+            && _committedId != begun.Result.TransactionId);
     }
 
     public IOutgoingMessages CreateRecorder(DbContext context, MeshOutbox outbox)
@@ -51,7 +45,7 @@ internal sealed class OutboxInterceptor
         var sender = GetSender(context);
         outbox.ThrowIfUnsupported();
         _outbox = outbox;
-        Tracked.Outbox = outbox;
+        _tracked.Outbox = outbox;
         if (context.Model.FindEntityType(OutboxModel.EntityName) is null)
         {
             throw new InvalidOperationException(
@@ -96,14 +90,14 @@ internal sealed class OutboxInterceptor
     public int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
         (_isSaveUnfinished, _hasCheckedKeys) = (false, false);
-        if (Tracked.All.Any(message => message.HasLostKeyChanges))
+        if (_tracked.All.Any(message => message.HasLostKeyChanges))
         {
             throw FindCommit(eventData.Context!)!.Refuse(
                 "Cannot repeat the save of a rolled-back message, because the rollback has also undone changes of the key. Call "
                 + "ChangeTracker.Clear() after the rollback, and repeat the changes and the send before you call SaveChanges.");
         }
 
-        if (Tracked.TakeSaved(eventData.Context!, hasWritten: result > 0) is { Count: > 0 } saved)
+        if (_tracked.TakeSaved(eventData.Context!, hasWritten: result > 0) is { Count: > 0 } saved)
         {
             NotifyAfterCommit(eventData.Context!, saved);
         }
@@ -117,13 +111,13 @@ internal sealed class OutboxInterceptor
 
     public void SaveChangesFailed(DbContextErrorEventData eventData)
     {
-        if (Tracked.All.Count == 0)
+        if (_tracked.All.Count == 0)
         {
             return;
         }
 
         _isSaveUnfinished = true;
-        Tracked.MarkSeen(eventData.Context!, hasDetectedChanges: true);
+        _tracked.MarkSeen(eventData.Context!, hasDetectedChanges: true);
         if (eventData.Exception is DbUpdateException { InnerException: MeshException refusal })
         {
             ExceptionDispatchInfo.Throw(refusal); // from PrepareCommandAsync
@@ -144,13 +138,13 @@ internal sealed class OutboxInterceptor
 
     public InterceptionResult TransactionCommitting(DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
     {
-        if (Tracked.All is not [.., { WasSeen: false }] || eventData.Context is not { } context)
+        if (_tracked.All is not [.., { WasSeen: false }] || eventData.Context is not { } context)
         {
             return result;
         }
 
-        Tracked.FollowTransaction(context);
-        if (Tracked.Unseen.Exists(message => message.IsPending))
+        _tracked.FollowTransaction(context);
+        if (_tracked.Unseen.Exists(message => message.IsPending))
         {
             throw new InvalidOperationException(
                 $"Cannot commit the transaction of {context.GetType().Name}, because the context has unsaved messages. The transaction "
@@ -169,7 +163,7 @@ internal sealed class OutboxInterceptor
     public void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData)
     {
         _committedId = eventData.TransactionId;
-        Tracked.OnCommitted(eventData.TransactionId);
+        _tracked.OnCommitted(eventData.TransactionId);
         if (_uncommitted is var (transactionId, messages) && transactionId == eventData.TransactionId)
         {
             _outbox.Messages.Store.Notify(messages);
@@ -188,7 +182,7 @@ internal sealed class OutboxInterceptor
     public void RolledBackToSavepoint(DbTransaction transaction, TransactionEventData eventData)
     {
         if (eventData.Context is { } context && ContextServices.FindTransaction(context) is not MeshTransaction
-            && Tracked.All.LastOrDefault(message => message is { SentIn: not null, IsPending: true }) is { Message: var kept })
+            && _tracked.All.LastOrDefault(message => message is { SentIn: not null, IsPending: true }) is { Message: var kept })
         {
             _outbox.Messages.GetLog(kept).SavepointNotFollowed(GetMethod(kept), kept.To.Service);
         }
@@ -204,12 +198,12 @@ internal sealed class OutboxInterceptor
     /// <summary>Called when the context returns to its pool.</summary>
     public void ResetState()
     {
-        if (!_isInKey && Tracked.Unseen is [.., { Message: var last }] unseen)
+        if (!_isInKey && _tracked.Unseen is [.., { Message: var last }] unseen)
         {
             _outbox.Messages.GetLog(last).MessagesNotSaved(unseen.Count, GetMethod(last), last.To.Service);
         }
 
-        Tracked.Clear();
+        _tracked.Clear();
         _uncommitted = null;
         (_isSaveUnfinished, _hasCheckedKeys) = (false, false);
     }
@@ -247,14 +241,14 @@ internal sealed class OutboxInterceptor
         _isInKey = MeshExecutionStrategy.Find(context)?.Session is { Transactions.HasEnded: false };
         pending = _outbox.AddId(pending);
         var row = OutboxModel.CreateRow(pending.Message);
-        Tracked.Add(context, row, pending);
+        _tracked.Add(context, row, pending);
         WarnOfMistakes(context, row, pending.Message);
     }
 
     /// <summary>Only warns, because a correct application can do each of these things on purpose.</summary>
     private void WarnOfMistakes(DbContext context, Dictionary<string, object> row, OutgoingMessage message)
     {
-        if (_isSaveUnfinished && Tracked.All.SkipLast(1).Any(earlier => earlier.IsPending))
+        if (_isSaveUnfinished && _tracked.All.SkipLast(1).Any(earlier => earlier.IsPending))
         {
             _outbox.Messages.GetLog(message).SentAfterFailedSave(GetMethod(message), message.To.Service);
         }
@@ -274,33 +268,33 @@ internal sealed class OutboxInterceptor
     {
         if (ContextServices.IsNpgsql(context))
         {
-            Tracked.FollowTransaction(context);
+            _tracked.FollowTransaction(context);
         }
 
-        if (Tracked.All.Count == 0)
+        if (_tracked.All.Count == 0)
         {
             return;
         }
 
-        Tracked.BeginSave(context);
+        _tracked.BeginSave(context);
         var hasFailedBefore = _isSaveUnfinished;
         _isSaveUnfinished = true;
-        await AdmitAsync(context, Tracked.All, cancellationToken).ConfigureAwait(false);
+        await AdmitAsync(context, _tracked.All, cancellationToken).ConfigureAwait(false);
         _isSaveUnfinished = hasFailedBefore; // the application's interceptors run next, and may send
     }
 
     private async ValueTask PrepareCommandAsync(DbCommand command, CommandEventData eventData, CancellationToken cancellationToken)
     {
-        if (Tracked.All.Count == 0 || eventData.CommandSource != CommandSource.SaveChanges)
+        if (_tracked.All.Count == 0 || eventData.CommandSource != CommandSource.SaveChanges)
         {
             return;
         }
 
         _isSaveUnfinished = true;
-        if (Tracked.Unseen is { Count: > 0 } unseen) // an interceptor of the application has sent these during the save
+        if (_tracked.Unseen is { Count: > 0 } unseen) // an interceptor of the application has sent these during the save
         {
             await AdmitAsync(eventData.Context!, unseen, cancellationToken).ConfigureAwait(false);
-            Tracked.MarkSeen(eventData.Context!, hasDetectedChanges: true);
+            _tracked.MarkSeen(eventData.Context!, hasDetectedChanges: true);
         }
 
         OutboxModel.Address(command, _address!);

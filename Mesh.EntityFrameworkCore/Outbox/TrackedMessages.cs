@@ -74,7 +74,7 @@ internal sealed class TrackedMessages
     /// <summary>The messages that no save has seen. They are at the end of the list.</summary>
     public List<TrackedMessage> Unseen => _messages[(_messages.FindLastIndex(message => message.WasSeen) + 1)..];
 
-    /// <summary>Whether a rollback has taken a message from before its savepoint, and has kept a change of the state from then.</summary>
+    /// <inheritdoc cref="IContextOutbox.HasLostMessagesOfState"/>
     public bool HasLostMessagesOfState => _lostWithState.Length > 0;
 
     /// <summary>Has the log. Set before the first message is added.</summary>
@@ -99,7 +99,7 @@ internal sealed class TrackedMessages
         RemoveReplaced([added]); // an interceptor sends after the outbox has seen the start of the save
     }
 
-    /// <summary>Returns the action for a rollback to a new savepoint. Its argument is whether changes of the key are undone too.</summary>
+    /// <inheritdoc cref="IContextOutbox.Mark"/>
     public Action<bool> Mark(DbContext context, bool isNamed, bool hasChangedState)
     {
         FollowTransaction(context);

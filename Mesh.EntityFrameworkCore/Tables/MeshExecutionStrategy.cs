@@ -1,4 +1,3 @@
-using Mesh.EntityFrameworkCore.Outbox;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -34,8 +33,19 @@ internal sealed class MeshExecutionStrategy(IExecutionStrategyFactory factory, I
         Func<DbContext, TState, CancellationToken, Task<TResult>> operation,
         Func<DbContext, TState, CancellationToken, Task<ExecutionResult<TResult>>>? verifySucceeded,
         CancellationToken cancellationToken = default) => Session is null
-        ? OutboxInterceptor.Watch(current.Context, Configured.ExecuteAsync(state, operation, verifySucceeded, cancellationToken))
+        ? Watch(Configured.ExecuteAsync(state, operation, verifySucceeded, cancellationToken))
         : RunAsync(Session, state, operation, cancellationToken);
+
+    /// <summary>Tells the outbox about a task that begins a transaction. The caller must not be an async method.</summary>
+    public Task<T> Watch<T>(Task<T> task)
+    {
+        if (task is Task<IDbContextTransaction> begun)
+        {
+            IContextOutbox.Find(current.Context)?.Watch(current.Context, begun);
+        }
+
+        return task;
+    }
 
     // EF Core passes the DatabaseFacade as the state only where the application opens the connection, or begins a transaction.
     private TResult Run<TState, TResult>(DbContextSession session, TState state, Func<DbContext, TState, TResult> operation)

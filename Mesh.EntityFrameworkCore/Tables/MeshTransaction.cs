@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Mesh.EntityFrameworkCore.Outbox;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
@@ -76,7 +75,7 @@ internal sealed class MeshTransaction(
         var context = Connection.Context;
         var session = MeshExecutionStrategy.Find(context)?.Session is { Part.CanWrite: true } writing ? writing : null;
         var undoCall = session?.Transactions.Mark();
-        var undoSends = OutboxInterceptor.Find(context)?.Tracked.Mark(
+        var undoSends = IContextOutbox.Find(context)?.Mark(
             context, isNamed: name != SavepointTransaction.Name, hasChangedState: session is { Part.HasChangedState: true });
         _savepoints.Add((name, Undo));
 

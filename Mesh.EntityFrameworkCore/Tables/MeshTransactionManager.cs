@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Transactions;
-using Mesh.EntityFrameworkCore.Outbox;
 using Microsoft.EntityFrameworkCore.Storage;
 using IsolationLevel = System.Data.IsolationLevel;
 
@@ -22,7 +21,7 @@ internal sealed class MeshTransactionManager(IRelationalConnection connection, M
 
     public IDbContextTransaction BeginTransaction(IsolationLevel isolationLevel) =>
         OfMethod?.BeginAsync(isolationLevel, isAsync: false, CancellationToken.None).GetAwaiter().GetResult()
-        ?? OutboxInterceptor.Watch(connection.Context, Task.FromResult(connection.BeginTransaction(isolationLevel))).Result;
+        ?? strategy.Watch(Task.FromResult(connection.BeginTransaction(isolationLevel))).Result;
 
     public Task<IDbContextTransaction> BeginTransactionAsync(CancellationToken cancellationToken = default) =>
         BeginTransactionAsync(IsolationLevel.Unspecified, cancellationToken);
@@ -30,7 +29,7 @@ internal sealed class MeshTransactionManager(IRelationalConnection connection, M
     public Task<IDbContextTransaction> BeginTransactionAsync(
         IsolationLevel isolationLevel, CancellationToken cancellationToken = default) =>
         OfMethod?.BeginAsync(isolationLevel, isAsync: true, cancellationToken)
-        ?? OutboxInterceptor.Watch(connection.Context, connection.BeginTransactionAsync(isolationLevel, cancellationToken));
+        ?? strategy.Watch(connection.BeginTransactionAsync(isolationLevel, cancellationToken));
 
     public void CommitTransaction()
     {

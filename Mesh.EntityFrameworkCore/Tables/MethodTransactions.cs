@@ -2,7 +2,6 @@ using System.Data;
 using System.Data.Common;
 using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.EntityFrameworkCore.Outbox;
 using Mesh.Persistence;
 using Mesh.Storage;
 using Microsoft.EntityFrameworkCore;
@@ -118,7 +117,7 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
     /// <summary>Called after the last save.</summary>
     public Task OnCommittingAsync(CancellationToken cancellationToken)
     {
-        if (_ofKey is not null && OutboxInterceptor.Find(context) is { Tracked.HasLostMessagesOfState: true })
+        if (_ofKey is not null && IContextOutbox.Find(context) is { HasLostMessagesOfState: true })
         {
             throw part.Refuse(
                 "Cannot store the state, because a rollback has undone a message from before its transaction or savepoint. To keep the "

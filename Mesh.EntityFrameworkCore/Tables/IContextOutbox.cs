@@ -1,0 +1,22 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.EntityFrameworkCore.Tables;
+
+/// <summary>What the transactions of a context need from its outbox.</summary>
+internal interface IContextOutbox
+{
+    /// <summary>Whether a rollback has taken a message from before its savepoint, and has kept a change of the state from then.</summary>
+    bool HasLostMessagesOfState { get; }
+
+    /// <summary>Returns null for a context without <c>UseMeshOutbox</c>.</summary>
+    static IContextOutbox? Find(DbContext context) => context.GetInfrastructure().GetService<IContextOutbox>();
+
+    /// <summary>Returns the action for a rollback to a new savepoint. Its argument is whether changes of the key are undone too.</summary>
+    Action<bool> Mark(DbContext context, bool isNamed, bool hasChangedState);
+
+    /// <summary>Tells <c>SendAsync</c> in the caller's flow about the transaction that a task begins.</summary>
+    void Watch(DbContext context, Task<IDbContextTransaction> begun);
+}

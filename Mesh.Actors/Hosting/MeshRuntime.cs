@@ -47,6 +47,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Safeguards safeguards,
         NodeSubstitutes? substitutes = null)
     {
+        var jitter = RetryJitter.Create(options.RetryJitterPercent, clock);
         var requestClock = substitutes?.RequestClock ?? clock;
         clock = substitutes?.Clock ?? clock;
         Options = options;
@@ -55,6 +56,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         {
             Seed = ComputeSeed(options.Node),
             RequestClock = requestClock,
+            Jitter = jitter,
         };
         var random = new Random((int)Node.Seed);
         _running = new RunningRequests(requestClock, options.Requests.MaxDeadline);

@@ -24,6 +24,9 @@ internal sealed class NodeContext(string name, TimeProvider clock, ILogger log, 
     /// </summary>
     public TimeProvider RequestClock { get; init; } = clock;
 
+    /// <summary>Spreads the retries of messages, reminders and steps.</summary>
+    public RetryJitter Jitter { get; init; }
+
     public ILogger Log { get; } = log;
 
     /// <summary>The same log, for events that may recur in quick succession.</summary>

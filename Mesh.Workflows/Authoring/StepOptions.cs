@@ -16,7 +16,10 @@ public sealed record StepOptions
     /// <summary>The time limit of each attempt, of at most 30 days. The default is 10 minutes.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>The pause after the first failed attempt. It doubles with each further one. The default is one second.</summary>
+    /// <summary>
+    /// The pause after the first failed attempt. It doubles with each further one, and jitter shortens each pause by up to a tenth. The
+    /// default is one second.
+    /// </summary>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>The longest pause between two attempts, of at most 30 days. The default is one hour.</summary>

@@ -47,6 +47,11 @@ internal sealed class BulkInstanceCommand(
     /// <summary>The command stops after this many calls in a row have failed without a refusal, which indicates an outage.</summary>
     public int MaxUnansweredInARow { get; init; } = 100;
 
+    /// <summary>Limits the rate of the changes; null for no limit.</summary>
+    public CommandPacer? Pacer { get; init; }
+
+    private int BatchSize => Math.Min(Concurrency, Pacer?.BatchSize ?? Concurrency);
+
     private bool HasGivenUp => _unansweredInARow >= MaxUnansweredInARow;
 
     /// <exception cref="CommandFailedException">The command was not confirmed, or could not change some instances.</exception>
@@ -81,6 +86,11 @@ internal sealed class BulkInstanceCommand(
         yield return _progress.Report($"Found {Describe(_matched)} to {action.Verb}.");
         await foreach (var (batch, mayDefer) in PlanAsync(latestStart, cancellationToken).ConfigureAwait(false))
         {
+            if (Pacer is not null)
+            {
+                await Pacer.WaitAsync(batch.Length, cancellationToken).ConfigureAwait(false);
+            }
+
             var calls = batch.Select(instance => ChangeAsync(instance.Key, instance.Value, mayDefer, cancellationToken));
             foreach (var result in (await Task.WhenAll(calls).ConfigureAwait(false)).OfType<CallResult>())
             {
@@ -116,7 +126,7 @@ internal sealed class BulkInstanceCommand(
             yield return (batch, action.IsDestructive && _deferred.Count < MaxDeferred);
         }
 
-        foreach (var batch in _deferred.Chunk(Concurrency))
+        foreach (var batch in _deferred.Chunk(BatchSize))
         {
             yield return (batch, false);
         }
@@ -135,7 +145,7 @@ internal sealed class BulkInstanceCommand(
                     .ConfigureAwait(false);
                 var matches = page.Items
                     .Where(item => item.Value.StartedAt <= latestStart && (!filter.IsRetrying || item.Value.Reason is not null));
-                foreach (var batch in matches.Chunk(Concurrency).DefaultIfEmpty([]))
+                foreach (var batch in matches.Chunk(BatchSize).DefaultIfEmpty([]))
                 {
                     cancellationToken.ThrowIfCancellationRequested();
                     yield return batch;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Mesh.Administration;
 using Mesh.Inspection;
 
 namespace Mesh.Workflows;
@@ -10,7 +11,7 @@ namespace Mesh.Workflows;
 /// <param name="IsRetrying">Whether an instance must have a step that is being retried.</param>
 internal sealed record InstanceFilter(string Service, WorkflowPhase[] Phases, string? KeyPrefix, bool IsRetrying)
 {
-    /// <summary>Returns the arguments of the filter that can narrow the selection of an action.</summary>
+    /// <summary>Returns the arguments that an action accepts only with <c>--all</c>.</summary>
     public static IEnumerable<ArgumentDefinition> GetArguments(InstanceAction action)
     {
         yield return ArgumentDefinition.Switch("phase", "with --all: only instances in this phase", null, "--phase");
@@ -19,6 +20,12 @@ internal sealed record InstanceFilter(string Service, WorkflowPhase[] Phases, st
         {
             yield return ArgumentDefinition.FlagOf(
                 "retrying", "with --all: only running instances with a step that is being retried", "--retrying");
+        }
+
+        if (!action.IsDestructive)
+        {
+            yield return ArgumentDefinition.Switch(
+                CommandPacer.Argument, "with --all: change at most this many instances per second", null, "--rate");
         }
     }
 

@@ -119,7 +119,9 @@ internal static class WorkflowPalette
             }
 
             var clock = context.Services.GetRequiredService<NodeContext>().RequestClock;
-            return new BulkInstanceCommand(operations, action, InstanceFilter.Parse(context.Arguments, action), change, clock)
+            var filter = InstanceFilter.Parse(context.Arguments, action);
+            var pacer = action.IsDestructive ? null : CommandPacer.Parse(context.Arguments, clock);
+            return new BulkInstanceCommand(operations, action, filter, change, clock) { Pacer = pacer }
                 .RunAsync(isConfirmed: !action.IsDestructive || context.Arguments.Has("yes"), context.Cancellation)
                 .ExplainFailuresAsync();
         }
@@ -218,7 +220,7 @@ internal static class WorkflowPalette
             // The client passes an option that the command does not have as its key.
             throw new CommandFailedException(key.StartsWith("--", StringComparison.Ordinal)
                 ? $"Unknown option \"{key}\". Nothing was changed. Run \"pbm help workflows {action.Verb}\" to list the options."
-                : "KEY cannot be combined with --all or a filter. Nothing was changed.");
+                : "KEY cannot be combined with --all or a filter, or with --rate. Nothing was changed.");
         }
 
         var status = ThrowIfMissing(service, key, await change(service, key, context.Cancellation).ConfigureAwait(false));

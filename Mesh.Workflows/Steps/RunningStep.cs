@@ -92,7 +92,7 @@ internal sealed class RunningStep(
         if (!HasEnded)
         {
             node.ThrottledLog.Of(definition.Service).StepAbandoned(attempt.Name, attempt.Origin.Key, definition.Service);
-            End(attempt.CreateStopped(definition, node.ThrottledLog, TimeoutCause));
+            End(attempt.CreateStopped(definition, node, TimeoutCause));
         }
     }
 

@@ -61,11 +61,11 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
         }
         catch (Exception exception) when (control.IsStopped)
         {
-            report = CreateStopped(definition, node.ThrottledLog, control.TimeoutCause, exception);
+            report = CreateStopped(definition, node, control.TimeoutCause, exception);
         }
         catch (Exception exception)
         {
-            report = CreateFailure(definition, node.ThrottledLog, $"threw {exception.GetType().Name}", exception);
+            report = CreateFailure(definition, node, $"threw {exception.GetType().Name}", exception);
         }
 
         context?.End();
@@ -75,10 +75,10 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
     }
 
     /// <summary>Returns the report of an attempt that was stopped. It counts as failed only if it has timed out.</summary>
-    public StepReport CreateStopped(WorkflowDefinition definition, ThrottledLog log, string? timeoutCause, Exception? exception = null) =>
+    public StepReport CreateStopped(WorkflowDefinition definition, NodeContext node, string? timeoutCause, Exception? exception = null) =>
         timeoutCause is null
             ? new(Id, StepEnding.Interrupted)
-            : CreateFailure(definition, log, "timed out", new TimeoutException(timeoutCause, exception));
+            : CreateFailure(definition, node, "timed out", new TimeoutException(timeoutCause, exception));
 
     /// <summary>During the grace period, a step can meet <c>ApplicationStopping</c>, or a service that has already stopped.</summary>
     private static bool IsCausedByShutdown(Exception exception, IAttemptControl control) =>
@@ -106,14 +106,16 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
         }
     }
 
-    private StepReport CreateFailure(WorkflowDefinition definition, ThrottledLog log, string what, Exception exception)
+    private StepReport CreateFailure(WorkflowDefinition definition, NodeContext node, string what, Exception exception)
     {
         var options = Body.Options;
         object maxAttempts = options.MaxAttempts == StepOptions.UnlimitedAttempts ? "unlimited" : options.MaxAttempts;
-        log.Of($"{definition.Service} {GetLabel()}").StepFailed(exception, Number, maxAttempts, Name, Origin.Key, definition.Service);
+        node.ThrottledLog.Of($"{definition.Service} {GetLabel()}")
+            .StepFailed(exception, Number, maxAttempts, Name, Origin.Key, definition.Service);
         var error = StoredError.Create("step-failed", $"Attempt {Number} of {maxAttempts} of the step '{Name}' {what}.", exception);
+        var delay = node.Jitter.Shorten(options.GetRetryDelay(Number), definition.Service, Origin.Key, Name, Number);
         return Number < options.MaxAttempts
-            ? new(Id, StepEnding.Retrying) { Error = error, RetryAfter = options.GetRetryDelay(Number) }
+            ? new(Id, StepEnding.Retrying) { Error = error, RetryAfter = delay }
             : new(Id, StepEnding.Failed) { Error = error };
     }
 

@@ -26,6 +26,9 @@ internal sealed class ParkedSelection(IParkedMessages parked, ParkedFilter filte
     /// <summary>How many numbers one search keeps. It bounds the memory, and further messages need another search.</summary>
     public int Capacity { get; init; } = 1_000_000;
 
+    /// <summary>Limits the rate of the changes; null for no limit.</summary>
+    public CommandPacer? Pacer { get; init; }
+
     /// <summary>The number of messages that the first search has found.</summary>
     public long Count { get; private set; }
 
@@ -79,9 +82,14 @@ internal sealed class ParkedSelection(IParkedMessages parked, ParkedFilter filte
     {
         while (true)
         {
-            foreach (var page in _numbers.Chunk(PageSize))
+            foreach (var page in _numbers.Chunk(Math.Min(PageSize, Pacer?.BatchSize ?? PageSize)))
             {
                 cancellationToken.ThrowIfCancellationRequested();
+                if (Pacer is not null)
+                {
+                    await Pacer.WaitAsync(page.Length, cancellationToken);
+                }
+
                 Changed += await change(page);
                 _lastChanged = page[^1];
                 if (_progress.IsDue && _lastChanged < _highest)

@@ -12,6 +12,7 @@ internal static class StateRetryCommand
         [
             ArgumentDefinition.Positional("what", "a message number or a service name") with { Kind = ValueKinds.Service },
             .. ParkedArguments.Filters,
+            ArgumentDefinition.Switch(CommandPacer.Argument, "retry at most this many messages per second", null, "--rate"),
         ],
         Run)
     { ReportsProgress = true };
@@ -26,9 +27,10 @@ internal static class StateRetryCommand
 
     private static async IAsyncEnumerable<Output> RetryOneAsync(CommandContext context, long number)
     {
-        if (ParkedArguments.HasFilter(context.Arguments))
+        if (ParkedArguments.HasFilter(context.Arguments) || context.Arguments.Has(CommandPacer.Argument))
         {
-            throw new CommandFailedException("--key, --prefix and --method need the name of a service instead of a message number.");
+            throw new CommandFailedException(
+                "--rate, --key, --prefix and --method need the name of a service instead of a message number.");
         }
 
         var count = await context.AskStoreAsync(store => store.Parked.RetryAsync([number]));
@@ -37,7 +39,7 @@ internal static class StateRetryCommand
 
     private static async IAsyncEnumerable<Output> RetryAllAsync(CommandContext context, string service)
     {
-        var selection = context.SelectParked(service);
+        var selection = context.SelectParked(service, acceptsRate: true);
         await foreach (var line in selection.FindAsync(context.Cancellation).Concat(selection.RetryAsync(context.Cancellation)))
         {
             yield return line;

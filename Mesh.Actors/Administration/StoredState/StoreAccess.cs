@@ -45,10 +45,14 @@ internal static class StoreAccess
         GetStore(context).Archive.ExportAsync(service, key, maxMessages, includesEntries, cancellation).ExplainFailuresAsync();
 
     /// <summary>Selects the parked messages of a service that match the command's filter.</summary>
-    public static ParkedSelection SelectParked(this CommandContext context, string service) => new(
-        GetStore(context).Archive.Parked,
-        ParkedArguments.ParseFilter(context.Arguments, service),
-        context.Services.GetRequiredService<NodeContext>().RequestClock);
+    public static ParkedSelection SelectParked(this CommandContext context, string service, bool acceptsRate = false)
+    {
+        var clock = context.Services.GetRequiredService<NodeContext>().RequestClock;
+        return new(GetStore(context).Archive.Parked, ParkedArguments.ParseFilter(context.Arguments, service), clock)
+        {
+            Pacer = acceptsRate ? CommandPacer.Parse(context.Arguments, clock) : null,
+        };
+    }
 
     /// <summary>Converts the store's failures during an enumeration into errors of the command.</summary>
     public static async IAsyncEnumerable<T> ExplainFailuresAsync<T>(this IAsyncEnumerable<T> source)

@@ -95,6 +95,9 @@ public sealed record MeshOptions(
     /// <summary>The number of crashes after which a message or reminder is parked.</summary>
     internal int CrashLimit { get; init; } = MailRules.DefaultCrashLimit;
 
+    /// <summary>The percentage by which a delay before a retry can be shortened; null for auto.</summary>
+    internal int? RetryJitterPercent { get; init; }
+
     /// <summary>How many keys that use the application's tables run background work at a time; null to derive the number.</summary>
     internal int? BackgroundConnections { get; init; }
 

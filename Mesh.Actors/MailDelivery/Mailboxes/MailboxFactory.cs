@@ -1,9 +1,11 @@
 using Mesh.Persistence;
+using Mesh.Telemetry;
 
 namespace Mesh.MailDelivery;
 
 /// <summary>Creates the objects that run the messages and reminders of one stored key. Thread-safe.</summary>
 internal sealed class MailboxFactory(
+    NodeContext node,
     StoreConnection connection,
     MessageCall calls,
     MailNotices notices,
@@ -31,9 +33,10 @@ internal sealed class MailboxFactory(
         var mailbox = new StoredMailbox(connection, context.Key, context.Served, context.Clock, context.Log, context.Stopping)
         {
             Ahead = turns.Ahead,
+            Jitter = node.Jitter,
         };
         var messages = new MessageProcessor<TState>(context, gate, mailbox, turns.Ahead, calls, crashes, parkGrace, versions);
-        return new(messages, new(context, gate, crashes), gate);
+        return new(messages, new(context, gate, crashes) { Jitter = node.Jitter }, gate);
     }
 }
 

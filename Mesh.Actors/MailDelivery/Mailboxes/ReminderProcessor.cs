@@ -1,6 +1,7 @@
 using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Persistence;
+using Mesh.Primitives;
 using Mesh.Storage;
 
 namespace Mesh.MailDelivery;
@@ -13,6 +14,8 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
     where TState : class, new()
 {
     private Attempt? _lastAttempt;
+
+    public RetryJitter Jitter { private get; init; }
 
     private MailRetries Retries => MailRetries.ForReminders(context.Served.Definition);
 
@@ -144,8 +147,9 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
             return ended;
         }
 
-        LogFailure(name, started, failure, failed.NextAttemptAt - now);
-        return (await ReplaceAsync(current, name, failed).ConfigureAwait(false)).Result;
+        var delay = Jitter.Shorten(failed.NextAttemptAt - now, context.Key.Service, context.Key.Key, name, failed.Tries);
+        LogFailure(name, started, failure, delay);
+        return (await ReplaceAsync(current, name, failed with { Next = now + delay }).ConfigureAwait(false)).Result;
     }
 
     /// <summary>Replaces a reminder with its next occurrence, if it has one, and then calls its method, which may change it again.</summary>

@@ -2,6 +2,7 @@ using Mesh.Capabilities;
 using Mesh.Configuration;
 using Mesh.Invoking;
 using Mesh.Persistence;
+using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
@@ -25,6 +26,8 @@ internal sealed class StoredMailbox(
 
     /// <inheritdoc cref="MailboxTurns.Ahead"/>
     public required TakeAhead Ahead { private get; init; }
+
+    public RetryJitter Jitter { private get; init; }
 
     /// <summary>The maximum number of messages that the next take returns.</summary>
     public int Limit { get; private set; } = MailboxBatch.FirstLimit;
@@ -82,9 +85,10 @@ internal sealed class StoredMailbox(
         }
 
         var now = clock.GetUtcNow();
-        var (failures, retryAt) = failure == DeliveryFailure.CrashedProcesses || failure == DeliveryFailure.NoAttemptsLeft
+        var (failures, delay) = failure == DeliveryFailure.CrashedProcesses || failure == DeliveryFailure.NoAttemptsLeft
             ? (before.All, null)
-            : MailRules.GetRetry(before.Failures, failure.NeedsOtherVersion, now, GetRetries(message));
+            : MailRules.GetRetry(before.Failures, failure.NeedsOtherVersion, GetRetries(message));
+        DateTimeOffset? retryAt = delay is null ? null : now + Jitter.Shorten(delay.Value, key.Service, key.Key, name: "", failures);
         var method = StoredCall.GetMethod(message.Method);
         var methodLog = log.Of($"{key.Service} {method} {ApplicationErrors.GetKind(failure.Exception)}");
         if (retryAt is null)

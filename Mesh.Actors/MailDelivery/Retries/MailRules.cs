@@ -83,19 +83,18 @@ internal static class MailRules
         return unknownEnds == crashLimit - 1 ? MailStep.RunAlone : MailStep.RunAsSuspect;
     }
 
-    /// <summary>Returns a failed message's new count of failures and the time of its retry. A null time parks the message.</summary>
+    /// <summary>Returns a failed message's new count of failures and the delay before its retry. A null delay parks the message.</summary>
     /// <param name="tries">How often the message has failed before.</param>
     /// <param name="needsOtherVersion">See <see cref="DeliveryFailure"/>. Such a failure is not counted.</param>
-    /// <param name="now">The time of the failure.</param>
     /// <param name="retries">The service's limits.</param>
-    public static (int Tries, DateTimeOffset? Due) GetRetry(int tries, bool needsOtherVersion, DateTimeOffset now, MailRetries retries)
+    public static (int Tries, TimeSpan? Delay) GetRetry(int tries, bool needsOtherVersion, MailRetries retries)
     {
         if (needsOtherVersion)
         {
-            return (tries, now + VersionPause);
+            return (tries, VersionPause);
         }
 
-        return (tries + 1, retries.IsExhausted(tries + 1) ? null : now + retries.GetDelay(tries));
+        return (tries + 1, retries.IsExhausted(tries + 1) ? null : retries.GetDelay(tries));
     }
 
     /// <summary>

@@ -209,7 +209,8 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
             {
                 SetFailing(message.To, isFailing: true);
                 var retries = GetRetries(message.To.Service);
-                (var reason, pause) = (result.Detail ?? $"{result.Reason}", retries.GetDelay(tries));
+                var reason = result.Detail ?? $"{result.Reason}";
+                pause = node.Jitter.Shorten(retries.GetDelay(tries), message.To.Service, message.To.Key, name: "", tries + 1);
                 if (retries.IsExhausted(++tries))
                 {
                     LogDropped(message, tries, reason);

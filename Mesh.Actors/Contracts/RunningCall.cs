@@ -93,4 +93,7 @@ internal interface IAmbientPart
     void OnCalling(string service)
     {
     }
+
+    /// <summary>Frees what the part holds, because Mesh has abandoned its method. The method may still be running. Doesn't throw.</summary>
+    Task AbandonAsync() => Task.CompletedTask;
 }

@@ -336,6 +336,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             ? new KeyedHost(service, Options.Requests.MaxPayloadBytes, Node.RequestClock, _running)
             {
                 Node = Node.Name,
+                IsTyped = service.Type!.IsAssignableTo(typeof(ITypedHost)),
                 Log = Node.ThrottledLog,
                 Pool = pool,
                 KeyedServices = Math.Max(1, Options.Services.Count(other => other.IsKeyed)),
@@ -350,6 +351,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 _running)
             {
                 Node = Node.Name,
+                IsTyped = service.Type!.IsAssignableTo(typeof(ITypedHost)),
                 Mailboxes = service.Mailboxes is { } keys
                     ? new((KeyedHost)CreateHost(keys, pool), static payload => KeyCalls.Classify(payload.Span) is not null)
                     : null,

@@ -63,6 +63,9 @@ public sealed class ServiceSettings
     /// <summary>How long the method of a message, an event or a reminder may run.</summary>
     public TimeSpan? BackgroundTimeout { get; set; }
 
+    /// <summary>How long after its deadline Mesh abandons a method that still runs, and frees its stored key or its mailbox.</summary>
+    public TimeSpan? AbandonAfter { get; set; }
+
     /// <summary>The maximum number of keys that can run messages, events and reminders on one node at the same time.</summary>
     public int? BackgroundLimit { get; set; }
 
@@ -114,6 +117,7 @@ public sealed class ServiceSettings
         ("forget-after", Text(ForgetAfter)),
         ("expire-after", Text(ExpireAfter)),
         ("background-timeout", Text(BackgroundTimeout)),
+        ("abandon-after", Text(AbandonAfter)),
         ("background-limit", BackgroundLimit?.ToString(CultureInfo.InvariantCulture)),
         ("message-order", MessageOrder?.ToString()),
         ("message-attempts", FormatAttempts(MessageAttempts)),

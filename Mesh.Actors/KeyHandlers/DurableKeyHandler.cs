@@ -86,6 +86,16 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     }
 
     /// <inheritdoc/>
+    public Task AbandonAsync()
+    {
+        _requests.Abandon();
+        return _mailbox.AbandonAsync();
+    }
+
+    /// <inheritdoc/>
+    public Task DisposeLiveObjectsAsync(Deactivate order) => _context.Service.StopAsync(order);
+
+    /// <inheritdoc/>
     public async Task StopAsync(Deactivate order)
     {
         await _context.Service.StopAsync(order).ConfigureAwait(false);

@@ -20,6 +20,9 @@ internal static class DurableServices
     /// </summary>
     private const int MinQueueLimit = 4_096;
 
+    /// <summary>The default <c>abandon-after</c> of a stateless service. It is short, because such a service has few background slots.</summary>
+    private static readonly TimeSpan StatelessAbandonAfter = TimeSpan.FromSeconds(5);
+
     /// <summary>Whether a service has state that belongs in the node's store.</summary>
     public static bool HasState(ServiceDefinition service) => !service.KeepsStateInMemory && FindStateType(service) is not null;
 
@@ -43,6 +46,7 @@ internal static class DurableServices
         IsDurable = true,
         Affinity = Affinity.Strict,
         ExpireAfter = TimeSpan.Zero,
+        AbandonAfter = service.AbandonAfter ?? StatelessAbandonAfter,
         BackgroundLimit = service.BackgroundLimit ?? Math.Min(service.Concurrency, StatelessBackgroundLimit),
         QueueLimit = Math.Max(service.QueueLimit, MinQueueLimit),
     };

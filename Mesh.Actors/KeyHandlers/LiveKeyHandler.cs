@@ -54,14 +54,23 @@ internal sealed class LiveKeyHandler(ActiveKey key, IKeyHandler inner, ServedKey
             : new(Reply.Empty);
     }
 
+    public Task AbandonAsync()
+    {
+        key.Timers.Stop();
+        key.IsKept = false;
+        return inner.AbandonAsync();
+    }
+
+    public Task DisposeLiveObjectsAsync(Deactivate order) => inner.DisposeLiveObjectsAsync(order);
+
     public async Task StopAsync(Deactivate order)
     {
         key.Timers.Stop();
-        await served.SwitchToWorkerAsync().ConfigureAwait(false); // hooks and Dispose must not block the actor that manages the keys
         if (key.IsActivated && key.Class.HasHooks)
         {
-            await order.RunAsync("The deactivation hook", (reason, cancellationToken) => RunHookAsync(reason, order.Timeout, cancellationToken))
+            await order.RunOnWorkerAsync("The deactivation hook", (reason, token) => RunHookAsync(reason, order.Timeout, token), served)
                 .ConfigureAwait(false);
+            served.AbandonHook();
         }
 
         await inner.StopAsync(order).ConfigureAwait(false);

@@ -89,6 +89,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
             if (_running is null)
             {
                 _running = call;
+                EnterHangWatch();
                 return Entry.Begins;
             }
 
@@ -112,7 +113,8 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
         Volatile.Write(ref _lastUsed, now.Ticks);
         using (_gate.Enter())
         {
-            _isStuck = false;
+            (_isStuck, _overdueChecks) = (false, 0);
+            _method = null; // still set if Mesh's own code has thrown
             _running = _first;
             if (_running is not null)
             {
@@ -200,20 +202,12 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     /// <param name="isOver">See <see cref="Close"/>.</param>
     public List<KeyedCall> CloseAndTakeWaiting(out bool isOver)
     {
-        var taken = new List<KeyedCall>(0);
         using (_gate.Enter())
         {
             _isClosed = true;
-            while (_first is { } call)
-            {
-                Remove(call, before: null);
-                taken.Add(call);
-            }
-
             isOver = TryEnd();
+            return TakeWaiting();
         }
-
-        return taken;
     }
 
     /// <summary>Closes the activation; false if a call waits or runs, or if the key has state that would be lost.</summary>
@@ -244,6 +238,18 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     }
 
     private bool TryEnd() => _isClosed && _running is null && !_hasEnded && (_hasEnded = true);
+
+    private List<KeyedCall> TakeWaiting()
+    {
+        var taken = new List<KeyedCall>(0);
+        while (_first is { } call)
+        {
+            Remove(call, before: null);
+            taken.Add(call);
+        }
+
+        return taken;
+    }
 
     private void Append(KeyedCall call)
     {

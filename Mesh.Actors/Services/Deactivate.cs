@@ -44,9 +44,47 @@ internal sealed record Deactivate(DeactivationReason Reason, TimeSpan Timeout, T
         }
         catch (Exception fault)
         {
-            Log.Of($"{Service} {fault.GetType()}").DeactivationFailed(fault, Service, Reason, step);
+            LogFailure(step, fault);
         }
 
         chain?.End();
+    }
+
+    /// <summary>Like <see cref="RunAsync"/>, but on another thread, so that the timeout also applies to code that blocks its thread.</summary>
+    /// <param name="step">Names the work in the log, as the subject of a sentence.</param>
+    /// <param name="save">Does the work.</param>
+    /// <param name="worker">Provides a thread that may run service code.</param>
+    public Task RunOnWorkerAsync(string step, Func<DeactivationReason, CancellationToken, ValueTask> save, ServedKey worker)
+    {
+        var run = new WorkerRun(this, step, save);
+        worker.Schedule(run);
+        return run.Task;
+    }
+
+    private void LogFailure(string step, Exception exception) =>
+        Log.Of($"{Service} {exception.GetType()}").DeactivationFailed(exception, Service, Reason, step);
+
+    private sealed class WorkerRun(Deactivate order, string step, Func<DeactivationReason, CancellationToken, ValueTask> save)
+        : TaskCompletionSource, IThreadPoolWorkItem
+    {
+        public void Execute() => _ = RunAsync();
+
+        private async Task RunAsync()
+        {
+            Task running;
+            using (order.Clock.CreateTimer(_ => OnBlocked(), null, order.Timeout, System.Threading.Timeout.InfiniteTimeSpan))
+            {
+                running = order.RunAsync(step, save); // has its own timeout from the first await on
+            }
+
+            await running.ConfigureAwait(false);
+            TrySetResult();
+        }
+
+        private void OnBlocked()
+        {
+            order.LogFailure(step, new TimeoutException($"The code has blocked its thread for {order.Timeout}."));
+            TrySetResult();
+        }
     }
 }

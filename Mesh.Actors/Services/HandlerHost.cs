@@ -117,6 +117,8 @@ internal sealed class HandlerHost(
         RunNext();
     }
 
+    public void OnHung(RunningRequest request) => ReportHungCall(request, _throttledLog);
+
     public void OnAbandonedEnded() => _abandoned.Uncount();
 
     /// <summary>

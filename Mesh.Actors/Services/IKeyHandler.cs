@@ -60,4 +60,13 @@ internal interface IKeyHandler
     /// Called after the key's last request. Under strict affinity no other node serves the key before this has completed. Doesn't throw.
     /// </summary>
     Task StopAsync(Deactivate order) => Task.CompletedTask;
+
+    /// <summary>
+    /// Called instead of <see cref="StopAsync"/> when the key's method hangs, and Mesh has abandoned it. The method's turn no longer uses
+    /// the key's objects. The key is activated again when this has completed.
+    /// </summary>
+    Task AbandonAsync() => Task.CompletedTask;
+
+    /// <summary>Called when an abandoned method has returned after all. Doesn't throw.</summary>
+    Task DisposeLiveObjectsAsync(Deactivate order) => Task.CompletedTask;
 }

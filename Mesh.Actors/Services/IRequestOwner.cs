@@ -13,4 +13,9 @@ internal interface IRequestOwner
 
     /// <summary>Called when an abandoned handler has ended after all.</summary>
     void OnAbandonedEnded();
+
+    /// <summary>Called once for a handler that still runs long after its deadline, whether or not it was abandoned.</summary>
+    void OnHung(RunningRequest request)
+    {
+    }
 }

@@ -1,14 +1,39 @@
 using Mesh.Contracts;
+using Mesh.Primitives;
 
 namespace Mesh.Services;
 
 /// <content>The end of a call: the answer to its caller, and the next call.</content>
 internal sealed partial class KeyedCall
 {
+    /// <summary>Ends what the abandoned method holds outside of its key, such as a transaction.</summary>
+    public Task AbandonPartAsync() => Volatile.Read(ref _running)?.Part?.AbandonAsync() ?? Task.CompletedTask;
+
+    /// <summary>Answers the call of an abandoned activation, and frees its place in the service's queue.</summary>
+    public void Abandon()
+    {
+        if (Interlocked.Exchange(ref _isAnswered, 1) == 1)
+        {
+            return;
+        }
+
+        if (_tracked is { } tracked)
+        {
+            tracked.Cancel();
+        }
+        else if (_cancellation is { } cancellation) // the method blocks its thread, so no sweep has canceled its token
+        {
+            WorkPool.Cancel(cancellation);
+        }
+
+        host.TurnAway(request, AbandonedHandlers.Answer);
+    }
+
     /// <summary>Ends a call whose handler has not begun.</summary>
     /// <param name="answer">The answer; null if it was already answered.</param>
     private KeyedCall? EndUnbegun(in AttemptReply? answer)
     {
+        _isAnswered = 1;
         Release();
         var next = host.EndCall(this);
         _span?.End(answer ?? ServiceHost.Expired); // or it was cancelled
@@ -23,7 +48,8 @@ internal sealed partial class KeyedCall
     /// <summary>Ends a call after its handler. Returns the one that has the turn now.</summary>
     private KeyedCall? End(in AttemptReply answer)
     {
-        if (!Release())
+        var isAnswered = (SharesTurn || activation.IsAbandoned) && Interlocked.Exchange(ref _isAnswered, 1) == 1;
+        if (!Release() || isAnswered)
         {
             // It was answered when it was abandoned. Only a retry with the same request id can still use this answer.
             var behind = host.EndCall(this, isAnswered: true);
@@ -108,6 +134,11 @@ internal sealed partial class KeyedCall
 
     private AttemptReply AnswerTo(Exception fault)
     {
+        if (fault is MethodAbandonedException)
+        {
+            return AbandonedHandlers.Answer;
+        }
+
         if (IsInterrupted && ServiceHost.IsCancellation(fault))
         {
             // A stopped key is not the only cause: a retry joins the run that the first caller has cancelled.
@@ -127,6 +158,12 @@ internal sealed partial class KeyedCall
     private bool Release()
     {
         _running?.End();
+        if (activation.IsAbandoned && !IsReader) // Abandon may be about to cancel the source, so the source must not return to the pool
+        {
+            _tracked?.Cancel();
+            _cancellation = null;
+        }
+
         if (_tracked is not null)
         {
             return host.Untrack(_tracked);

@@ -36,6 +36,7 @@ internal sealed partial class KeyedCall(
     private HandlerSpan? _span;
     private RunningCall? _running; // from the start of the handler's code
     private bool _isKnownToWaitForItself;
+    private int _isAnswered; // reliable only in a shared turn and in an abandoned activation, where two threads may answer
     private bool _ownsThread; // the thread has no further work once the call has ended
 
     public IncomingRequest Request => request;

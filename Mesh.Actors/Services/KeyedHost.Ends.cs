@@ -54,6 +54,12 @@ internal sealed partial class KeyedHost
             Key = activation.HasDeactivationHook ? activation.Key : null,
             Log = Log,
         };
+        if (activation.IsAbandoned) // its method has returned after all, and the key may have another activation by now
+        {
+            await activation.Handler.DisposeLiveObjectsAsync(order).ConfigureAwait(false);
+            return;
+        }
+
         await activation.Handler.StopAsync(order).ConfigureAwait(false);
         Owner?.Tell(new KeyedServiceActor.Stopped(activation), ActorRefs.NoSender);
     }

@@ -24,6 +24,8 @@ internal sealed partial class KeyedHost
     {
     }
 
+    public void OnHung(RunningRequest request) => ReportHungCall(request, Log);
+
     /// <summary>Runs a request that changes nothing, or answers it if too many do; false if the key is stopping.</summary>
     private bool TryRead(Activation activation, in IncomingRequest request, RequestKind kind, bool runsHere)
     {

@@ -28,7 +28,11 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     {
         _clock = clock;
         Background = new(definition.BackgroundLimit ?? Math.Max(1, definition.QueueLimit / 4), Schedule, clock);
+        HangWatch = new(this);
     }
+
+    /// <summary>Finds and abandons the methods that hang.</summary>
+    public HangWatch HangWatch { get; }
 
     /// <summary>Limits the keys that run messages, events and reminders.</summary>
     public BackgroundSlots Background { get; }
@@ -221,6 +225,7 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     /// </summary>
     public override void Sweep(TimeSpan now)
     {
+        HangWatch.Check(now);
         var (expired, cyclic) = (new List<KeyedCall>(0), new List<KeyedCall>(0)); // these allocate nothing until a call is refused
         for (var left = _crowded.Count; left > 0 && _crowded.TryDequeue(out var activation); left--)
         {
@@ -231,7 +236,7 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
 
             if (activation.Hung is { } hung)
             {
-                OnHung(hung);
+                HangWatch.Report(hung);
             }
         }
 
@@ -246,7 +251,8 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
         }
     }
 
-    public Activation NewActivation(string key) => new(key, PositionOf(key), Definition.MailboxLimit, _clock.Monotonic());
+    public Activation NewActivation(string key) =>
+        new(key, PositionOf(key), Definition.MailboxLimit, _clock.Monotonic()) { HangWatch = HangWatch };
 
     /// <summary>How long the activation has been idle.</summary>
     public TimeSpan IdleTime(Activation activation) => _clock.Monotonic() - activation.LastUsed;

@@ -121,7 +121,7 @@ internal sealed partial class KeyedServiceActor
             var overdue = _stopping.GetValueOrDefault(key)?.Activation.OverdueAt(now);
             if (overdue is not null)
             {
-                _host.OnHung(overdue);
+                _host.HangWatch.Report(overdue);
             }
 
             if (overdue is null || !_host.Definition.IsDurable)

@@ -17,8 +17,12 @@ internal sealed class RunningRequest(
     private const int Abandoned = 2;
     private const int Ended = 3;
 
+    /// <summary>Counted in sweeps, so that a pause of the process, or a jump of a test's clock, does not make a handler look hung.</summary>
+    private const int SweepsUntilHung = 10;
+
     private readonly IncomingRequest _request = request;
     private int _state = Running; // only increases
+    private int _overdueSweeps;
     private long _deadline; // fixed on cancellation: callers that join later must not extend a run that should end
 
     public IncomingRequest Request => _request;
@@ -28,6 +32,8 @@ internal sealed class RunningRequest(
         Volatile.Read(ref _state) is Cancelled or Abandoned ? new(Volatile.Read(ref _deadline)) : _request.WaitedForUntil;
 
     public bool IsCancelled => Volatile.Read(ref _state) != Running;
+
+    public bool HasEnded => Volatile.Read(ref _state) == Ended;
 
     /// <summary>Cancels the handler's token; its callbacks run on the thread pool.</summary>
     public void Cancel()
@@ -59,6 +65,15 @@ internal sealed class RunningRequest(
         else
         {
             owner.OnAbandonedEnded(); // it ended at this moment: return the permission
+        }
+    }
+
+    /// <summary>Called by each sweep that finds the handler running long after its deadline.</summary>
+    public void OnLongOverdue()
+    {
+        if (Interlocked.Increment(ref _overdueSweeps) == SweepsUntilHung)
+        {
+            owner?.OnHung(this);
         }
     }
 

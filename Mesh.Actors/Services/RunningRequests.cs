@@ -93,6 +93,11 @@ internal sealed class RunningRequests(TimeProvider clock, TimeSpan memory)
             {
                 running.TryAbandon();
             }
+
+            if (running.Deadline + HungMethods.AlarmAfter <= now)
+            {
+                running.OnLongOverdue();
+            }
         }
 
         if (EarlyCancellations != 0)

@@ -40,6 +40,15 @@ internal class ServedKey(KeyedHost host, Activation activation)
     /// <inheritdoc cref="KeyedHost.OnTimerTurnEnded"/>
     public void OnTimerTurnEnded() => host.OnTimerTurnEnded();
 
+    /// <inheritdoc cref="Activation.BeginMethod"/>
+    public void BeginMethod(RunningMethod method) => activation.BeginMethod(method);
+
+    /// <inheritdoc cref="Activation.TryEndMethod"/>
+    public bool TryEndMethod() => activation.TryEndMethod();
+
+    /// <inheritdoc cref="HangWatch.AbandonHook"/>
+    public void AbandonHook() => host.HangWatch.AbandonHook(activation);
+
     /// <summary>Whether a caller's request is next in the key's queue.</summary>
     public bool HasWaitingCall => activation.NextCall is not null;
 
@@ -67,7 +76,8 @@ internal class ServedKey(KeyedHost host, Activation activation)
     /// <summary>
     /// Whether the key may be claimed here: the node has its lease, and the key is its own, or that of a node that is silent.
     /// </summary>
-    public virtual bool IsHere => host.RefusalAtBegin(activation) is null && host.Strict?.MayClaimAt(activation.Position) != false;
+    public virtual bool IsHere =>
+        !activation.IsAbandoned && host.RefusalAtBegin(activation) is null && host.Strict?.MayClaimAt(activation.Position) != false;
 
     /// <summary>
     /// While it stays the same as at the key's last check against the store, no other node can have changed the key. Null if others may

@@ -122,6 +122,9 @@ public sealed record ServiceDefinition
 
     internal static TimeSpan DefaultMaxRetryDelay => TimeSpan.FromHours(1);
 
+    /// <summary>How long after its deadline a method of a stored key is abandoned; null for the default.</summary>
+    internal TimeSpan? AbandonAfter { get; init; }
+
     /// <summary>Whether the state of a typed service stays in memory although the node has a store.</summary>
     internal bool KeepsStateInMemory { get; init; }
 

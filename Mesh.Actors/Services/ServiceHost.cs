@@ -22,6 +22,12 @@ internal abstract class ServiceHost(
     /// <summary>Recognizes the payloads of methods that HTTP callers cannot use; null if there are none. Set before the first request.</summary>
     public Func<ReadOnlyMemory<byte>, bool>? IsInternalCall { get; set; }
 
+    /// <summary>Whether the service has a contract, so that its payloads begin with the name of a method.</summary>
+    public bool IsTyped { get; init; }
+
+    /// <summary>The code that still runs after its deadline. The mailboxes of a stateless service have their own list.</summary>
+    public HungMethods Hangs { get; } = new();
+
     /// <summary>Counts the requests that arrive.</summary>
     public KeyTraffic Traffic { get; } = new(clock);
 
@@ -92,6 +98,16 @@ internal abstract class ServiceHost(
         return null;
     }
 
+    /// <summary>Returns the code that has ignored its deadline for at least a given time, including that of messages.</summary>
+    public HungMethod[] ListHungFor(TimeSpan time)
+    {
+        var latest = clock.Monotonic() - time;
+        return [.. Hangs.List().Concat(Keyed is { } keyed && keyed != this ? keyed.Hangs.List() : []).Where(hung => hung.Deadline <= latest)];
+    }
+
+    /// <summary>Names the code that handles a request, as the subject of a sentence.</summary>
+    public string Describe(in IncomingRequest request) => IsTyped ? RunningMethod.DescribeCall(request.Payload.Span) : "the handler";
+
     /// <summary>Converts a handler's reply to the answer for its caller.</summary>
     public AttemptReply AnswerOf(in Reply reply) => AttemptReply.From(reply, maxPayloadBytes);
 
@@ -118,6 +134,14 @@ internal abstract class ServiceHost(
     /// <param name="deadline">When its last caller stopped waiting.</param>
     public AttemptReply InterruptedAt(TimeSpan deadline) =>
         deadline <= clock.Monotonic() ? AttemptReply.DeadlineExceeded : AttemptReply.Cancelled;
+
+    /// <summary>Logs a hung call that keeps no key waiting, and raises the alarm for it.</summary>
+    protected void ReportHungCall(RunningRequest running, ThrottledLog log)
+    {
+        var hung = new HungMethod(Describe(running.Request), running.Request.Key, running.Deadline, () => running.HasEnded);
+        Hangs.TryAdd(running, hung);
+        log.Of($"{Definition.Name} {hung.Name}").CallHangs(hung.Name, Definition.Name, hung.Key);
+    }
 
     /// <summary>Answers that the deadline passed in a queue.</summary>
     protected static void Expire(in IncomingRequest request) => request.Answer(Expired);

@@ -72,8 +72,8 @@ internal static partial class ServiceLog
     [LoggerMessage(
         1609,
         LogLevel.Warning,
-        "Hung request: a request for key '{Key}' of service '{Service}' is still running after its deadline. "
-        + "Other requests for this key are rejected until it returns. Make the method observe its cancellation token. "
-        + "To free the key now, restart this node.")]
-    public static partial void RequestHangs(this ILogger log, string service, string key);
+        "Hung request: {Method} for key '{Key}' of service '{Service}' is still running after its deadline, and blocks its key. "
+        + "Make the method observe its cancellation token. Mesh frees a stored key of a typed service after abandon-after. "
+        + "To free any other key, restart this node.")]
+    public static partial void RequestHangs(this ILogger log, string service, string key, string method);
 }

@@ -72,19 +72,35 @@ internal static class IdleWait
         var (store, keys) = (storing.GetRequiredService<StoreConnection>().Store, new List<DurableKey>());
         foreach (var service in await store.FindServicesWithMailAsync(services, cancellationToken).ConfigureAwait(false))
         {
-            var isStrict = hosts.Any(host => host.Definition.Name == service && host.Definition.MessageOrder == MessageOrder.Strict);
-            keys.AddRange(await FindReadyMailAsync(store, service, isStrict, cancellationToken).ConfigureAwait(false));
+            keys.AddRange(await FindReadyMailAsync(store, service, IsStrict(service), cancellationToken).ConfigureAwait(false));
         }
 
         var holdsReminders = storing.GetRequiredService<KeySettings>().HoldsReminders;
         var due = holdsReminders ? [] : await store.FindServicesWithDueWorkAsync(services, cancellationToken).ConfigureAwait(false);
         foreach (var service in due)
         {
-            keys.AddRange((await store.FindDueAsync(service, from: null, TimeSpan.Zero, cancellationToken).ConfigureAwait(false)).Keys);
+            foreach (var key in (await store.FindDueAsync(service, from: null, TimeSpan.Zero, cancellationToken).ConfigureAwait(false)).Keys)
+            {
+                if (!IsStrict(service) || !await IsBlockedAsync(store, key, cancellationToken).ConfigureAwait(false))
+                {
+                    keys.Add(key);
+                }
+            }
         }
 
         keys.ForEach(key => storing.GetRequiredService<MailNotices>().TryAdd(key, isNewMessage: false));
         return keys.DistinctBy(key => key.Service).Select(key => $"a message or reminder of {key}");
+
+        bool IsStrict(string service) =>
+            hosts.Any(host => host.Definition.Name == service && host.Definition.MessageOrder == MessageOrder.Strict);
+    }
+
+    /// <summary>Returns whether a key is due only because of messages that were handed back, and that wait behind a failed message.</summary>
+    private static async Task<bool> IsBlockedAsync(StateStore store, DurableKey key, CancellationToken cancellationToken)
+    {
+        var now = store.DueClock.GetUtcNow();
+        return await store.FindPostponedAsync(key, now, cancellationToken).ConfigureAwait(false) is not null
+            && !((await store.ReadAsync(key, cancellationToken).ConfigureAwait(false)).Wake <= now);
     }
 
     /// <summary>Returns keys whose messages can run. Under strict order, a postponed or parked message blocks its mailbox.</summary>

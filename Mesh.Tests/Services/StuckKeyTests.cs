@@ -74,7 +74,7 @@ public sealed class StuckKeyTests : ActorTest
         Pass(rig, TimeSpan.FromSeconds(1));
         Assert.False(rig.IsAnswered(late));
         Assert.False(rig.IsAnswered(rig.Send("a", "go")));
-        Assert.Empty(rig.Host.KeysHungFor(TimeSpan.Zero));
+        Assert.Empty(rig.Host.ListHungFor(TimeSpan.Zero));
         rig.Gate.SetResult();
         Assert.Equal(Outcome.Replied, (await rig.AnswerTo(late)).Outcome);
     }
@@ -102,14 +102,14 @@ public sealed class StuckKeyTests : ActorTest
         rig.Send("a", "go");
         Pass(rig, Deadline + TimeSpan.FromSeconds(5));
 
-        Assert.Equal(["a"], rig.Host.KeysHungFor(TimeSpan.FromSeconds(5)));
-        Assert.Empty(rig.Host.KeysHungFor(TimeSpan.FromSeconds(6)));
+        Assert.Equal(["a"], rig.Host.ListHungFor(TimeSpan.FromSeconds(5)).Select(method => method.Key));
+        Assert.Empty(rig.Host.ListHungFor(TimeSpan.FromSeconds(6)));
         var alarm = Assert.Single(HungRequests.AlarmsOf("node1", [rig.Host]));
         Assert.Contains("'a' of the service s ", alarm.Text, StringComparison.Ordinal);
 
         rig.Gate.SetResult();
         await rig.AnswerTo(hanging);
-        await rig.UntilAsync(() => rig.Host.KeysHungFor(TimeSpan.Zero).Count == 0, "still named");
+        await rig.UntilAsync(() => rig.Host.ListHungFor(TimeSpan.Zero).Length == 0, "still named");
     }
 
     [Fact]

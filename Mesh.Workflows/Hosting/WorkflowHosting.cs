@@ -85,6 +85,11 @@ internal sealed class WorkflowHosting : IMeshExtension
     {
         var (runtime, client) = (provider.GetRequiredService<MeshRuntime>(), provider.GetRequiredService<MeshClient>());
         var (store, queries) = (provider.GetRequiredService<StoreConnection>(), provider.GetRequiredService<QueryDispatcher>());
+        var keys = runtime.Services.Keyed.Single(keyed => keyed.Definition.Name == definition.Service);
+
+        // The engine blocks an instance whose method hangs. That verdict must come first, or each retry would lose another thread.
+        keys.HangWatch.AbandonAfter = TimeSpan.FromTicks(
+            Math.Max(keys.HangWatch.AbandonAfter.Ticks, 2 * definition.Settings.MethodTimeout.Ticks));
         var host = new EngineHost(
             new(store, runtime.Node, () => queries.Find(definition.Service)?.Queries),
             new InstancePlacement(definition.Service, runtime.Node.Name, store, runtime.Options.HoldsReminders, () => runtime.State.View),
@@ -92,6 +97,7 @@ internal sealed class WorkflowHosting : IMeshExtension
             CreateCalls(provider))
         {
             IsMissing = provider.GetRequiredService<StorePeers>().IsMissing,
+            Hangs = keys.Hangs,
             ListStartsAsync = new MailboxReader(definition, store, runtime.Node.RequestClock).ListStartsAsync,
         };
         var engine = new WorkflowEngine(

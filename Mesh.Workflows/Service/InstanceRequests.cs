@@ -25,7 +25,11 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
         }
 
         var wanted = instance.Open.Where(open => !open.IsCancelling).Select(open => open.Attempt!);
-        return new(reports.Running.Count == 0 ? [] : [.. reports.Running.Except(wanted)], isPostponed && reports.Ended.Count > 0);
+        string[] stop = reports.Running.Count == 0 ? [] : [.. reports.Running.Except(wanted)];
+        return new(stop, isPostponed && reports.Ended.Count > 0)
+        {
+            Obsolete = stop.Length == 0 ? null : [.. stop.Except(instance.Open.Select(open => open.Attempt!))],
+        };
     }
 
     public CheckpointAnswer Checkpoint(StepCheckpoint checkpoint)

@@ -384,8 +384,15 @@ internal sealed class InstanceStore(
     private void OnCommitted(Instance before, TurnResult result)
     {
         var after = result.Instance;
-        engine.Steps.Stop(
-            (after.IsActive ? after.Open.Where(open => open.IsCancelling) : before.Open).Select(open => open.Attempt).OfType<string>());
+        if (after.IsActive)
+        {
+            engine.Steps.Stop(after.Open.Where(open => open.IsCancelling).Select(open => open.Attempt).OfType<string>());
+        }
+        else
+        {
+            engine.Steps.Discard(before.Open.Select(open => open.Attempt).OfType<string>());
+        }
+
         engine.Monitor.OnCommitted(key, before, result);
         engine.Steps.Workers.OnCommitted(key, before, after);
         if (result.LeftLimit is { } limit)

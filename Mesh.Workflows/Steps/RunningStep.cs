@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Mesh.Primitives;
+using Mesh.Services;
 using Mesh.Telemetry;
 
 namespace Mesh.Workflows;
@@ -17,7 +18,7 @@ internal sealed class RunningStep(
     Action<RunningStep, StepReport> onEnded)
     : IThreadPoolWorkItem, IAttemptControl
 {
-    /// <summary>How long a step has to react to its token after a timeout or a drain.</summary>
+    /// <summary>How long a step has to react to its token after a timeout, a drain, or the end of its instance.</summary>
     public static readonly TimeSpan ReactionTime = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _stop = new();
@@ -28,8 +29,14 @@ internal sealed class RunningStep(
     private string? _timeoutCause;
     private ITimer? _timer;
     private ITimer? _checkpointTimer;
+    private ITimer? _obsoleteTimer;
+    private int _isObsolete;
+    private volatile bool _hasReturned;
 
     public StepAttempt Attempt => attempt;
+
+    /// <summary>Receives the attempt if it is abandoned.</summary>
+    public required HungMethods Hangs { private get; init; }
 
     public CancellationToken Token => _stop.Token;
 
@@ -84,6 +91,17 @@ internal sealed class RunningStep(
         Stop();
     }
 
+    /// <summary>Stops an attempt whose outcome its instance no longer wants, and abandons the attempt if it does not react.</summary>
+    public void Discard()
+    {
+        Stop();
+        if (!HasEnded && Interlocked.Exchange(ref _isObsolete, 1) == 0)
+        {
+            var timer = _obsoleteTimer = CreateTimer(_ => Abandon());
+            timer.Change(ReactionTime, Timeout.InfiniteTimeSpan);
+        }
+    }
+
     public void CancelToken() => WorkPool.Cancel(_stop);
 
     /// <summary>Stops waiting for a step that ignores its token.</summary>
@@ -91,7 +109,10 @@ internal sealed class RunningStep(
     {
         if (!HasEnded)
         {
-            node.ThrottledLog.Of(definition.Service).StepAbandoned(attempt.Name, attempt.Origin.Key, definition.Service);
+            var key = attempt.Origin.Key;
+            node.ThrottledLog.Of($"{definition.Service}/{key}").StepAbandoned(attempt.Name, key, definition.Service);
+            Hangs.CountAbandonment();
+            Hangs.TryAdd(this, new($"the step '{attempt.Name}'", key, node.RequestClock.Monotonic(), () => _hasReturned));
             End(attempt.CreateStopped(definition, node, TimeoutCause));
         }
     }
@@ -110,6 +131,7 @@ internal sealed class RunningStep(
         timer.Change(attempt.Body.Options.Timeout, Timeout.InfiniteTimeSpan);
         OnCheckpointEnded();
         var report = await attempt.RunAsync(definition, node, this).ConfigureAwait(false);
+        _hasReturned = true;
         attempt.Origin.Workflow.Release();
         End(report);
     }
@@ -150,6 +172,7 @@ internal sealed class RunningStep(
     {
         if (Interlocked.Exchange(ref _hasEnded, 1) == 0)
         {
+            _obsoleteTimer?.Dispose();
             onEnded(this, report);
         }
     }

@@ -46,7 +46,11 @@ internal sealed record StepReports(IReadOnlyList<StepReport> Ended, IReadOnlyLis
 /// <summary>The owner's answer to <see cref="StepReports"/>.</summary>
 /// <param name="Stop">The running attempts that must stop.</param>
 /// <param name="IsPostponed">Whether the instance had no room for the ended attempts. Their leases were renewed instead.</param>
-internal sealed record StepReportAnswer(IReadOnlyList<string> Stop, bool IsPostponed);
+internal sealed record StepReportAnswer(IReadOnlyList<string> Stop, bool IsPostponed)
+{
+    /// <summary>The attempts of <see cref="Stop"/> for whose end the instance does not wait; null for none, and up to release 1.6.</summary>
+    public IReadOnlyList<string>? Obsolete { get; init; }
+}
 
 /// <summary>The progress of an attempt. Repeating it is harmless.</summary>
 /// <param name="Attempt">The ID of the attempt.</param>

@@ -51,6 +51,9 @@ internal sealed class StepReporter : IDisposable
     /// <summary>Called with the ID of an attempt whose end the owner has answered, possibly more than once.</summary>
     public required Action<string> OnReported { get; init; }
 
+    /// <summary>Called with the IDs of running attempts whose outcomes the owner no longer wants.</summary>
+    public required Action<IReadOnlyList<string>> Discard { get; init; }
+
     public bool Contains(string key, string attempt)
     {
         lock (_lock)
@@ -202,6 +205,7 @@ internal sealed class StepReporter : IDisposable
         if (answer is not null && batch.Running.Count > 0)
         {
             _stop(answer.Stop);
+            Discard(answer.Obsolete ?? []);
             ExtendLeases(instance, batch.Running, sentAt);
         }
 

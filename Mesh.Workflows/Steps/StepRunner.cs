@@ -30,7 +30,7 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
     public StepRunner(WorkflowDefinition definition, NodeContext node, SendToInstance send, EngineHost host, Action<StepEnding> onEnded)
     {
         (_definition, _node, _send, _host, _onEnded) = (definition, node, send, host, onEnded);
-        _reporter = new(definition, node, send, Stop) { OnReported = OnReported };
+        _reporter = new(definition, node, send, Stop) { OnReported = OnReported, Discard = Discard };
         _releases = new(host.Calls);
         Workers = new(
             definition, node, host, () => !_isDraining && !node.IsResetting && Active < definition.Settings.Steps + MaxUnreported);
@@ -58,7 +58,7 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
             return;
         }
 
-        var step = new RunningStep(attempt, _definition, _node, _reporter, _send, OnEnded);
+        var step = new RunningStep(attempt, _definition, _node, _reporter, _send, OnEnded) { Hangs = _host.Hangs };
         bool isDraining;
         lock (_lock)
         {
@@ -85,13 +85,16 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
     {
         foreach (var attempt in attempts)
         {
-            RunningStep? step;
-            lock (_lock)
-            {
-                step = _steps.GetValueOrDefault(attempt);
-            }
+            Find(attempt)?.Stop();
+        }
+    }
 
-            step?.Stop();
+    /// <summary>Cancels attempts whose outcomes their instances no longer want, and frees their workers even if they ignore that.</summary>
+    public void Discard(IEnumerable<string> attempts)
+    {
+        foreach (var attempt in attempts)
+        {
+            Find(attempt)?.Discard();
         }
     }
 
@@ -143,6 +146,14 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
         }
 
         return true;
+    }
+
+    private RunningStep? Find(string attempt)
+    {
+        lock (_lock)
+        {
+            return _steps.GetValueOrDefault(attempt);
+        }
     }
 
     private RunningStep[] GetSteps()

@@ -1,5 +1,6 @@
 using Mesh.Capabilities;
 using Mesh.Primitives;
+using Mesh.Services;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
@@ -15,6 +16,9 @@ internal delegate ValueTask<RequestResult> SendToKey(string service, string key,
 /// <param name="Calls">Runs background work.</param>
 internal sealed record EngineHost(WaitIndex Index, IInstancePlacement Placement, SuspectSteps Suspects, BackgroundCalls Calls)
 {
+    /// <summary>The workflow's code that still runs after its deadline.</summary>
+    public HungMethods Hangs { get; init; } = new();
+
     /// <summary>Whether no member of the cluster offers a service.</summary>
     public Func<string, bool> IsMissing { get; init; } = static _ => false;
 

@@ -224,7 +224,7 @@ public sealed class StepTests(ITestOutputHelper output) : WorkflowTest(output)
         var answer = await Cluster.Client.SendAsync("job", Key, stale.ToPayload());
         gate.SetResult("current");
 
-        Assert.Equal("""{"stop":["replaced too"]}""", System.Text.Encoding.UTF8.GetString(answer.Payload.Span));
+        Assert.Equal("""{"stop":["replaced too"],"obsolete":["replaced too"]}""", System.Text.Encoding.UTF8.GetString(answer.Payload.Span));
         Assert.Equal("current", await CompleteAsync());
     }
 

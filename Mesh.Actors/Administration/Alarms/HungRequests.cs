@@ -2,24 +2,27 @@ using Mesh.Services;
 
 namespace Mesh.Administration;
 
-/// <summary>Raises an alarm for each service with requests that ignore their deadline while others wait for their keys.</summary>
+/// <summary>Raises an alarm for each service with methods or steps that still run after their deadlines.</summary>
 internal static class HungRequests
 {
-    private const int MostNamed = 3;
-
-    private static readonly TimeSpan After = TimeSpan.FromSeconds(5);
+    private const int MaxNamed = 3;
 
     public static IEnumerable<Alarm> AlarmsOf(string node, IEnumerable<ServiceHost> hosts) => hosts
-        .OfType<KeyedHost>()
-        .Select(host => (host.Definition.Name, Keys: host.KeysHungFor(After)))
-        .Where(one => one.Keys.Count > 0)
-        .OrderBy(one => one.Name, StringComparer.Ordinal)
-        .Select(one => new Alarm("requests-hang", one.Name, [node], TextOf(node, one.Name, one.Keys)));
+        .Select(host => (host.Definition.Name, Methods: host.ListHungFor(HungMethods.AlarmAfter)))
+        .Where(service => service.Methods.Length > 0)
+        .OrderBy(service => service.Name, StringComparer.Ordinal)
+        .Select(service => new Alarm("requests-hang", service.Name, [node], Describe(node, service.Name, service.Methods)));
 
-    private static string TextOf(string node, string service, IReadOnlyList<string> keys)
+    private static string Describe(string node, string service, HungMethod[] methods)
     {
-        var named = string.Join(", ", keys.Take(MostNamed).Select(key => $"'{key}'")) + (keys.Count > MostNamed ? $" and {keys.Count - MostNamed} more" : "");
-        return $"Hung requests on {node}: requests for {named} of the service {service} ignore their deadline and block other requests for "
-            + "the same key. Restart the node to end them.";
+        string[] names =
+        [
+            .. methods.Select(method => method.Key is null ? method.Name : $"{method.Name} for '{method.Key}'")
+                .Distinct()
+                .Order(StringComparer.Ordinal),
+        ];
+        var named = string.Join(", ", names.Take(MaxNamed)) + (names.Length > MaxNamed ? $" and {names.Length - MaxNamed} more" : "");
+        return $"Hung requests on {node}: {named} of the service {service} did not return after the deadline. Make that code observe its "
+            + "cancellation token. Only a restart of the node ends the code that is still running.";
     }
 }

@@ -46,6 +46,16 @@ internal static class ServiceMeter
             () => Each(hosts, host => host.Keyed?.Background.Count.Waiting ?? 0),
             "{key}",
             "Keys whose messages, events or reminders wait because the service's background-limit is reached.");
+        meter.CreateObservableUpDownCounter(
+            "mesh.service.hung",
+            () => Each(hosts, host => host.ListHungFor(HungMethods.AlarmAfter).Length),
+            "{method}",
+            "Methods and steps that still run on this node 5 s after their deadline.");
+        meter.CreateObservableCounter(
+            "mesh.service.abandoned",
+            () => Each(hosts, host => host.Keyed?.Hangs.Abandonments ?? 0),
+            "{method}",
+            "Methods of stored keys, messages, reminders, hooks and steps that this node has abandoned.");
     }
 
     private static IEnumerable<Measurement<T>> Each<T>(ServiceHosts hosts, Func<ServiceHost, T> value)

@@ -35,6 +35,10 @@ internal static class IneffectiveSettings
         new("background-limit", (service, _) => service.BackgroundLimit is not null && !service.ReceivesMessages, OnlyStored),
         new("background-timeout", (service, _) => !HasBackgroundWork(service),
             "it applies only to services that receive messages, events or reminders. For calls, set a deadline."),
+        new("abandon-after",
+            (service, _) => service.AbandonAfter is not null
+                && !(service.ReceivesMessages && service.Type!.IsAssignableTo(typeof(ITypedHost))),
+            "it applies only to typed services whose state or messages are in a store. Configure a store, or remove the setting."),
         new("message-attempts", (service, _) => !HasBackgroundWork(service), OnlyBackground),
         new("max-retry-delay", (service, _) => !HasBackgroundWork(service), OnlyBackground),
         new("reminder-attempts", (service, _) => service.ReminderAttempts is not null && !service.IsDurable, OnlyStored),

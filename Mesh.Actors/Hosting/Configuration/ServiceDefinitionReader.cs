@@ -116,6 +116,8 @@ internal static class ServiceDefinitionReader
         BackgroundTimeout = settings.DurationOr(
             "auto", $"{section}.background-timeout", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1), $"{Defaults}.background-timeout")
             ?? GetAutomaticBackgroundTimeout(requests),
+        AbandonAfter = settings.DurationOr(
+            "auto", $"{section}.abandon-after", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1), $"{Defaults}.abandon-after"),
         BackgroundLimit = settings.NumberOr("auto", $"{section}.background-limit", 1, MaxQueue, $"{Defaults}.background-limit"),
         MessageOrder = settings.Choice($"{section}.message-order", ["relaxed", "strict"], $"{Defaults}.message-order") == "strict"
             ? MessageOrder.Strict

@@ -22,7 +22,7 @@ internal static class NodeFeatures
         new MissingStoreFeature(node),
         new ReplicaModeFeature(node),
         new PolledAlarms("messages", () => ParkedMessages.AlarmsOf(services.GetService<StoreBacklog>()?.Current ?? [])),
-        new PolledAlarms("requests", () => HungRequests.AlarmsOf(node.Context.Name, node.Services.Keyed)),
+        new PolledAlarms("requests", () => HungRequests.AlarmsOf(node.Context.Name, node.Services.All)),
     ];
 
     private sealed record PolledAlarms(string Name, Func<IEnumerable<Alarm>> Poll) : INodeFeature

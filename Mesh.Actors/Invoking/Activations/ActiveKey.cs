@@ -17,6 +17,7 @@ internal sealed class ActiveKey : IKeyRequests, IActiveKey
 {
     private readonly TypedService _service;
     private readonly string _key;
+    private readonly ServedKey _served;
     private readonly ThrottledLog _log;
     private int _loadNumber;
     private KeyState? _uncommittedObjects; // the working copy whose changes the live objects have seen
@@ -26,7 +27,7 @@ internal sealed class ActiveKey : IKeyRequests, IActiveKey
 
     public ActiveKey(TypedService service, string key, ServedKey served, ThrottledLog log)
     {
-        (_service, _key, _log) = (service, key, log);
+        (_service, _key, _served, _log) = (service, key, served, log);
         Objects = new(service, key, log);
         Timers = new(service, key, served, log) { OnAbandoned = OnTimersAbandoned };
     }
@@ -107,11 +108,13 @@ internal sealed class ActiveKey : IKeyRequests, IActiveKey
     {
         Timers.Stop();
         IsKept = false;
-        return order.RunAsync("Disposing of the key's live objects", (_, _) =>
+        return order.RunOnWorkerAsync("Disposing of the key's live objects", DisposeAsync, _served);
+
+        ValueTask DisposeAsync(DeactivationReason reason, CancellationToken cancellationToken)
         {
             Objects.DropAll();
             return new(Objects.Disposal);
-        });
+        }
     }
 
     /// <summary>Called when the changes of a method that has used live objects are accepted into a working copy.</summary>

@@ -66,6 +66,16 @@ internal sealed class CallBatch<TState>(
         return await member.Completion.ConfigureAwait(false);
     }
 
+    /// <summary>Answers the calls that wait for the end of a method that has been abandoned.</summary>
+    public void Abandon()
+    {
+        _commit.Start(); // no further call joins
+        foreach (var member in _commit.Members)
+        {
+            member.Fail(new MethodAbandonedException());
+        }
+    }
+
     private async Task RunAsync()
     {
         BatchMember<TState>? late;

@@ -3,6 +3,7 @@ using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.MailDelivery;
 using Mesh.Persistence;
+using Mesh.Services;
 using Mesh.Storage;
 
 namespace Mesh.KeyHandlers;
@@ -65,9 +66,9 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
     {
         var request = call.Request;
         call.Changes = changes;
-        context.IsRunningMethod = true;
         try
         {
+            context.BeginMethod(new(request.Kind) { Payload = request.Payload });
             call.Reply = request.Kind == RequestKind.Activation && context.Service.Class is not { CanKeepActive: true }
                 ? Reply.Empty // only the commit is needed, which stops keeping the key active
                 : await context.Service
@@ -79,7 +80,11 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
             call.Exception = ExceptionDispatchInfo.Capture(exception);
         }
 
-        context.IsRunningMethod = false;
+        if (!context.TryEndMethod())
+        {
+            call.Exception = ExceptionDispatchInfo.Capture(new MethodAbandonedException());
+        }
+
         if (call.Exception is null && !call.HasFailedRead)
         {
             Decide(call, changes.IsUsed, changes.DiffersFrom(loaded));

@@ -35,6 +35,9 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
         ? batch.JoinAsync(request, cancellationToken)
         : RunAsync(request, mayStartBatch: request is { Kind: RequestKind.Call, AttemptsId: not null }, cancellationToken);
 
+    /// <inheritdoc cref="CallBatch{TState}.Abandon"/>
+    public void Abandon() => _batch?.Abandon();
+
     /// <summary>
     /// Runs a request outside a batch. This method is not async, because a state machine would hold a second copy of the request.
     /// </summary>

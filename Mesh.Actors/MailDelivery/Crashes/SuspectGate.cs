@@ -9,11 +9,13 @@ namespace Mesh.MailDelivery;
 internal sealed class SuspectGate(
     Suspects suspects, Func<Task> requestTurn, TimeProvider clock, TaskCreationOptions resumption, CancellationToken stopping)
 {
+    private const int NotEntered = -1;
+
     /// <summary>The maximum wait for a turn. If a key gets no turn within this time, the next key is invited.</summary>
     private static readonly TimeSpan MaxTurnWait = TimeSpan.FromSeconds(1);
 
     private volatile Ticket? _ticket; // from the time at which the key is queued until it uses its invitation
-    private MailStep? _entered;
+    private int _entered = NotEntered; // the step with which the key has its place
 
     /// <summary>Whether the key waits in the node's queue. Thread-safe.</summary>
     public bool IsWaiting => _ticket is { Invitation.Task.IsCompleted: false };
@@ -28,23 +30,23 @@ internal sealed class SuspectGate(
 
         var used = _ticket;
         _ticket = null;
-        _entered = suspects.TryBegin(step, wasInvited: used is not null) ? step : null;
+        var hasEntered = suspects.TryBegin(step, wasInvited: used is not null);
+        _entered = hasEntered ? (int)step : NotEntered;
         used?.EndInvitation();
-        if (_entered is null)
+        if (!hasEntered)
         {
             _ = WaitAsync(step);
         }
 
-        return _entered is not null;
+        return hasEntered;
     }
 
-    /// <summary>Releases the key's place, if it has one.</summary>
+    /// <summary>Releases the key's place, if it has one. An abandoned turn and the code that abandons it may both call this.</summary>
     public void Exit()
     {
-        if (_entered is { } step)
+        if (Interlocked.Exchange(ref _entered, NotEntered) is not NotEntered and var step)
         {
-            _entered = null;
-            suspects.End(step);
+            suspects.End((MailStep)step);
         }
     }
 

@@ -160,6 +160,41 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
         return _processors?.Messages.StopAsync(cancellationToken) ?? Task.CompletedTask;
     }
 
+    /// <summary>
+    /// Records the failure of an abandoned message or reminder, and hands the other messages back. The key's next activation would
+    /// otherwise take them for the suspects of a crash.
+    /// </summary>
+    public async Task AbandonAsync()
+    {
+        using var deadline = new StoreDeadline(context.Clock, BackgroundTimeouts.Commit, context.Stopping);
+        try
+        {
+            // The store does not check the claim when it records an attempt, and the key may have moved since the method began.
+            if (Volatile.Read(ref _turns) is not { } turns || context.StoredKey.LastKnown is not { } loaded
+                || !await context.StoredKey.IsStoredAsync(loaded, deadline.Token).ConfigureAwait(false))
+            {
+                return;
+            }
+
+            if (_processors is { } processors)
+            {
+                await processors.Reminders.FailAbandonedAsync().ConfigureAwait(false);
+                await processors.Messages.FailAbandonedAsync().ConfigureAwait(false);
+            }
+
+            await StopAsync(deadline.Token).ConfigureAwait(false);
+            turns.Notices.TryAdd(context.Key, isNewMessage: true);
+        }
+        catch (Exception exception) when (exception is StoreRefusedException or StoreUnavailableException)
+        {
+            context.ReportStoreNotReached(exception.Message);
+        }
+        finally
+        {
+            _processors?.SuspectGate.Exit();
+        }
+    }
+
     /// <summary>Runs the first due reminder, the messages that precede it, or the key's expiry. Returns null if nothing has run.</summary>
     /// <remarks>The take and the reminder are one step. Otherwise a slow take could use up every turn before the reminder starts.</remarks>
     private async ValueTask<CommitResult?> RunReminderStepAsync(

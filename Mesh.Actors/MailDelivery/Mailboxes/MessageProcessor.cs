@@ -23,6 +23,7 @@ internal sealed class MessageProcessor<TState>(
     private long _commitSeparatelyUpTo = long.MinValue;
     private MessageName? _suspect; // the suspect that the current batch has run
     private RetryState? _retry;
+    private StoredMessage? _running; // stays set if its method is abandoned
 
     /// <inheritdoc cref="StoredMailbox.Limit"/>
     public int Limit => mailbox.Limit;
@@ -103,6 +104,10 @@ internal sealed class MessageProcessor<TState>(
             await mailbox.RecordFailureAsync(message, failure).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Counts a failure if the abandoned method belongs to a message.</summary>
+    public Task FailAbandonedAsync() =>
+        _running is { } message ? mailbox.RecordFailureAsync(message, DeliveryFailure.Abandoned) : Task.CompletedTask;
 
     /// <inheritdoc cref="StoredMailbox.ReleaseTakenAsync"/>
     public Task StopAsync(CancellationToken cancellationToken) =>
@@ -284,7 +289,9 @@ internal sealed class MessageProcessor<TState>(
                 continue;
             }
 
-            if (!isBatchEmpty && (turn.MustCommit || step != MailStep.Run || changes.SentBytes + changes.Collections.Bytes > MailRules.MaxSentBytes))
+            // An abandoned message takes the earlier messages of its batch with it. Under strict order, they return together with it.
+            var needsOwnBatch = step != MailStep.Run || (mailbox.HasStrictOrder && tries.Failures > 0);
+            if (!isBatchEmpty && (turn.MustCommit || needsOwnBatch || changes.SentBytes + changes.Collections.Bytes > MailRules.MaxSentBytes))
             {
                 break;
             }
@@ -306,12 +313,14 @@ internal sealed class MessageProcessor<TState>(
                 MessageCall.WarnIfOvertaken(context, message, reminderDue);
             }
 
+            _running = message;
             var failure = step switch
             {
                 MailStep.Park when unknownEnds < crashes.Limit => DeliveryFailure.NoAttemptsLeft,
                 MailStep.Park => DeliveryFailure.CrashedProcesses,
                 _ => await calls.RunAsync(context, message, changes, turn, isRetry: tries.All > 0).ConfigureAwait(false),
             };
+            _running = null;
             if (changes.Entries?.Failure is not null)
             {
                 break;

@@ -14,6 +14,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
     where TState : class, new()
 {
     private Attempt? _lastAttempt;
+    private (LoadedState<TState> State, string Name, StoredReminder Started)? _running; // stays set if its method is abandoned
 
     public RetryJitter Jitter { private get; init; }
 
@@ -43,6 +44,11 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
         LogFailure(name, reminder, DeliveryFailure.FromCommit(result.Value), MailRules.SweepInterval);
         return null;
     }
+
+    /// <summary>Counts a failure if the abandoned method belongs to a reminder.</summary>
+    public Task FailAbandonedAsync() => _running is var (state, name, started)
+        ? RecordFailureAsync(state, name, started, DeliveryFailure.Abandoned)
+        : Task.CompletedTask;
 
     private async Task<CommitResult?> TakeStepAsync(LoadedState<TState> loaded, RunningTurn turn, string name, StoredReminder reminder)
     {
@@ -100,7 +106,9 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
 
         var outage = OutageCheck.Begin(context);
         var changes = context.BeginChanges(current);
+        _running = (current, name, started);
         var failure = await CallAsync(turn, changes, name, reminder, id, current.Version.Version).ConfigureAwait(false);
+        _running = null;
         if (failure is null)
         {
             result = await CommitAsync(current, changes).ConfigureAwait(false);
@@ -172,13 +180,13 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
             return new(exception.Message);
         }
 
-        context.IsRunningMethod = true;
+        context.BeginBackgroundMethod(RequestKind.Reminder, name);
         var occurrence = new BackgroundCall(RequestKind.Reminder, requestId, call, reminder.Due);
         var retried = reminder.Tries > 0 || reminder.UnknownEnds > 0 ? RunningCall.CurrentChain : null;
         retried?.IsRetry = true;
         var failure = await turn.CallAsync(context.Service, changes, occurrence, context.Settings.MaxPayloadBytes).ConfigureAwait(false);
         retried?.IsRetry = false;
-        context.IsRunningMethod = false;
+        context.EndBackgroundMethod();
         return failure;
     }
 

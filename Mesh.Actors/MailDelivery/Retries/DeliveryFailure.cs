@@ -18,6 +18,10 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
     public static DeliveryFailure NoAttemptsLeft { get; } = new(
         "the call has used all attempts that message-attempts or reminder-attempts allows. Event 2306 or 2632 has the cause.");
 
+    /// <summary>The failure of a call whose method has not returned.</summary>
+    public static DeliveryFailure Abandoned { get; } = new(
+        "the method was abandoned, because it kept running after background-timeout. Make the method observe its cancellation token.");
+
     public static DeliveryFailure UnreadableCall { get; } =
         new("its stored context or schedule (the argument $mesh) is invalid. Export the key, correct the value, and import the key.");
 

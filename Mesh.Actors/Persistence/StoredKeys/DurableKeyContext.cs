@@ -1,6 +1,7 @@
 using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Invoking;
+using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
@@ -63,6 +64,34 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
     {
         get => _isRunningMethod;
         set => _isRunningMethod = value;
+    }
+
+    /// <inheritdoc cref="Activation.BeginMethod"/>
+    public void BeginMethod(RunningMethod method)
+    {
+        Served.BeginMethod(method);
+        IsRunningMethod = true;
+    }
+
+    /// <summary>Like <see cref="BeginMethod"/>, for a message or a reminder. Its deadline is that of <c>background-timeout</c>.</summary>
+    public void BeginBackgroundMethod(RequestKind kind, string name) =>
+        BeginMethod(new(kind) { Name = name, Deadline = Clock.Monotonic() + Served.Definition.BackgroundTimeout });
+
+    /// <inheritdoc cref="Activation.TryEndMethod"/>
+    public bool TryEndMethod()
+    {
+        IsRunningMethod = false;
+        return Served.TryEndMethod();
+    }
+
+    /// <summary>Called when the method of a message or a reminder has returned.</summary>
+    /// <exception cref="MethodAbandonedException">The method has been abandoned, and its failure is recorded without this turn.</exception>
+    public void EndBackgroundMethod()
+    {
+        if (!TryEndMethod())
+        {
+            throw new MethodAbandonedException();
+        }
     }
 
     /// <summary>Limits a wait for the store. The deadline shares its timer with the deadlines of other keys.</summary>

@@ -201,6 +201,17 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     }
 
     /// <inheritdoc/>
+    public Task AbandonAsync()
+    {
+        lock (_lock)
+        {
+            _hasEnded = true;
+        }
+
+        return _transaction?.AbortAsync() ?? Task.CompletedTask;
+    }
+
+    /// <inheritdoc/>
     public override Exception? FindCause(Exception exception)
     {
         // Only these errors are recognized here, because the exception may come from another connection.

@@ -60,6 +60,12 @@ internal interface IApplicationTransaction : IAsyncDisposable
     /// <param name="commit">The key's changes.</param>
     /// <param name="cancellationToken">Ends the wait with <see cref="CommitOutcome.InDoubt"/>. The commit itself continues.</param>
     Task<CommitResult> CommitAsync(KeyCommit commit, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Rolls back and frees the connection while the application's code may still use it. Does nothing while a statement runs or a reader
+    /// is open: the server then ends the transaction when it has been idle for its time limit. Doesn't throw.
+    /// </summary>
+    Task AbortAsync();
 }
 
 internal enum ApplicationTransactionState

@@ -7,14 +7,16 @@ namespace Mesh.Storage.Postgres;
 /// <summary>A transaction on a connection of the application, which ends with a key's commit. See decision 40.</summary>
 internal sealed class PostgresApplicationTransaction : IApplicationTransaction
 {
+    private readonly Lock _lock = new(); // orders an abort and the disposal
     private readonly NpgsqlConnection _connection;
     private readonly NpgsqlTransaction _transaction;
     private readonly ApplicationTransactionOptions _options;
     private readonly PostgresDatabase _database;
     private readonly PostgresConnections _connections;
     private volatile ApplicationTransactionState _connectionState; // Open until the connection closes for the first time
-    private Task _commit = Task.CompletedTask;
-    private int _isDisposed;
+    private Task _commit = Task.CompletedTask; // or the abort
+    private bool _isDisposed;
+    private int _hasReportedEnd;
 
     public PostgresApplicationTransaction(
         NpgsqlConnection connection, NpgsqlTransaction transaction, ApplicationTransactionOptions options, PostgresDatabase database,
@@ -76,11 +78,25 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
     }
 
     /// <inheritdoc/>
+    public Task AbortAsync()
+    {
+        lock (_lock)
+        {
+            return _isDisposed ? Task.CompletedTask : _commit = EndSessionAsync();
+        }
+    }
+
+    /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        if (Interlocked.Exchange(ref _isDisposed, 1) == 1)
+        lock (_lock)
         {
-            return;
+            if (_isDisposed)
+            {
+                return;
+            }
+
+            _isDisposed = true;
         }
 
         try
@@ -100,7 +116,7 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
         finally
         {
             _connection.StateChange -= OnStateChange;
-            OnDisposed();
+            ReportEnd();
         }
     }
 
@@ -173,6 +189,49 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
             or PostgresErrorCodes.UndefinedTable,
     };
 
+    private void ReportEnd()
+    {
+        if (Interlocked.Exchange(ref _hasReportedEnd, 1) == 0)
+        {
+            OnDisposed();
+        }
+    }
+
+    /// <summary>
+    /// Ends the session instead of rolling back, because the method's next statement would then be committed by itself. If the server has
+    /// already ended the session, the statement makes Npgsql notice that, and free the connection's place in the pool.
+    /// </summary>
+    private async Task EndSessionAsync()
+    {
+        try
+        {
+            try
+            {
+                if (_connectionState == ApplicationTransactionState.Open)
+                {
+                    await TerminateBackendAsync().ConfigureAwait(false);
+                }
+            }
+            catch (PostgresException) when (_connectionState == ApplicationTransactionState.Open) // an earlier statement has failed
+            {
+                await _connection.CloseAsync().ConfigureAwait(false);
+            }
+        }
+        catch (Exception) // success is an error too (57P01), and the application configures this connection, so it may throw anything
+        {
+            // A connection that is in use stays with its method.
+        }
+
+        ReportEnd();
+    }
+
+    private async Task TerminateBackendAsync()
+    {
+        await using var command = new NpgsqlCommand("select pg_terminate_backend(pg_backend_pid())", _connection);
+        command.CommandTimeout = 5;
+        await command.ExecuteNonQueryAsync().ConfigureAwait(false);
+    }
+
     /// <summary>Ends the session of a read-only connection, so that the next attempt connects again, and finds a new primary.</summary>
     /// <remarks>
     /// <c>ClearPool</c> has no effect on a data source, but Npgsql empties any pool when the server ends one of its sessions. With several
@@ -188,9 +247,7 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
 
         try
         {
-            await using var command = new NpgsqlCommand("select pg_terminate_backend(pg_backend_pid())", _connection);
-            command.CommandTimeout = 5;
-            await command.ExecuteNonQueryAsync().ConfigureAwait(false);
+            await TerminateBackendAsync().ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is NpgsqlException or InvalidOperationException)
         {

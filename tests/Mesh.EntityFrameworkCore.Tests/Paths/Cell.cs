@@ -70,6 +70,24 @@ internal sealed record Cell
         await app.AdvanceAsync(LongTime);
     });
 
+    /// <summary>The token of a destination that hangs is canceled. If the destination ignores that, Mesh frees its place.</summary>
+    public static Cell FreesItsPlace { get; } = Probe(async (app, path) =>
+    {
+        var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var trial = new Trial(app) { Hangs = true, AfterCancellation = release.Task };
+        var running = trial.RunAsync(path);
+        await trial.HasArrived.Task.WaitAsync(Patience);
+        await app.Cluster.Settle();
+
+        app.Clock.Advance(LongTime);
+        await trial.WasCanceled.Task.WaitAsync(Patience);
+        await app.Cluster.WaitUntilIdleAsync();
+
+        await app.AdvanceAsync(LongTime);
+        await running.WaitAsync(Patience);
+        release.SetResult();
+    });
+
     /// <summary>Runs the path, and asserts what the cell says; null if the check does not apply.</summary>
     public Func<PathCluster, Func<Trial, Task>, Task>? RunProbeAsync { get; private init; }
 

@@ -16,7 +16,6 @@ internal static class PathTable
     private static readonly Cell HasNoEnd = DoesNotApply("A listener stays until it disconnects.");
     private static readonly Cell BelongsToATransaction = DoesNotApply("The send is stored exactly as often as its transaction commits.");
     private static readonly Cell RunsOnlyTheWorkflow = DoesNotApply("The path waits for no step. A step has its own timeout.");
-    private static readonly Cell BackgroundTimesOut = TimesOut.WithKnownGap("a method that ignores its token keeps its place.");
 
     public static PathRow[] InMemory { get; } =
     [
@@ -27,7 +26,7 @@ internal static class PathTable
             Context = Carried,
             Size = LimitedTo(1024),
             Deduplication = OncePerId,
-            Timeout = TimesOut,
+            Timeout = FreesItsPlace,
         },
         new("read-only call", trial => trial.Call<IStateful>().Read(trial.Text).AsTask(), "RequestKind.ReadOnlyCall")
         {
@@ -163,7 +162,7 @@ internal static class PathTable
             Context = Carried,
             Size = LimitedTo(1024),
             Deduplication = OncePerSender,
-            Timeout = BackgroundTimesOut,
+            Timeout = FreesItsPlace,
         },
         new("SendAsync to a stateful service", trial => trial.SendAsync(trial.WriteMessage), "IMesh.SendAsync")
         {
@@ -172,7 +171,7 @@ internal static class PathTable
             Context = Carried,
             Size = LimitedTo(1024),
             Deduplication = OncePerId,
-            Timeout = BackgroundTimesOut,
+            Timeout = TimesOut,
         },
         new(
             "SendAsync to a stateless service",
@@ -183,7 +182,7 @@ internal static class PathTable
             Context = Carried,
             Size = LimitedTo(1024),
             Deduplication = OncePerId,
-            Timeout = BackgroundTimesOut,
+            Timeout = FreesItsPlace,
         },
         new(
             "SendAsync in a message to a stateless service",
@@ -194,7 +193,7 @@ internal static class PathTable
             Context = Carried,
             Size = LimitedTo(1024),
             Deduplication = OncePerSender,
-            Timeout = BackgroundTimesOut,
+            Timeout = TimesOut,
         },
         new(
             "event in a key's commit",
@@ -206,7 +205,7 @@ internal static class PathTable
             Context = Carried,
             Size = LimitedTo(64),
             Deduplication = OncePerSender,
-            Timeout = BackgroundTimesOut,
+            Timeout = FreesItsPlace,
         },
         new(
             "event from SendAsync",
@@ -218,7 +217,7 @@ internal static class PathTable
             Context = Carried,
             Size = LimitedTo(64),
             Deduplication = OncePerId,
-            Timeout = BackgroundTimesOut,
+            Timeout = TimesOut,
         },
         new(
             "event from SendAsync in a message to a stateless service",
@@ -230,7 +229,7 @@ internal static class PathTable
             Context = Carried,
             Size = LimitedTo(64),
             Deduplication = OncePerSender,
-            Timeout = BackgroundTimesOut,
+            Timeout = TimesOut,
         },
         new("transient event", PathSteps.PublishTransientAsync, "IMesh.PublishAsync")
         {
@@ -267,7 +266,7 @@ internal static class PathTable
             Context = Carried,
             Size = LimitedTo(1024),
             Deduplication = OncePerSender,
-            Timeout = BackgroundTimesOut,
+            Timeout = FreesItsPlace,
         },
         new("timer", PathSteps.SetTimerAsync, "ITimers.Once", "ITimers.Every", "RequestKind.Timer")
         {
@@ -276,7 +275,7 @@ internal static class PathTable
             Context = Carried,
             Size = LimitedTo(64),
             Deduplication = OncePerSender,
-            Timeout = BackgroundTimesOut,
+            Timeout = FreesItsPlace,
         },
         new(
             "hook",
@@ -289,7 +288,7 @@ internal static class PathTable
             Context = HookHasNoCaller,
             Size = HasNoValue,
             Deduplication = DoesNotApply("A hook runs for each activation, and nothing sends it."),
-            Timeout = TimesOut,
+            Timeout = FreesItsPlace,
         },
         new(
             "call that starts a workflow",
@@ -357,7 +356,7 @@ internal static class PathTable
             Context = Carried,
             Size = LimitedTo(512),
             Deduplication = OncePerSender,
-            Timeout = BackgroundTimesOut,
+            Timeout = TimesOut,
         },
         new(
             "workflow's message",
@@ -370,7 +369,7 @@ internal static class PathTable
             Context = Carried,
             Size = LimitedTo(512),
             Deduplication = OncePerSender,
-            Timeout = BackgroundTimesOut,
+            Timeout = TimesOut,
         },
         new(
             "workflow's message that starts a workflow",
@@ -393,7 +392,7 @@ internal static class PathTable
             Context = Carried,
             Size = LimitedTo(64),
             Deduplication = OncePerSender,
-            Timeout = BackgroundTimesOut,
+            Timeout = TimesOut,
         },
         new(
             "child workflow",
@@ -414,7 +413,7 @@ internal static class PathTable
             Context = Carried,
             Size = DoesNotApply("A step has no arguments."),
             Deduplication = DoesNotApply("A step runs at least once. It passes step.Id to other systems."),
-            Timeout = TimesOut.WithKnownGap("a step that ignores its token keeps its worker."),
+            Timeout = FreesItsPlace,
         },
         new(
             "call in a step, with the ID of the step",
@@ -436,7 +435,7 @@ internal static class PathTable
             Context = Carried,
             Size = LimitedTo(1024),
             Deduplication = OncePerSender,
-            Timeout = BackgroundTimesOut,
+            Timeout = TimesOut,
         },
     ];
 
@@ -452,7 +451,7 @@ internal static class PathTable
             Context = Carried,
             Size = LimitedTo(1024),
             Deduplication = BelongsToATransaction,
-            Timeout = BackgroundTimesOut,
+            Timeout = TimesOut,
         },
         new("message in the application's transaction", PathSteps.WriteToOutboxAsync, "IMeshOutbox.WriteAsync")
         {
@@ -461,7 +460,7 @@ internal static class PathTable
             Context = Carried,
             Size = LimitedTo(1024),
             Deduplication = BelongsToATransaction,
-            Timeout = BackgroundTimesOut,
+            Timeout = FreesItsPlace,
         },
         new("message in a key's DbContext", trial => trial.InCommitAsync<ITables>(sender => trial.WriteMessage(sender.Messages)))
         {
@@ -470,7 +469,7 @@ internal static class PathTable
             Context = Carried,
             Size = LimitedTo(1024),
             Deduplication = OncePerSender,
-            Timeout = BackgroundTimesOut,
+            Timeout = TimesOut,
         },
         new(
             "message from a process without a node",
@@ -482,7 +481,7 @@ internal static class PathTable
             Context = Carried,
             Size = LimitedTo(1024),
             Deduplication = BelongsToATransaction,
-            Timeout = BackgroundTimesOut,
+            Timeout = TimesOut,
         },
         new(
             "event from a process without a node",
@@ -493,7 +492,7 @@ internal static class PathTable
             Context = Carried,
             Size = LimitedTo(64),
             Deduplication = BelongsToATransaction,
-            Timeout = BackgroundTimesOut,
+            Timeout = TimesOut,
         },
         new(
             "workflow start from a process without a node",

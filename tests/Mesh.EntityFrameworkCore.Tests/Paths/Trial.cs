@@ -42,6 +42,9 @@ internal sealed class Trial
     /// <summary>Whether the destination's first run waits until its token is canceled.</summary>
     public bool Hangs { get; init; }
 
+    /// <summary>What a destination that hangs waits for after its token was canceled.</summary>
+    public Task AfterCancellation { get; init; } = Task.CompletedTask;
+
     /// <summary>The code that a service runs for this trial.</summary>
     public Func<Sender, ValueTask>? ServiceCode { get; set; }
 
@@ -80,6 +83,7 @@ internal sealed class Trial
         {
             await Task.Delay(Timeout.Infinite, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             WasCanceled.SetResult();
+            await AfterCancellation;
             cancellationToken.ThrowIfCancellationRequested();
         }
     }

@@ -1,0 +1,56 @@
+using Dapper;
+using Mesh.EntityFrameworkCore.Tests.Support;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Mesh.EntityFrameworkCore.Tests.Tables;
+
+/// <summary>What happens to the transaction of a method that never returns.</summary>
+public sealed class AbandonedTransactionTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    /// <summary>The pool has three connections, and each method locks the same value.</summary>
+    [PostgresFact]
+    public async Task Messages_HangInTheirTransactions_FreeTheirLocksAndConnections_AndStoreNothing()
+    {
+        var clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
+        await using var stock = await StockCluster.StartAsync(
+            await postgres.CreateDatabaseAsync(),
+            configure: mesh => mesh.Set("mesh.services.stock.background-timeout", "10m"),
+            clock: clock);
+        using var hanging = new SemaphoreSlim(0);
+        using var returned = new SemaphoreSlim(0);
+        var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var key = stock.Scripts.Add(async run =>
+        {
+            var connection = (await run.Transaction.GetAsync()).Connection!;
+            await connection.ExecuteAsync("insert into lines (key, code) values (@Key, @Key)", new { run.Key });
+            if (run.Attempt <= 3)
+            {
+                hanging.Release();
+                await release.Task;
+                await Record.ExceptionAsync(run.SaveLineAsync);
+                returned.Release();
+            }
+        });
+
+        await stock.Get(key).SendChanges(1);
+        for (var attempt = 1; attempt <= 3; attempt++)
+        {
+            Assert.True(await hanging.WaitAsync(Patience), string.Join('\n', stock.Log));
+            clock.Advance(TimeSpan.FromMinutes(12));
+            await stock.Cluster.WaitUntilIdleAsync();
+            clock.Advance(TimeSpan.FromSeconds(10));
+        }
+
+        await stock.AssertEventuallyStoredAsync(key, count: 1);
+        release.SetResult();
+        for (var attempt = 1; attempt <= 3; attempt++)
+        {
+            Assert.True(await returned.WaitAsync(Patience));
+        }
+
+        await stock.Cluster.Settle();
+        await stock.AssertStoredAsync(key, count: 1, rows: 1);
+    }
+}

@@ -18,7 +18,7 @@ internal static class KeyComponents
     /// Adds the components to a container.
     /// The container must also have a <see cref="NodeContext"/>, <see cref="KeySettings"/>, <see cref="StoreConnection"/>,
     /// <see cref="MailNotices"/>, <see cref="CrashPolicy"/>, <see cref="CallPipeline"/>, <see cref="EventTypeCheck"/>,
-    /// <see cref="TopicCounts"/> and <see cref="TransientPublisher"/>.
+    /// <see cref="SuspectPace"/>, <see cref="TopicCounts"/> and <see cref="TransientPublisher"/>.
     /// </summary>
     /// <param name="services">The container.</param>
     /// <param name="bindView">Returns the function that returns the members of the cluster.</param>
@@ -47,7 +47,8 @@ internal static class KeyComponents
         services.AddSingleton<DurableKeyContextFactory>();
 
         // MailDelivery
-        services.AddSingleton(provider => new Suspects(GetNode(provider).RequestClock, GetNode(provider).Log));
+        services.AddSingleton(provider => new Suspects(
+            GetNode(provider).RequestClock, GetNode(provider).Log, provider.GetRequiredService<SuspectPace>()));
         services.AddSingleton(provider => new ParkGrace(GetNode(provider).RequestClock));
         services.AddSingleton(provider => new SubscriberDirectory(
             GetConnection(provider), provider.GetRequiredService<StoreHealth>(), GetNode(provider).RequestClock, bindView(provider)));

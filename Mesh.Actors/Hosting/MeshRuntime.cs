@@ -116,7 +116,13 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         State.FeatureChecks = () => Features.Select(feature => feature.Readiness).OfType<ReadinessCheck>();
         Queries = new NodeQueryHandler(
             clock,
-            LocalNodeQueries.Create(ManagedNode, GetCertificates, provider.GetRequiredService<Audit>, DescribeStore, options.Json));
+            LocalNodeQueries.Create(
+                ManagedNode,
+                GetCertificates,
+                provider.GetRequiredService<Audit>,
+                DescribeStore,
+                provider.GetRequiredService<SuspectPace>,
+                options.Json));
         Plane.Batches.ChecksItself = true;
         Plane.States.NodeReceived += OnPeerState;
         Plane.OnRemoved = why => End(ExitCode.Removed, $"{why}. The node must be restarted to join the cluster again.");

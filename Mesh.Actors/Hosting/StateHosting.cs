@@ -1,3 +1,4 @@
+using Mesh.Administration;
 using Mesh.Capabilities;
 using Mesh.Configuration;
 using Mesh.Invoking;
@@ -83,6 +84,7 @@ internal static class StateHosting
         services.AddSingleton(provider => CreateSettings(GetRuntime(provider).Options, GetRuntime(provider).Node.Safeguards));
         services.AddSingleton(provider => CreateConnection(provider, postgres ?? new()));
         services.AddSingleton(provider => new CrashPolicy(GetRuntime(provider).Options.CrashLimit, BindView(provider)));
+        services.AddSingleton(CreatePace);
         services.AddSingleton(provider => new MailNotices(CreateNotifier(GetRuntime(provider))));
         services.AddSingleton(CreateSweep);
     }
@@ -93,6 +95,15 @@ internal static class StateHosting
     {
         var state = GetRuntime(provider).State;
         return () => state.View;
+    }
+
+    /// <summary>No supervisor restarts the nodes that a test kills, so the suspects of a test cluster wait only if the test asks for it.</summary>
+    private static SuspectPace CreatePace(IServiceProvider provider)
+    {
+        var runtime = GetRuntime(provider);
+        var wait = runtime.Options.SuspectWait ?? (provider.GetService<NodeSubstitutes>() is null ? PaceRules.DefaultWait : TimeSpan.Zero);
+        var cluster = wait > TimeSpan.Zero ? new SuspectCluster(runtime.ManagedNode, provider.GetRequiredService<INodeQueryClient>) : null;
+        return new(runtime.Node, new(wait), cluster);
     }
 
     private static KeySettings CreateSettings(MeshOptions options, Safeguards safeguards) => new(options.Requests.MaxPayloadBytes)

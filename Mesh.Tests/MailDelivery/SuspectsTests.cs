@@ -15,7 +15,7 @@ public sealed class SuspectsTests : IDisposable
     private readonly List<(SuspectGate Gate, MailStep Step)> _running = [];
     private readonly Suspects _suspects;
 
-    public SuspectsTests() => _suspects = new(_clock, _log);
+    public SuspectsTests() => _suspects = new(_clock, _log, new(new("node1", _clock, _log), default, cluster: null));
 
     public void Dispose() => _stopping.Dispose();
 

@@ -31,6 +31,7 @@ internal sealed class TestKeys
             .AddSingleton(new StoreConnection(new(store), node, getView))
             .AddSingleton(new MailNotices(notify ?? (_ => Task.CompletedTask)))
             .AddSingleton(new CrashPolicy(crashLimit, getView))
+            .AddSingleton(new SuspectPace(node, default, cluster: null))
             .AddSingleton(CallPipeline.Empty)
             .AddSingleton(new EventTypeCheck([], settings.Json, node.Log))
             .AddSingleton(new TopicCounts())

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Mesh.Configuration;
 using Mesh.Hosting;
 using Mesh.Invoking;
+using Mesh.MailDelivery;
 using Mesh.Persistence;
 using Mesh.Querying;
 using Mesh.Services;
@@ -97,6 +98,7 @@ internal sealed class WorkflowHosting : IMeshExtension
             CreateCalls(provider))
         {
             IsMissing = provider.GetRequiredService<StorePeers>().IsMissing,
+            Pace = provider.GetRequiredService<SuspectPace>(),
             Hangs = keys.Hangs,
             ListStartsAsync = new MailboxReader(definition, store, runtime.Node.RequestClock).ListStartsAsync,
         };

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Mesh.MailDelivery;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Telemetry;
@@ -38,6 +39,9 @@ internal sealed class RunningStep(
     /// <summary>Receives the attempt if it is abandoned.</summary>
     public required HungMethods Hangs { private get; init; }
 
+    /// <summary>Names the attempt if it is a suspect that runs alone.</summary>
+    public required SuspectPace? Pace { private get; init; }
+
     public CancellationToken Token => _stop.Token;
 
     public IStepCheckpoints Checkpoints => field ??= new AttemptCheckpoints(this, definition, node, send);
@@ -61,6 +65,11 @@ internal sealed class RunningStep(
         }
         else if (Interlocked.Exchange(ref _hasBegun, 1) == 0)
         {
+            if (attempt.Worker.IsAlone)
+            {
+                Pace?.Announce($"the step '{attempt.Name}'", attempt.Origin.Key, definition.Service);
+            }
+
             _ = RunAsync();
         }
     }

@@ -12,7 +12,7 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, RunningStep> _steps = []; // those that have not ended, by the IDs of their attempts
-    private readonly HashSet<string> _suspects = []; // the IDs of the attempts that have entered SuspectSteps
+    private readonly Dictionary<string, Worker> _suspects = []; // of the steps that were running in a crash, by the IDs of their attempts
     private readonly WorkflowDefinition _definition;
     private readonly NodeContext _node;
     private readonly EngineHost _host;
@@ -58,15 +58,15 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
             return;
         }
 
-        var step = new RunningStep(attempt, _definition, _node, _reporter, _send, OnEnded) { Hangs = _host.Hangs };
+        var step = new RunningStep(attempt, _definition, _node, _reporter, _send, OnEnded) { Hangs = _host.Hangs, Pace = _host.Pace };
         bool isDraining;
         lock (_lock)
         {
             _steps[attempt.Id] = step;
             isDraining = _isDraining;
-            if (attempt.Worker.IsSuspect)
+            if (attempt.Worker.Kind is not null)
             {
-                _suspects.Add(attempt.Id);
+                _suspects[attempt.Id] = attempt.Worker;
             }
         }
 
@@ -186,14 +186,15 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
     /// <summary>Lets the next suspect begin. Before this attempt's end was stored, a crash would have counted against both.</summary>
     private void OnReported(string attempt)
     {
+        Worker? worker;
         lock (_lock)
         {
-            if (!_suspects.Remove(attempt))
+            if (!_suspects.Remove(attempt, out worker))
             {
                 return;
             }
         }
 
-        _host.Suspects.Exit();
+        Workers.EndSuspicion(worker);
     }
 }

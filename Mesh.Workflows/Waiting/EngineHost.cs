@@ -1,4 +1,5 @@
 using Mesh.Capabilities;
+using Mesh.MailDelivery;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
@@ -16,6 +17,9 @@ internal delegate ValueTask<RequestResult> SendToKey(string service, string key,
 /// <param name="Calls">Runs background work.</param>
 internal sealed record EngineHost(WaitIndex Index, IInstancePlacement Placement, SuspectSteps Suspects, BackgroundCalls Calls)
 {
+    /// <summary>Decides when the steps that were running in a crash may run again; null for at once.</summary>
+    public SuspectPace? Pace { get; init; }
+
     /// <summary>The workflow's code that still runs after its deadline.</summary>
     public HungMethods Hangs { get; init; } = new();
 

@@ -1,3 +1,4 @@
+using Mesh.MailDelivery;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
@@ -39,6 +40,7 @@ internal sealed class WorkerPool
     {
         (_definition, _node, _host, _mayBegin) = (definition, node, host, mayBegin);
         host.Suspects.Exited += Dispatch;
+        host.Pace?.Checked += Dispatch;
     }
 
     /// <inheritdoc cref="WorkerQueue.IsLong"/>
@@ -69,20 +71,19 @@ internal sealed class WorkerPool
     {
         lock (_lock)
         {
-            var (isSuspect, isAlone) = (SuspectSteps.IsSuspect(lapses), false);
-            if (!_mayBegin() || !(HasFreeWorker || _offers.Contains(key)) || (isSuspect && !_host.Suspects.TryEnter(lapses, out isAlone)))
+            if (!_mayBegin() || !(HasFreeWorker || _offers.Contains(key)) || !TryEnter(lapses, out var isAlone))
             {
                 return null;
             }
 
-            var worker = new Worker(_node.RequestClock.Monotonic(), isSuspect, isAlone);
+            var worker = new Worker(_node.RequestClock.Monotonic(), SuspectSteps.IsSuspect(lapses), isAlone) { Kind = GetKind(lapses) };
             _offers.Remove(key);
             _reserved.Add(worker);
             return worker;
         }
     }
 
-    /// <summary>Uses a reservation, unless it was canceled. The caller must end a suspect in <see cref="SuspectSteps"/>.</summary>
+    /// <summary>Uses a reservation, unless it was canceled. <see cref="EndSuspicion"/> must follow.</summary>
     public bool TryBegin(Worker worker)
     {
         lock (_lock)
@@ -112,6 +113,17 @@ internal sealed class WorkerPool
         }
 
         End();
+        EndSuspicion(worker);
+    }
+
+    /// <summary>Lets other suspects begin, if the worker's step was running in a crash. Call it once.</summary>
+    public void EndSuspicion(Worker worker)
+    {
+        if (worker.Kind is { } kind)
+        {
+            _host.Pace?.End(kind);
+        }
+
         if (worker.IsSuspect)
         {
             _host.Suspects.Exit();
@@ -177,6 +189,35 @@ internal sealed class WorkerPool
         Dispatch();
     }
 
+    private static SuspectKind? GetKind(int lapses) => lapses switch
+    {
+        0 => null,
+        _ => SuspectSteps.IsSuspect(lapses) ? SuspectKind.LoneStep : SuspectKind.Step,
+    };
+
+    /// <summary>Returns whether a step may begin as far as its crashes are concerned, and counts it as running.</summary>
+    private bool TryEnter(int lapses, out bool isAlone)
+    {
+        isAlone = false;
+        if (GetKind(lapses) is not { } kind)
+        {
+            return true;
+        }
+
+        if (_host.Pace?.TryBegin(kind) == false)
+        {
+            return false;
+        }
+
+        if (kind == SuspectKind.Step || _host.Suspects.TryEnter(lapses, out isAlone))
+        {
+            return true;
+        }
+
+        _host.Pace?.End(kind);
+        return false;
+    }
+
     /// <summary>Decides under the lock, and leaves all I/O to other threads.</summary>
     private void Dispatch()
     {
@@ -214,11 +255,19 @@ internal sealed class WorkerPool
         }
     }
 
-    private WorkerQueue.Waiter? FindNext() =>
-        _wakingSuspect is null && _queue.FirstSuspect is { } suspect && !_waking.Contains(suspect.Key)
-        && _host.Suspects.CanEnter(suspect.Lapses)
-            ? suspect
-            : _queue.Ordinary.FirstOrDefault(waiter => !_waking.Contains(waiter.Key));
+    private WorkerQueue.Waiter? FindNext()
+    {
+        if (_wakingSuspect is null && _queue.FirstSuspect is { } suspect && !_waking.Contains(suspect.Key)
+            && _host.Suspects.CanEnter(suspect.Lapses) && _host.Pace?.CanBegin(SuspectKind.LoneStep) != false)
+        {
+            return suspect;
+        }
+
+        return FindFirst(_queue.Lost) is { } lost && _host.Pace?.CanBegin(SuspectKind.Step) != false ? lost : FindFirst(_queue.Ordinary);
+    }
+
+    private WorkerQueue.Waiter? FindFirst(IEnumerable<WorkerQueue.Waiter> waiters) =>
+        waiters.FirstOrDefault(waiter => !_waking.Contains(waiter.Key));
 
     private async Task OfferAsync(string key)
     {
@@ -288,6 +337,9 @@ internal sealed class Worker(TimeSpan reservedAt, bool isSuspect, bool isAlone)
 
     /// <summary>Whether the attempt has entered <see cref="SuspectSteps"/>.</summary>
     public bool IsSuspect => isSuspect;
+
+    /// <summary>How the attempt has entered <see cref="SuspectPace"/>; null if its step was not running in a crash.</summary>
+    public SuspectKind? Kind { get; init; }
 
     /// <inheritdoc cref="OpenOperation.RunsAlone"/>
     public bool IsAlone => isAlone;

@@ -11,7 +11,7 @@ internal sealed class WorkerQueue
 {
     public const int MaxCount = 2 * WaitIndex.PageSize;
 
-    /// <summary>Suspects have their own list, so that they hold nothing up. A later search finds those that do not fit.</summary>
+    /// <summary>The steps of a crash have their own lists, so that they hold nothing up. A later search finds those that do not fit.</summary>
     private const int MaxSuspects = 10_000;
 
     private static readonly Comparer<Waiter> Order =
@@ -20,6 +20,7 @@ internal sealed class WorkerQueue
     private readonly Dictionary<string, Waiter> _byKey = [];
     private readonly SortedSet<Waiter> _ordinary = new(Order);
     private readonly SortedSet<Waiter> _suspects = new(Order);
+    private readonly SortedSet<Waiter> _lost = new(Order);
     private QueryPosition? _unread; // after this position, the store may have waiters that this object lacks
     private long _lastNumber;
 
@@ -31,6 +32,9 @@ internal sealed class WorkerQueue
     public bool IsReading { get; private set; }
 
     public IEnumerable<Waiter> Ordinary => _ordinary;
+
+    /// <summary>The waiters whose steps were running in one crash.</summary>
+    public IEnumerable<Waiter> Lost => _lost;
 
     public Waiter? FirstSuspect => _suspects.Min;
 
@@ -48,7 +52,7 @@ internal sealed class WorkerQueue
         }
 
         var keepsPlace = WaitPlace.FindQueuedAt(before) == waiter.Since && (earlier is not null || isOffered);
-        if (keepsPlace || waiter.IsSuspect || (!IsLong && _ordinary.Count < MaxCount))
+        if (keepsPlace || waiter.Lapses > 0 || (!IsLong && _ordinary.Count < MaxCount))
         {
             Add(waiter with { Number = keepsPlace ? earlier?.Number ?? waiter.Number : waiter.Number, IsPrepared = true });
         }
@@ -63,7 +67,7 @@ internal sealed class WorkerQueue
     {
         if (_byKey.Remove(key, out var waiter))
         {
-            (waiter.IsSuspect ? _suspects : _ordinary).Remove(waiter);
+            GetList(waiter).Remove(waiter);
         }
 
         return waiter;
@@ -74,6 +78,7 @@ internal sealed class WorkerQueue
         _byKey.Clear();
         _ordinary.Clear();
         _suspects.Clear();
+        _lost.Clear();
         (_unread, IsLong) = (null, false);
     }
 
@@ -118,12 +123,19 @@ internal sealed class WorkerQueue
         ? new(key, since, ++_lastNumber, instance.Open.Where(static open => open.QueuedAt is not null).Min(static open => open.Lapses))
         : null;
 
+    private SortedSet<Waiter> GetList(Waiter waiter) => waiter switch
+    {
+        { IsSuspect: true } => _suspects,
+        { Lapses: > 0 } => _lost,
+        _ => _ordinary,
+    };
+
     private void Add(Waiter waiter)
     {
-        if (!waiter.IsSuspect || _suspects.Count < MaxSuspects)
+        if (waiter.Lapses == 0 || GetList(waiter).Count < MaxSuspects)
         {
             _byKey.Add(waiter.Key, waiter);
-            (waiter.IsSuspect ? _suspects : _ordinary).Add(waiter);
+            GetList(waiter).Add(waiter);
         }
     }
 

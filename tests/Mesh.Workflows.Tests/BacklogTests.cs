@@ -255,6 +255,7 @@ public sealed class BacklogTests(ITestOutputHelper output) : WorkflowTest(output
         }
 
         AssertBlocked(await Cluster.RunFor(Get("j001"), TimeSpan.FromSeconds(12)), "step-lost");
+        Assert.True(IsLogged("Crash suspect runs alone", "the step 'work'", "'j001'"));
         foreach (var key in keys.Where(key => key != "j001"))
         {
             Assert.Equal("done", (await Cluster.RunToEnd(Get(key))).Result);

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Mesh.Inspection;
+using Mesh.MailDelivery;
 using Mesh.Routing;
 using Mesh.Transport;
 
@@ -11,7 +12,7 @@ internal static class LocalNodeQueries
     /// <summary>Creates one handler for each of <see cref="NodeQueryKinds"/>.</summary>
     public static IEnumerable<NodeQueryHandler.Handler> Create(
         ManagedNode node, Func<IEnumerable<CertificateExpiry>> certificates, Func<Audit> audit, Func<StoreAnswer> describeStore,
-        JsonSerializerOptions json) =>
+        Func<SuspectPace> pace, JsonSerializerOptions json) =>
     [
         NodeQueryHandler.Handler.Of(NodeQueryKinds.Opinions, (_, _) => OpinionsAnswer.Of(node.State)),
         NodeQueryHandler.Handler.Of(NodeQueryKinds.Services, (_, _) => ListServices(node.Router)),
@@ -23,6 +24,7 @@ internal static class LocalNodeQueries
         NodeQueryHandler.Handler.Of(NodeQueryKinds.Methods, (query, _) => MethodsAnswer.Of(node.Services, query, json)),
         NodeQueryHandler.Handler.Of(NodeQueryKinds.Certificates, (_, _) => new CertificatesAnswer([.. certificates()], node.Context.Clock.GetUtcNow())),
         NodeQueryHandler.Handler.Of(NodeQueryKinds.Store, (_, _) => describeStore()),
+        NodeQueryHandler.Handler.Of(NodeQueryKinds.Suspects, (_, _) => pace().GetStatus(node.State.Readiness.IsReady)),
         NodeQueryHandler.Handler.Of(NodeQueryKinds.Voters, (query, _) => query.IsValid() ? node.Voters.Answer(query.Question) : throw new JsonException()),
         NodeQueryHandler.Handler.Of(NodeQueryKinds.History, (query, _) => HistoryAnswer.Of(node, query)),
     ];

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Mesh.MailDelivery;
 using Mesh.Membership;
 
 namespace Mesh.Administration;
@@ -29,6 +30,7 @@ namespace Mesh.Administration;
 [JsonSerializable(typeof(MethodsAnswer))]
 [JsonSerializable(typeof(CertificatesAnswer))]
 [JsonSerializable(typeof(StoreAnswer))]
+[JsonSerializable(typeof(PaceStatus))]
 [JsonSerializable(typeof(VoterQuery))]
 [JsonSerializable(typeof(VoterAnswer))]
 [JsonSerializable(typeof(HistoryQuery))]

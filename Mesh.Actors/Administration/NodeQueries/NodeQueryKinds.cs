@@ -1,3 +1,4 @@
+using Mesh.MailDelivery;
 using Mesh.Membership;
 
 namespace Mesh.Administration;
@@ -36,6 +37,9 @@ internal static class NodeQueryKinds
 
     /// <summary>Returns whether the node reaches the store of its typed services.</summary>
     public static NodeQueryKind<Nothing, StoreAnswer> Store { get; } = new("store-1", TimeSpan.FromSeconds(1));
+
+    /// <summary>Returns whether the node objects to another node running the suspects of a crash.</summary>
+    public static NodeQueryKind<Nothing, PaceStatus> Suspects { get; } = new("suspects-1", TimeSpan.FromSeconds(1));
 
     /// <summary>Returns the node's voters, and has it vote on others.</summary>
     public static NodeQueryKind<VoterQuery, VoterAnswer> Voters { get; } = new("voters-1", DefaultTimeout);

@@ -98,6 +98,9 @@ public sealed record MeshOptions(
     /// <summary>The percentage by which a delay before a retry can be shortened; null for auto.</summary>
     internal int? RetryJitterPercent { get; init; }
 
+    /// <summary>How long the suspects of a crash wait for the lost node to be replaced; null for the default.</summary>
+    internal TimeSpan? SuspectWait { get; init; }
+
     /// <summary>How many keys that use the application's tables run background work at a time; null to derive the number.</summary>
     internal int? BackgroundConnections { get; init; }
 

@@ -96,6 +96,7 @@ public static class MeshOptionsReader
             HoldsReminders = settings.Flag("mesh.state.hold-reminders"),
             CrashLimit = settings.Number("mesh.state.crash-limit", MailRules.MinCrashLimit, MailRules.DefaultCrashLimit),
             RetryJitterPercent = settings.NumberOr("auto", "mesh.requests.retry.background-jitter", 0, RetryJitter.MaxPercent),
+            SuspectWait = settings.DurationOr("auto", "mesh.state.suspect-wait", TimeSpan.Zero, TimeSpan.FromHours(1)),
             BackgroundConnections = settings.NumberOr("auto", "mesh.state.background-connections", 1, 10_000),
             AlwaysOpensStore = settings.Flag("mesh.state.always-open"),
             InboxRetention = settings.Duration("mesh.state.inbox-retention", Minute, TimeSpan.FromDays(365)),

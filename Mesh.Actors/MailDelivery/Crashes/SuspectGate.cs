@@ -1,3 +1,5 @@
+using Mesh.Storage;
+
 namespace Mesh.MailDelivery;
 
 /// <summary>One key's access to the node's places for running suspects. Only the key's mailbox turn may enter and exit.</summary>
@@ -40,6 +42,9 @@ internal sealed class SuspectGate(
 
         return hasEntered;
     }
+
+    /// <inheritdoc cref="SuspectPace.Announce"/>
+    public void Announce(string suspect, DurableKey key) => suspects.Pace.Announce(suspect, key.Key, key.Service);
 
     /// <summary>Releases the key's place, if it has one. An abandoned turn and the code that abandons it may both call this.</summary>
     public void Exit()

@@ -5,19 +5,21 @@ using Microsoft.Extensions.Logging;
 namespace Mesh.MailDelivery;
 
 /// <summary>
-/// Limits the suspects that run on a node, by <see cref="SuspectRules"/>. A suspect is a message or reminder that may have crashed a
-/// process. Thread-safe.
+/// Limits the suspects that run on a node, by <see cref="SuspectRules"/> and <see cref="SuspectPace"/>. A suspect is a message or reminder
+/// that may have crashed a process. Thread-safe.
 /// </summary>
 /// <remarks>
 /// After a crash, thousands of keys may have a suspect. The keys wait in a queue and do not poll the store. A key that leaves the queue is
 /// invited to take a mailbox turn. The invitation reserves no place, because the key may be busy with its callers.
 /// </remarks>
-internal sealed class Suspects(TimeProvider clock, ILogger log)
+internal sealed class Suspects
 {
     /// <summary>The recovery from a crash is over when there has been no suspect for this time.</summary>
     public static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
+    private readonly TimeProvider _clock;
+    private readonly ILogger _log;
     private readonly Queue<TaskCompletionSource> _together = new();
     private readonly Queue<TaskCompletionSource> _alone = new();
     private SuspectCounts _running;
@@ -25,6 +27,14 @@ internal sealed class Suspects(TimeProvider clock, ILogger log)
     private TimeSpan? _lastSeenAt; // monotonic time; null unless the node is recovering
     private long _endedRuns; // in this recovery
     private long _totalRuns;
+
+    public Suspects(TimeProvider clock, ILogger log, SuspectPace pace)
+    {
+        (_clock, _log, Pace) = (clock, log, pace);
+        pace.Checked += Invite;
+    }
+
+    public SuspectPace Pace { get; }
 
     /// <summary>The number of keys that run a suspect or wait to run one.</summary>
     public int Keys
@@ -54,16 +64,17 @@ internal sealed class Suspects(TimeProvider clock, ILogger log)
         lock (_lock)
         {
             isFirst = _lastSeenAt is null;
-            _lastSeenAt = clock.Monotonic();
+            _lastSeenAt = _clock.Monotonic();
             mayRun = wasInvited
                 ? SuspectRules.HasCapacity(step, _running, _endedRuns)
                 : GetQueue(step).Count == 0 && SuspectRules.HasCapacity(step, Started, _endedRuns);
+            mayRun = mayRun && Pace.TryBegin(GetKind(step));
             _running = _running.Add(step, mayRun ? 1 : 0);
         }
 
         if (isFirst)
         {
-            log.SuspectsFound();
+            _log.SuspectsFound();
         }
 
         return mayRun;
@@ -73,11 +84,12 @@ internal sealed class Suspects(TimeProvider clock, ILogger log)
     public void End(MailStep step)
     {
         Interlocked.Increment(ref _totalRuns);
+        Pace.End(GetKind(step));
         lock (_lock)
         {
             _running = _running.Add(step, -1);
             _endedRuns++;
-            _lastSeenAt = clock.Monotonic();
+            _lastSeenAt = _clock.Monotonic();
         }
 
         Invite();
@@ -111,7 +123,7 @@ internal sealed class Suspects(TimeProvider clock, ILogger log)
         long runs;
         lock (_lock)
         {
-            if (_lastSeenAt is not { } lastSeenAt || clock.Monotonic() - lastSeenAt < QuietTime || Keys > 0)
+            if (_lastSeenAt is not { } lastSeenAt || _clock.Monotonic() - lastSeenAt < QuietTime || Keys > 0)
             {
                 return;
             }
@@ -119,8 +131,13 @@ internal sealed class Suspects(TimeProvider clock, ILogger log)
             (runs, _endedRuns, _lastSeenAt) = (_endedRuns, 0, null);
         }
 
-        log.SuspectsCleared(runs);
+        _log.SuspectsCleared(runs);
     }
+
+    private static SuspectKind GetKind(MailStep step) => step == MailStep.RunAlone ? SuspectKind.LoneMail : SuspectKind.Mail;
+
+    /// <summary>Returns the number of keys that wait only for a place on this node.</summary>
+    private int CountPermitted(MailStep step) => GetQueue(step).Count is > 0 and var count && Pace.CanBegin(GetKind(step)) ? count : 0;
 
     private Queue<TaskCompletionSource> GetQueue(MailStep step) => step == MailStep.RunAlone ? _alone : _together;
 
@@ -142,7 +159,8 @@ internal sealed class Suspects(TimeProvider clock, ILogger log)
     {
         lock (_lock)
         {
-            if (SuspectRules.ChooseNext(Waiting, Started, _endedRuns) is not { } step)
+            var permitted = new SuspectCounts(CountPermitted(MailStep.RunAsSuspect), CountPermitted(MailStep.RunAlone));
+            if (SuspectRules.ChooseNext(permitted, Started, _endedRuns) is not { } step)
             {
                 return null;
             }

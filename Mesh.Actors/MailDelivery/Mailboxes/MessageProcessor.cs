@@ -1,3 +1,4 @@
+using Mesh.Capabilities;
 using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
@@ -306,6 +307,11 @@ internal sealed class MessageProcessor<TState>(
             {
                 await mailbox.RecordSuspectStartAsync(message.Name, tries, isAlone: step == MailStep.RunAlone).ConfigureAwait(false);
                 _suspect = message.Name;
+            }
+
+            if (step == MailStep.RunAlone)
+            {
+                suspectGate.Announce($"the message '{StoredCall.GetMethod(message.Method)}' (number {message.Seq})", Key);
             }
 
             if (tries.All == 0 && LastReminderDue is { } reminderDue)

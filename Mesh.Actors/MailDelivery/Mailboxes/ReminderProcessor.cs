@@ -83,6 +83,11 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
 
         try
         {
+            if (step == MailStep.RunAlone)
+            {
+                suspectGate.Announce($"the reminder '{name}'", context.Key);
+            }
+
             return await RunAsync(loaded, turn, name, reminder).ConfigureAwait(false);
         }
         finally

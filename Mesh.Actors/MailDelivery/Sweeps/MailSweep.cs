@@ -65,6 +65,7 @@ internal sealed class MailSweep(
             }
 
             suspects.EndRecoveryIfQuiet();
+            suspects.Pace.Observe();
             Interlocked.Increment(ref _round);
             _ = StartRoundAsync(searches.Where(search => !search.IsRunning), startedAt);
         }

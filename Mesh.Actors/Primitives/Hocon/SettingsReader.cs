@@ -113,7 +113,7 @@ internal sealed class SettingsReader(Config config, Config reference)
         orElse) ?? least;
 
     /// <summary>Reads a duration within an inclusive range, or null for the given word.</summary>
-    internal TimeSpan? DurationOr(string word, string path, TimeSpan least, TimeSpan most, string orElse)
+    internal TimeSpan? DurationOr(string word, string path, TimeSpan least, TimeSpan most, string? orElse = null)
     {
         var duration = Parse<TimeSpan?>(
             path,

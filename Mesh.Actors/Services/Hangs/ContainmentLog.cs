@@ -25,4 +25,18 @@ internal static partial class ContainmentLog
         "Hung call: {Method} of service '{Service}' (key '{Key}') is still running after its deadline. Its caller no longer waits. "
         + "Make the method observe its cancellation token.")]
     public static partial void CallHangs(this ILogger log, string method, string service, string? key);
+
+    [LoggerMessage(
+        2813,
+        LogLevel.Warning,
+        "Crash suspect runs alone: {Suspect} for key '{Key}' of service '{Service}' was running when a process ended, and starts again. "
+        + "If this process ends before the next such line, that code is the likely cause.")]
+    public static partial void SuspectRunsAlone(this ILogger log, string suspect, string key, string service);
+
+    [LoggerMessage(
+        2814,
+        LogLevel.Information,
+        "Crash suspects wait, because {Why}. One of them may crash this node. Other work continues, and mesh.state.suspect-wait limits "
+        + "the wait.")]
+    public static partial void SuspectsWait(this ILogger log, string why);
 }

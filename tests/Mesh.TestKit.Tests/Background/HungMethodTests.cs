@@ -208,45 +208,45 @@ public sealed class HungMethodTests(ITestOutputHelper output) : ClusterTest(outp
         await WaitUntilAsync(() => !GetAlarms(cluster).Any());
         await cluster.Settle();
     }
+}
 
-    [MeshService("errands")]
-    public interface IErrands
+[MeshService("errands")]
+public interface IErrands
+{
+    ValueTask Run(string job);
+}
+
+[MeshService("traveler")]
+public interface ITraveler
+{
+    /// <summary>Returns the number of jobs that the key has stored.</summary>
+    ValueTask<int> Run(string job);
+}
+
+public sealed class ErrandsService(JobWork work) : IErrands
+{
+    public ValueTask Run(string job) => new(work.Run(job, CancellationToken.None));
+}
+
+public sealed class Luggage(JobWork work) : IDisposable
+{
+    public void Dispose() => work.Started.Enqueue("disposed");
+}
+
+/// <summary>Its deactivation hook runs the job that has the name of the key.</summary>
+public sealed class TravelerService(IState<FinishedJobs> state, ILocal<Luggage> luggage, MeshKey key, JobWork work) : ITraveler, IKeyLifecycle
+{
+    public async ValueTask<int> Run(string job)
     {
-        ValueTask Run(string job);
+        _ = luggage.Value;
+        await work.Run(job, CancellationToken.None);
+        state.Value = new() { Names = state.Value.Names.Add(job) };
+        return state.Value.Names.Count;
     }
 
-    [MeshService("traveler")]
-    public interface ITraveler
+    public async ValueTask OnDeactivatingAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
-        /// <summary>Returns the number of jobs that the key has stored.</summary>
-        ValueTask<int> Run(string job);
-    }
-
-    public sealed class ErrandsService(JobWork work) : IErrands
-    {
-        public ValueTask Run(string job) => new(work.Run(job, CancellationToken.None));
-    }
-
-    public sealed class Luggage(JobWork work) : IDisposable
-    {
-        public void Dispose() => work.Started.Enqueue("disposed");
-    }
-
-    /// <summary>Its deactivation hook runs the job that has the name of the key.</summary>
-    public sealed class TravelerService(IState<FinishedJobs> state, ILocal<Luggage> luggage, MeshKey key, JobWork work) : ITraveler, IKeyLifecycle
-    {
-        public async ValueTask<int> Run(string job)
-        {
-            _ = luggage.Value;
-            await work.Run(job, CancellationToken.None);
-            state.Value = new() { Names = state.Value.Names.Add(job) };
-            return state.Value.Names.Count;
-        }
-
-        public async ValueTask OnDeactivatingAsync(DeactivationReason reason, CancellationToken cancellationToken)
-        {
-            work.Started.Enqueue("hook");
-            await Run(key.Value);
-        }
+        work.Started.Enqueue("hook");
+        await Run(key.Value);
     }
 }

@@ -1,0 +1,47 @@
+using Akka.Cluster;
+using Mesh.MailDelivery;
+using Mesh.Storage;
+
+namespace Mesh.Administration;
+
+/// <summary>Gives <see cref="SuspectPace"/> the members, the node table and the answers of other nodes.</summary>
+/// <param name="node">This node.</param>
+/// <param name="getQueries">Returns the client, which exists only once the actor system runs.</param>
+internal sealed class SuspectCluster(ManagedNode node, Func<INodeQueryClient> getQueries) : ISuspectCluster
+{
+    /// <summary>Releases up to 1.6 do not take turns.</summary>
+    private static readonly PaceStatus OlderNode = new(IsReady: true, ClaimsTurn: false, MissingForMilliseconds: null);
+
+    /// <inheritdoc/>
+    public IReadOnlyList<string> Nodes =>
+    [
+        .. node.State.View.Members
+            .Where(member => member is { Status: MemberStatus.Up, Reachable: true } && member.StoredServices.Any())
+            .Select(member => member.Name)
+            .Distinct(),
+    ];
+
+    /// <inheritdoc/>
+    /// <remarks>A crashed replica leaves its row for a minute, so the count is right even if all replicas have crashed.</remarks>
+    public int? CountEarlierNodes() => node.Directory?.Current is { } listing
+        ? listing.Replicas
+            .Where(row => row.Id != listing.Self.Id && row is { Cluster: not null, Services.Count: > 0 } && row.Age < NodeRow.ExpiresAfter)
+            .DistinctBy(row => row.Address)
+            .Count()
+        : null;
+
+    /// <inheritdoc/>
+    public async Task<PaceStatus?> AskAsync(string peer)
+    {
+        try
+        {
+            var answer = await getQueries().AskAsync(peer, NodeQueryKinds.Suspects, Nothing.Instance, CancellationToken.None)
+                .ConfigureAwait(false);
+            return answer.IsOfOtherVersion ? OlderNode : answer.Value;
+        }
+        catch (Exception) // this node may be stopping, and the rounds must not end with an exception
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,31 @@
+namespace Mesh.MailDelivery;
+
+/// <summary>Remembers how many nodes a cluster had, to tell whether its lost nodes have been replaced. Not thread-safe.</summary>
+/// <param name="memory">After this time without a further loss, the smaller size counts as the cluster's size.</param>
+internal sealed class ClusterSize(TimeSpan memory)
+{
+    private int _current;
+    private int _expected;
+
+    /// <summary>When the cluster last lost a node, as monotonic time; null if it has lost none.</summary>
+    public TimeSpan? LostAt { get; private set; }
+
+    public void Observe(int nodes, TimeSpan now)
+    {
+        LostAt = nodes < _current ? now : LostAt;
+        _expected = now - LostAt >= memory ? nodes : Math.Max(_expected, nodes);
+        _current = nodes;
+    }
+
+    /// <summary>Takes the size that the cluster had before this node started.</summary>
+    public void Expect(int nodes, TimeSpan now)
+    {
+        if (nodes > _expected)
+        {
+            (_expected, LostAt) = (nodes, now);
+        }
+    }
+
+    /// <summary>Returns the time since the latest loss; null if the cluster has its size again.</summary>
+    public TimeSpan? GetMissingFor(TimeSpan now) => _current < _expected ? now - LostAt : null;
+}

@@ -1,0 +1,206 @@
+using Mesh.MailDelivery;
+using Mesh.Primitives;
+using Mesh.Telemetry;
+using Mesh.Tests.Transport;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Mesh.Tests.MailDelivery;
+
+/// <summary>When the nodes of a cluster may run suspects. All rounds run on the test's thread, in virtual time.</summary>
+public sealed class SuspectPaceTests
+{
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(20);
+
+    private readonly FakeTimeProvider _clock = new();
+    private readonly ListLogger _log = new();
+    private readonly Queue<IThreadPoolWorkItem> _work = new();
+    private readonly SortedDictionary<string, SuspectPace> _running = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _members = new(StringComparer.Ordinal);
+    private string? _unready;
+    private int? _listed;
+
+    [Fact]
+    public Task Suspect_OnASingleNode_RunsAtOnce() => RunAsync(() => Assert.True(Start("a").TryBegin(SuspectKind.LoneMail)));
+
+    [Fact]
+    public Task Suspect_LostNodeReturns_RunsWhenThatNodeIsReady() => RunAsync(() =>
+    {
+        var (_, b, _) = (Start("a"), Start("b"), Start("c"));
+        _running.Remove("a");
+        Assert.Null(WaitFor(b, SuspectKind.Mail, seconds: 3)); // the lost node is still a member
+
+        _members.Remove("a");
+        Assert.Null(WaitFor(b, SuspectKind.Mail, seconds: 10));
+
+        Start(_unready = "d");
+        Assert.Null(WaitFor(b, SuspectKind.Mail, seconds: 3));
+
+        _unready = null;
+        Assert.Equal(0, WaitFor(b, SuspectKind.Mail, seconds: 3));
+    });
+
+    [Theory]
+    [InlineData(false, 30)]
+    [InlineData(true, 120)]
+    public Task Suspect_LostNodeIsNeverReplaced_RunsAfterTheLimit(bool isAlone, int seconds) => RunAsync(() =>
+    {
+        var (_, b, _) = (Start("a"), Start("b"), Start("c"));
+        Remove("a");
+
+        Assert.Equal(seconds, WaitFor(b, isAlone ? SuspectKind.LoneStep : SuspectKind.Step, seconds: 200));
+    });
+
+    [Fact]
+    public Task Suspect_OnANewNode_WaitsForALossThatOnlyOthersHaveSeen() => RunAsync(() =>
+    {
+        Array.ForEach(["a", "b", "c"], name => Start(name));
+        Remove("a");
+        Remove("b");
+
+        Assert.Equal(30, WaitFor(Start("a"), SuspectKind.Mail, seconds: 60));
+    });
+
+    [Fact]
+    public Task Suspect_AfterAllNodesHaveCrashed_WaitsForTheListedNodes() => RunAsync(() =>
+    {
+        _listed = 3;
+        var a = Start("a");
+        Assert.Null(WaitFor(a, SuspectKind.Mail, seconds: 10));
+
+        Array.ForEach(["b", "c"], name => Start(name));
+
+        Assert.Equal(0, WaitFor(a, SuspectKind.Mail, seconds: 10));
+    });
+
+    [Fact]
+    public Task Suspects_OnSeveralNodes_RunOnOneNodeAtATime() => RunAsync(() =>
+    {
+        List<SuspectPace> waiting = [Start("a"), Start("b"), Start("c")];
+        while (waiting.Count > 0)
+        {
+            var running = new List<SuspectPace>();
+            for (var step = 0; step < 250; step++)
+            {
+                running.AddRange([.. waiting.Except(running).Where(node => node.TryBegin(SuspectKind.Mail))]);
+                Pass();
+            }
+
+            Assert.Single(running).End(SuspectKind.Mail);
+            waiting.Remove(running[0]);
+        }
+    });
+
+    [Fact]
+    public Task Suspect_AnotherNodeKeepsItsTurn_RunsAfterTheLimit() => RunAsync(() =>
+    {
+        var (a, b) = (Start("a"), Start("b"));
+        a.Checked += () => a.TryBegin(SuspectKind.Mail);
+        WaitFor(a, SuspectKind.Mail, seconds: 1);
+
+        Assert.Equal(60, WaitFor(b, SuspectKind.Mail, seconds: 100));
+    });
+
+    [Fact]
+    public Task LoneSuspect_BesideOtherKinds_ExcludesThemForALimitedTime() => RunAsync(() =>
+    {
+        var a = Start("a");
+        Assert.True(a.TryBegin(SuspectKind.Mail) && a.TryBegin(SuspectKind.Step));
+
+        Assert.Equal(10, WaitFor(a, SuspectKind.LoneStep, seconds: 60));
+        Assert.Equal(30, WaitFor(a, SuspectKind.LoneMail, seconds: 60));
+    });
+
+    [Fact]
+    public Task KeyWithASuspect_LostNodeReturns_GetsItsTurn() => RunAsync(() =>
+    {
+        var (_, b) = (Start("a"), Start("b"));
+        Remove("a");
+        var turns = 0;
+        var gate = new SuspectGate(new(_clock, _log, b), () => Task.FromResult(++turns), _clock, TaskCreationOptions.None, default);
+        Assert.False(gate.TryEnter(MailStep.RunAsSuspect));
+        PassSecond();
+        Assert.Equal(0, turns);
+
+        Start("a");
+        PassSecond();
+
+        Assert.Equal(1, turns);
+    });
+
+    private Task RunAsync(Action test) => Task.Run(() =>
+    {
+        WorkPool.Redirect(_work.Enqueue);
+        try
+        {
+            test();
+        }
+        finally
+        {
+            WorkPool.Redirect(null);
+        }
+    });
+
+    private SuspectPace Start(string name)
+    {
+        var pace = _running[name] = new(new NodeContext(name, _clock, _log), new(PaceRules.DefaultWait), new Cluster(this));
+        _members.Add(name);
+        Pass();
+        return pace;
+    }
+
+    private void Remove(string name)
+    {
+        _running.Remove(name);
+        _members.Remove(name);
+        Pass();
+    }
+
+    /// <summary>Begins a suspect as soon as it may run. Returns the wait in whole seconds; null if the suspect still waits.</summary>
+    private int? WaitFor(SuspectPace node, SuspectKind kind, int seconds)
+    {
+        for (var waited = TimeSpan.Zero; waited.TotalSeconds < seconds; waited += Step)
+        {
+            if (node.TryBegin(kind))
+            {
+                return (int)Math.Round(waited.TotalSeconds);
+            }
+
+            Pass();
+        }
+
+        return null;
+    }
+
+    private void PassSecond()
+    {
+        for (var passed = TimeSpan.Zero; passed.TotalSeconds < 1; passed += Step)
+        {
+            Pass();
+        }
+    }
+
+    private void Pass()
+    {
+        foreach (var node in _running.Values)
+        {
+            node.Observe();
+        }
+
+        while (_work.TryDequeue(out var item))
+        {
+            item.Execute();
+        }
+
+        _clock.Advance(Step);
+    }
+
+    private sealed class Cluster(SuspectPaceTests test) : ISuspectCluster
+    {
+        public IReadOnlyList<string> Nodes => [.. test._members];
+
+        public int? CountEarlierNodes() => test._listed;
+
+        public Task<PaceStatus?> AskAsync(string peer) =>
+            Task.FromResult(test._running.GetValueOrDefault(peer)?.GetStatus(isReady: peer != test._unready));
+    }
+}

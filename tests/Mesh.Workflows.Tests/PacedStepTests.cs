@@ -1,0 +1,33 @@
+using Xunit.Abstractions;
+
+namespace Mesh.Workflows.Tests;
+
+/// <summary>The test kills the node on which a step has begun, as the step would.</summary>
+public sealed class PacedStepTests(ITestOutputHelper output) : WorkflowTest(output)
+{
+    [Fact]
+    public async Task Step_WasRunningInACrash_WaitsForTheLostNode_WhileOtherStepsRun()
+    {
+        Configure = mesh => mesh.Set("mesh.state.suspect-wait", "1h");
+        await StartAsync(
+            run => run.Context.StepAsync("work", step =>
+            {
+                Record($"{run.Context.Key} run {step.Run}");
+                return run.Context.Key == Key && step.Run == 1 ? new TaskCompletionSource<string>().Task : Task.FromResult("done");
+            }),
+            nodes: 2);
+        await WaitUntilAsync(() => Effects.Length == 1);
+        Clock.Advance(TimeSpan.FromSeconds(1)); // the nodes note the size of the cluster
+        var lost = await Cluster.KillOwnerOf<IJob>(Key);
+
+        Clock.Advance(WorkflowLimits.MaxLease);
+        await WaitUntilAsync(() => IsLogged("Crash suspects wait", "lost node"));
+        var other = Cluster.Get<IJob>("other");
+        await other.StartAsync("input");
+        await Cluster.RunToEnd(other);
+        Assert.Equal([$"{Key} run 1", "other run 1"], Effects);
+
+        await Cluster.StartNode(lost.Name);
+        await WaitUntilAsync(() => Effects.Contains($"{Key} run 2"));
+    }
+}

@@ -85,7 +85,11 @@ internal static class StateHosting
         services.AddSingleton(provider => CreateConnection(provider, postgres ?? new()));
         services.AddSingleton(provider => new CrashPolicy(GetRuntime(provider).Options.CrashLimit, BindView(provider)));
         services.AddSingleton(CreatePace);
-        services.AddSingleton(provider => new MailNotices(CreateNotifier(GetRuntime(provider))));
+        services.AddSingleton(provider => new MailNotices(CreateNotifier(GetRuntime(provider)))
+        {
+            Pacing = new(BindView(provider)),
+            Log = GetRuntime(provider).Node.ThrottledLog,
+        });
         services.AddSingleton(CreateSweep);
     }
 

@@ -42,6 +42,10 @@ internal static class MemberRoles
     /// <summary>See <see cref="MeshMember.TablesVersion"/>.</summary>
     public static int TablesVersionOf(ImmutableArray<string> roles) => Number(roles, NodeRoles.TablesPrefix, 3, int.MaxValue) ?? 2;
 
+    /// <summary>See <see cref="MeshMember.FindConcurrentStarts"/>.</summary>
+    public static int? FindConcurrentStarts(ImmutableArray<string> roles, string service) =>
+        Number(roles, $"{NodeRoles.ConcurrentStartsPrefix}{service}:", 1, ushort.MaxValue);
+
     private static int? Number(ImmutableArray<string> roles, string prefix, int least, int most) =>
         After(roles, prefix).FirstOrDefault() is { } text
         && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)

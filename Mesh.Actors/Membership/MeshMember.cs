@@ -81,6 +81,9 @@ public sealed record MeshMember(
     /// <summary>Whether the member wakes the workflow instances that wait in the store. Releases up to 1.5.0 do not.</summary>
     internal bool ReadsWorkflowQueues => Roles.Contains(NodeRoles.WorkflowQueues);
 
+    /// <summary>Returns how many starts of a workflow the member takes at a time; null if it does not pace that service.</summary>
+    internal int? FindConcurrentStarts(string service) => MemberRoles.FindConcurrentStarts(Roles, service);
+
     /// <summary>The member's <c>mesh.cluster.name</c>; null if it has none.</summary>
     internal string? ClusterName => FindRole(NodeRoles.ClusterNamePrefix);
 

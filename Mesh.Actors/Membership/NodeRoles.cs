@@ -97,11 +97,16 @@ public static class NodeRoles
     /// <summary>The prefix of a replica's role with a service's name, a colon, and a hash of the name of the service's class.</summary>
     internal const string ClassPrefix = "mesh-class:";
 
+    /// <summary>
+    /// The prefix of the role with a workflow's name, a colon, and <c>mesh.workflows.concurrent-starts</c>. Only nodes with limits have it.
+    /// </summary>
+    internal const string ConcurrentStartsPrefix = "mesh-concurrent-starts:";
+
     private static readonly ImmutableArray<string> Prefixes =
     [
         StatePrefix, EventsPrefix, AllEventsPrefix, TransientTopicPrefix, ClusterNamePrefix, ApplicationPrefix, ClassPrefix,
         ServicePrefix, KeyedPrefix, StrictPrefix, TypedPrefix, DurablePrefix, MailPrefix, StorePrefix, TablesPrefix, ReadLeasePrefix,
-        WeightPrefix, DataPortPrefix,
+        WeightPrefix, DataPortPrefix, ConcurrentStartsPrefix,
     ];
 
     /// <summary>Returns whether a role is reserved for Mesh.</summary>

@@ -16,6 +16,11 @@ internal sealed partial class KeyedHost
     /// <summary>The number of keys above which idle keys leave while memory is short. A configured key limit replaces it.</summary>
     public int CacheLimit => Definition is { IsDurable: true, KeyLimit: null } ? Memory.GetCacheLimit(KeyedServices) : int.MaxValue;
 
+    /// <summary>
+    /// Recognizes the payloads that may use a reserve of another <c>queue-limit</c> places when the queue is full; null for no reserve.
+    /// </summary>
+    public Func<ReadOnlyMemory<byte>, bool>? MayUseReserve { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>The current monotonic time.</summary>
     public TimeSpan Now => _clock.Monotonic();
 
@@ -38,4 +43,7 @@ internal sealed partial class KeyedHost
             $"this node already has {KeyLimit} keys of '{Definition.Name}' in memory, which is the limit "
             + $"(mesh.services.{Definition.Name}.key-limit). Retry later, raise the limit, or add nodes.");
     }
+
+    private bool FitsQueue(in IncomingRequest request, int position) =>
+        position <= Definition.QueueLimit || (position <= 2L * Definition.QueueLimit && MayUseReserve?.Invoke(request.Payload) == true);
 }

@@ -114,7 +114,7 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
             return;
         }
 
-        if (Interlocked.Increment(ref _unanswered) - Volatile.Read(ref _timerTurns) > Definition.QueueLimit)
+        if (!FitsQueue(request, Interlocked.Increment(ref _unanswered) - Volatile.Read(ref _timerTurns)))
         {
             Interlocked.Decrement(ref _unanswered);
             Overload(request, $"service '{Definition.Name}' is overloaded on this node: {Definition.QueueLimit} requests are already "

@@ -158,6 +158,33 @@ public sealed class MailSweepTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task Sweep_PacedWorkflowWithABacklog_WakesTimersAndTheNewestMessagesBesideIt()
+    {
+        var a = _rig.Activate("a");
+        foreach (var receiver in Enumerable.Range(0, 5).Select(number => $"big{number}"))
+        {
+            await a.Ask("transfer", $$"""{"to":"{{receiver}}","cents":1}""");
+        }
+
+        var view = CreateView(Member("node1") with { Roles = Member("node1").Roles.Add($"{NodeRoles.ConcurrentStartsPrefix}account:1") });
+        var never = new TaskCompletionSource();
+        var isFirst = true;
+        using var sweep = _rig.Store.CreateSweep(_rig.Node, ["account"], () => view, key =>
+        {
+            _woken.Enqueue(key.Key);
+            return Interlocked.Exchange(ref isFirst, false) ? never.Task : Task.CompletedTask; // the backlog makes no progress
+        });
+        sweep.Start();
+        await PassUntilAsync("big0");
+
+        await a.Ask("transfer", """{"to":"quiet","cents":1}""");
+        await a.Ask("save", """{"cents":1,"inSeconds":1}""");
+
+        await PassUntilAsync("quiet");
+        await PassUntilAsync("a");
+    }
+
     private static MeshMember Member(string name) => Members.Of(name) with { Roles = [NodeRoles.DurablePrefix + "account", NodeRoles.MailPrefix + "account"] };
 
     private MailSweep Start(string node, params MeshMember[] members) => Start(node, members, _woken);

@@ -49,6 +49,7 @@ internal sealed class WorkflowHosting : IMeshExtension
         settings = settings with
         {
             Limits = LimitSettings.ToJson(Limits),
+            ConcurrentStarts = options.ConcurrentStarts,
             ComparesReplays = settings.AlwaysReplay is null && services.Any(service => service.ServiceType == typeof(NodeSubstitutes)),
             Safeguards = (Safeguards)services.Last(service => service.ServiceType == typeof(Safeguards)).ImplementationInstance!,
         };
@@ -109,6 +110,11 @@ internal sealed class WorkflowHosting : IMeshExtension
             (key, payload, options, token) => client.SendAsync(definition.Service, key, payload, options, token),
             host);
         runtime.ManagedNode.Drain.Add(engine.Steps);
+        foreach (var keys in runtime.Services.Keyed.Where(keys => keys.Definition.Name == definition.Service))
+        {
+            keys.MayUseReserve = payload => FinishingRequests.Includes(payload.Span, hasLimits: !definition.Settings.Limits.IsEmpty);
+        }
+
         return engine;
     }
 
@@ -174,7 +180,7 @@ internal sealed class WorkflowHosting : IMeshExtension
             }
 
             var meter = provider.GetRequiredService<IMeterFactory>().Create(MeshMeters.Services);
-            WorkflowMeter.Create(meter, engines, provider.GetRequiredService<NodeLimits>());
+            WorkflowMeter.Create(meter, engines, provider.GetRequiredService<NodeLimits>(), provider.GetRequiredService<MailNotices>());
             return Task.CompletedTask;
         }
 

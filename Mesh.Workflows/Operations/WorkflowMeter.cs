@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Mesh.Persistence;
 using Mesh.Telemetry;
 
 namespace Mesh.Workflows;
@@ -10,7 +11,7 @@ internal static class WorkflowMeter
 
     private static readonly WorkflowPhase[] FinalPhases = [WorkflowPhase.Completed, WorkflowPhase.Failed, WorkflowPhase.Cancelled, WorkflowPhase.Terminated];
 
-    public static void Create(Meter meter, IReadOnlyList<WorkflowEngine> engines, NodeLimits limits)
+    public static void Create(Meter meter, IReadOnlyList<WorkflowEngine> engines, NodeLimits limits, MailNotices notices)
     {
         meter.CreateObservableCounter(
             "mesh.workflows.started", () => Measure(engine => engine.Monitor.Started), "{instance}", "Workflow instances that this node has started.");
@@ -45,6 +46,11 @@ internal static class WorkflowMeter
             () => Measure(engine => engine.Steps.Active),
             "{attempt}",
             "Attempts of steps that run on this node, or whose results are not stored yet.");
+        meter.CreateObservableUpDownCounter(
+            "mesh.workflows.starts.queued",
+            () => Measure(engine => engine.Starts.Waiting + notices.CountWaiting(engine.Definition.Service)),
+            "{start}",
+            "Calls and sent messages that wait on this node for their turn to start or signal an instance.");
         meter.CreateObservableGauge(
             "mesh.workflows.waiting",
             () => MeasureBacklog<long>(

@@ -59,7 +59,15 @@ internal sealed class InstanceStore(
     public async ValueTask<Instance> StartAsync(Instance instance, HistoryEntry start)
     {
         HistoryRow[] rows = [BeginHistory(instance, start)];
-        return Apply(await RunTurnAsync(instance, () => engine.Replayer.Replay(key, instance, rows)).ConfigureAwait(false));
+        var started = Apply(await RunTurnAsync(instance, () => engine.Replayer.Replay(key, instance, rows)).ConfigureAwait(false));
+
+        // A sent start has had its turn already. A start that begins a step must not wait, because the step's lease is running.
+        if (Message is null && WaitPlace.FindLimitWaiter(started) is { } step && started.Open.TrueForAll(static open => open.IsIdle))
+        {
+            commit.OnCommitted(await engine.Starts.EnterAsync(step.Slot!.Partition ?? "", commit.TimeLeft).ConfigureAwait(false));
+        }
+
+        return started;
     }
 
     /// <summary>Returns the input of the instance; null if the history is damaged.</summary>

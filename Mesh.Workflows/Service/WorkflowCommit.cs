@@ -21,6 +21,9 @@ internal sealed class WorkflowCommit(UnitOfWork work, RequestReminders reminders
     /// <summary>Wakes the instance.</summary>
     public RequestReminders Reminders => reminders;
 
+    /// <inheritdoc cref="UnitOfWork.TimeLeft"/>
+    public TimeSpan TimeLeft => work.TimeLeft;
+
     /// <inheritdoc cref="UnitOfWork.OnCommitted"/>
     public void OnCommitted(Action action) => work.OnCommitted(action);
 

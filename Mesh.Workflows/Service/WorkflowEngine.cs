@@ -40,6 +40,7 @@ internal sealed class WorkflowEngine : IDisposable
         Steps = new(definition, node, SendAsync, host, Monitor.OnAttemptEnded);
         Waits = new(definition, node, host, Steps, Monitor.Blocked);
         Backlog = new(host, Clock);
+        Starts = new(definition.Service, definition.Settings.ConcurrentStarts, Clock, node.ThrottledLog, host.Calls.Run);
         Ends = new(Clock);
         Answers = new(Clock);
         Relay = new(definition, node, relay, () => Steps.IsDraining);
@@ -69,6 +70,8 @@ internal sealed class WorkflowEngine : IDisposable
     public WaitWatch Waits { get; }
 
     public BacklogCounter Backlog { get; }
+
+    public StartGate Starts { get; }
 
     /// <summary>The callers that wait for the end of an instance, by its ID.</summary>
     public CommitWaiters<Instance> Ends { get; }

@@ -144,3 +144,5 @@
     href: decisions/0050-one-rule-for-sending.md
   - name: 51. A take shares the round trip of a claim or a commit
     href: decisions/0051-takes-ahead.md
+  - name: 52. Starts are paced, so that a limit keeps up with them
+    href: decisions/0052-floods-of-starts.md

@@ -225,6 +225,18 @@ public abstract class MailboxContract : StoreTest
     }
 
     [StoreFact]
+    public async Task FindNewestMail_ManyMessages_ReturnsTheReadyOnesAmongTheLastThousand()
+    {
+        await SendAsync([.. Enumerable.Range(0, 1_100).Select(number => new OutgoingMessage(Key($"{number:D4}"), "add", Json("1")))]);
+        await SendAsync([new OutgoingMessage(new DurableKey("account2", "x"), "add", Json("1"))]);
+        await Store.PostponeAsync(Key("1099"), (await Store.TakeAsync(Key("1099"), default))[0].Name, 10, null, default);
+
+        var found = await Store.FindNewestMailAsync("account", default);
+
+        Assert.Equal(Enumerable.Range(101, 998).Reverse().Select(number => Key($"{number:D4}")), found.Select(mail => mail.Key));
+    }
+
+    [StoreFact]
     public async Task KeysWithMailAreFoundInPages()
     {
         var keys = Enumerable.Range(0, 2_500).Select(number => $"{number:D4}").ToList();

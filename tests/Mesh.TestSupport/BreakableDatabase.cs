@@ -121,6 +121,12 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
         return await database.FindMailAsync(service, from);
     }
 
+    public async Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service)
+    {
+        await Before();
+        return await database.FindNewestMailAsync(service);
+    }
+
     public async Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until)
     {
         await Before();

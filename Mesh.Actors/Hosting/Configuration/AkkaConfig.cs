@@ -14,6 +14,7 @@ using Mesh.Primitives;
 using Mesh.Serialization;
 using Mesh.Storage;
 using Mesh.Upstreams;
+using Mesh.Workflows;
 
 namespace Mesh.Configuration;
 
@@ -123,6 +124,12 @@ public static class AkkaConfig
         return ApplicationMonitor.GetRoles(application, classes);
     }
 
+    private static IEnumerable<string> GetPacingRoles(MeshOptions options, string[] durable) => durable
+        .Where(service => durable.Contains(LimitStatus.Service)
+            && options.DefinitionOf(service).Type is { GenericTypeArguments: [var contract, ..] } && WorkflowArguments.IsWorkflow(contract))
+        .Select(service => string.Create(
+            CultureInfo.InvariantCulture, $"{NodeRoles.ConcurrentStartsPrefix}{service}:{options.ConcurrentStarts}"));
+
     private static string BuildNodeHocon(MeshOptions options, string[] services, int dataPort, Config own)
     {
         var node = options.Node;
@@ -150,6 +157,7 @@ public static class AkkaConfig
             .. durable.Length > 0 && options.Lease.ConfirmReads ? [NodeRoles.ConfirmsReads] : Array.Empty<string>(),
             .. node.ClusterName is { } cluster ? [NodeRoles.ClusterNamePrefix + cluster] : Array.Empty<string>(),
             .. GetApplicationRoles(options, services),
+            .. GetPacingRoles(options, durable),
         ];
         return string.Create(CultureInfo.InvariantCulture, $$"""
             akka {

@@ -104,6 +104,9 @@ public sealed record MeshOptions(
     /// <summary>How many keys that use the application's tables run background work at a time; null to derive the number.</summary>
     internal int? BackgroundConnections { get; init; }
 
+    /// <summary>The value of <c>mesh.workflows.concurrent-starts</c>.</summary>
+    internal int ConcurrentStarts { get; init; }
+
     /// <summary>Whether the node opens its store even if it has no stateful service, in order to send durable messages.</summary>
     internal bool AlwaysOpensStore { get; init; }
 

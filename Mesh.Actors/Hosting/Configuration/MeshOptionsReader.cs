@@ -98,6 +98,7 @@ public static class MeshOptionsReader
             RetryJitterPercent = settings.NumberOr("auto", "mesh.requests.retry.background-jitter", 0, RetryJitter.MaxPercent),
             SuspectWait = settings.DurationOr("auto", "mesh.state.suspect-wait", TimeSpan.Zero, TimeSpan.FromHours(1)),
             BackgroundConnections = settings.NumberOr("auto", "mesh.state.background-connections", 1, 10_000),
+            ConcurrentStarts = settings.Number("mesh.workflows.concurrent-starts", 1, 1_024),
             AlwaysOpensStore = settings.Flag("mesh.state.always-open"),
             InboxRetention = settings.Duration("mesh.state.inbox-retention", Minute, TimeSpan.FromDays(365)),
             Upstreams = UpstreamReader.Read(settings),

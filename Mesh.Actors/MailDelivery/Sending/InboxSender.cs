@@ -20,6 +20,9 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
     private static readonly TimeSpan DefaultDeadline = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan MaxDeadline = TimeSpan.FromMinutes(10);
 
+    /// <summary>How long a stored send waits for its turn at a workflow with a backlog, which slows the producers of that backlog.</summary>
+    private static readonly TimeSpan MaxBackPressure = TimeSpan.FromSeconds(1);
+
     /// <summary>
     /// How long the inbox keeps a random ID. A send without a message ID gets a random ID, which must outlast only the retries before its
     /// deadline.
@@ -50,6 +53,7 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
 
         var items = CreateItems(recorded, options.MessageId);
         var open = await external.Store.GetAsync(cancellationToken).ConfigureAwait(false);
+        var deadlineAt = clock.Monotonic() + (options.Deadline ?? DefaultDeadline);
         SendResult? result = null;
         try
         {
@@ -69,7 +73,12 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
         }
 
         // Also for duplicates: the attempt that has stored the messages may have lost its connection, or its process.
-        external.Store.Notify(messages);
+        if (external.Store.QueueNotifications(messages) is { } firstTurn)
+        {
+            var maxWait = TimeSpan.FromTicks(Math.Clamp((deadlineAt - clock.Monotonic()).Ticks, 0, MaxBackPressure.Ticks));
+            await firstTurn.WaitAsync(maxWait, clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         if (options.MessageId is null && FindRetriedWork() is { } retried)
         {
             foreach (var message in result.Stored.DistinctBy(item => item.Receiver).Select(item => item.Messages[0]))

@@ -49,13 +49,8 @@ internal sealed class NodeSenderStore(
         }
     }
 
-    public override void Notify(IReadOnlyList<OutgoingMessage> messages)
-    {
-        if (!node.IsResetting) // the reset wakes the receivers when it has resumed the nodes
-        {
-            notices.Add(messages);
-        }
-    }
+    public override Task? QueueNotifications(IReadOnlyList<OutgoingMessage> messages) =>
+        node.IsResetting ? null : notices.Add(messages); // the reset wakes the receivers when it has resumed the nodes
 
     protected override async Task<(StateStore Store, Func<Task> Close)> OpenAsync(CancellationToken cancellationToken)
     {

@@ -29,9 +29,10 @@ internal abstract class SenderStore : IAsyncDisposable, IDisposable
     }
 
     /// <summary>Notifies the receivers of stored messages. Without a notification, the nodes' sweep finds the messages.</summary>
-    public virtual void Notify(IReadOnlyList<OutgoingMessage> messages)
-    {
-    }
+    public void Notify(IReadOnlyList<OutgoingMessage> messages) => _ = QueueNotifications(messages);
+
+    /// <summary>Does what <see cref="Notify"/> does, and returns the result of <see cref="MailNotices.Add"/>.</summary>
+    public virtual Task? QueueNotifications(IReadOnlyList<OutgoingMessage> messages) => null;
 
     /// <exception cref="InvalidOperationException">The store cannot be used.</exception>
     /// <exception cref="MeshException">The store is unreachable.</exception>

@@ -47,7 +47,8 @@ internal sealed class MailSweep(
 
     private async Task RunAsync()
     {
-        Search[] searches = [.. services.Select(service => new Search(service, checkMailbox))];
+        var pacing = new NoticePacing(getView);
+        Search[] searches = [.. services.Select(service => new Search(service, checkMailbox, () => pacing.FindLimit(service)))];
         var startedAt = node.RequestClock.Monotonic();
         while (!_stop.IsCancellationRequested)
         {
@@ -181,6 +182,11 @@ internal sealed class MailSweep(
             (search.Mail, search.NewestBefore) = (null, search.Newest);
         }
 
+        if (search.HasPacedBacklog)
+        {
+            await WakeNewestAsync(search).ConfigureAwait(false);
+        }
+
         if (hasWoken && plan.MinOverdue > TimeSpan.Zero)
         {
             takeovers.Begin(search.Service);
@@ -195,7 +201,7 @@ internal sealed class MailSweep(
         {
             var found = await connection.Store.FindDueAsync(search.Service, search.Due, minOverdue, _stop.Token).ConfigureAwait(false);
             hasFound |= found.Keys.Count > 0;
-            if (!search.Wake(found.Keys))
+            if (!search.WakeDue(found.Keys))
             {
                 return true;
             }
@@ -215,7 +221,7 @@ internal sealed class MailSweep(
             var found = await connection.Store.FindMailAsync(search.Service, search.Mail, _stop.Token).ConfigureAwait(false);
             DurableKey[] stranded = [.. found.Keys.Where(mail => mail.First <= search.NewestBefore).Select(mail => mail.Key)];
             hasFound |= stranded.Length > 0;
-            if (!search.Wake(stranded))
+            if (!search.WakeStranded(stranded))
             {
                 return true;
             }
@@ -228,6 +234,18 @@ internal sealed class MailSweep(
         return hasFound;
     }
 
+    /// <summary>
+    /// Wakes the receivers of the newest messages that the previous round already found. A start that was sent after a flood, and without
+    /// a notification, would otherwise wait until the search by key has reached it.
+    /// </summary>
+    private async Task WakeNewestAsync(Search search)
+    {
+        var found = await connection.Store.FindNewestMailAsync(search.Service, _stop.Token).ConfigureAwait(false);
+        var (woken, seen) = search.Tail;
+        search.WakeNewest(found.Where(mail => mail.First > woken && mail.First <= seen).Select(mail => mail.Key));
+        search.Tail = (seen, found.Select(mail => mail.First).Append(seen).Max());
+    }
+
     /// <summary>What one round does for one service.</summary>
     /// <param name="Search">The service and its cursors.</param>
     /// <param name="MinOverdue">How overdue work must be. It is above zero on a node that only watches the node that sweeps.</param>
@@ -237,10 +255,14 @@ internal sealed class MailSweep(
     private sealed record ServicesWithWork(IReadOnlyList<string> Due, IReadOnlyList<string> Mail);
 
     /// <summary>The cursors at which the searches for a service continue in the next round.</summary>
-    private sealed class Search(string service, CheckMailbox checkMailbox)
+    private sealed class Search(string service, CheckMailbox checkMailbox, Func<int?> findPacedLimit)
     {
         // Each service has its own queue, so that a backlog delays neither other services nor messages that were just sent.
-        private readonly MailNotices _notices = new(checkMailbox);
+        private readonly NoticeLane _notices = new(checkMailbox, findPacedLimit);
+
+        // A paced workflow has two further queues, so that its timers and its newest messages do not wait behind a flood of starts.
+        private readonly NoticeLane _backlog = new(checkMailbox, findPacedLimit);
+        private readonly NoticeLane _newest = new(checkMailbox, findPacedLimit);
         private volatile bool _isRunning;
 
         public string Service => service;
@@ -270,7 +292,20 @@ internal sealed class MailSweep(
         /// <summary>The newest message that the previous search has found.</summary>
         public long NewestBefore { get; set; }
 
+        /// <summary>The highest message numbers that the searches for the newest messages have woken, and have found.</summary>
+        public (long Woken, long Seen) Tail { get; set; }
+
+        /// <summary>Whether stranded messages of a paced workflow wait for their notifications.</summary>
+        public bool HasPacedBacklog => _backlog.Waiting > 0;
+
         /// <summary>Wakes keys. Returns false if the queue is full, so that the remaining keys wait for the next round.</summary>
-        public bool Wake(IEnumerable<DurableKey> keys) => keys.All(key => _notices.TryAdd(key, isNewMessage: false));
+        public bool WakeDue(IEnumerable<DurableKey> keys) => Wake(_notices, keys);
+
+        /// <inheritdoc cref="WakeDue"/>
+        public bool WakeStranded(IEnumerable<DurableKey> keys) => Wake(findPacedLimit() is null ? _notices : _backlog, keys);
+
+        public void WakeNewest(IEnumerable<DurableKey> keys) => _ = _newest.Add(keys);
+
+        private static bool Wake(NoticeLane lane, IEnumerable<DurableKey> keys) => keys.All(key => lane.TryAdd(key, isNewMessage: false));
     }
 }

@@ -1,5 +1,7 @@
-using Mesh.Primitives;
+using System.Collections.Concurrent;
+using Mesh.Capabilities;
 using Mesh.Storage;
+using Mesh.Telemetry;
 
 namespace Mesh.Persistence;
 
@@ -7,101 +9,64 @@ namespace Mesh.Persistence;
 internal delegate Task CheckMailbox(DurableKey key);
 
 /// <summary>
-/// Notifies keys of their mail, many keys at a time and without duplicates. Notifications that overflow or get lost are left to the next
-/// round of the <see cref="MailDelivery.MailSweep"/>. Thread-safe.
+/// Notifies the receivers of the messages that this node has stored. Each service has its own <see cref="NoticeLane"/>, so that a flood
+/// delays no other service. Thread-safe.
 /// </summary>
 internal sealed class MailNotices(CheckMailbox checkMailbox)
 {
-    private const int MaxKeys = 10_000;
-    private const int MaxInFlight = 1_024;
+    /// <summary>The number of waiting notifications from which a paced workflow's backlog is logged.</summary>
+    private const int LoggedBacklog = 1_000;
 
-    private readonly Lock _gate = new();
-    private readonly Queue<DurableKey> _waiting = new();
-    private readonly Dictionary<DurableKey, Notice> _notices = []; // one for each key
-    private int _workers;
+    private readonly ConcurrentDictionary<(string Service, bool IsPaced), NoticeLane> _lanes = new();
 
-    /// <summary>Notifies the receivers of messages, except the keys that the commit has already woken.</summary>
-    public void Add(IReadOnlyList<OutgoingMessage> messages, IReadOnlySet<DurableKey>? wokenKeys = null)
+    /// <summary>Null if no service is paced.</summary>
+    public NoticePacing? Pacing { get; init; }
+
+    public ThrottledLog Log { get; init; } = ThrottledLog.None;
+
+    /// <summary>Returns the number of instances of a paced workflow that wait for their notification.</summary>
+    public int CountWaiting(string service) => _lanes.TryGetValue((service, true), out var lane) ? lane.Waiting : 0;
+
+    /// <summary>Notifies the receivers of one send or one commit, except the keys that the commit has already woken.</summary>
+    /// <returns>A task that completes when the send has had its first turn, if a paced workflow has a backlog; otherwise null.</returns>
+    public Task? Add(IReadOnlyList<OutgoingMessage> messages, IReadOnlySet<DurableKey>? wokenKeys = null)
     {
-        foreach (var message in messages)
+        if (messages.Count == 0)
         {
-            if (wokenKeys?.Contains(message.To) != true)
-            {
-                TryAdd(message.To, isNewMessage: true);
-            }
-        }
-    }
-
-    /// <summary>Notifies a key, unless a notification is already pending. Returns false if too many keys are queued.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="isNewMessage">Whether the key must be notified again if a notification is already in flight.</param>
-    public bool TryAdd(DurableKey key, bool isNewMessage)
-    {
-        lock (_gate)
-        {
-            if (_notices.TryGetValue(key, out var notice))
-            {
-                _notices[key] = notice == Notice.Queued || !isNewMessage ? notice : Notice.InFlightAndOutdated;
-                return true;
-            }
-
-            if (_notices.Count == MaxKeys)
-            {
-                return false;
-            }
-
-            _notices[key] = Notice.Queued;
-            _waiting.Enqueue(key);
-            if (_workers == MaxInFlight)
-            {
-                return true;
-            }
-
-            _workers++;
+            return null;
         }
 
-        // The worker must not inherit the execution context of the request that sent the message.
-        WorkPool.Queue(static notices => _ = notices.WorkAsync(), this, preferLocal: true);
-        return true;
-    }
-
-    private async Task WorkAsync()
-    {
-        while (TakeNext() is { } key)
+        Task? firstTurn = null;
+        foreach (var group in messages.Where(message => wokenKeys?.Contains(message.To) != true).GroupBy(ChooseLane, message => message.To))
         {
-            await checkMailbox(key).ConfigureAwait(false);
-            lock (_gate)
+            var (service, isPaced) = group.Key;
+            var lane = GetLane(service, isPaced);
+            var turn = lane.Add(group);
+            if (isPaced)
             {
-                if (_notices.Remove(key, out var notice) && notice == Notice.InFlightAndOutdated)
+                firstTurn ??= turn;
+                if (lane.Waiting >= LoggedBacklog)
                 {
-                    _notices[key] = Notice.Queued;
-                    _waiting.Enqueue(key);
+                    Log.Of(service).SendsQueued(service);
                 }
             }
         }
+
+        return firstTurn;
     }
 
-    private DurableKey? TakeNext()
-    {
-        lock (_gate)
-        {
-            if (_waiting.TryDequeue(out var key))
-            {
-                _notices[key] = Notice.InFlight;
-                return key;
-            }
+    /// <inheritdoc cref="NoticeLane.TryAdd"/>
+    public bool TryAdd(DurableKey key, bool isNewMessage) => GetLane(key.Service, isPaced: false).TryAdd(key, isNewMessage);
 
-            _workers--;
-            return null;
-        }
-    }
+    /// <summary>Whether a message continues what a workflow has begun. Such a message never waits behind starts and signals.</summary>
+    private static bool ContinuesWork(OutgoingMessage message) =>
+        StoredCall.GetMethod(message.Method) is "$grant" or "$askAgain" or "$answer" or "$watch" or "$cancel";
 
-    private enum Notice
-    {
-        Queued,
-        InFlight,
+    private (string Service, bool IsPaced) ChooseLane(OutgoingMessage message) =>
+        (message.To.Service, Pacing?.FindLimit(message.To.Service) is not null && !ContinuesWork(message));
 
-        /// <summary>The notification is in flight, and a message was stored after it began.</summary>
-        InFlightAndOutdated,
-    }
+    private NoticeLane GetLane(string service, bool isPaced) => _lanes.GetOrAdd(
+        (service, isPaced), static (lane, notices) => notices.CreateLane(lane.Service, lane.IsPaced), this);
+
+    private NoticeLane CreateLane(string service, bool isPaced) => new(checkMailbox, () => isPaced ? Pacing!.FindLimit(service) : null);
 }

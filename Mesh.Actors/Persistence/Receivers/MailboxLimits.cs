@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Mesh.Primitives;
 using Mesh.Storage;
+using Mesh.Workflows;
 
 namespace Mesh.Persistence;
 
@@ -83,6 +84,12 @@ internal sealed class MailboxLimits(TimeProvider clock)
         HashSet<DurableKey>? selected = null; // a shared commit may send many messages to one key, and each count is a round trip
         foreach (var receiver in receivers)
         {
+            // The open steps bound the messages to a workflow limit. A refusal would hit releases, results and the starts of all tenants.
+            if (receiver.Service == LimitStatus.Service)
+            {
+                continue;
+            }
+
             var isSampled = IsSampled(Interlocked.Increment(ref _sent));
             if ((isSampled || _crowded.ContainsKey(receiver)) && (selected ??= []).Add(receiver))
             {

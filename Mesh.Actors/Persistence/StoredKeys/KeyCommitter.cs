@@ -119,7 +119,7 @@ internal readonly struct KeyCommitter<TState>(
         }
         else if (result.Outcome == CommitOutcome.Committed)
         {
-            receivers.Notices.Add(outgoing, result.WokenKeys);
+            _ = receivers.Notices.Add(outgoing, result.WokenKeys);
             OnCommitted(before, changes);
         }
 

@@ -162,6 +162,12 @@ internal interface IStateDatabase : IAsyncDisposable
     Task<MailFound> FindMailAsync(string service, string from);
 
     /// <summary>
+    /// Looks at the store's 1,000 newest messages, and returns those of a service that are neither postponed nor parked, newest first. A key
+    /// appears once for each of these messages.
+    /// </summary>
+    Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service);
+
+    /// <summary>
     /// Finds the keys of a service whose wake time or postponed message is due by a given time. Returns at most 1,000 keys, earliest first,
     /// starting at a cursor.
     /// </summary>

@@ -128,6 +128,9 @@ internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateData
     public Task<MailFound> FindMailAsync(string service, string from) => RunAsync(tables => (tables, tables.FindMail(service, from)));
 
     /// <inheritdoc/>
+    public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service) => ReadAsync(tables => tables.FindNewestMail(service));
+
+    /// <inheritdoc/>
     public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) =>
         RunAsync(tables => (tables, tables.FindDue(service, from, until)));
 

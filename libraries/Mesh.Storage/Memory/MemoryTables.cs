@@ -161,6 +161,16 @@ internal sealed partial record MemoryTables
             .Select(box => new WaitingMail(box.Key, box.First!.Message.Seq)),
     ]);
 
+    /// <inheritdoc cref="IStateDatabase.FindNewestMailAsync"/>
+    public IReadOnlyList<WaitingMail> FindNewestMail(string service) =>
+    [
+        .. AllMail
+            .OrderByDescending(entry => entry.Mail.Message.Seq)
+            .Take(MailFound.PageSize)
+            .Where(entry => entry.Key.Service == service && !entry.Mail.IsParked)
+            .Select(entry => new WaitingMail(entry.Key, entry.Mail.Message.Seq)),
+    ];
+
     /// <inheritdoc cref="IStateDatabase.FindDueAsync"/>
     public DueFound FindDue(string service, DuePlace from, DateTimeOffset until)
     {

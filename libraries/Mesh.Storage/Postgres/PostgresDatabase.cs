@@ -201,6 +201,9 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     public Task<MailFound> FindMailAsync(string service, string from) => _mailboxes.FindMailAsync(service, from);
 
     /// <inheritdoc/>
+    public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service) => _mailboxes.FindNewestMailAsync(service);
+
+    /// <inheritdoc/>
     public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) =>
         _mailboxes.FindDueAsync(service, from, until);
 

@@ -58,6 +58,12 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
         select key, seq from found
         """;
 
+    /// <summary>Filters after the limit, so that the cost does not depend on the messages of other services.</summary>
+    public const string FindNewestMail = """
+        select key, seq from (select service, key, seq, parked from mesh_message where seq > 0 order by seq desc limit 1000) as newest
+         where service = $1 and not parked order by seq desc
+        """;
+
     public const string FindDue = """
         select due, key from (
           (select wake as due, key from mesh_state
@@ -213,16 +219,11 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
             Add(parameters, service);
             Add(parameters, from);
         },
-        async rows =>
-        {
-            var keys = new List<WaitingMail>();
-            while (await rows.ReadAsync().ConfigureAwait(false))
-            {
-                keys.Add(new WaitingMail(new DurableKey(service, rows.GetString(0)), rows.GetInt64(1)));
-            }
+        async rows => MailFound.Of(await ReadWaitingAsync(rows, service).ConfigureAwait(false)));
 
-            return MailFound.Of(keys);
-        });
+    /// <inheritdoc cref="IStateDatabase.FindNewestMailAsync"/>
+    public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service) =>
+        connections.RunAsync(FindNewestMail, parameters => Add(parameters, service), rows => ReadWaitingAsync(rows, service));
 
     /// <inheritdoc cref="IStateDatabase.FindDueAsync"/>
     public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) => connections.RunAsync(
@@ -272,6 +273,17 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
         }
 
         return batches;
+    }
+
+    private static async Task<IReadOnlyList<WaitingMail>> ReadWaitingAsync(NpgsqlDataReader rows, string service)
+    {
+        var keys = new List<WaitingMail>();
+        while (await rows.ReadAsync().ConfigureAwait(false))
+        {
+            keys.Add(new WaitingMail(new DurableKey(service, rows.GetString(0)), rows.GetInt64(1)));
+        }
+
+        return keys;
     }
 
     private static async Task<IReadOnlyList<string>> ReadServicesAsync(NpgsqlDataReader rows)

@@ -115,6 +115,10 @@ internal sealed class SqliteDatabase : IStateDatabase
         _reader!.RunAsync(session => SqliteMailboxes.FindMail(session, service, from));
 
     /// <inheritdoc/>
+    public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service) =>
+        _reader!.RunAsync(session => SqliteMailboxes.FindNewestMail(session, service));
+
+    /// <inheritdoc/>
     public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) =>
         _reader!.RunAsync(session => SqliteMailboxes.FindDue(session, service, from, until));
 

@@ -101,6 +101,15 @@ internal static class SqliteMailboxes
             service, key);
     }
 
+    /// <inheritdoc cref="IStateDatabase.FindNewestMailAsync"/>
+    public static IReadOnlyList<WaitingMail> FindNewestMail(SqliteSession session, string service) => session.All(
+        """
+        select key, seq from (select service, key, seq, parked from mesh_message order by seq desc limit 1000)
+         where service = $0 and not parked order by seq desc
+        """,
+        row => new WaitingMail(new DurableKey(service, row.GetString(0)), row.GetInt64(1)),
+        service);
+
     /// <inheritdoc cref="IStateDatabase.FindServicesWithMailAsync"/>
     public static IReadOnlyList<string> FindServicesWithMail(SqliteSession session, IReadOnlyList<string> services) => session.All(
         "select s.value from json_each($0) as s where exists (select 1 from mesh_message where service = s.value and not parked)",

@@ -1,0 +1,35 @@
+using System.Collections.Concurrent;
+using Mesh.Membership;
+
+namespace Mesh.Persistence;
+
+/// <summary>
+/// Decides how many notifications a <see cref="NoticeLane"/> has in flight to a <i>paced</i> workflow, which is a workflow whose nodes
+/// have limits. Thread-safe.
+/// </summary>
+/// <remarks>
+/// A limit's key shares the processor and the store's queues with the starts. If few starts run at a time, that key reads its mailbox
+/// faster than the starts fill it.
+/// </remarks>
+internal sealed class NoticePacing(Func<MeshView> getView)
+{
+    private readonly ConcurrentDictionary<string, (ServiceView Offered, int? Limit)> _known = new();
+
+    /// <summary>Returns null if the service is not paced.</summary>
+    public int? FindLimit(string service)
+    {
+        if (!getView().Services.TryGetValue(service, out var offered))
+        {
+            return null;
+        }
+
+        if (!_known.TryGetValue(service, out var known) || !ReferenceEquals(known.Offered, offered))
+        {
+            // Members of older releases announce nothing, but own their share of the keys.
+            known = (offered, offered.Members.Max(member => member.FindConcurrentStarts(service)) * offered.Members.Length);
+            _known[service] = known;
+        }
+
+        return known.Limit;
+    }
+}

@@ -1,0 +1,15 @@
+using Microsoft.Extensions.Logging;
+
+namespace Mesh.Persistence;
+
+/// <summary>Log events about floods of workflow starts: 2800 to 2809 of <c>docs/reference/log-events.md</c>.</summary>
+internal static partial class PacingLog
+{
+    [LoggerMessage(2800, LogLevel.Information, "Sent starts are queued: starts or signals for '{Service}' are sent faster than they run. "
+        + "They wait in the store, and the sends take turns. To see the backlog, run \"pbm state backlog\"")]
+    public static partial void SendsQueued(this ILogger log, string service);
+
+    [LoggerMessage(2801, LogLevel.Information, "Calls that start a workflow are queued: {Count} calls to '{Service}' wait on this node "
+        + "for the partition '{Partition}'. The partitions take turns. Make fewer calls at a time, or send the starts")]
+    public static partial void StartCallsQueued(this ILogger log, int count, string service, string partition);
+}

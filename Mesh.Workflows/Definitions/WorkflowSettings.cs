@@ -26,8 +26,8 @@ internal sealed record WorkflowSettings(TimeSpan KeepFor, int Steps, TimeSpan St
     /// <summary>The settings of the limits that this node defines, by name, as each ask carries them.</summary>
     public ImmutableDictionary<string, RawJson> Limits { get; init; } = ImmutableDictionary<string, RawJson>.Empty;
 
-    /// <summary>The places of the <see cref="StartGate"/>. The node reads this setting, because it also announces it to senders.</summary>
-    public int ConcurrentStarts { get; init; } = int.MaxValue;
+    /// <summary>The places of a <see cref="StartGate"/>; null for no pacing. The node reads this setting, and announces it to senders.</summary>
+    public int? ConcurrentStarts { get; init; }
 
     /// <summary>Null for <c>auto</c>.</summary>
     public bool? AlwaysReplay { get; init; }

@@ -92,6 +92,7 @@ internal sealed class WorkflowHosting : IMeshExtension
         // The engine blocks an instance whose method hangs. That verdict must come first, or each retry would lose another thread.
         keys.HangWatch.AbandonAfter = TimeSpan.FromTicks(
             Math.Max(keys.HangWatch.AbandonAfter.Ticks, 2 * definition.Settings.MethodTimeout.Ticks));
+        var mailboxes = new MailboxReader(definition, store, runtime.Node.RequestClock);
         var host = new EngineHost(
             new(store, runtime.Node, () => queries.Find(definition.Service)?.Queries),
             new InstancePlacement(definition.Service, runtime.Node.Name, store, runtime.Options.HoldsReminders, () => runtime.State.View),
@@ -101,7 +102,8 @@ internal sealed class WorkflowHosting : IMeshExtension
             IsMissing = provider.GetRequiredService<StorePeers>().IsMissing,
             Pace = provider.GetRequiredService<SuspectPace>(),
             Hangs = keys.Hangs,
-            ListStartsAsync = new MailboxReader(definition, store, runtime.Node.RequestClock).ListStartsAsync,
+            ListStartsAsync = mailboxes.ListStartsAsync,
+            IsLimitBehindAsync = mailboxes.IsLimitBehindAsync,
         };
         var engine = new WorkflowEngine(
             definition,
@@ -110,11 +112,7 @@ internal sealed class WorkflowHosting : IMeshExtension
             (key, payload, options, token) => client.SendAsync(definition.Service, key, payload, options, token),
             host);
         runtime.ManagedNode.Drain.Add(engine.Steps);
-        foreach (var keys in runtime.Services.Keyed.Where(keys => keys.Definition.Name == definition.Service))
-        {
-            keys.MayUseReserve = payload => FinishingRequests.Includes(payload.Span, hasLimits: !definition.Settings.Limits.IsEmpty);
-        }
-
+        keys.MayUseReserve = payload => FinishingRequests.Includes(payload.Span, hasLimits: !definition.Settings.Limits.IsEmpty);
         return engine;
     }
 

@@ -48,7 +48,7 @@ internal static class WorkflowMeter
             "Attempts of steps that run on this node, or whose results are not stored yet.");
         meter.CreateObservableUpDownCounter(
             "mesh.workflows.starts.queued",
-            () => Measure(engine => engine.Starts.Waiting + notices.CountWaiting(engine.Definition.Service)),
+            () => Measure(engine => (engine.Pacing?.Waiting ?? 0) + notices.CountWaiting(engine.Definition.Service)),
             "{start}",
             "Calls and sent messages that wait on this node for their turn to start or signal an instance.");
         meter.CreateObservableGauge(

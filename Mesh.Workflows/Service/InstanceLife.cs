@@ -172,7 +172,8 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
         var instance = store.Instance;
         if (instance.IsActive)
         {
-            await store.AdvanceAsync(instance).ConfigureAwait(false);
+            var after = await store.AdvanceAsync(instance).ConfigureAwait(false);
+            await store.PaceAsksAsync(instance, after).ConfigureAwait(false);
         }
         else if (instance.EndedAt + Definition.Settings.KeepFor > store.Now) // keep-for has been raised
         {

@@ -60,14 +60,25 @@ internal sealed class InstanceStore(
     {
         HistoryRow[] rows = [BeginHistory(instance, start)];
         var started = Apply(await RunTurnAsync(instance, () => engine.Replayer.Replay(key, instance, rows)).ConfigureAwait(false));
+        await PaceAsksAsync(instance, started).ConfigureAwait(false);
+        return started;
+    }
 
-        // A sent start has had its turn already. A start that begins a step must not wait, because the step's lease is running.
-        if (Message is null && WaitPlace.FindLimitWaiter(started) is { } step && started.Open.TrueForAll(static open => open.IsIdle))
+    /// <summary>Delays the commit of a start or a timer that asks a limit for slots, until its partition has its turn.</summary>
+    public async ValueTask PaceAsksAsync(Instance before, Instance after)
+    {
+        // A turn that begins a step must not wait, because the step's lease is running.
+        if (engine.Pacing is not { } pacing || WaitPlace.FindLimitWaiter(after) is null || !after.Open.TrueForAll(static open => open.IsIdle))
         {
-            commit.OnCommitted(await engine.Starts.EnterAsync(step.Slot!.Partition ?? "", commit.TimeLeft).ConfigureAwait(false));
+            return;
         }
 
-        return started;
+        var earlier = before.Open.Select(open => open.Slot?.Id).ToHashSet();
+        var tickets = after.Open.Where(open => open.WaitsForLimit && !earlier.Contains(open.Slot!.Id)).Select(open => open.Slot!).ToList();
+        if (tickets.Count > 0)
+        {
+            commit.OnCommitted(await pacing.EnterAsync(tickets[0], tickets.Count, commit.TimeLeft).ConfigureAwait(false));
+        }
     }
 
     /// <summary>Returns the input of the instance; null if the history is damaged.</summary>

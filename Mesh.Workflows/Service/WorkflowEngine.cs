@@ -40,7 +40,9 @@ internal sealed class WorkflowEngine : IDisposable
         Steps = new(definition, node, SendAsync, host, Monitor.OnAttemptEnded);
         Waits = new(definition, node, host, Steps, Monitor.Blocked);
         Backlog = new(host, Clock);
-        Starts = new(definition.Service, definition.Settings.ConcurrentStarts, Clock, node.ThrottledLog, host.Calls.Run);
+        Pacing = definition.Settings.ConcurrentStarts is { } places
+            ? new(definition.Service, places, Clock, node.ThrottledLog, host.Calls, host.IsLimitBehindAsync)
+            : null;
         Ends = new(Clock);
         Answers = new(Clock);
         Relay = new(definition, node, relay, () => Steps.IsDraining);
@@ -71,7 +73,7 @@ internal sealed class WorkflowEngine : IDisposable
 
     public BacklogCounter Backlog { get; }
 
-    public StartGate Starts { get; }
+    public StartPacing? Pacing { get; }
 
     /// <summary>The callers that wait for the end of an instance, by its ID.</summary>
     public CommitWaiters<Instance> Ends { get; }

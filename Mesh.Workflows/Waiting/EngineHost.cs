@@ -30,6 +30,9 @@ internal sealed record EngineHost(WaitIndex Index, IInstancePlacement Placement,
     public Func<string, Task<IReadOnlyList<MessageName>>> ListStartsAsync { get; init; } =
         static _ => Task.FromResult<IReadOnlyList<MessageName>>([]);
 
+    /// <inheritdoc cref="MailboxReader.IsLimitBehindAsync"/>
+    public Func<string, Task<bool>> IsLimitBehindAsync { get; init; } = static _ => Task.FromResult(false);
+
     /// <summary>Whether a waiting instance needs frequent reminders, because its owner may be unable to read the queues.</summary>
     public bool MustPoll => Placement.HasOlderNodes || !Index.IsRegistered;
 }

@@ -4,10 +4,29 @@ using Mesh.Storage;
 
 namespace Mesh.Workflows;
 
-/// <summary>Reads which messages wait for the instances of one workflow. Thread-safe.</summary>
+/// <summary>Reads which messages wait for the instances of one workflow, and for their limits. Thread-safe.</summary>
 internal sealed class MailboxReader(WorkflowDefinition definition, StoreConnection connection, TimeProvider clock)
 {
+    /// <summary>A limit reads this many messages in a few commits, so a release or a quiet partition's ask hardly waits behind them.</summary>
+    private const int LongLimitMailbox = 64;
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>Returns whether a limit has many unread messages; false if that is unknown. Never throws.</summary>
+    public async Task<bool> IsLimitBehindAsync(string limit)
+    {
+        try
+        {
+            using var deadline = new StoreDeadline(clock, Timeout, CancellationToken.None);
+            var count = await connection.Store.CountMailAsync(new(LimitCalls.Service, limit), LongLimitMailbox, deadline.OrStopped)
+                .ConfigureAwait(false);
+            return count >= LongLimitMailbox;
+        }
+        catch (Exception) // the node may have stopped, and the commits report a failure of the store
+        {
+            return false;
+        }
+    }
 
     /// <summary>Returns the oldest sent starts of a key: at most one more than a cancellation can stop.</summary>
     /// <exception cref="PostponedException">The store is unavailable.</exception>

@@ -4,21 +4,21 @@ using Mesh.Telemetry;
 namespace Mesh.Workflows;
 
 /// <summary>
-/// Limits how many calls commit the start of an instance that asks a limit for a slot. The other calls wait, and their partitions take
-/// turns. Thread-safe.
+/// Limits how many starts of a workflow commit their asks to one limit at a time. The other starts wait, and their partitions take turns.
+/// Thread-safe.
 /// </summary>
-/// <remarks>The service's <c>queue-limit</c> bounds the waiting calls. <see cref="NoticePacing"/> does the same job for sent starts.</remarks>
+/// <remarks>The service's <c>queue-limit</c> bounds the waiting calls, and <see cref="NoticePacing"/> bounds the sent starts.</remarks>
 /// <param name="service">The workflow.</param>
 /// <param name="places">The number of starts that commit at a time.</param>
 /// <param name="clock">The clock of the time limits.</param>
 /// <param name="log">The node's log.</param>
-/// <param name="schedule">Continues a call on another thread.</param>
+/// <param name="schedule">Continues a start on another thread.</param>
 internal sealed class StartGate(string service, int places, TimeProvider clock, ThrottledLog log, Action<IThreadPoolWorkItem> schedule)
 {
     /// <summary>A place is free again after this time, because a commit that fails does not report its end.</summary>
     public static readonly TimeSpan MaxHold = TimeSpan.FromSeconds(1);
 
-    /// <summary>The number of waiting calls of one partition from which the partition is logged.</summary>
+    /// <summary>The number of waiting starts of one partition from which the partition is logged.</summary>
     private const int LoggedBacklog = 100;
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
@@ -28,8 +28,9 @@ internal sealed class StartGate(string service, int places, TimeProvider clock, 
     private readonly Queue<string> _turns = new();
     private int _taken;
     private int _waiting;
+    private bool _isPaused;
 
-    /// <summary>The number of calls that wait.</summary>
+    /// <summary>The number of starts that wait.</summary>
     public int Waiting => Volatile.Read(ref _waiting);
 
     /// <summary>Waits for a place. Returns the action that frees the place.</summary>
@@ -45,7 +46,7 @@ internal sealed class StartGate(string service, int places, TimeProvider clock, 
 
         if (count >= LoggedBacklog)
         {
-            log.Of(service).StartCallsQueued(count, service, partition);
+            log.Of(service).PartitionQueued(count, service, partition);
         }
 
         var maxWait = TimeSpan.FromTicks(Math.Clamp(timeLeft.Ticks / 2, 0, MaxWait.Ticks));
@@ -59,13 +60,32 @@ internal sealed class StartGate(string service, int places, TimeProvider clock, 
         return HoldPlace();
     }
 
-    /// <summary>Returns null if the call has got a place.</summary>
+    /// <summary>Gives out no places until <see cref="Resume"/> is called.</summary>
+    public void Pause()
+    {
+        lock (_lock)
+        {
+            _isPaused = true;
+        }
+    }
+
+    public void Resume()
+    {
+        lock (_lock)
+        {
+            _isPaused = false;
+        }
+
+        AdmitWaiters();
+    }
+
+    /// <summary>Returns null if the start has got a place.</summary>
     private LinkedListNode<Waiter>? TakePlaceOrQueue(string partition, out int waitingInPartition)
     {
         lock (_lock)
         {
             waitingInPartition = 0;
-            if (_taken < places)
+            if (!_isPaused && _taken < places && _waiting == 0)
             {
                 _taken++;
                 return null;
@@ -95,19 +115,34 @@ internal sealed class StartGate(string service, int places, TimeProvider clock, 
 
         void Free()
         {
-            if (Interlocked.Exchange(ref isFreed, 1) == 0 && PassPlaceOn() is { } next)
+            if (Interlocked.Exchange(ref isFreed, 1) != 0)
             {
-                schedule(next);
+                return;
             }
+
+            lock (_lock)
+            {
+                _taken--;
+            }
+
+            AdmitWaiters();
         }
     }
 
-    /// <summary>Gives a place to the first waiter of the next partition. Returns null if no call waits.</summary>
-    private Waiter? PassPlaceOn()
+    private void AdmitWaiters()
+    {
+        while (GivePlaceToNext() is { } next)
+        {
+            schedule(next);
+        }
+    }
+
+    /// <summary>Gives a place to the first waiter of the next partition. Returns null if no start waits, or if no place is available.</summary>
+    private Waiter? GivePlaceToNext()
     {
         lock (_lock)
         {
-            while (_turns.TryDequeue(out var partition))
+            while (!_isPaused && _taken < places && _turns.TryDequeue(out var partition))
             {
                 var queue = _waiters[partition];
                 if (queue.First?.Value is not { } next)
@@ -119,11 +154,11 @@ internal sealed class StartGate(string service, int places, TimeProvider clock, 
                 queue.RemoveFirst();
                 _turns.Enqueue(partition);
                 _waiting--;
+                _taken++;
                 next.HasPlace = true;
                 return next;
             }
 
-            _taken--;
             return null;
         }
     }
@@ -134,7 +169,7 @@ internal sealed class StartGate(string service, int places, TimeProvider clock, 
         {
             if (waiter.List is not { } queue)
             {
-                return; // the call has just got a place
+                return; // the start has just got a place
             }
 
             queue.Remove(waiter);

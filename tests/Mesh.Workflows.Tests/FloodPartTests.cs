@@ -129,6 +129,32 @@ public sealed class FloodPartTests
     }
 
     [Fact]
+    public void Pacing_LimitIsBehind_HoldsStartsUntilItHasCaughtUp() => RunInline(() =>
+    {
+        var (isBehind, checks) = (true, 0);
+        var calls = new BackgroundCalls((_, _, _) => throw new NotSupportedException(), work => work.Execute());
+        var pacing = new StartPacing("job", places: 8, _clock, ThrottledLog.None, calls, _ =>
+        {
+            checks++;
+            return Task.FromResult(isBehind);
+        });
+        async Task CommitAsync(string limit, int asks) => (await pacing.EnterAsync(new(limit, "big", "id"), asks, TimeLeft))();
+
+        Assert.True(CommitAsync("mail", StartPacing.AsksPerCheck - 1).IsCompleted);
+        Assert.Equal(0, checks);
+        Assert.True(CommitAsync("mail", 1).IsCompleted);
+        var held = CommitAsync("mail", 1);
+        Assert.True(CommitAsync("other", 1).IsCompleted);
+
+        _clock.Advance(StartPacing.CheckInterval);
+        Assert.Equal((false, 1, 2), (held.IsCompleted, pacing.Waiting, checks));
+
+        isBehind = false;
+        _clock.Advance(StartPacing.CheckInterval);
+        Assert.Equal((true, 0, 3), (held.IsCompleted, pacing.Waiting, checks));
+    });
+
+    [Fact]
     public async Task MailboxLimits_MailboxOfALimitIsFull_RefuseNothing()
     {
         var database = new BreakableDatabase(new MemoryDatabase()) { WaitingMail = MailboxLimits.ForMail };

@@ -8,8 +8,8 @@ namespace Mesh.Persistence;
 /// have limits. Thread-safe.
 /// </summary>
 /// <remarks>
-/// A limit's key shares the processor and the store's queues with the starts. If few starts run at a time, that key reads its mailbox
-/// faster than the starts fill it.
+/// Such a workflow takes few starts at a time. The other starts wait at their senders, where the sends take turns, instead of in the
+/// workflow's background slots, which grants need too.
 /// </remarks>
 internal sealed class NoticePacing(Func<MeshView> getView)
 {

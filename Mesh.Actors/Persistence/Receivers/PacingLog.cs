@@ -9,7 +9,11 @@ internal static partial class PacingLog
         + "They wait in the store, and the sends take turns. To see the backlog, run \"pbm state backlog\"")]
     public static partial void SendsQueued(this ILogger log, string service);
 
-    [LoggerMessage(2801, LogLevel.Information, "Calls that start a workflow are queued: {Count} calls to '{Service}' wait on this node "
-        + "for the partition '{Partition}'. The partitions take turns. Make fewer calls at a time, or send the starts")]
-    public static partial void StartCallsQueued(this ILogger log, int count, string service, string partition);
+    [LoggerMessage(2801, LogLevel.Information, "Starts of a partition are queued: {Count} starts of '{Service}' wait on this node for "
+        + "the partition '{Partition}'. The partitions take turns. Make fewer calls at a time, or send the starts")]
+    public static partial void PartitionQueued(this ILogger log, int count, string service, string partition);
+
+    [LoggerMessage(2802, LogLevel.Warning, "Starts are slowed down: instances of '{Service}' wait, because the limit '{Limit}' has had "
+        + "many unread messages for five seconds or longer. Check the load of the nodes, and run \"pbm state parked\"")]
+    public static partial void LimitBehind(this ILogger log, string service, string limit);
 }

@@ -82,6 +82,18 @@ public sealed class BulkInstanceCommandTests(WorkflowNode node) : IClassFixture<
     }
 
     [Fact]
+    public async Task Resume_WithARate_WaitsBetweenInstances()
+    {
+        await StartAsync(SampleWorkflow.Buggy, "paced-1", "paced-2", "paced-3");
+        var startedAt = TimeProvider.System.GetTimestamp();
+
+        var result = await node.GetJsonAsync(["resume", "delivery", "--all", "--prefix", "paced-", "--rate", "4"]);
+
+        Assert.Equal(3, (int)result["changed"]!);
+        Assert.True(TimeProvider.System.GetElapsedTime(startedAt) >= TimeSpan.FromMilliseconds(450));
+    }
+
+    [Fact]
     public async Task Cancel_RepeatedForABlockedInstance_SkipsTheInstance()
     {
         await StartAsync(SampleWorkflow.Buggy, "twice");
@@ -114,6 +126,7 @@ public sealed class BulkInstanceCommandTests(WorkflowNode node) : IClassFixture<
     [InlineData("cannot be combined", "terminate", "delivery", "a", "--all", "--yes")]
     [InlineData("cannot be combined", "terminate", "delivery", "a", "--phase", "blocked")]
     [InlineData("Unknown option \"--retrying\"", "resume", "delivery", "--all", "--retrying")]
+    [InlineData("--rate is \"0\"", "retry", "delivery", "--all", "--rate", "0")]
     [InlineData("--prefix is empty", "terminate", "delivery", "--all", "--prefix", "", "--yes")]
     [InlineData("one of these: failed.", "retry", "delivery", "--all", "--phase", "running")]
     [InlineData("Its workflows: delivery", "retry", "nothing", "--all")]

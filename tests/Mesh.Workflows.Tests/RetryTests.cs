@@ -9,6 +9,20 @@ public sealed class RetryTests(ITestOutputHelper output) : CaseTest(output)
     private volatile bool _isDown = true;
 
     [Fact]
+    public async Task Step_FailsWithJitter_IsRetriedInTheLastTenthOfItsDelay()
+    {
+        var options = new StepOptions { RetryDelay = TimeSpan.FromHours(10), MaxRetryDelay = Day };
+        var startedAt = Clock.GetUtcNow();
+        await StartAsync(
+            run => run.Context.StepAsync("ship", step => step.Attempt == 1 ? throw new IOException() : "shipped", options, run.Token),
+            hocon: "mesh.requests.retry.background-jitter = 10");
+
+        var status = await Cluster.RunToEnd(Job);
+
+        Assert.InRange(status.EndedAt!.Value - startedAt, TimeSpan.FromHours(9), TimeSpan.FromHours(9.99));
+    }
+
+    [Fact]
     public async Task Retry_AfterAnOutage_ContinuesFromTheFailedStepWithItsIdAndCheckpoint()
     {
         await StartCaseAsync(async run =>

@@ -49,6 +49,20 @@ public sealed class ParkedSelectionTests
         Assert.All(lines, line => Assert.Null(line.Document));
     }
 
+    [Fact]
+    public async Task Retry_WithARate_WaitsBetweenSmallPages()
+    {
+        var selection = new ParkedSelection(_store, new("account"), _clock) { Pacer = new(perSecond: 50, _clock) };
+        await selection.FindAsync(default).ToListAsync();
+
+        var retry = selection.RetryAsync(default).ToListAsync();
+
+        Assert.Equal([1, 2, 3, 4, 5], _store.Changed);
+        _clock.Advance(TimeSpan.FromMilliseconds(100));
+        await retry;
+        Assert.Equal(9, selection.Changed);
+    }
+
     private async Task<ParkedSelection> FindAsync(int capacity = 100)
     {
         var selection = new ParkedSelection(_store, new("account"), _clock) { PageSize = 2, Capacity = capacity };

@@ -134,7 +134,16 @@ internal static class StateHosting
         var runtime = GetRuntime(provider);
         var services = runtime.Options.Services.Where(service => service.ReceivesMessages).Select(service => service.Name).ToList();
         var notify = CreateNotifier(runtime, service => PauseSweepAsync(runtime, service));
-        return ActivatorUtilities.CreateInstance<MailSweep>(provider, services, BindView(provider), notify);
+        var sweep = ActivatorUtilities.CreateInstance<MailSweep>(provider, services, BindView(provider), notify);
+        foreach (var retention in runtime.Node.Safeguards.IsOn(Safeguard.DeleteInBulk) ? provider.GetServices<IKeyRetention>() : [])
+        {
+            if (runtime.Services.Keyed.FirstOrDefault(host => host.Definition.Name == retention.Service) is { } host)
+            {
+                sweep.Deleters[retention.Service] = ActivatorUtilities.CreateInstance<BulkDeleter>(provider, retention, host);
+            }
+        }
+
+        return sweep;
     }
 
     private static Task PauseSweepAsync(MeshRuntime runtime, string service)

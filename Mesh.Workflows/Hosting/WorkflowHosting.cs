@@ -56,6 +56,7 @@ internal sealed class WorkflowHosting : IMeshExtension
         foreach (var definition in CreateDefinitions(settings, options.Json, options.Requests.MaxPayloadBytes))
         {
             services.AddSingleton(provider => CreateEngine(definition, provider));
+            services.AddSingleton<IKeyRetention>(new InstanceRetention(definition.Service, definition.Settings.KeepFor));
         }
 
         _workflows.ForEach(workflow => workflow.AddAlias(services));

@@ -255,6 +255,9 @@ internal sealed class StateStore : IAsyncDisposable
         return RunAsync(_releases, entry, entry.Result);
     }
 
+    /// <inheritdoc cref="IStateDatabase.BulkDeletion"/>
+    public IBulkDeletion BulkDeletion => _database.BulkDeletion;
+
     /// <summary>Deletes the empty rows in one page of a service's keys. Returns the start of the next page, or null at the end.</summary>
     /// <param name="service">The service.</param>
     /// <param name="from">The first key of the page.</param>

@@ -175,6 +175,43 @@ public abstract class StoreContract : StoreTest
     }
 
     [StoreFact]
+    public async Task BulkDeletion_KeysWereUsedAfterTheRead_DeletesOnlyTheOthers()
+    {
+        string[] keys = ["small", "long", "claimed", "changed", "mail", "parked"];
+        foreach (var key in keys)
+        {
+            EntryWrite[] entries = [.. Enumerable.Range(0, key == "long" ? 20 : 2).Select(number => new EntryWrite($"{number}", Json("1")))];
+            var commit = new KeyCommit
+            {
+                Before = await ClaimAsync(key),
+                State = Json("""{"text":"\u0000"}"""),
+                Collections = new(ClearsAll: false, [new("history", IsCleared: false, entries)]),
+            };
+            await Store.CommitAsync(commit, default);
+        }
+
+        await CommitAsync(await ClaimAsync("large"), $"\"{new string('a', IBulkDeletion.MaxStateBytes)}\"");
+        var rows = await Database.BulkDeletion.ReadAsync("account", [.. keys, "large", "missing"]);
+        Assert.Equal(keys.Order(), rows.Select(row => row.Version.Key.Key).Order());
+        await ClaimAsync("claimed");
+        await CommitAsync(rows.Single(row => row.Version.Key.Key == "changed").Version, "2");
+        OutgoingMessage[] messages = [new(Key("mail"), "start", Json("{}")), new(Key("parked"), "start", Json("{}"))];
+        await Store.CommitAsync(new() { Before = await ClaimAsync("sender"), Sent = messages }, default);
+        await Database.PostponeAsync(Key("parked"), (await Store.TakeAsync(Key("parked"), default))[0].Name, 1, due: null);
+
+        var deleted = await Database.BulkDeletion.DeleteAsync([.. rows.Select(row => row.Version)]);
+
+        Assert.Equal(["long", "small"], deleted.Order());
+        foreach (var key in keys)
+        {
+            Assert.Equal(deleted.Contains(key), await ReadAsync(key) is null);
+            Assert.Equal(deleted.Contains(key), (await Database.Collections.ListAsync(Key(key))).Count == 0);
+        }
+
+        Assert.Equal(CommitOutcome.ClaimLost, await CommitAsync(rows.Single(row => row.Version.Key.Key == "small").Version, "3"));
+    }
+
+    [StoreFact]
     public async Task ReleaseAsync_StoreClosesAtOnce_DeletesAllRows()
     {
         foreach (var key in await Task.WhenAll(Enumerable.Range(0, 500).Select(number => ClaimAsync($"{number}"))))

@@ -75,6 +75,8 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
 
     public Task ReleaseAsync(IReadOnlyList<KeyVersion> keys) => database.ReleaseAsync(keys);
 
+    public IBulkDeletion BulkDeletion => database.BulkDeletion;
+
     public Task<EmptyKeyPage> FindEmptyKeysAsync(string service, string from) => database.FindEmptyKeysAsync(service, from);
 
     public async Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(

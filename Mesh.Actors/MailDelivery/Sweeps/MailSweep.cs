@@ -34,6 +34,9 @@ internal sealed class MailSweep(
     private readonly CancellationTokenSource _stop = new();
     private long _round;
 
+    /// <summary>The services whose expired keys are deleted instead of woken.</summary>
+    public Dictionary<string, BulkDeleter> Deleters { get; } = [];
+
     /// <summary>Starts the sweep. The store must be open.</summary>
     public void Start()
     {
@@ -201,7 +204,10 @@ internal sealed class MailSweep(
         {
             var found = await connection.Store.FindDueAsync(search.Service, search.Due, minOverdue, _stop.Token).ConfigureAwait(false);
             hasFound |= found.Keys.Count > 0;
-            if (!search.WakeDue(found.Keys))
+            var keys = Deleters.TryGetValue(search.Service, out var deleter)
+                ? await deleter.DeleteExpiredAsync(found.Keys).ConfigureAwait(false)
+                : found.Keys;
+            if (!search.WakeDue(keys))
             {
                 return true;
             }

@@ -4,7 +4,8 @@ using Mesh.Storage;
 namespace Mesh.Tests.Simulation.Bank;
 
 /// <summary>The connections of one process to the database.</summary>
-internal sealed class StoreConnection(World world, StoreServer server, WorldProcess process) : IStateDatabase, IPipelinedTakes
+internal sealed class StoreConnection(World world, StoreServer server, WorldProcess process)
+    : IStateDatabase, IPipelinedTakes, IBulkDeletion
 {
     private static readonly TimeSpan ConnectTime = TimeSpan.FromMilliseconds(5);
 
@@ -71,6 +72,14 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
     public Task<StoredReply?> FindReplyAsync(Guid id) => RunAsync(database => database.FindReplyAsync(id));
 
     public Task ReleaseAsync(IReadOnlyList<KeyVersion> keys) => RunAsync(database => Done(database.ReleaseAsync(keys)));
+
+    public IBulkDeletion BulkDeletion => this;
+
+    Task<IReadOnlyList<DeletionCandidate>> IBulkDeletion.ReadAsync(string service, IReadOnlyList<string> keys) =>
+        RunAsync(database => database.BulkDeletion.ReadAsync(service, keys));
+
+    Task<IReadOnlyList<string>> IBulkDeletion.DeleteAsync(IReadOnlyList<KeyVersion> keys) =>
+        RunAsync(database => database.BulkDeletion.DeleteAsync(keys));
 
     public Task<EmptyKeyPage> FindEmptyKeysAsync(string service, string from) =>
         RunAsync(database => database.FindEmptyKeysAsync(service, from));

@@ -113,6 +113,9 @@ internal interface IStateDatabase : IAsyncDisposable
         return found;
     }
 
+    /// <summary>Deletes many keys at once.</summary>
+    IBulkDeletion BulkDeletion { get; }
+
     /// <summary>Deletes the row of each key that has no data, if its claim and version still match. May skip a locked row.</summary>
     Task ReleaseAsync(IReadOnlyList<KeyVersion> keys);
 

@@ -270,4 +270,10 @@ internal enum Safeguard
 
     /// <summary>A signal that can restart its instance, and that a run has not received, starts the next run.</summary>
     UnreceivedSignalsRestart,
+
+    /// <summary>Ended instances are deleted in bulk. Otherwise each deletion costs a claim and two commits.</summary>
+    DeleteInBulk,
+
+    /// <summary>A bulk deletion leaves a key that is in memory to its owner.</summary>
+    BulkDeletionSkipsActiveKeys,
 }

@@ -86,6 +86,9 @@ internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateData
     public Task<StoredReply?> FindReplyAsync(Guid id) => RunAsync(tables => (tables, tables.FindReply(id)));
 
     /// <inheritdoc/>
+    public IBulkDeletion BulkDeletion => new MemoryBulkDeletion(this);
+
+    /// <inheritdoc/>
     public Task ReleaseAsync(IReadOnlyList<KeyVersion> keys) =>
         RunAsync(tables => (keys.Aggregate(tables, (rest, key) => rest.Release(key)), true));
 

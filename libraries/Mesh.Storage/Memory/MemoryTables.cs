@@ -57,6 +57,12 @@ internal sealed partial record MemoryTables
             ? this with { Rows = Rows.Remove(key.Key) }
             : this;
 
+    /// <summary>Deletes a key, or returns null if the key must stay. See <see cref="IBulkDeletion.DeleteAsync"/>.</summary>
+    public MemoryTables? TryDelete(KeyVersion key) =>
+        Read(key.Key) is { } row && row.Claim == key.Claim && row.Stored.Version == key.Version && !Mailboxes.ContainsKey(key.Key)
+            ? CommitRows(new() { Before = key, Collections = new(ClearsAll: true, []) }, Safeguards.All) with { Rows = Rows.Remove(key.Key) }
+            : null;
+
     /// <inheritdoc cref="IStateDatabase.FindEmptyKeysAsync"/>
     public EmptyKeyPage FindEmptyKeys(string service, string from) => EmptyKeyPage.Create([.. Rows
         .Where(row => row.Key.Service == service && TextOrder.Instance.Compare(row.Key.Key, from) >= 0)

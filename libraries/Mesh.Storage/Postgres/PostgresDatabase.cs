@@ -76,6 +76,9 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     /// <inheritdoc/>
     public StoreFindings Findings => _inspector.Findings;
 
+    /// <inheritdoc/>
+    public IBulkDeletion BulkDeletion => new PostgresBulkDeletion(_connections);
+
     private PostgresEmptyKeys EmptyKeys => new(_connections, _canUseCollectionTables);
 
     /// <summary>Borrows a session that runs this database's statements, so that a test can observe their plans.</summary>

@@ -77,6 +77,9 @@ internal sealed class SqliteDatabase : IStateDatabase
     public Task<StoredReply?> FindReplyAsync(Guid id) => _reader!.RunAsync(session => _replies.Find(session, id));
 
     /// <inheritdoc/>
+    public IBulkDeletion BulkDeletion => new SqliteBulkDeletion(_writer!, _queries!);
+
+    /// <inheritdoc/>
     public Task ReleaseAsync(IReadOnlyList<KeyVersion> keys) =>
         _writer!.WriteAsync(isDurable: false, session => keys.Sum(key => SqliteStatements.Release(session, key)));
 

@@ -155,6 +155,12 @@ internal sealed class SkewedLoad(PostgresTestDatabase tables, PostgresDatabase d
         await measure("FindEmptyKeys", () => database.FindEmptyKeysAsync(key.Service, ""));
         await measure("Release", () => database.ReleaseAsync([version]));
 
+        version = version with { Version = 0 };
+        await database.ClaimAsync([new(key, 1)]);
+        await CommitAsync(new() { Before = version, State = Json, Collections = new(false, [new("lines", false, [new("a", Json)])]) });
+        await measure("Read for a bulk deletion", () => database.BulkDeletion.ReadAsync(key.Service, [key.Key]));
+        await measure("Delete in bulk", async () => Assert.Single(await database.BulkDeletion.DeleteAsync([version])));
+
         async Task CommitAsync(KeyCommit commit)
         {
             Assert.True((await database.CommitAsync([commit]))[0]);

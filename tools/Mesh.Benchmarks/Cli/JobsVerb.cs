@@ -27,6 +27,15 @@ internal static class JobsVerb
     private static readonly Option<int> Count = Options.Number("--jobs", "The number of jobs in each measurement.", 10_000);
     private static readonly Option<int> WarmUp = Options.Number("--warm-up", "The number of jobs before the first round.", 10_000);
     private static readonly Option<int> Rounds = Options.Number("--rounds", "How often each contender gets each load.", 3);
+
+    private static readonly Option<int> KeepFor = Options.Number(
+        "--keep-for", "The seconds after which Mesh deletes an ended job. Use one contender, so that its rounds follow each other.", 604_800);
+
+    private static readonly Option<bool> DeleteSingly = Options.Flag("--delete-singly", "With --keep-for: switches the bulk deletion off.");
+
+    private static readonly Option<bool> HoldVacuum = Options.Flag(
+        "--hold-vacuum", "Keeps a transaction open after the first round, and prints the buffers that each job reads.");
+
     private static readonly Option<bool> Quick = Options.Flag("--quick", "Checks only that the benchmark runs.");
     private static readonly Option<FileInfo?> Document = Options.Document();
 
@@ -42,7 +51,7 @@ internal static class JobsVerb
             $"whole numbers from 0 to {MaxJobMilliseconds:N0}"));
         var command = new Command("jobs", "Background jobs with a concurrency limit in PostgreSQL, beside Hangfire.")
         {
-            Contenders, Latency, Duration, Count, WarmUp, Rounds, Quick, Document,
+            Contenders, Latency, Duration, Count, WarmUp, Rounds, KeepFor, DeleteSingly, HoldVacuum, Quick, Document,
         };
         command.SetAction(async (result, cancellationToken) =>
             Report.Write(await RunAsync(result, cancellationToken), result.GetValue(Document)));
@@ -60,7 +69,11 @@ internal static class JobsVerb
             from duration in LoopOptions.ParseNumbers(result.GetValue(Duration))
             select new JobLoad(latency, duration);
         BenchmarkServer.PlanLatencies(loads.Select(load => load.LatencyMilliseconds));
+        JobRetention.Current = result.GetResult(KeepFor) is { Implicit: false }
+            ? new(TimeSpan.FromSeconds(result.GetValue(KeepFor)), result.GetValue(DeleteSingly))
+            : null;
         var clusters = new List<(string Name, ContenderCluster Cluster)>();
+        LongTransaction? longTransaction = null;
         try
         {
             foreach (var contender in contenders)
@@ -75,14 +88,22 @@ internal static class JobsVerb
             {
                 foreach (var (load, (name, cluster)) in loads.SelectMany(load => clusters.Select(turn => (load, turn))))
                 {
+                    long? buffers = result.GetValue(HoldVacuum) ? LongTransaction.CountBuffers() : null;
                     samples.Add(await MeasureAsync(name, cluster.Nodes[0], load, count, cancellationToken));
+                    if (buffers is not null)
+                    {
+                        Console.Error.WriteLine($"{name}, {load}: {(LongTransaction.CountBuffers() - buffers) / count:N0} buffers per job");
+                    }
                 }
+
+                longTransaction ??= result.GetValue(HoldVacuum) ? new() : null;
             }
 
             return JobsReport.Create(contenders, samples, warmUp);
         }
         finally
         {
+            longTransaction?.Dispose();
             BenchmarkServer.SetLatency(TimeSpan.Zero);
             await Task.WhenAll(clusters.Select(turn => turn.Cluster.DisposeAsync().AsTask()));
         }
@@ -106,7 +127,8 @@ internal static class JobsVerb
         };
         Console.Error.WriteLine(
             $"{name}, {load}: {count:N0} jobs, {sample.PerSecond:N0}/s, enqueued {sample.EnqueuedPerSecond:N0}/s,"
-            + $" CPU {sample.NodeMicroseconds:N0} + {sample.DatabaseMicroseconds:N0} us, at most {results.MaxRunning} at a time");
+            + $" CPU {sample.NodeMicroseconds:N0} + {sample.DatabaseMicroseconds:N0} us, at most {results.MaxRunning} at a time"
+            + (results.Kept is { } kept ? $", {kept:N0} ended jobs kept" : ""));
         return sample;
     }
 

@@ -391,13 +391,17 @@ internal sealed class MeshContender : IContender
             builder.Services.AddScoped<CommitReport>();
         }
 
-        builder.Services.AddMesh(ConfigOf(place).WithFallback(ConfigurationFactory.ParseString(SettingsAt(place))), mesh =>
+        var config = ConfigOf(place).WithFallback(ConfigurationFactory.ParseString(SettingsAt(place)));
+        Action<MeshBuilder> configure = place.HostsKeys ? _services : _ => { };
+        if (JobRetention.Current is { DeletesSingly: true })
         {
-            if (place.HostsKeys)
-            {
-                _services(mesh);
-            }
-        });
+            builder.Services.AddMesh(config, configure, Safeguards.All.Without(Safeguard.DeleteInBulk));
+        }
+        else
+        {
+            builder.Services.AddMesh(config, configure);
+        }
+
         var host = builder.Build();
         await host.StartAsync(cancellation);
         return _node(host, place);

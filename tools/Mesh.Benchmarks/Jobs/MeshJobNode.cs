@@ -22,17 +22,19 @@ internal sealed class MeshJobNode(IHost host, ContenderPlace place) : MeshConten
 
     private readonly IMesh _mesh = host.Services.GetRequiredService<IMesh>();
     private readonly MeshClient _client = host.Services.GetRequiredService<MeshClient>();
+    private readonly IWorkflowOperations _operations = host.Services.GetRequiredService<IWorkflowOperations>();
 
     /// <summary>Adds the workflow, its limit, and a service that shows when the node is ready.</summary>
-    internal static void AddServices(MeshBuilder mesh) => mesh
-        .AddService<EchoHandler>(Service)
-        .AddWorkflow<IJob, LimitedJob>()
-        .AddLimit(Limit, limit => limit.Concurrency = IJobNode.Workers);
+    internal static void AddServices(MeshBuilder mesh) =>
+        AddJob<LimitedJob>(mesh, workers: null).AddLimit(Limit, limit => limit.Concurrency = IJobNode.Workers);
 
     /// <summary>Adds a workflow whose steps wait for the node's workers, and a service that shows when the node is ready.</summary>
-    internal static void AddServicesWithoutLimit(MeshBuilder mesh) => mesh
-        .AddService<EchoHandler>(Service)
-        .AddWorkflow<IJob, Job>(job => job.MaxConcurrentSteps = IJobNode.Workers);
+    internal static void AddServicesWithoutLimit(MeshBuilder mesh) => AddJob<Job>(mesh, IJobNode.Workers);
+
+    /// <inheritdoc/>
+    public async Task<long?> CountKeptAsync(CancellationToken cancellationToken) => JobRetention.Current is null
+        ? null
+        : await _operations.CountAsync("job", WorkflowPhase.Completed, cancellationToken);
 
     /// <inheritdoc/>
     public async Task EnqueueAsync(IEnumerable<int> numbers, int milliseconds)
@@ -45,6 +47,20 @@ internal sealed class MeshJobNode(IHost host, ContenderPlace place) : MeshConten
 
     /// <summary>Only for the probes.</summary>
     protected override ValueTask<RequestResult> SendAsync(string key, byte[] payload) => _client.SendAsync(Service, key, payload, Options);
+
+    private static MeshBuilder AddJob<TJob>(MeshBuilder mesh, int? workers)
+        where TJob : class
+    {
+        WorkflowOptions? options = null;
+        mesh.AddService<EchoHandler>(Service).AddWorkflow<IJob, TJob>(job => (options, job.MaxConcurrentSteps) = (job, workers));
+        if (JobRetention.Current is { } retention)
+        {
+            options!.KeepFor = retention.KeepFor; // set after AddWorkflow, which refuses less than a minute
+            mesh.ConfigureService("job", job => job.PassivateAfter = JobRetention.PassivateAfter);
+        }
+
+        return mesh;
+    }
 
     /// <summary>Producers that outpace the limit's key fill its mailbox, and must then wait.</summary>
     private async Task StartJobAsync(int number, int milliseconds)

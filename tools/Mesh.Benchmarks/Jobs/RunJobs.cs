@@ -29,7 +29,10 @@ internal sealed record RunJobs(int Count, int Milliseconds) : NodeCommand
         }
 
         var (maxRunning, repeats) = JobCounter.TakeCounts();
-        return new JobResults(enqueued.TotalSeconds, watch.Elapsed.TotalSeconds, maxRunning, repeats);
+        return new JobResults(enqueued.TotalSeconds, watch.Elapsed.TotalSeconds, maxRunning, repeats)
+        {
+            Kept = await queue.CountKeptAsync(cancellation),
+        };
     }
 }
 
@@ -38,4 +41,8 @@ internal sealed record RunJobs(int Count, int Milliseconds) : NodeCommand
 /// <param name="Seconds">The time until the last job had run.</param>
 /// <param name="MaxRunning">The most jobs that ran at a time.</param>
 /// <param name="Repeats">How often a job ran that had already run.</param>
-internal sealed record JobResults(double EnqueuedSeconds, double Seconds, int MaxRunning, int Repeats) : NodeAnswer;
+internal sealed record JobResults(double EnqueuedSeconds, double Seconds, int MaxRunning, int Repeats) : NodeAnswer
+{
+    /// <summary>See <see cref="IJobNode.CountKeptAsync"/>. If it grows with each round, the deletion falls behind.</summary>
+    public long? Kept { get; init; }
+}

@@ -86,6 +86,8 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
 
     public Task ReleaseAsync(IReadOnlyList<KeyVersion> keys) => inner.ReleaseAsync([.. keys.Select(_claims.Replace)]);
 
+    public IBulkDeletion BulkDeletion => inner.BulkDeletion;
+
     public Task<EmptyKeyPage> FindEmptyKeysAsync(string service, string from) => inner.FindEmptyKeysAsync(service, from);
 
     public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due) => inner.PostponeAsync(key, message, tries, due);

@@ -1,0 +1,14 @@
+using Microsoft.Extensions.Logging;
+
+namespace Mesh.Persistence;
+
+/// <summary>Log events about the load on the database: 2830 to 2849 of <c>docs/reference/log-events.md</c>.</summary>
+internal static partial class CapacityLog
+{
+    [LoggerMessage(
+        2830,
+        LogLevel.Warning,
+        "Bulk deletion failed: the ended instances of '{Service}' are deleted one at a time, which is slower. If this continues, fix the "
+        + "cause: {Why}")]
+    public static partial void BulkDeletionFailed(this ILogger log, string service, string why);
+}

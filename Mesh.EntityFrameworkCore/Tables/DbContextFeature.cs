@@ -22,9 +22,10 @@ internal sealed class DbContextFeature : IKeyFeature, IMeshExtension
     public void Add<TContext>()
         where TContext : DbContext => _contexts[typeof(TContext)] = static services => services
         .AddScoped<DbContextSession<TContext>>()
+        .AddSingleton(new ObservedContext(typeof(TContext)))
         .ConfigureDbContext<TContext>(TransactionOptionsExtension.AddTo)
         .ConfigureDbContext<TContext>(options => options
-            .AddInterceptors(TableInterceptor.Instance, RawSqlTagger.Instance, EnsureCreatedInterceptor.Instance)
+            .AddInterceptors(BudgetInterceptor.Instance, TableInterceptor.Instance, RawSqlTagger.Instance, EnsureCreatedInterceptor.Instance)
             .ReplaceService<IExecutionStrategy, MeshExecutionStrategy>());
 
     public void AddTo(IServiceCollection services, Deployment deployment, MeshOptions options)

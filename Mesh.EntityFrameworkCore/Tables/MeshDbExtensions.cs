@@ -11,7 +11,7 @@ public static class MeshDbExtensions
     /// </summary>
     /// <remarks>
     /// Register the context in the container as usual, before or after this call. The context behaves as before in services that do not
-    /// take <see cref="IMeshDb{TContext}"/>, and outside of Mesh.
+    /// take <see cref="IMeshDb{TContext}"/>, and outside of Mesh. In workflow steps, its connections count toward the node's budget.
     /// </remarks>
     /// <typeparam name="TContext">A context that uses Npgsql, and the database that stores Mesh's state.</typeparam>
     /// <param name="mesh">The node's builder.</param>

@@ -19,6 +19,9 @@ internal sealed class WorkflowObject(WorkflowActivator activator, ServiceInstanc
 
     public IReadOnlyList<object?> Dependencies => dependencies;
 
+    /// <summary>The scope from which the dependencies have come.</summary>
+    public IServiceProvider Services => instance.Scope?.ServiceProvider ?? activator.RootServices;
+
     public IReadOnlyList<ConstructedField> ConstructedFields { get; } =
         dependencies.Length == 0 ? [] : ConstructedField.Read(instance.Service, dependencies);
 

@@ -70,6 +70,7 @@ internal sealed class WorkflowHosting : IMeshExtension
             provider => new WorkflowBacklogs(provider.GetServices<WorkflowEngine>(), provider.GetRequiredService<IWorkflowOperations>));
         services.AddSingleton(provider => new StepFilters([.. StepFilters.Select(create => create(provider))]));
         services.AddSingleton<IBackgroundWork, StepWork>();
+        services.AddSingleton<ApplicationPools>();
         services.AddSingleton<WorkflowOperations>();
         services.AddSingleton<IWorkflowOperations>(provider => provider.GetRequiredService<WorkflowOperations>());
         services.AddSingleton(WorkflowPalette.Create());
@@ -103,6 +104,7 @@ internal sealed class WorkflowHosting : IMeshExtension
             IsMissing = provider.GetRequiredService<StorePeers>().IsMissing,
             Pace = provider.GetRequiredService<SuspectPace>(),
             Hangs = keys.Hangs,
+            Pools = provider.GetRequiredService<ApplicationPools>(),
             ListStartsAsync = mailboxes.ListStartsAsync,
             IsLimitBehindAsync = mailboxes.IsLimitBehindAsync,
         };

@@ -33,6 +33,9 @@ internal sealed class RunningStep(
     private ITimer? _obsoleteTimer;
     private int _isObsolete;
     private volatile bool _hasReturned;
+    private TimeSpan _timeLeft = attempt.Body.Options.Timeout; // at _runsSince
+    private TimeSpan _runsSince; // monotonic time
+    private volatile bool _waitsForConnection;
 
     public StepAttempt Attempt => attempt;
 
@@ -46,6 +49,11 @@ internal sealed class RunningStep(
 
     public IStepCheckpoints Checkpoints => field ??= new AttemptCheckpoints(this, definition, node, send);
 
+    /// <summary>Null if the node has no budget of connections.</summary>
+    public StepPools? Pools { private get; init; }
+
+    public StepConnections? Connections { get; private set; }
+
     public bool IsStopped => _isStopped;
 
     public bool IsInterrupted => _isInterrupted;
@@ -56,10 +64,13 @@ internal sealed class RunningStep(
 
     public bool HasEnded => Volatile.Read(ref _hasEnded) == 1;
 
+    /// <summary>After a pause of this process, or a slow commit, another attempt may already have recorded its result.</summary>
+    private bool HasLostLease =>
+        !reporter.HasLease(attempt.Origin.Key, attempt.Id) && definition.Safeguards.IsOn(Safeguard.StepsBeginWithinLease);
+
     public void Execute()
     {
-        // After a pause of this process, or a slow commit, another attempt may already have recorded its result.
-        if (!reporter.HasLease(attempt.Origin.Key, attempt.Id) && definition.Safeguards.IsOn(Safeguard.StepsBeginWithinLease))
+        if (HasLostLease)
         {
             Stop();
         }
@@ -111,6 +122,15 @@ internal sealed class RunningStep(
         }
     }
 
+    public void ThrowIfMayNotBegin()
+    {
+        if (IsStopped || HasLostLease)
+        {
+            Stop();
+            throw new OperationCanceledException(Token);
+        }
+    }
+
     public void CancelToken() => WorkPool.Cancel(_stop);
 
     /// <summary>Stops waiting for a step that ignores its token.</summary>
@@ -137,12 +157,34 @@ internal sealed class RunningStep(
             ? CreateTimer(_ => TimeOut(
                 $"The step stored no checkpoint for {time}. If it needs more time, raise StepOptions.CheckpointTimeout."))
             : null;
-        timer.Change(attempt.Body.Options.Timeout, Timeout.InfiniteTimeSpan);
+        Connections = Pools is null ? null : new(Pools, definition.Service, attempt.GetLabel(), OnWaitingForConnection);
+        _runsSince = node.RequestClock.Monotonic();
+        timer.Change(_timeLeft, Timeout.InfiniteTimeSpan);
         OnCheckpointEnded();
         var report = await attempt.RunAsync(definition, node, this).ConfigureAwait(false);
         _hasReturned = true;
         attempt.Origin.Workflow.Release();
         End(report);
+    }
+
+    /// <summary>Stops the step's timeouts during a wait, because a backlog is not the step's fault. Calls never overlap.</summary>
+    private void OnWaitingForConnection(bool isWaiting)
+    {
+        _waitsForConnection = isWaiting;
+        if (HasEnded || TimeoutCause is not null)
+        {
+            return;
+        }
+
+        var now = node.RequestClock.Monotonic();
+        if (isWaiting)
+        {
+            _timeLeft = TimeSpan.FromTicks(Math.Max(1, (_timeLeft - (now - _runsSince)).Ticks));
+        }
+
+        _runsSince = now;
+        _timer!.Change(isWaiting ? Timeout.InfiniteTimeSpan : _timeLeft, Timeout.InfiniteTimeSpan);
+        OnCheckpointEnded();
     }
 
     private ITimer CreateTimer(TimerCallback callback) =>
@@ -152,7 +194,7 @@ internal sealed class RunningStep(
     {
         if (!HasEnded)
         {
-            _checkpointTimer?.Change(time, Timeout.InfiniteTimeSpan);
+            _checkpointTimer?.Change(_waitsForConnection ? Timeout.InfiniteTimeSpan : time, Timeout.InfiniteTimeSpan);
         }
     }
 
@@ -182,6 +224,7 @@ internal sealed class RunningStep(
         if (Interlocked.Exchange(ref _hasEnded, 1) == 0)
         {
             _obsoleteTimer?.Dispose();
+            Connections?.Dispose();
             onEnded(this, report);
         }
     }

@@ -29,6 +29,13 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
     /// <summary>See <see cref="StepContext.Id"/>. Other systems store this ID, so its derivation must never change.</summary>
     public string StepId => new Guid(XxHash128.Hash(Encoding.UTF8.GetBytes($"{Origin.InstanceId}/{Name}")), bigEndian: true).ToString();
 
+    /// <summary>Returns the first word of the name. The rest is often an ID, which must not become the name of a span.</summary>
+    public string GetLabel()
+    {
+        var name = OperationNames.GetOwnName(Name);
+        return (name.IndexOf(' ') is var end and > 0 ? name[..end] : name).ToString();
+    }
+
     /// <summary>Runs the step's code. Never throws.</summary>
     /// <param name="definition">The workflow.</param>
     /// <param name="node">This node.</param>
@@ -37,6 +44,7 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
     {
         StepFlow.Current = this;
         RetriedStep.Current = Run > 1 ? new(definition.Service, Origin.Key) : null;
+        control.Connections?.Lease.Enter();
         var context = AmbientContext.Begin(Origin.Context);
         using var logScope = node.Log.BeginScope(new RequestLogScope(definition.Service, Origin.Key, Name));
         using var span = StartSpan(definition.Service, node.Name);
@@ -87,11 +95,17 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
 
     private async Task<RawJson?> RunInScopeAsync(string service, IAttemptControl control)
     {
+        if (control.Connections?.EnterAsync(Origin.Workflow, control.Token) is { IsCompletedSuccessfully: false } entering)
+        {
+            await entering.ConfigureAwait(false);
+            control.ThrowIfMayNotBegin();
+        }
+
         var scope = new AttemptScope(Origin.Workflow, Origin.Key);
         await using (scope.ConfigureAwait(false))
         {
-            var step =
-                new StepContext(StepId, Number, control.Token) { Run = Run, Services = scope.Services, Checkpoints = control.Checkpoints };
+            var services = control.Connections?.Watch(scope.Services) ?? scope.Services;
+            var step = new StepContext(StepId, Number, control.Token) { Run = Run, Services = services, Checkpoints = control.Checkpoints };
             var filters = Origin.Workflow.Activator.StepFilters;
             if (filters.Count == 0)
             {
@@ -119,13 +133,6 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
             : new(Id, StepEnding.Failed) { Error = error };
     }
 
-    /// <summary>Returns the first word of the name. The rest is often an ID, which must not become the name of a span.</summary>
-    private string GetLabel()
-    {
-        var name = OperationNames.GetOwnName(Name);
-        return (name.IndexOf(' ') is var end and > 0 ? name[..end] : name).ToString();
-    }
-
     private Activity? StartSpan(string service, string node) =>
         Source.HasListeners() && ActivityContext.TryParse(Origin.Trace, traceState: null, isRemote: true, out var parent)
             ? Source.StartActivity($"step {GetLabel()}", ActivityKind.Internal, parent)?
@@ -145,6 +152,9 @@ internal interface IAttemptControl
 
     IStepCheckpoints Checkpoints { get; }
 
+    /// <summary>Null if the node has no budget of connections.</summary>
+    StepConnections? Connections { get; }
+
     /// <summary>Whether the attempt was told to stop. Its token is cancelled a moment later.</summary>
     bool IsStopped { get; }
 
@@ -159,6 +169,9 @@ internal interface IAttemptControl
     bool HasEnded { get; }
 
     void Stop();
+
+    /// <summary>Called after a wait before the step's code, in which the attempt may have been stopped, or may have lost its lease.</summary>
+    void ThrowIfMayNotBegin();
 
     /// <summary>Cancels the step's token. Unlike after <see cref="Stop"/>, an exception then counts as a failure.</summary>
     void CancelToken();

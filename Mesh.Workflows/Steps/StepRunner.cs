@@ -20,6 +20,7 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
     private readonly SendToInstance _send;
     private readonly StepReporter _reporter;
     private readonly EarlyReleases _releases;
+    private readonly StepPools? _pools;
     private volatile bool _isDraining;
 
     /// <param name="definition">The workflow.</param>
@@ -32,6 +33,7 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
         (_definition, _node, _send, _host, _onEnded) = (definition, node, send, host, onEnded);
         _reporter = new(definition, node, send, Stop) { OnReported = OnReported, Discard = Discard };
         _releases = new(host.Calls);
+        _pools = host.Pools is null ? null : new(host.Pools);
         Workers = new(
             definition, node, host, () => !_isDraining && !node.IsResetting && Active < definition.Settings.Steps + MaxUnreported);
     }
@@ -58,7 +60,12 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
             return;
         }
 
-        var step = new RunningStep(attempt, _definition, _node, _reporter, _send, OnEnded) { Hangs = _host.Hangs, Pace = _host.Pace };
+        var step = new RunningStep(attempt, _definition, _node, _reporter, _send, OnEnded)
+        {
+            Hangs = _host.Hangs,
+            Pace = _host.Pace,
+            Pools = _pools,
+        };
         bool isDraining;
         lock (_lock)
         {

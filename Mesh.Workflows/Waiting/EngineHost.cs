@@ -33,6 +33,9 @@ internal sealed record EngineHost(WaitIndex Index, IInstancePlacement Placement,
     /// <inheritdoc cref="MailboxReader.IsLimitBehindAsync"/>
     public Func<string, Task<bool>> IsLimitBehindAsync { get; init; } = static _ => Task.FromResult(false);
 
+    /// <summary>Null if steps are not limited by a budget of connections.</summary>
+    public ApplicationPools? Pools { get; init; }
+
     /// <summary>Whether a waiting instance needs frequent reminders, because its owner may be unable to read the queues.</summary>
     public bool MustPoll => Placement.HasOlderNodes || !Index.IsRegistered;
 }

@@ -23,7 +23,12 @@ internal static class BackgroundMeter
             "mesh.state.background.connections",
             () => budget.Count.Running,
             "{connection}",
-            "Connections of the application that running messages, events and reminders can hold.");
+            "Connections of the application that running messages, events, reminders and steps can hold.");
+        meter.CreateObservableUpDownCounter(
+            "mesh.state.background.connection.waiters",
+            () => budget.Waiting,
+            "{waiter}",
+            "Keys and steps that wait for a place in the budget of connections.");
         meter.CreateObservableUpDownCounter(
             "mesh.state.background.connection.limit",
             () => budget.Count.Limit,

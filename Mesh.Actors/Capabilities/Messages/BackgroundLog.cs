@@ -51,7 +51,7 @@ internal static partial class BackgroundLog
     [LoggerMessage(
         2387,
         LogLevel.Information,
-        "Connection budget reached: messages and reminders use their whole share of the application's connections ({Limit}), so keys of "
-        + "'{Service}' wait. If the database has connections to spare, raise mesh.state.background-connections")]
+        "Connection budget reached: background work uses its whole share of the application's connections ({Limit}), so the work of "
+        + "'{Service}' waits. If the database has connections to spare, raise mesh.state.background-connections")]
     public static partial void ConnectionBudgetReached(this ILogger log, string service, int limit);
 }

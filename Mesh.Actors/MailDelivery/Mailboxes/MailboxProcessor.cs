@@ -65,6 +65,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
     public async ValueTask<Reply> RunTurnAsync(Request request, CancellationToken cancellationToken)
     {
         Turns.OnTurnStarted();
+        Turns.Lease?.Enter();
         var processors = _processors ??= factory.CreateProcessors(context, Turns);
         var turn = new RunningTurn(request, context.Served.Definition, context.Clock, context.Stopping, cancellationToken);
         try

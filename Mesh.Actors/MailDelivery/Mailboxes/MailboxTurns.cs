@@ -37,6 +37,9 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
     /// <summary>Notifies the key's owner if a reserved turn fails, because the sender has sent no notification.</summary>
     public required MailNotices Notices { get; init; }
 
+    /// <summary>The running turn's use of the budget; null if the service uses no tables.</summary>
+    public ConnectionLease? Lease => Volatile.Read(ref _current)?.Place?.Lease;
+
     private TimeSpan Now => clock.Monotonic();
 
     private TimeSpan Timeout => MailRules.GetTurnTimeout(served.Definition.BackgroundTimeout);

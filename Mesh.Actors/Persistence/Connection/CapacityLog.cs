@@ -11,4 +11,11 @@ internal static partial class CapacityLog
         "Bulk deletion failed: the ended instances of '{Service}' are deleted one at a time, which is slower. If this continues, fix the "
         + "cause: {Why}")]
     public static partial void BulkDeletionFailed(this ILogger log, string service, string why);
+
+    [LoggerMessage(
+        2831,
+        LogLevel.Warning,
+        "Connection budget exceeded: a method of '{Service}' has waited for half of its remaining time, and opens a connection beyond the "
+        + "budget ({Limit}). Shorten the transactions, or lower the service's background-limit")]
+    public static partial void ConnectionBudgetExceeded(this ILogger log, string service, int limit);
 }

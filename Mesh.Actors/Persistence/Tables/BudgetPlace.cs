@@ -1,23 +1,23 @@
 namespace Mesh.Persistence;
 
-/// <summary>A place in the <see cref="ConnectionBudget"/>. It has a time limit, so that hung methods cannot use up the budget.</summary>
+/// <summary>
+/// The place with which a mailbox turn starts. It has a time limit, so that hung methods cannot use up the <see cref="ConnectionBudget"/>.
+/// </summary>
 internal sealed class BudgetPlace : IDisposable
 {
-    private readonly string _service;
     private readonly ITimer _timer;
-    private ConnectionBudget? _budget; // null after the release
 
     public BudgetPlace(ConnectionBudget budget, string service, TimeProvider clock, TimeSpan timeLimit)
     {
-        (_budget, _service) = (budget, service);
-        _timer = clock.CreateTimer(static place => ((BudgetPlace)place!).Release(), this, timeLimit, Timeout.InfiniteTimeSpan);
+        Lease = new(budget, service, hasPlace: true);
+        _timer = clock.CreateTimer(static lease => ((ConnectionLease)lease!).Dispose(), Lease, timeLimit, Timeout.InfiniteTimeSpan);
     }
+
+    public ConnectionLease Lease { get; }
 
     public void Dispose()
     {
         _timer.Dispose();
-        Release();
+        Lease.Dispose();
     }
-
-    private void Release() => Interlocked.Exchange(ref _budget, null)?.Release(_service);
 }

@@ -1,13 +1,14 @@
 using System.Collections.Concurrent;
+using Mesh.Telemetry;
 
 namespace Mesh.Persistence;
 
 /// <summary>
-/// Limits how many keys run background work that can hold a connection of the application, over all services of a node. Thread-safe.
+/// Limits how many mailbox turns and workflow steps hold connections of the application, over all services of a node. Thread-safe.
 /// </summary>
 /// <remarks>
 /// A free place goes to the service that has the fewest places, and each service can have one place even above the limit. A backlog or
-/// slow methods therefore never stop another service. Each waiting key holds a background slot of its service, which bounds the queues.
+/// slow methods therefore never stop another service. Each waiter holds a background slot or a worker, which bounds the queues.
 /// </remarks>
 /// <param name="getLimit">Returns the number of places, given the size of the application's smallest pool if that is known.</param>
 internal sealed class ConnectionBudget(Func<int?, int> getLimit)
@@ -31,6 +32,26 @@ internal sealed class ConnectionBudget(Func<int?, int> getLimit)
             lock (_lock)
             {
                 return (_running, getLimit(_poolSize));
+            }
+        }
+    }
+
+    /// <summary>Times the use of connections. They are real even if a test moves the node's clock.</summary>
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    public ThrottledLog Log { get; init; } = ThrottledLog.None;
+
+    /// <summary>Whether a mailbox turn keeps its place without a connection. A configured number has that meaning.</summary>
+    public bool CountsWholeTurns { get; init; }
+
+    /// <summary>The number of turns and steps that wait for a place.</summary>
+    public int Waiting
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _services.Values.Sum(share => share.Waiting);
             }
         }
     }
@@ -68,30 +89,45 @@ internal sealed class ConnectionBudget(Func<int?, int> getLimit)
         Grant();
     }
 
-    /// <summary>Takes a place, or queues the key. <see cref="Release"/> must follow in both cases.</summary>
-    /// <param name="service">The key's service.</param>
-    /// <param name="onGranted">A brief action that is called when a queued key gets its place.</param>
-    public bool TryAcquire(string service, Action onGranted)
+    /// <summary>Takes a place, or queues the work. <see cref="Release"/> must follow for each place.</summary>
+    /// <param name="service">The service or the workflow.</param>
+    /// <param name="onGranted">A brief action that is called when queued work gets its place.</param>
+    /// <param name="hasStarted">Whether the application's code is running. Such work goes before the work that has yet to start.</param>
+    public bool TryAcquire(string service, Action onGranted, bool hasStarted = false)
     {
         lock (_lock)
         {
-            if (!_services.TryGetValue(service, out var share))
-            {
-                _services[service] = share = new();
-            }
-
+            var share = GetShare(service);
             if (share.Running == 0 || (_running < getLimit(_poolSize) && FindNext() is null))
             {
                 Take(share);
                 return true;
             }
 
-            share.Waiting.Enqueue(onGranted);
+            (hasStarted ? share.Started : share.NotStarted).AddLast(onGranted);
             return false;
         }
     }
 
-    /// <summary>Passes a place to the next key.</summary>
+    /// <summary>Takes a place even if none is free, for a connection that cannot wait.</summary>
+    public void AcquireNow(string service)
+    {
+        lock (_lock)
+        {
+            Take(GetShare(service));
+        }
+    }
+
+    /// <summary>Removes started work from the queue. A grant that is already on its way still arrives.</summary>
+    public void Withdraw(string service, Action onGranted)
+    {
+        lock (_lock)
+        {
+            _services[service].Started.Remove(onGranted);
+        }
+    }
+
+    /// <summary>Passes a place to the next waiter.</summary>
     public void Release(string service)
     {
         lock (_lock)
@@ -116,15 +152,27 @@ internal sealed class ConnectionBudget(Func<int?, int> getLimit)
                 }
 
                 Take(share);
-                onGranted = share.Waiting.Dequeue();
+                var queue = share.Started.Count > 0 ? share.Started : share.NotStarted;
+                onGranted = queue.First!.Value;
+                queue.RemoveFirst();
             }
 
             onGranted();
         }
     }
 
+    private ServiceShare GetShare(string service)
+    {
+        if (!_services.TryGetValue(service, out var share))
+        {
+            _services[service] = share = new();
+        }
+
+        return share;
+    }
+
     private ServiceShare? FindNext() =>
-        _services.Values.Where(share => share.Waiting.Count > 0).MinBy(share => (share.Running, share.LastGrant));
+        _services.Values.Where(share => share.Waiting > 0).MinBy(share => (share.Running, share.LastGrant));
 
     private void Take(ServiceShare share)
     {
@@ -135,7 +183,11 @@ internal sealed class ConnectionBudget(Func<int?, int> getLimit)
 
     private sealed class ServiceShare
     {
-        public Queue<Action> Waiting { get; } = new();
+        public LinkedList<Action> Started { get; } = new();
+
+        public LinkedList<Action> NotStarted { get; } = new();
+
+        public int Waiting => Started.Count + NotStarted.Count;
 
         public int Running { get; set; }
 

@@ -24,6 +24,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     private readonly NodeContext _node;
     private readonly StoreConnection _store;
     private readonly ConnectionBudget _budget;
+    private readonly ConnectionLease? _lease; // null unless the call is background work
     private readonly SharedConnections _sharedConnections;
     private readonly MeshCallKind _kind;
     private readonly RequestContext? _context = AmbientContext.Current;
@@ -43,6 +44,8 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         _node = Services.GetRequiredService<NodeContext>();
         _store = Services.GetRequiredService<StoreConnection>();
         _budget = Services.GetRequiredService<ConnectionBudget>();
+        _lease = CountsAttempts ? ConnectionLease.Current : null;
+        _lease?.OnMethodStarted(work.TimeLeft);
         _sharedConnections = Services.GetRequiredService<SharedConnections>();
         _scope.IsKept = kind != MeshCallKind.Stream; // a stream has its scope until it ends
         RunningCall.Own?.Part = this;
@@ -315,6 +318,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         DbConnection? connection = null;
         try
         {
+            await (_lease?.OpenAsync(this, cancellationToken) ?? default).ConfigureAwait(false);
             connection = await session.OpenAsync(cancellationToken).ConfigureAwait(false);
             var transaction = _transaction = await tables.BeginAsync(connection, options, cancellationToken).ConfigureAwait(false);
             await session.UseAsync(transaction.Transaction, cancellationToken).ConfigureAwait(false);
@@ -459,6 +463,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         }
         finally
         {
+            _lease?.Close(this);
             context?.End();
         }
     }

@@ -212,7 +212,7 @@ public sealed class TableRetryTests(SharedPostgres postgres) : IClassFixture<Sha
         await WaitUntilAsync(stock, () => Task.FromResult(Volatile.Read(ref open) >= 25));
         await stock.Get(stock.Scripts.Add(run => run.SaveLineAsync())).Change();
 
-        Assert.InRange(keys.Sum(stock.Scripts.CountAttempts), 25, 26); // the second service gets a place even if the first has all
+        Assert.InRange(Volatile.Read(ref open), 25, 26); // the second service gets a place even if the first has all
         Mentions.Any(stock.Log, "Connection budget reached");
         mayEnd.SetResult();
         await WaitUntilAsync(stock, async () => await stock.CountRowsAsync("backlog") == 120);

@@ -1,0 +1,114 @@
+using System.Diagnostics.Metrics;
+using Mesh.Primitives;
+using Npgsql;
+
+namespace Mesh.Persistence;
+
+/// <summary>A pool of the application that does not tell Mesh who opens its connections. Thread-safe.</summary>
+/// <remarks>
+/// Npgsql has no hook before it rents a connection, so work that can use the pool takes a place before it starts. While the pool has fewer
+/// connections in use than such work has places, the oldest work gives its places back.
+/// </remarks>
+/// <param name="countUsed">Returns the number of connections in use; null if that is unknown.</param>
+/// <param name="clock">Times the checks.</param>
+internal sealed class UnobservedPool(Func<int?> countUsed, TimeProvider clock)
+{
+    /// <summary>The time that work has to open its connection, and the interval of the checks.</summary>
+    public static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(50);
+
+    private readonly Lock _lock = new();
+    private readonly List<(ConnectionLease Lease, TimeSpan Since)> _holders = []; // oldest first
+    private ITimer? _timer; // runs while there are holders
+
+    /// <summary>Creates the pool of a connection string. Without pooling, Npgsql does not count the connections.</summary>
+    public static UnobservedPool Create(NpgsqlConnectionStringBuilder settings, TimeProvider clock)
+    {
+        var name = new NpgsqlConnectionStringBuilder(settings.ConnectionString) { Password = null }.ConnectionString;
+        return new(settings.Pooling ? () => CountUsed(name) : static () => null, clock);
+    }
+
+    /// <summary>Waits for a place for work that has not started.</summary>
+    public async ValueTask EnterAsync(ConnectionLease lease, CancellationToken cancellationToken)
+    {
+        await lease.OpenAsync(this, cancellationToken).ConfigureAwait(false);
+        Add(lease);
+    }
+
+    /// <summary>Counts work that has already started.</summary>
+    public void EnterNow(ConnectionLease lease)
+    {
+        lease.OpenNow(this);
+        Add(lease);
+    }
+
+    /// <summary>Forgets work that has ended.</summary>
+    public void Exit(ConnectionLease lease)
+    {
+        lock (_lock)
+        {
+            _holders.RemoveAll(holder => holder.Lease == lease);
+        }
+    }
+
+    /// <summary>
+    /// Reads Npgsql's metric. A pool is named after its connection string, unless the application names it. If no name matches, all pools
+    /// of the process count.
+    /// </summary>
+    private static int? CountUsed(string name)
+    {
+        int? own = null;
+        int? all = null;
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = static (instrument, listener) =>
+        {
+            if (instrument is { Meter.Name: "Npgsql", Name: "db.client.connection.count" })
+            {
+                listener.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<int>((_, count, tags, _) =>
+        {
+            var labels = tags.ToArray();
+            if (labels.Any(static label => label is { Key: "db.client.connection.state", Value: "used" }))
+            {
+                all = (all ?? 0) + count;
+                own = labels.Any(label => name.Equals(label.Value)) ? (own ?? 0) + count : own;
+            }
+        });
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return own ?? all;
+    }
+
+    private void Add(ConnectionLease lease)
+    {
+        lock (_lock)
+        {
+            _holders.Add((lease, clock.Monotonic()));
+            if (_timer is null)
+            {
+                using var noFlow = ExecutionContext.SuppressFlow(); // the timer outlives the work that has started it
+                _timer = clock.CreateTimer(static pool => ((UnobservedPool)pool!).Check(), this, CheckInterval, CheckInterval);
+            }
+        }
+    }
+
+    private void Check()
+    {
+        var (checkedAt, used) = (clock.Monotonic(), countUsed());
+        List<(ConnectionLease Lease, TimeSpan Since)> idle;
+        lock (_lock)
+        {
+            var settled = _holders.Count(holder => checkedAt - holder.Since >= CheckInterval);
+            idle = _holders[..Math.Max(0, settled - (used ?? settled))];
+            _holders.RemoveRange(0, idle.Count);
+            if (_holders.Count == 0)
+            {
+                _timer?.Dispose();
+                _timer = null;
+            }
+        }
+
+        idle.ForEach(holder => holder.Lease.Close(this));
+    }
+}

@@ -164,7 +164,7 @@ public interface IWorkflowContext
     /// an exception other than a cancellation. A loser that completes anyway is in <see cref="RaceWinner.AlsoCompleted"/>.
     /// </remarks>
     /// <param name="contenders">The contenders. Each begins its operations itself, and passes its token to them.</param>
-    /// <param name="cancellationToken">Cancels the token of the contenders.</param>
+    /// <param name="cancellationToken">Ends the contenders in the same way as a winner does.</param>
     Task<RaceWinner> RaceAsync(IEnumerable<Func<CancellationToken, Task>> contenders, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException($"{GetType()} does not implement RaceAsync.");
 

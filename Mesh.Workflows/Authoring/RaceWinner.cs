@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 
 namespace Mesh.Workflows;
 
@@ -13,13 +14,43 @@ public sealed class RaceWinner(int index, Task task)
     /// <summary>The losers that have completed anyway, for example because a step could no longer be canceled.</summary>
     public IReadOnlyList<RaceWinner> AlsoCompleted { get; init; } = [];
 
-    /// <summary>Returns whether the contender's task is a <see cref="Task{TResult}"/> of a type, with a result other than null.</summary>
-    /// <typeparam name="T">The declared result type of a contender.</typeparam>
+    /// <summary>The tasks of all contenders.</summary>
+    internal IReadOnlyList<Task> Contenders { get; init; } = [];
+
+    /// <summary>The task of the last operation that this contender has begun.</summary>
+    internal Task? LastOperation { get; init; }
+
+    /// <summary>Returns whether the contender has returned a result of a type, other than null.</summary>
+    /// <typeparam name="T">The result type of a contender, or a base type of it.</typeparam>
     /// <param name="result">The result.</param>
+    /// <exception cref="InvalidOperationException">
+    /// No contender returns that type, but this contender has dropped such a result of its last operation.
+    /// </exception>
     public bool TryGetResult<T>([NotNullWhen(true)] out T? result)
     {
-        var typed = task as Task<T>;
-        result = typed is { IsCompletedSuccessfully: true } ? typed.GetAwaiter().GetResult() : default;
-        return typed is { IsCompletedSuccessfully: true } && result is not null;
+        if (task.IsCompletedSuccessfully && FindResult<T>(task)?.GetValue(task) is T value)
+        {
+            result = value;
+            return true;
+        }
+
+        if (LastOperation is { IsCompletedSuccessfully: true } last && FindResult<T>(last) is not null
+            && Contenders.All(contender => FindResult<T>(contender) is null))
+        {
+            throw new InvalidOperationException(
+                $"Cannot get the {typeof(T).Name} of contender {index}, because no contender returns that type. An async lambda drops "
+                + "its result. Write the contender without async and await, or as a method that returns the result.");
+        }
+
+        result = default;
+        return false;
     }
+
+    /// <summary>Finds <see cref="Task{TResult}.Result"/>. A task without a result can have an internal struct as a placeholder.</summary>
+    private static PropertyInfo? FindResult<T>(Task source) =>
+        source.GetType().GetProperty(nameof(Task<T>.Result)) is { PropertyType: var type } property
+        && (type == typeof(T) || type is not { IsValueType: true, IsVisible: false })
+        && (type.IsAssignableTo(typeof(T)) || Nullable.GetUnderlyingType(type) == typeof(T))
+            ? property
+            : null;
 }

@@ -390,6 +390,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
             Unobserved = execution.TakeUnobserved(),
             Unhandled = unhandled,
             CompletedLosers = execution.TakeCompletedLosers(),
+            RefusedWaits = execution.TakeRefusedWaits(),
             Inspections = inspections,
             Thrown = execution.Scheduler.Thrown.TakeUnhandled(),
         };

@@ -43,6 +43,9 @@ internal sealed record TurnResult(Instance Instance)
     /// <inheritdoc cref="Execution.CompletedLosers"/>
     public IReadOnlyList<string> CompletedLosers { get; init; } = [];
 
+    /// <inheritdoc cref="Execution.RefusedWaits"/>
+    public IReadOnlyList<string> RefusedWaits { get; init; } = [];
+
     /// <inheritdoc cref="Execution.Inspections"/>
     public int Inspections { get; init; }
 

@@ -170,4 +170,9 @@ internal static partial class WorkflowLog
         "Race loser completed: '{Operation}' of key '{Key}' of '{Service}' was in progress when its contender lost RaceAsync, and the "
         + "contender has completed anyway. Check that the workflow handles RaceWinner.AlsoCompleted")]
     public static partial void RaceLoserCompleted(this ILogger log, string operation, string key, string service);
+
+    [LoggerMessage(2574, LogLevel.Warning, "Wait canceled after a race: a contender began '{Operation}' of key '{Key}' of '{Service}' "
+        + "after its race had ended, so the wait threw OperationCanceledException. If the wait is part of a compensation, move that code "
+        + "after the race. Otherwise, pass the contender's token to the wait")]
+    public static partial void RaceWaitCanceled(this ILogger log, string operation, string key, string service);
 }

@@ -13,14 +13,19 @@ internal sealed class Contender(WorkflowRace race, Contender? outer)
     /// <summary>The contender whose code is running; null outside a race.</summary>
     public static Contender? Current => Ambient.Value;
 
-    /// <summary>Whether this contender's race or a race around it has a winner.</summary>
-    public bool HasEnded => race.IsDecided || outer?.HasEnded == true;
+    public WorkflowRace Race => race;
+
+    /// <summary>Whether this contender's race or a race around it has ended.</summary>
+    public bool HasEnded => race.HasEnded || outer?.HasEnded == true;
 
     /// <summary>The task of the contender's code; null until the code first waits.</summary>
     public Task? Task { get; private set; }
 
     /// <summary>The latest operation, unless another operation of the contender was open when it began.</summary>
     public Operation? SoleOperation => _begun is [var sole] ? sole : null;
+
+    /// <summary>The task of the latest operation. A loop does not count, because only a replay begins it as an operation.</summary>
+    public Task? LastTask => _begun is [.., { Kind: not WorkflowOperationKind.Loop } last] ? last.Task : null;
 
     /// <summary>The open operations, including those of nested races.</summary>
     public IEnumerable<Operation> Open => _begun.Where(race.IsOpen);

@@ -95,6 +95,9 @@ internal sealed class Execution : IDisposable
     /// <summary>The operations whose contenders have completed after they had lost a race, since the last turn.</summary>
     public List<string> CompletedLosers { get; } = [];
 
+    /// <summary>The waits without a canceled token that contenders have begun after their race, since the last turn.</summary>
+    public List<string> RefusedWaits { get; } = [];
+
     /// <summary>The failures that the method has been given, except those of finished rounds.</summary>
     public List<FailedOperation> Failures { get; } = [];
 
@@ -202,6 +205,7 @@ internal sealed class Execution : IDisposable
 
         if (operation is { IsWait: true, Contender.HasEnded: true })
         {
+            RefusedWaits.AddRange(IsReplaying ? [] : [operation.Name]);
             return Task.FromCanceled<T>(new(canceled: true));
         }
 
@@ -352,18 +356,22 @@ internal sealed class Execution : IDisposable
         return entries;
     }
 
-    public string[] TakeCompletedLosers()
-    {
-        string[] names = [.. CompletedLosers];
-        CompletedLosers.Clear();
-        return names;
-    }
+    public string[] TakeCompletedLosers() => Take(CompletedLosers);
+
+    public string[] TakeRefusedWaits() => Take(RefusedWaits);
 
     public void Dispose()
     {
         _isDisposed = true;
         Interlocked.Exchange(ref _workflow, null)?.Release();
         Disposed?.Invoke();
+    }
+
+    private static string[] Take(List<string> names)
+    {
+        string[] taken = [.. names];
+        names.Clear();
+        return taken;
     }
 
     /// <summary>Fails the turn if the receiver would refuse a message. A message that the history already has is not checked.</summary>
@@ -412,7 +420,9 @@ internal sealed class Execution : IDisposable
     {
         NoteAwaitedReceives(entry);
         var ending = entry.Kind == WorkflowOperationKind.Cancel ? null : Open.GetValueOrDefault(entry.Name);
-        var unread = Signals.OnEvent(entry, ending) is { } signal && !Signals.IsRead(ending!) ? signal : null;
+        var signal = Signals.OnEvent(entry, ending);
+        var isInLostRace = signal is not null && ending!.Contender is { Race.IsAwaited: false };
+        var unread = signal is not null && (isInLostRace || !Signals.IsRead(ending!)) ? signal : null;
         var viewVersion = Output.ViewVersion;
         Run(() =>
         {
@@ -431,9 +441,9 @@ internal sealed class Execution : IDisposable
             }
         });
         if (unread is not null && OperationsWithoutWait + RoundsWithoutWait == 0 && viewVersion == Output.ViewVersion
-            && !Result.IsCompleted && ending!.Contender?.Task?.IsCompleted != true)
+            && !Result.IsCompleted && (isInLostRace || ending!.Contender?.Task?.IsCompleted != true))
         {
-            Signals.OnNoReaction(unread, ending);
+            Signals.OnNoReaction(unread, ending!);
         }
     }
 

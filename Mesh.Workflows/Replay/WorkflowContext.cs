@@ -200,7 +200,7 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
             return Never<RaceWinner>();
         }
 
-        return new WorkflowRace(execution).RunAsync(code, cancellationToken);
+        return new WorkflowRace(execution).Begin(code, cancellationToken);
     }
 
     /// <summary>Returns a task for an operation that has failed the turn.</summary>

@@ -7,23 +7,44 @@ namespace Mesh.Workflows;
 /// </remarks>
 internal sealed class WorkflowRace(Execution execution)
 {
-    public bool IsDecided { get; private set; }
+    private readonly Contender? _outer = Contender.Current;
+    private Contender[] _contenders = [];
+    private CancellationToken _end;
+    private Task _task = Task.CompletedTask;
+
+    /// <summary>Whether the race has a winner, or is canceled.</summary>
+    public bool HasEnded => _end.IsCancellationRequested;
+
+    /// <summary>Whether the method is known to wait for this race. A race can itself lose <c>Task.WhenAny</c>.</summary>
+    public bool IsAwaited => _outer?.Race.IsAwaited != false
+        && (Open.Count() == (_outer?.Open.Count() ?? execution.Open.Count)
+            || (execution.Definition.Settings.InspectsTasks && TaskInterest.IsJoinedBy(_outer?.Task ?? execution.Result, _task)));
+
+    private IEnumerable<Operation> Open => _contenders.SelectMany(contender => contender.Open);
 
     public bool IsOpen(Operation operation) => execution.Open.ContainsKey(operation.Name);
 
-    public async Task<RaceWinner> RunAsync(IReadOnlyList<Func<CancellationToken, Task>> code, CancellationToken cancellationToken)
+    public Task<RaceWinner> Begin(IReadOnlyList<Func<CancellationToken, Task>> code, CancellationToken cancellationToken)
+    {
+        var task = RunAsync(code, cancellationToken);
+        _task = task;
+        return task;
+    }
+
+    private async Task<RaceWinner> RunAsync(IReadOnlyList<Func<CancellationToken, Task>> code, CancellationToken cancellationToken)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Contender[] contenders = [.. code.Select(_ => new Contender(this, Contender.Current))];
-        Task[] tasks = [.. contenders.Select((contender, index) => contender.Begin(code[index], end.Token))];
+        _end = end.Token;
+        _end.Register(WithdrawWaits); // the first callback runs last, when all linked tokens are canceled
+        var contenders = _contenders = [.. code.Select(_ => new Contender(this, _outer))];
+        Task[] tasks = [.. contenders.Select((contender, index) => contender.Begin(code[index], _end))];
         var first = await Task.WhenAny(tasks).ConfigureAwait(true);
         var winner = Array.IndexOf(tasks, first);
         int[] losers = [.. Enumerable.Range(0, tasks.Length).Where(index => index != winner)];
 
-        IsDecided = true;
         execution.Signals.Report(losers.SelectMany(loser => contenders[loser].Received));
         var working = Array.ConvertAll(contenders, contender => contender.Open.FirstOrDefault(operation => operation.IsWork)?.Name);
-        await EndAsync(contenders, end).ConfigureAwait(true);
+        await EndAsync(end).ConfigureAwait(true);
 
         var completed = Array.FindAll(losers, loser => tasks[loser].IsCompletedSuccessfully);
         if (!execution.IsReplaying)
@@ -38,27 +59,40 @@ internal sealed class WorkflowRace(Execution execution)
         }
 
         await outcome.ConfigureAwait(true);
-        return new(winner, first) { AlsoCompleted = [.. completed.Select(loser => new RaceWinner(loser, tasks[loser]))] };
+        return CreateResult(winner, [.. completed.Select(loser => CreateResult(loser, []))]);
+
+        RaceWinner CreateResult(int index, RaceWinner[] others) =>
+            new(index, tasks[index]) { AlsoCompleted = others, Contenders = tasks, LastOperation = contenders[index].LastTask };
     }
 
     /// <summary>Ends all waits, also those that were not given the token, and then waits for the remaining work.</summary>
-    private async Task EndAsync(Contender[] contenders, CancellationTokenSource end)
+    private async Task EndAsync(CancellationTokenSource end)
     {
-        Cancel(contenders, end);
+        Cancel(end);
 
         // A loser may begin a compensation when its operation ends, so its code must have run before the race looks for open work.
         await execution.Scheduler.WhenIdle().ConfigureAwait(true);
-        while (contenders.SelectMany(contender => contender.Open).FirstOrDefault() is { } work)
+        while (Open.FirstOrDefault() is { } work)
         {
             await new TaskEnd(work.Task);
             await execution.Scheduler.WhenIdle().ConfigureAwait(true);
         }
     }
 
-    private static void Cancel(Contender[] contenders, CancellationTokenSource end)
+    /// <summary><c>CancelAsync</c> would run the callbacks on another thread.</summary>
+    private static void Cancel(CancellationTokenSource end) => end.Cancel();
+
+    private void WithdrawWaits()
     {
-        end.Cancel();
-        foreach (var wait in contenders.SelectMany(contender => contender.Open).Where(operation => operation.IsWait).ToArray())
+        if (!execution.Scheduler.IsOnTurnThread)
+        {
+            execution.Scheduler.Fail(new(
+                "not-deterministic",
+                "The token of RaceAsync was canceled by a timer or by another thread. Add SleepAsync as a contender."));
+            return;
+        }
+
+        foreach (var wait in Open.Where(operation => operation.IsWait).ToArray())
         {
             wait.Withdraw();
         }

@@ -88,6 +88,11 @@ internal sealed class WorkflowMonitor(string service, NodeContext node) : IDispo
             node.ThrottledLog.Of(service).RaceLoserCompleted(operation, key, service);
         }
 
+        foreach (var wait in result.RefusedWaits)
+        {
+            node.ThrottledLog.Of(service).RaceWaitCanceled(wait, key, service);
+        }
+
         if (result.Unhandled is [var signal, ..]) // not throttled, because each key may need a repair
         {
             Interlocked.Add(ref _unhandledSignals, result.Unhandled.Count);

@@ -222,6 +222,105 @@ public sealed class RaceTests(ITestOutputHelper output) : WorkflowTest(output)
     }
 
     [Fact]
+    public async Task Race_CanceledWhileContendersIgnoreTheToken_Throws()
+    {
+        await StartAsync(async run =>
+            $"{await run.Context.RaceAsync([_ => run.Context.ReceiveAsync<Payment>("a", CancellationToken.None)], run.Token)}");
+
+        await Job.CancelAsync();
+
+        Assert.Equal(WorkflowPhase.Cancelled, (await SettleAsync()).Phase);
+    }
+
+    [Fact]
+    public async Task Race_ThatHasLostWhenAny_ReportsItsSignal()
+    {
+        await StartAsync(async run =>
+        {
+            var context = run.Context;
+            await Task.WhenAny(context.RaceAsync([end => context.ReceiveAsync<Payment>("a", end)]), context.SleepAsync("day", Day));
+            await context.SleepAsync("remind", Day);
+            return "expired";
+        });
+        await Cluster.RunFor(Job, 1.5 * Day);
+
+        await Job.Pay(new(1));
+
+        Assert.Equal("a", Assert.Single((await Cluster.RunToEnd(Job)).UnhandledSignals).Receive);
+    }
+
+    [Fact]
+    public async Task Race_JoinedByWhenAll_ReportsNoSignal()
+    {
+        await StartAsync(async run =>
+        {
+            var context = run.Context;
+            await Task.WhenAll(context.RaceAsync([end => context.ReceiveAsync<Payment>("a", end)]), context.SleepAsync("day", Day));
+            return "paid";
+        });
+
+        await Job.Pay(new(1));
+
+        Assert.Empty((await Cluster.RunToEnd(Job)).UnhandledSignals);
+    }
+
+    [Fact]
+    public async Task Loser_ThatSleepsInItsCompensation_IsLogged()
+    {
+        await StartAsync(async run =>
+        {
+            return $"{(await run.Context.RaceAsync([BookAsync, end => run.Context.SleepAsync("deadline", Day, end)])).Index}";
+
+            async Task BookAsync(CancellationToken token)
+            {
+                try
+                {
+                    await run.Context.ReceiveAsync<Payment>("payment", token);
+                }
+                catch (OperationCanceledException)
+                {
+                    await run.Context.SleepAsync("settle", Day, CancellationToken.None);
+                }
+            }
+        });
+
+        Assert.Equal("1", await CompleteAsync());
+        await WaitUntilAsync(() => IsLogged("Wait canceled after a race", "'settle'", $"'{Key}'"));
+    }
+
+    [Fact]
+    public async Task TryGetResult_AsyncLambdaHasDroppedTheResult_Blocks()
+    {
+        await StartAsync(async run =>
+        {
+            var winner = await run.Context.RaceAsync([async end => await run.Context.ReceiveAsync<Payment>("payment", end)]);
+            return winner.TryGetResult(out Payment? _) ? "paid" : "unpaid";
+        });
+
+        await Job.Pay(new(1));
+
+        AssertBlocked(await SettleAsync(), "workflow-threw");
+    }
+
+    [Fact]
+    public async Task TryGetResult_WithABaseType_ReturnsOnlyRealResults()
+    {
+        await StartAsync(async run =>
+        {
+            var context = run.Context;
+            RaceWinner[] winners =
+            [
+                await context.RaceAsync([end => context.StepAsync("text", _ => "done", end)]),
+                await context.RaceAsync([end => context.SleepAsync("sleep", Day, end)]),
+                await context.RaceAsync([async end => await context.SleepAsync("lambda", Day, end)]),
+            ];
+            return string.Join(' ', winners.Select(winner => winner.TryGetResult(out object? result) ? $"{result}" : "none"));
+        });
+
+        Assert.Equal("done none none", await CompleteAsync());
+    }
+
+    [Fact]
     public async Task Race_WithoutContenders_Blocks()
     {
         await StartAsync(async run => $"{await run.Context.RaceAsync([])}");

@@ -140,6 +140,11 @@ internal sealed class TrackedMessages
             }
 
             RemoveReplaced(Unseen);
+            if (_repeated.Count > 0 && changes.Find(entry => !_attempt[entry.Entity].Matches(entry)) is { } renewed)
+            {
+                var (kept, entity) = (_repeated[0].Message, renewed.Metadata.DisplayName());
+                Outbox.Messages.GetLog(kept).MessageKept(StoredCall.GetMethod(kept.Method), kept.To.Service, entity);
+            }
         }
 
         MarkSeen(context, hasDetectedChanges: false);

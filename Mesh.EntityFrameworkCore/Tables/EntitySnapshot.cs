@@ -1,3 +1,4 @@
+using System.Collections;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
@@ -12,6 +13,7 @@ internal sealed class EntitySnapshot(EntityEntry entry)
 
     private readonly EntityState _state = entry.State;
     private readonly Dictionary<IProperty, object?> _values = Copy(entry.CurrentValues);
+    private readonly (IProperty Property, object? Value)[] _elements = CopyElements(entry.CurrentValues);
 
     /// <summary>Returns the application's entities.</summary>
     public static IEnumerable<EntityEntry> GetEntries(DbContext context) =>
@@ -21,18 +23,41 @@ internal sealed class EntitySnapshot(EntityEntry entry)
     public static List<EntityEntry> GetChanges(DbContext context) =>
         [.. GetEntries(context).Where(entry => entry.State != EntityState.Unchanged)];
 
-    public bool Matches(EntityEntry later) => later.State == _state && !GetDifferences(later).Any();
+    public bool Matches(EntityEntry later) => HasSameStateAndElements(later) && !GetDifferences(later).Any();
 
-    /// <summary>Like <see cref="Matches"/>, but allows what each save can renew: a timestamp, and a concurrency stamp.</summary>
-    public bool IsRepeatedBy(EntityEntry later) => later.State == _state && GetDifferences(later).All(
-        property => IsLaterTimestamp(property, later) || (property.IsConcurrencyToken && _values[property] is Guid));
+    /// <summary>Like <see cref="Matches"/>, but allows what each save can renew: a timestamp, a version and a concurrency stamp.</summary>
+    public bool IsRepeatedBy(EntityEntry later) => HasSameStateAndElements(later)
+        && GetDifferences(later).All(property => IsRenewed(property, _values[property], later.CurrentValues[property]));
 
     private static Dictionary<IProperty, object?> Copy(PropertyValues values) =>
         values.Properties.ToDictionary(property => property, property => property.GetValueComparer().Snapshot(values[property]));
 
-    private bool IsLaterTimestamp(IProperty property, EntityEntry later) =>
-        property.GetRelationalTypeMapping().StoreType.StartsWith("timestamp", StringComparison.Ordinal)
-        && _values[property] is IComparable earlier && earlier.CompareTo(later.CurrentValues[property]) < 0;
+    /// <summary>Returns the values in complex collections, which <see cref="PropertyValues.Properties"/> omits.</summary>
+    private static (IProperty Property, object? Value)[] CopyElements(PropertyValues values) =>
+        [.. values.ComplexCollectionProperties.SelectMany(collection => CopyComplex(collection, values[collection]))];
+
+    private static IEnumerable<(IProperty Property, object? Value)> CopyComplex(IComplexProperty complex, object? value) =>
+        (complex.IsCollection && value is IEnumerable elements ? elements : new[] { value }).OfType<object>().SelectMany(
+            one => complex.ComplexType.GetProperties()
+                .Where(property => !property.IsShadowProperty())
+                .Select(property => (property, property.GetValueComparer().Snapshot(property.GetGetter().GetClrValue(one))))
+                .Concat(complex.ComplexType.GetComplexProperties().SelectMany(
+                    inner => CopyComplex(inner, inner.GetGetter().GetClrValue(one)))));
+
+    private static bool IsRenewed(IProperty property, object? earlier, object? later) => earlier switch
+    {
+        Guid => property.IsConcurrencyToken,
+        string text => property.IsConcurrencyToken && Guid.TryParse(text, out _),
+        IComparable value => value.CompareTo(later) < 0 && (value is int or long or uint
+            ? property.IsConcurrencyToken
+            : property.GetRelationalTypeMapping().StoreType.StartsWith("timestamp", StringComparison.Ordinal)),
+        _ => false,
+    };
+
+    private bool HasSameStateAndElements(EntityEntry later) => later.State == _state
+        && CopyElements(later.CurrentValues) is var elements && elements.Length == _elements.Length
+        && _elements.Zip(elements).All(pair => pair.First.Property == pair.Second.Property
+            && pair.First.Property.GetValueComparer().Equals(pair.First.Value, pair.Second.Value));
 
     private IEnumerable<IProperty> GetDifferences(EntityEntry later) =>
         _values.Keys.Where(property => !property.GetValueComparer().Equals(later.CurrentValues[property], _values[property]));

@@ -51,8 +51,8 @@ internal sealed class RestoredState<T>(ValueJson<T> codec, Func<byte[]> writeSta
         var current = writeState();
         if (_undone.Exists(undone => IsNumberChangedAgain(JsonNode.Parse(undone), JsonNode.Parse(_restored), JsonNode.Parse(current))))
         {
-            Refusal = "Cannot store the state, because the method has changed a number that a rollback had just restored. That can undo a "
-                + "change twice. Remove code that undoes changes after a rollback, and make other changes in a new transaction.";
+            Refusal = "Cannot store the state, because the method has changed a number or a list that a rollback had just restored. That "
+                + "can undo a change twice. Remove code that undoes changes after a rollback, and make other changes in a new transaction.";
         }
 
         // Nothing is lost if the method has undone its changes on the old object too, or has assigned that object again.
@@ -73,6 +73,12 @@ internal sealed class RestoredState<T>(ValueJson<T> codec, Func<byte[]> writeSta
     {
         JsonObject members => members.Any(
             member => IsNumberChangedAgain(member.Value, (restored as JsonObject)?[member.Key], (current as JsonObject)?[member.Key])),
+
+        // The length of a list counts only if it moves in the opposite direction, because adding after an undone addition is common.
+        JsonArray items when restored is JsonArray before && current is JsonArray after => items.Count == before.Count
+            ? after.Count == before.Count
+                && items.Index().Any(item => IsNumberChangedAgain(item.Item, before[item.Index], after[item.Index]))
+            : Math.Sign(items.Count - before.Count) == Math.Sign(before.Count - after.Count),
         JsonValue value => value.GetValueKind() == JsonValueKind.Number
             && !JsonNode.DeepEquals(undone, restored) && !JsonNode.DeepEquals(current, restored),
         _ => false,

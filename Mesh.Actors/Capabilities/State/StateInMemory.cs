@@ -131,7 +131,8 @@ internal sealed partial class StateInMemory<T> : KeyState
 
         public override void Accept()
         {
-            if (_restored?.Check() is { } refusal)
+            var isEmpty = _change == Change.Cleared && _value is null;
+            if (!isEmpty && _restored?.Check() is { } refusal)
             {
                 throw new InvalidOperationException(refusal);
             }

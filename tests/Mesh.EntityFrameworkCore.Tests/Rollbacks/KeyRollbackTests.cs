@@ -23,6 +23,8 @@ public sealed class KeyRollbackTests(SharedPostgres postgres) : IClassFixture<Sh
 
         ValueTask UndoByHand();
 
+        ValueTask UndoInList(bool changesElement, bool clearsState);
+
         ValueTask ListenAroundRollback();
 
         ValueTask Note(string note);
@@ -87,6 +89,22 @@ public sealed class KeyRollbackTests(SharedPostgres postgres) : IClassFixture<Sh
     }
 
     [PostgresFact]
+    public async Task Rollback_ListIsUndoneByHand_IsRefusedUnlessTheStateIsCleared()
+    {
+        await using var stock = await StartAsync();
+        var wallet = stock.Cluster.Get<IWallet>("a");
+
+        foreach (var changesElement in new[] { false, true })
+        {
+            var failure = await Assert.ThrowsAsync<MeshException>(async () => await wallet.UndoInList(changesElement, clearsState: false));
+            Mentions.All(failure.Message, "undo a change twice");
+        }
+
+        await wallet.UndoInList(changesElement: false, clearsState: true);
+        Assert.Equal(", , , False", await wallet.Show());
+    }
+
+    [PostgresFact]
     public async Task Rollback_ReplacedStateObjectIsChanged_IsRefused()
     {
         await using var stock = await StartAsync();
@@ -121,6 +139,8 @@ public sealed class KeyRollbackTests(SharedPostgres postgres) : IClassFixture<Sh
     public sealed class Wallet
     {
         public List<string> Notes { get; init; } = [];
+
+        public List<int> Amounts { get; init; } = [];
     }
 
     private sealed class WalletService(
@@ -177,6 +197,36 @@ public sealed class KeyRollbackTests(SharedPostgres postgres) : IClassFixture<Sh
             }
 
             wallet.Notes.RemoveAt(wallet.Notes.Count - 1);
+        }
+
+        public async ValueTask UndoInList(bool changesElement, bool clearsState)
+        {
+            state.Value.Notes.Add("before");
+            state.Value.Amounts.Add(5);
+            await using (await db.Context.Database.BeginTransactionAsync())
+            {
+                if (changesElement)
+                {
+                    state.Value.Amounts[0] -= 2;
+                }
+                else
+                {
+                    state.Value.Notes.Add("inside");
+                }
+            }
+
+            if (clearsState)
+            {
+                state.Clear();
+            }
+            else if (changesElement)
+            {
+                state.Value.Amounts[0] += 2;
+            }
+            else
+            {
+                state.Value.Notes.RemoveAt(state.Value.Notes.Count - 1);
+            }
         }
 
         public async ValueTask ListenAroundRollback()

@@ -77,6 +77,36 @@ public sealed class OutboxRollbackTests(SharedPostgres postgres) : IClassFixture
         await db.SaveChangesAsync();
 
         await app.ExpectAsync("a", "event");
+        Mentions.Any(app.Log, "Message kept after a rollback", "journal", "Order");
+    }
+
+    [PostgresFact]
+    public async Task Save_AfterARollback_DiscardsTheMessageIfATextTokenOrAComplexCollectionDiffers()
+    {
+        var connection = await postgres.CreateDatabaseAsync();
+        await using var app = await ShopApp.StartWithTablesAsync(
+            connection, services => services.AddDbContext<ShopDb, ParcelDb>(options => options.UseNpgsql(connection).UseMeshOutbox()));
+
+        await SaveTwiceAsync("status", parcel => parcel.Status = "failed");
+        await SaveTwiceAsync("value", parcel => parcel.Stops[0].City = "Bonn");
+        await SaveTwiceAsync("count", parcel => parcel.Stops.Add(new()));
+        await SaveTwiceAsync("same", _ => { });
+
+        await app.ExpectAsync("a", "same");
+
+        async Task SaveTwiceAsync(string message, Action<Parcel> change)
+        {
+            var db = app.CreateContext();
+            var parcel = db.Add(new Parcel()).Entity;
+            await using (await db.Database.BeginTransactionAsync())
+            {
+                Send(db, message);
+                await db.SaveChangesAsync(acceptAllChangesOnSuccess: false);
+            }
+
+            change(parcel);
+            await db.SaveChangesAsync();
+        }
     }
 
     [PostgresFact]
@@ -189,7 +219,31 @@ public sealed class OutboxRollbackTests(SharedPostgres postgres) : IClassFixture
 
     private async Task<ShopApp> StartAsync() => await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
 
-    /// <summary>Gives its orders a later timestamp and a new concurrency stamp in each save.</summary>
+    public sealed class Parcel
+    {
+        public Guid Id { get; set; }
+
+        public string Status { get; set; } = "paid";
+
+        public List<Halt> Stops { get; init; } = [new()];
+    }
+
+    public sealed class Halt
+    {
+        public string City { get; set; } = "Kiel";
+    }
+
+    public sealed class ParcelDb(DbContextOptions<ParcelDb> options) : ShopDb(options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder)
+        {
+            base.OnModelCreating(modelBuilder);
+            modelBuilder.Entity<Parcel>().Property(parcel => parcel.Status).IsConcurrencyToken();
+            modelBuilder.Entity<Parcel>().ComplexCollection(parcel => parcel.Stops, stops => stops.ToJson());
+        }
+    }
+
+    /// <summary>Gives its orders a later timestamp, a higher version and new concurrency stamps in each save.</summary>
     public sealed class StampedDb(DbContextOptions<StampedDb> options) : ShopDb(options)
     {
         private int _saves;
@@ -200,6 +254,8 @@ public sealed class OutboxRollbackTests(SharedPostgres postgres) : IClassFixture
             {
                 order.Property("SavedAt").CurrentValue = DateTime.UnixEpoch.AddDays(++_saves);
                 order.Property("Stamp").CurrentValue = Guid.NewGuid();
+                order.Property("TextStamp").CurrentValue = Guid.NewGuid().ToString();
+                order.Property("Version").CurrentValue = _saves;
             }
 
             return base.SaveChangesAsync(acceptAllChangesOnSuccess, cancellationToken);
@@ -210,6 +266,8 @@ public sealed class OutboxRollbackTests(SharedPostgres postgres) : IClassFixture
             base.OnModelCreating(modelBuilder);
             modelBuilder.Entity<Order>().Property<DateTime>("SavedAt");
             modelBuilder.Entity<Order>().Property<Guid>("Stamp").IsConcurrencyToken();
+            modelBuilder.Entity<Order>().Property<string>("TextStamp").IsConcurrencyToken();
+            modelBuilder.Entity<Order>().Property<int>("Version").IsConcurrencyToken();
         }
     }
 }

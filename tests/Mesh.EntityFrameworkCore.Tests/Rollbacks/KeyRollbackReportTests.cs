@@ -1,6 +1,5 @@
 using Mesh.EntityFrameworkCore.Tests.Outbox;
 using Mesh.EntityFrameworkCore.Tests.Tables;
-using Microsoft.EntityFrameworkCore;
 
 namespace Mesh.EntityFrameworkCore.Tests.Rollbacks;
 

@@ -12,6 +12,20 @@ public static class MeshClientServiceCollectionExtensions
     private const string HttpClientName = "Mesh.Client";
 
     /// <summary>Registers an <see cref="IMesh"/> that calls a cluster through its HTTP gateways. The client opens no port.</summary>
+    /// <remarks>
+    /// <para>
+    /// You can add handlers and service discovery, or set your own primary handler. The client removes a resilience handler that comes
+    /// from <c>ConfigureHttpClientDefaults</c>. If another handler repeats a request, the gateway runs it again only if that is safe.
+    /// </para>
+    /// <para>
+    /// In your own primary handler, the client turns redirects and cookies off, and sets a connect timeout of 3 seconds if there is
+    /// none. A <c>CookieContainer</c> that already has a cookie stays in use, and all callers share it.
+    /// </para>
+    /// <para>
+    /// In a test with <c>WebApplicationFactory</c>, send the client's requests to the test server with
+    /// <c>.ConfigurePrimaryHttpMessageHandler(factory.Server.CreateHandler)</c>.
+    /// </para>
+    /// </remarks>
     /// <param name="services">The application's services.</param>
     /// <param name="configure">Sets the gateways, the token and other options.</param>
     /// <returns>The builder of the client's <see cref="HttpClient"/>, for handlers and service discovery.</returns>

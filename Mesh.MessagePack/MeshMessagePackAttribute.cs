@@ -9,8 +9,29 @@ namespace Mesh;
 /// Serializes the calls of a contract with MessagePack between nodes. The service still accepts JSON, for example over HTTP.
 /// </summary>
 /// <remarks>
+/// <para>
 /// Your types do not need MessagePack attributes. Members are serialized by name, so you can add and remove members. For smaller payloads,
 /// use <c>[MessagePackObject]</c> with integer keys.
+/// </para>
+/// <para>
+/// Types must be public.
+/// </para>
+/// <para>
+/// A base type must list its derived types with <c>[Union]</c>. Mesh refuses types that MessagePack would serialize less completely
+/// than JSON.
+/// </para>
+/// <para>
+/// A type or member with your own <c>[JsonConverter]</c> also needs a <c>[MessagePackFormatter]</c>. A member with
+/// <c>[JsonPropertyName]</c> also needs a <c>[Key]</c>.
+/// </para>
+/// <para>
+/// A default value other than 0, <c>false</c> or null must be on an <c>init</c> property. Mesh refuses <c>int Priority = 5</c> as a
+/// parameter of a record.
+/// </para>
+/// <para>
+/// Integer keys must never change, and the constructor's parameters must be in their order. A service without the attribute rejects
+/// MessagePack calls with <c>UnknownMethod</c>.
+/// </para>
 /// </remarks>
 [AttributeUsage(AttributeTargets.Interface, Inherited = false)]
 public sealed class MeshMessagePackAttribute : MeshFormatAttribute

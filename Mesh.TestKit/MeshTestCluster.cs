@@ -31,6 +31,29 @@ namespace Mesh;
 /// The state, messages and reminders of typed services are in an in-memory store that survives the loss of nodes. To test a cluster without
 /// a store, set <c>mesh.state.store = memory</c> in <see cref="MeshTestOptions.Hocon"/>.
 /// </para>
+/// <para>
+/// An application that calls <c>UsePostgresCluster</c> needs no database in a <c>MeshTestCluster</c>. Its nodes use the in-memory
+/// store, and confirm their reads with that store as replicas do. A strict service without stored state is refused, as in production.
+/// The nodes still find each other through a seed, so the test kit does not show how replicas behave in a network partition.
+/// </para>
+/// <para>
+/// Real time applies in two places, so that a test that waits for something impossible fails. A request also ends when its deadline has
+/// passed in real time: after 5 seconds by default, or after 30 minutes under a debugger. A method of the cluster that has not finished
+/// after 30 seconds throws a <c>TimeoutException</c>, which says what the cluster was waiting for.
+/// </para>
+/// <para>
+/// A stream can be silent for any real time. A jump of the test's clock, however, can pass the deadline of the stream's pending
+/// request. While a stream waits, advance the clock in steps of one second. With <c>TimeProvider.System</c> as the test's clock,
+/// services and deadlines run in real time, as on a node.
+/// </para>
+/// <para>
+/// In a test, the <c>MeshException</c> of a failed call has the type, the message and the stack trace of the service's exception. In
+/// production, callers get only the type, and the log of the service's node has the rest.
+/// </para>
+/// <para>
+/// Any other setting of <c>mesh.state</c> selects a real store. Reminders and retries then still follow the test's clock, and
+/// <c>Settle</c> waits up to five seconds for those that are due.
+/// </para>
 /// </remarks>
 [SuppressMessage("Naming", "CA1716", Justification = "Get is a keyword of Visual Basic only inside of properties.")]
 public sealed class MeshTestCluster : IAsyncDisposable
@@ -310,6 +333,13 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// Runs a workflow instance until it has ended, and returns its status. Whenever the instance and its children are idle, the test's
     /// clock moves to their next due time.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// The clock also stops at the due times of other instances. With the default in-memory store, it stops for reminders and retried
+    /// messages too. After 500 such stops in one call, each further stop moves the clock by at least a hundredth of the time that has
+    /// passed.
+    /// </para>
+    /// </remarks>
     /// <typeparam name="TInput">The input of the workflow.</typeparam>
     /// <typeparam name="TResult">The result of the workflow.</typeparam>
     /// <param name="instance">A started instance, from <see cref="Get{T}(string)"/>.</param>

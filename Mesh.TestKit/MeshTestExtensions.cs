@@ -15,6 +15,25 @@ public static class MeshTestExtensions
     /// Cancels all running work, and deletes all state, messages, reminders, timers, workflow instances, slots of limits, subscriptions
     /// of keys, inbox IDs and stored replies, in the store and in memory.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// A reset deletes only a store that is in memory or that the test has named, and that no other application is using.
+    /// </para>
+    /// <para>
+    /// The test names a SQLite store by its directory, and a PostgreSQL store by its host, port, database, <c>Username</c>, <c>Search
+    /// Path</c> and <c>Options</c>. The application's code may add the last three only if no other setting of the application uses that
+    /// database. A search path such as <c>tests,public</c> is refused if the application uses <c>public</c> in that database, because
+    /// Mesh finds its tables in any schema on the path.
+    /// </para>
+    /// <para>
+    /// If you empty Mesh's tables outside of the function, call the reset afterward. Commit the statements that empty the tables before
+    /// the function sends. If the database does not exist yet, the function can run twice.
+    /// </para>
+    /// <para>
+    /// A reset does not change your singletons, metrics, the test's clock, stopped nodes or network partitions. An open listener stays
+    /// open, and gets the events of the next test.
+    /// </para>
+    /// </remarks>
     /// <param name="services">The factory's <c>Services</c>.</param>
     /// <param name="resetDatabase">
     /// Resets the application's tables while no work of Mesh runs. In PostgreSQL, the function may also empty Mesh's tables, or drop and

@@ -13,6 +13,14 @@ namespace Mesh;
 /// If Mesh retries the request, the method runs again. Its calls to Mesh services with stored state take effect only once, because they
 /// receive their first reply. Calls to other services and to external APIs can take effect again.
 /// </para>
+/// <para>
+/// For a request, a repeated call gets its first reply for five minutes. For a message or a reminder, it does so as long as Mesh
+/// retries. That extends through intermediate services that have stored state. Identical calls are matched by their order.
+/// </para>
+/// <para>
+/// The <c>IMesh</c> of a singleton, or of a scope that you create, does not belong to a request, so its calls take effect again in a
+/// retry. The same holds for an <c>IMesh</c> that is used after its request has ended.
+/// </para>
 /// </remarks>
 [SuppressMessage("Naming", "CA1716", Justification = "Get is a keyword of Visual Basic only inside of properties.")]
 public interface IMesh
@@ -114,6 +122,15 @@ public interface IMesh
     /// </para>
     /// <para>
     /// The event leaves immediately, even if the calling method fails later. To publish after a method's commit, use <c>IEvents</c>.
+    /// </para>
+    /// <para>
+    /// Code that runs again publishes again. That can be a retried message or step that calls <c>PublishAsync</c>, or a retried call
+    /// that has changed nothing that is stored. In a workflow, call <c>PublishAsync</c> only inside a step, because each replay would
+    /// repeat the event.
+    /// </para>
+    /// <para>
+    /// Event numbers are consecutive, but start at a large random value. A listener that starts after the number 0 therefore first gets
+    /// <c>OnMissed</c>.
     /// </para>
     /// </remarks>
     /// <typeparam name="T">The event type.</typeparam>

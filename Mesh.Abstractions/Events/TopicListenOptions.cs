@@ -8,8 +8,14 @@ public sealed record TopicListenOptions
     /// new events.
     /// </summary>
     /// <remarks>
+    /// <para>
     /// If topic keys expire or have no store, a number does not identify an event. A number above 0 then always causes a call of
     /// <see cref="OnMissed"/>.
+    /// </para>
+    /// <para>
+    /// Numbers are also used again after you restore a backup, or delete the state of a topic key. Mesh reports that gap only while the
+    /// key's number is below the listener's. After such an operation, make listeners reload their state.
+    /// </para>
     /// </remarks>
     public long? After { get; init; }
 

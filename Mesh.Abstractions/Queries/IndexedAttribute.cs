@@ -7,6 +7,10 @@ namespace Mesh;
 /// date or a time, or a nullable form of these. A computed property is allowed if it depends only on the state.
 /// </para>
 /// <para>If the service already has keys, Mesh builds the index in the background, and refuses queries that need it until then.</para>
+/// <para>
+/// Mesh indexes a key again after a version without the index, a rollback or an import has changed it. If the JSON form of an enum's
+/// values changes, Mesh builds a new index by itself (event 2524).
+/// </para>
 /// </remarks>
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class IndexedAttribute : Attribute

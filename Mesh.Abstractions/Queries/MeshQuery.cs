@@ -18,6 +18,10 @@ namespace Mesh;
 /// ordered by Unicode code point, and null comes first.
 /// </para>
 /// <para>A query that fails throws a <see cref="MeshException"/>, for example with the code <c>not-indexed</c> or <c>index-not-ready</c>.</para>
+/// <para>
+/// The second type argument of <c>Query</c> is the service's state type, or a type with some of its members. A page is refused with
+/// <c>invalid-query</c> if the type has no member in common with the state.
+/// </para>
 /// </remarks>
 /// <typeparam name="TState">The service's state type, or another type that reads at least one member of the same JSON.</typeparam>
 public sealed class MeshQuery<TState> : IAsyncEnumerable<KeyValuePair<string, TState>>
@@ -48,6 +52,31 @@ public sealed class MeshQuery<TState> : IAsyncEnumerable<KeyValuePair<string, TS
     }
 
     /// <summary>Adds conditions on members that have <see cref="IndexedAttribute"/>.</summary>
+    /// <remarks>
+    /// <para>
+    /// Mesh never scans, so <c>||</c> and a substring search are not supported. Enums support only <c>==</c>, <c>!=</c> and
+    /// <c>Contains</c>. Strings are case-sensitive, and null matches no range.
+    /// </para>
+    /// <para>
+    /// The lists of one query can have 1,000 values in all. <c>Contains</c> does not support a <c>DateTime</c> member, or a set that
+    /// ignores case. As in C#, <c>!=</c> and a negated <c>Contains</c> also match null. Both read the whole index of their member
+    /// unless another condition narrows the query.
+    /// </para>
+    /// <para>
+    /// A condition applies to the value as it is read from the stored JSON. If a converter rounds a value, the index has the rounded
+    /// value.
+    /// </para>
+    /// <para>
+    /// A page of a query with one condition costs the same for any number of keys. With several conditions, Mesh reads one index and
+    /// checks the other conditions for each key that it finds. That is slow if each condition matches many keys, but few keys match all
+    /// of them. In that case, index one computed property that combines the members. A key prefix is also checked key by key, unless
+    /// the indexed condition is an equality. A count reads all matching keys.
+    /// </para>
+    /// <para>
+    /// Mesh indexes a stored local time in UTC, and refuses a query with <c>invalid-query</c> if it finds both local times and other
+    /// kinds in one member. Over HTTP and in <c>pbm</c>, a time with an offset is converted to UTC.
+    /// </para>
+    /// </remarks>
     /// <param name="predicate">
     /// Comparisons of members with values, combined with <c>&amp;&amp;</c>. The supported operators are <c>==</c>, <c>!=</c>,
     /// <c>&lt;</c>, <c>&lt;=</c>, <c>&gt;</c>, <c>&gt;=</c>, <c>values.Contains(member)</c> and <c>StartsWith</c>, which compares
@@ -89,6 +118,12 @@ public sealed class MeshQuery<TState> : IAsyncEnumerable<KeyValuePair<string, TS
     }
 
     /// <summary>Returns one page of the result.</summary>
+    /// <remarks>
+    /// <para>
+    /// A continuation token is valid only for a query with the same prefix, conditions and order. The bound of a range of dates or
+    /// times may move between pages, so you can compute "one day ago" for each page.
+    /// </para>
+    /// </remarks>
     /// <param name="limit">The maximum number of keys, from 1 to 1,000. A page also ends at about 512 KiB.</param>
     /// <param name="continuationToken">The token of the previous page of the same query, or null for the first page.</param>
     /// <param name="cancellationToken">Cancels the query.</param>

@@ -75,6 +75,25 @@ public sealed partial class MeshBuilder
         where TService : class => AddService<TService>(name).ConfigureService(name, configure);
 
     /// <summary>Adds a typed service, and configures its settings. The deployment's configuration overrides these settings.</summary>
+    /// <remarks>
+    /// <para>
+    /// You need not register the class in the container. If you do, for example with <c>AddHttpClient</c>, Mesh resolves it for each
+    /// request. A singleton is shared, if the class takes nothing from the request. Mesh ignores a registration that it cannot use, and
+    /// a decorator of the contract, and logs event 2369. To run code around each call, use a filter.
+    /// </para>
+    /// <para>
+    /// Mesh finds the service's features by reading the constructors of the service and its dependencies. It cannot see into factories,
+    /// or follow an interface that is registered after <c>AddMesh</c>. In these cases, add the parameter to the service's constructor.
+    /// </para>
+    /// <para>
+    /// An optional parameter of a dependency, such as <c>IEvents? events = null</c>, is null unless the service has that feature.
+    /// </para>
+    /// <para>
+    /// At startup, the node resolves each dependency once, with the placeholder key <c>start</c> and without state. If a dependency
+    /// fails after it has used the key or the state, the node logs a warning (event 2372) and starts. Any other failure stops the
+    /// startup.
+    /// </para>
+    /// </remarks>
     /// <typeparam name="TContract">See <see cref="AddService{TContract, TService}()"/>.</typeparam>
     /// <typeparam name="TService">The class that implements the contract. The class must have one public constructor.</typeparam>
     /// <param name="configure">Changes the service's settings.</param>

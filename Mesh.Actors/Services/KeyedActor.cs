@@ -34,6 +34,15 @@ namespace Mesh;
 /// While the handler awaits a call, the actor handles no other request. If that call needs the same actor, the call fails with
 /// <see cref="Reason.CallCycle"/>.
 /// </para>
+/// <para>
+/// Without a store, the state of a keyed actor lives as long as the actor, including restarts of the actor. The state is lost if
+/// <c>OnActivate</c> throws or if the actor stops itself. Mesh does not stop an idle actor that has state in memory. An actor that
+/// takes an <c>IState&lt;T&gt;</c> also stays alive while its node has no lease, but receives no requests during that time.
+/// </para>
+/// <para>
+/// If <c>HandleAsync</c> ignores its token, new requests for the key are rejected as <c>Overloaded</c> from 250 ms after the deadline.
+/// To avoid a call cycle, pass the data with the call, or reply first and call from <c>OnMessage</c>.
+/// </para>
 /// </remarks>
 public abstract partial class KeyedActor : UntypedActor
 {

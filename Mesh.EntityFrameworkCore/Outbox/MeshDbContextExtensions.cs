@@ -11,6 +11,27 @@ namespace Mesh;
 public static class MeshDbContextExtensions
 {
     /// <summary>Enables <see cref="Messages"/> for a context. This adds nothing to the context's migrations.</summary>
+    /// <remarks>
+    /// <para>
+    /// <c>UseMeshOutbox</c> also works with pooled contexts, context factories, <c>EnableRetryOnFailure</c>, naming conventions and
+    /// PgBouncer. With Aspire, pass it to <c>AddNpgsqlDbContext</c> as <c>configureDbContextOptions: options =&gt;
+    /// options.UseMeshOutbox()</c>. If you build the options yourself, also call <c>UseApplicationServiceProvider</c>.
+    /// </para>
+    /// <para>
+    /// The context tracks each message like an added row. The number that <c>SaveChanges</c> returns includes the messages, and code
+    /// that loops over <c>ChangeTracker.Entries()</c> sees them as entities named <c>MeshOutboxMessage</c>. That entity appears in the
+    /// model snapshot, but no migration creates or changes anything for it. An audit interceptor or a model convention that gives every
+    /// entity a column must skip that entity.
+    /// </para>
+    /// <para>
+    /// Mesh notifies the receivers when EF Core commits, or when a <c>TransactionScope</c> completes. If the process ends first, or if
+    /// you commit a transaction that you passed to <c>UseTransaction</c>, the nodes find the messages within a few seconds.
+    /// </para>
+    /// <para>
+    /// A save throws a <c>MeshException</c> with the reason <c>Overloaded</c> if a receiver's mailbox is full, and fails if the context
+    /// uses another database than Mesh. Mesh cannot tell a restored copy of its database from the original.
+    /// </para>
+    /// </remarks>
     /// <param name="options">The options of a context that uses the same PostgreSQL database as the node.</param>
     public static DbContextOptionsBuilder UseMeshOutbox(this DbContextOptionsBuilder options)
     {

@@ -8,7 +8,15 @@ namespace Mesh.Workflows;
 public interface IStepFilter
 {
     /// <summary>Runs an attempt. An exception counts as one of the step: a refusal fails the step, and any other is retried.</summary>
-    /// <remarks>A filter cannot replace the step's result or hide its exception. It must await the step once, or throw.</remarks>
+    /// <remarks>
+    /// <para>
+    /// A filter cannot replace the step's result or hide its exception. It must await the step once, or throw.
+    /// </para>
+    /// <para>
+    /// If a filter calls <c>next</c> twice, or returns without calling it, the instance is blocked. If a filter throws while the step
+    /// is still running, Mesh cancels the step's token, and waits for the step.
+    /// </para>
+    /// </remarks>
     /// <param name="call">The attempt.</param>
     /// <param name="next">Runs the remaining filters and the step.</param>
     Task InvokeAsync(StepCall call, Func<Task> next);

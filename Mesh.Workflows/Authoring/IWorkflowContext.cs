@@ -23,8 +23,20 @@ public interface IWorkflowContext
 
     /// <summary>Runs code with side effects, retries it if it throws, and records its result.</summary>
     /// <remarks>
+    /// <para>
     /// A step runs at least once: a node can fail after the step's effect and before its result is recorded. Pass
     /// <see cref="StepContext.Id"/> to other systems as an idempotency key. The step sees copies of the variables that it captures.
+    /// </para>
+    /// <para>
+    /// The workflow's method never sees the original exception of a step, because a replay could not recreate it. To react to a
+    /// particular exception, catch it inside the step, and throw a refusal with your own code. Tell refusals apart by their
+    /// <c>Code</c>. In the method, their <c>Reason</c> is always <c>Unprocessable</c>, also for <c>MeshException.Forbidden</c>.
+    /// </para>
+    /// <para>
+    /// All attempts share the objects that the step has captured, so create streams and requests inside the step. A step that returns
+    /// normally after its token was canceled counts as a success, so do not swallow <c>OperationCanceledException</c>. The result must
+    /// have no object cycle.
+    /// </para>
     /// </remarks>
     /// <typeparam name="T">The result, of at most 128 KiB as JSON.</typeparam>
     /// <param name="name">The name of the operation.</param>
@@ -125,6 +137,14 @@ public interface IWorkflowContext
         where T : class;
 
     /// <summary>Returns the oldest signal of a type that has not been received, or null if none arrives in time.</summary>
+    /// <remarks>
+    /// <para>
+    /// A signal that was sent as a message before the timeout of a receive wins, even if an outage or a backlog delays its delivery.
+    /// The same holds for a sleep, and for the answer of a call or a child. Mesh compares the sender's clock with the deadline. The
+    /// timeout still wins if the message has failed and waits for its retry, or if a direct call or a step's result reaches the
+    /// instance first. The total <c>Timeout</c> of a run always wins.
+    /// </para>
+    /// </remarks>
     /// <typeparam name="T">The parameter type of a signal method of the contract.</typeparam>
     /// <param name="name">The name of the operation.</param>
     /// <param name="timeout">
@@ -135,7 +155,15 @@ public interface IWorkflowContext
         where T : class;
 
     /// <summary>Returns the oldest request of a type that has not been received, and waits for one if there is none.</summary>
-    /// <remarks>A request that has no answer when the instance or the round of a loop ends is refused.</remarks>
+    /// <remarks>
+    /// <para>
+    /// A request that has no answer when the instance or the round of a loop ends is refused.
+    /// </para>
+    /// <para>
+    /// Answer before the caller's deadline: receive in a parallel branch or a race, and show the result of long work in the view. A
+    /// second answer blocks the instance, so check <c>IsAnswered</c> in a <c>catch</c> or <c>finally</c> block.
+    /// </para>
+    /// </remarks>
     /// <typeparam name="TRequest">The parameter type of a method of the contract that has a result.</typeparam>
     /// <typeparam name="TResult">The result of that method, of at most 128 KiB as JSON.</typeparam>
     /// <param name="name">The name of the operation.</param>
@@ -158,10 +186,17 @@ public interface IWorkflowContext
 
     /// <summary>Runs several contenders until the first one ends, and then ends the others. A losing receive takes no signal.</summary>
     /// <remarks>
+    /// <para>
     /// A contender is one operation, or an async method with several operations. When the race has a winner, every sleep and receive of
     /// the contenders throws <see cref="OperationCanceledException"/>, and their token is canceled. The race then waits for their steps,
     /// calls and children. If the winner has thrown an exception, the race throws that exception. It also throws if a loser fails with
     /// an exception other than a cancellation. A loser that completes anyway is in <see cref="RaceWinner.AlsoCompleted"/>.
+    /// </para>
+    /// <para>
+    /// An <c>async</c> lambda drops its result, because a contender is a <c>Func&lt;CancellationToken, Task&gt;</c>. If you ask for a
+    /// dropped result of a type that no contender returns, <c>TryGetResult</c> throws. Write the lambda without <c>async</c>, or call a
+    /// method that returns the result.
+    /// </para>
     /// </remarks>
     /// <param name="contenders">The contenders. Each begins its operations itself, and passes its token to them.</param>
     /// <param name="cancellationToken">Ends the contenders in the same way as a winner does.</param>
@@ -169,6 +204,15 @@ public interface IWorkflowContext
         throw new NotSupportedException($"{GetType()} does not implement RaceAsync.");
 
     /// <summary>Sets the view of the instance. The next commit stores a copy of it, without an entry in the history.</summary>
+    /// <remarks>
+    /// <para>
+    /// If you add <c>SetView</c> to a workflow with running instances, each instance gets its view with its next event. Change the
+    /// view's type as you change stored state.
+    /// </para>
+    /// <para>
+    /// Only the workflow's method can set the view. To show the progress of a step, store a checkpoint.
+    /// </para>
+    /// </remarks>
     /// <typeparam name="TView">The type argument of the contract's <see cref="IWorkflowView{TView}"/>.</typeparam>
     /// <param name="view">The view, of at most 32 KiB as JSON.</param>
     void SetView<TView>(TView view)
@@ -188,7 +232,13 @@ public interface IWorkflowContext
 
     /// <summary>Returns a target that gives each operation a new instance of a workflow, also in each round of a loop.</summary>
     /// <remarks>
+    /// <para>
     /// The key of such a child starts with <see cref="Key"/> and a slash. To choose the key, use <see cref="To{T}(string)"/>.
+    /// </para>
+    /// <para>
+    /// With a key that you choose, <c>RunAsync</c> returns the result of an existing instance with the same input, and does not run it
+    /// again. If an earlier round of the same loop has started that child, the parent is blocked with <c>duplicate-child</c>.
+    /// </para>
     /// </remarks>
     /// <typeparam name="T">The contract of the workflow.</typeparam>
     IWorkflowTarget<T> NewChild<T>()

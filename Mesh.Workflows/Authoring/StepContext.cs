@@ -40,6 +40,12 @@ public sealed record StepContext(string Id, int Attempt, CancellationToken Cance
     public Task CheckpointAsync<T>(T value) => Checkpoints.StoreAsync(value);
 
     /// <summary>Returns the latest checkpoint of this run or of an earlier one, or the default value if there is none.</summary>
+    /// <remarks>
+    /// <para>
+    /// Change the type of a checkpoint as you change stored state. An unreadable checkpoint blocks the instance with
+    /// <c>unreadable-value</c>.
+    /// </para>
+    /// </remarks>
     /// <typeparam name="T">The type that was stored.</typeparam>
     public T? GetCheckpoint<T>() => Checkpoints.Read<T>();
 

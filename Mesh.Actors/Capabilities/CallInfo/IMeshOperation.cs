@@ -21,6 +21,17 @@ public interface IMeshOperation
     /// request ID, unless the caller has turned off <see cref="RequestOptions.Idempotent"/>. To give any other call an ID, or to keep the
     /// ID when your own code repeats a call, set <see cref="RequestOptions.RequestId"/>.
     /// </para>
+    /// <para>
+    /// The ID stays the same when an operator retries a parked message.
+    /// </para>
+    /// <para>
+    /// A generated ID covers only Mesh's own retries. If your code repeats a call, it must set the same request ID, or the second call
+    /// is another operation. The arguments must also be the same, byte for byte, so do not pass the current time. A request ID gives
+    /// the same <c>Id</c> even after Mesh has forgotten the reply, so do not use it again for a later request.
+    /// </para>
+    /// <para>
+    /// After a restore, the messages and reminders in the backup keep their IDs. Those that are created again get new IDs.
+    /// </para>
     /// </remarks>
     string? Id { get; }
 

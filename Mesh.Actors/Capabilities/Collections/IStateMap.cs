@@ -10,6 +10,23 @@ namespace Mesh;
 /// A method with <see cref="ReadOnlyAttribute"/> sees the state and the entries of one commit. If a commit intervenes, Mesh runs the
 /// method again. A stream sees the latest entries each time that it fetches a batch.
 /// </para>
+/// <para>
+/// A read-only method that runs again delays the key's next commit for at most one second. After four attempts, its call is rejected
+/// with <c>StoreUnavailable</c>. A stream returns each key at most once, in order, and includes every entry that has existed
+/// throughout.
+/// </para>
+/// <para>
+/// A scoped or transient dependency of the service can also take a collection. The container resolves it by type, so that collection's
+/// <c>IStateMap&lt;TKey, TValue&gt;</c> must differ from those of the service's other collections.
+/// </para>
+/// <para>
+/// A version of the service that takes no collection neither reads nor deletes entries. If you remove the last collection from a
+/// service, clear the collections first.
+/// </para>
+/// <para>
+/// If the store is unreachable during a read, the call is rejected even if the method catches the exception. An entry that does not
+/// match its type is kept, and its read throws <c>state-unreadable</c>.
+/// </para>
 /// </remarks>
 /// <typeparam name="TKey">
 /// <see cref="string"/>, <see cref="int"/>, <see cref="long"/>, <see cref="Guid"/>, <see cref="DateTimeOffset"/> or <see cref="DateOnly"/>.

@@ -11,6 +11,9 @@ namespace Mesh;
 /// has lost. Be prepared to create it again in any method.
 /// </para>
 /// <para>A method with <see cref="ReadOnlyAttribute"/> cannot use the object, because it runs concurrently with other methods.</para>
+/// <para>
+/// Mesh also disposes of the object after <c>DeleteKey</c> and an expiry. If the node crashes, nothing is disposed of.
+/// </para>
 /// </remarks>
 /// <typeparam name="T">The type of the object. A key has one object of each type.</typeparam>
 public interface ILocal<T>

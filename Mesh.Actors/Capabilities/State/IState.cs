@@ -23,6 +23,11 @@ namespace Mesh;
 /// For the best performance, use a sealed record with immutable members. Mesh copies state of any other type through JSON for each request
 /// that uses it.
 /// </para>
+/// <para>
+/// The service's <c>key-limit</c> counts the keys in a node's memory, and not their bytes, so lower it if states are large. At the
+/// limit, a new key replaces an idle key, or is rejected as <c>Overloaded</c>. Mesh limits the size of stored state only. Keep state in
+/// memory within that limit too if you may add a store later.
+/// </para>
 /// </remarks>
 /// <typeparam name="T">The state type. It must survive a round trip through JSON, which the node checks at startup.</typeparam>
 public interface IState<T>
@@ -43,8 +48,14 @@ public interface IState<T>
 
     /// <summary>Removes the state and the collections, cancels all reminders, and ends all subscriptions, in the request's commit.</summary>
     /// <remarks>
+    /// <para>
     /// State, reminders and subscriptions that the request adds afterward are kept. Messages and events that were already sent to the key
     /// are still delivered, and their methods see empty state.
+    /// </para>
+    /// <para>
+    /// Call <c>Unsubscribe</c> for subscriptions that the key has not recorded: those beyond the limit for one key (event 2383), those
+    /// from before Mesh 1.3.0, and, without a store, those of a key that has left memory.
+    /// </para>
     /// </remarks>
     /// <exception cref="InvalidOperationException">The request has ended, or its method is read-only.</exception>
     void DeleteKey() => Clear();

@@ -1,6 +1,12 @@
 namespace Mesh;
 
 /// <summary>The settings of a type in the request context.</summary>
+/// <remarks>
+/// <para>
+/// A context can have 4 KiB after compression, which is about 500 short role names or 100 GUIDs. Beyond that, <c>WithContext</c>
+/// throws, and an endpoint answers with status 413.
+/// </para>
+/// </remarks>
 public sealed class MeshContextOptions
 {
     /// <summary>

@@ -16,49 +16,33 @@
   href: log-events.md
 - name: Metrics
   href: metrics.md
-- name: Rules and edge cases
+- name: Questions
   items:
-  - name: Services
-    href: services.md
-  - name: State
-    href: state.md
-  - name: Collections
-    href: collections.md
-  - name: Queries
-    href: queries.md
-  - name: Messages
-    href: messages.md
-  - name: EF Core
-    href: ef-core.md
-  - name: Reminders, timers and live objects
-    href: scheduling.md
-  - name: Events
-    href: events.md
-  - name: Workflows
-    href: workflows.md
-  - name: Workflow requests, restarts and retries
-    href: workflow-control.md
-  - name: Steps and jobs
-    href: workflow-steps.md
-  - name: RabbitMQ and NATS
-    href: brokers.md
-  - name: Filters, authorization and context
-    href: filters.md
-  - name: Errors
+  - name: Why a call fails
     href: errors.md
-  - name: Serialization
-    href: serialization.md
-  - name: Versioning
+  - name: When work fails, hangs or crashes
+    href: failures.md
+  - name: Transactions and rollbacks
+    href: transactions.md
+  - name: Rules for workflow code
+    href: workflow-code.md
+  - name: Why a step or a job waits
+    href: workflow-steps.md
+  - name: What a restart, a retry or a cancellation affects
+    href: workflow-control.md
+  - name: When a reminder runs
+    href: scheduling.md
+  - name: Where state is stored, and for how long
+    href: state.md
+  - name: When stored data does not fit its type
     href: versioning.md
-  - name: Hosting
-    href: hosting.md
-  - name: Test kit
+  - name: Query state with SQL
+    href: queries.md
+  - name: Where a call or a message is authorized
+    href: filters.md
+  - name: Fakes and test databases
     href: testing.md
-  - name: Gateway and client
-    href: gateway.md
-  - name: Forwarding
+  - name: How the gateway forwards a request
     href: forwarding.md
-  - name: Byte-level API
-    href: byte-level-api.md
 - name: Supported platforms and versions
   href: support.md

@@ -20,6 +20,9 @@ internal static class DurableServices
     /// </summary>
     private const int MinQueueLimit = 4_096;
 
+    /// <summary>The limit of abandoned methods of a stateless service. It allows for 100 messages that hang in all ten attempts.</summary>
+    private const int StatelessMaxAbandoned = 1_000;
+
     /// <summary>The default <c>abandon-after</c> of a stateless service. It is short, because such a service has few background slots.</summary>
     private static readonly TimeSpan StatelessAbandonAfter = TimeSpan.FromSeconds(5);
 
@@ -47,6 +50,7 @@ internal static class DurableServices
         Affinity = Affinity.Strict,
         ExpireAfter = TimeSpan.Zero,
         AbandonAfter = service.AbandonAfter ?? StatelessAbandonAfter,
+        MaxAbandoned = StatelessMaxAbandoned,
         BackgroundLimit = service.BackgroundLimit ?? Math.Min(service.Concurrency, StatelessBackgroundLimit),
         QueueLimit = Math.Max(service.QueueLimit, MinQueueLimit),
     };

@@ -68,9 +68,21 @@ internal sealed class LiveKeyHandler(ActiveKey key, IKeyHandler inner, ServedKey
         key.Timers.Stop();
         if (key.IsActivated && key.Class.HasHooks)
         {
-            await order.RunOnWorkerAsync("The deactivation hook", (reason, token) => RunHookAsync(reason, order.Timeout, token), served)
-                .ConfigureAwait(false);
-            served.AbandonHook();
+            var returned = new TaskCompletionSource();
+            await order.RunOnWorkerAsync("The deactivation hook", RunAsync, served).ConfigureAwait(false);
+            key.AbandonedHook = served.AbandonHook() ? returned.Task : null;
+
+            async ValueTask RunAsync(DeactivationReason reason, CancellationToken cancellationToken)
+            {
+                try
+                {
+                    await RunHookAsync(reason, order.Timeout, cancellationToken).ConfigureAwait(false);
+                }
+                finally
+                {
+                    returned.SetResult();
+                }
+            }
         }
 
         await inner.StopAsync(order).ConfigureAwait(false);

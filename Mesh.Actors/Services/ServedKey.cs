@@ -40,6 +40,9 @@ internal class ServedKey(KeyedHost host, Activation activation)
     /// <inheritdoc cref="KeyedHost.OnTimerTurnEnded"/>
     public void OnTimerTurnEnded() => host.OnTimerTurnEnded();
 
+    /// <inheritdoc cref="Activation.IsAbandoned"/>
+    public bool IsAbandoned => activation.IsAbandoned;
+
     /// <inheritdoc cref="Activation.BeginMethod"/>
     public void BeginMethod(RunningMethod method) => activation.BeginMethod(method);
 
@@ -47,7 +50,7 @@ internal class ServedKey(KeyedHost host, Activation activation)
     public bool TryEndMethod() => activation.TryEndMethod();
 
     /// <inheritdoc cref="HangWatch.AbandonHook"/>
-    public void AbandonHook() => host.HangWatch.AbandonHook(activation);
+    public bool AbandonHook() => host.HangWatch.AbandonHook(activation);
 
     /// <summary>Whether a caller's request is next in the key's queue.</summary>
     public bool HasWaitingCall => activation.NextCall is not null;

@@ -125,6 +125,9 @@ public sealed record ServiceDefinition
     /// <summary>How long after its deadline a method of a stored key is abandoned; null for the default.</summary>
     internal TimeSpan? AbandonAfter { get; init; }
 
+    /// <summary>How many abandoned methods may still run on a node; null for the default.</summary>
+    internal int? MaxAbandoned { get; init; }
+
     /// <summary>Whether the state of a typed service stays in memory although the node has a store.</summary>
     internal bool KeepsStateInMemory { get; init; }
 

@@ -32,7 +32,7 @@ internal sealed class PendingWork
     private static readonly TimeSpan MostExpectedWithProgress = TimeSpan.FromSeconds(5);
 
     [ThreadStatic]
-    private static bool _isCounted;
+    private static PendingWork? _counter; // counts the item that this thread runs
 
     private long _begun;
     private long _ended;
@@ -56,22 +56,27 @@ internal sealed class PendingWork
     /// <summary>Waits until nothing is left to do but to wait: for a timer, or for something that only the test can cause.</summary>
     /// <param name="timeout">How long it waits at most, in real time.</param>
     /// <returns>False if there was still work to do.</returns>
-    public bool WaitUntilQuiet(TimeSpan timeout)
+    /// <remarks>The caller may continue on a thread that brought it a reply, and its own work can't end before this method does.</remarks>
+    public bool WaitUntilQuiet(TimeSpan timeout) => RunUncounted(_counter is null ? null : this, () => WaitUntilAllEnded(timeout));
+
+    /// <summary>Blocks this thread until a task has ended. Meanwhile, the thread's item does not count as running.</summary>
+    public static void Block(Task task) => RunUncounted(_counter, () => task.Wait(Timeout.InfiniteTimeSpan));
+
+    private static bool RunUncounted(PendingWork? work, Func<bool> wait)
     {
-        if (!_isCounted)
+        if (work is null)
         {
-            return WaitUntilAllEnded(timeout);
+            return wait();
         }
 
-        // The caller continues on a thread that brought it a reply, and its own work can't end before this method does.
-        Interlocked.Increment(ref _ended);
+        Interlocked.Increment(ref work._ended);
         try
         {
-            return WaitUntilAllEnded(timeout);
+            return wait();
         }
         finally
         {
-            Interlocked.Increment(ref _begun);
+            Interlocked.Increment(ref work._begun);
         }
     }
 
@@ -147,14 +152,14 @@ internal sealed class PendingWork
     {
         public void Execute()
         {
-            _isCounted = true;
+            _counter = work;
             try
             {
                 item.Execute();
             }
             finally
             {
-                _isCounted = false;
+                _counter = null;
                 Interlocked.Increment(ref work._ended);
             }
         }

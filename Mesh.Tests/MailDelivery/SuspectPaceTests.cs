@@ -127,6 +127,38 @@ public sealed class SuspectPaceTests
         Assert.Equal(1, turns);
     });
 
+    [Fact]
+    public Task KeyWithASuspect_WaitsLongForItsTurn_EntersInThatTurn() => RunAsync(() =>
+    {
+        var (_, b) = (Start("a"), Start("b"));
+        var turn = new TaskCompletionSource();
+        var gate = new SuspectGate(new(_clock, _log, b), () => turn.Task, _clock, TaskCreationOptions.None, default);
+        Assert.False(gate.TryEnter(MailStep.RunAsSuspect));
+        for (var second = 0; second < 5; second++)
+        {
+            PassSecond();
+        }
+
+        Assert.True(gate.TryEnter(MailStep.RunAsSuspect));
+
+        gate.Exit();
+        PassSecond();
+        Assert.False(b.GetStatus(isReady: true).ClaimsTurn);
+    });
+
+    [Fact]
+    public Task Suspect_HasWaitedLongForAPeerThatCrashes_WaitsForThatPeerAgain() => RunAsync(() =>
+    {
+        var (a, b) = (Start("a"), Start("b"));
+        a.Checked += () => a.TryBegin(SuspectKind.Mail);
+        WaitFor(a, SuspectKind.Mail, seconds: 1);
+        Assert.Null(WaitFor(b, SuspectKind.Mail, seconds: 40));
+
+        _running.Remove("a"); // the crashed node is still a member
+
+        Assert.Equal(30, WaitFor(b, SuspectKind.Mail, seconds: 60));
+    });
+
     private Task RunAsync(Action test) => Task.Run(() =>
     {
         WorkPool.Redirect(_work.Enqueue);

@@ -288,12 +288,15 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
 
         if (operation.Step!.Options is { Limit: not null } options && open.Slot is not { IsGranted: true })
         {
-            return Slots.Ask(open with { QueuedAt = null }, options, definition.Settings, facts);
+            // A suspect asks its limit only when it may run, because it would keep the slot from all other steps.
+            return open.Slot is null && facts.IsPaced(open)
+                ? Enqueue(open)
+                : Slots.Ask(open with { QueuedAt = null }, options, definition.Settings, facts);
         }
 
         if (facts.TryReserve(open) is not { } worker)
         {
-            return Enqueue(open);
+            return open.Slot is not null && facts.IsPaced(open) ? EnqueuePaced(open) : Enqueue(open);
         }
 
         var origin = new StepOrigin(key, before.Id, execution.Workflow, execution.Context, execution.Trace);
@@ -320,6 +323,13 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
 
         var pause = WorkflowLimits.GetBusyRetry(facts.IsDraining ? default : Now - step.StartedAt);
         return step.Due > facts.Now ? step : step with { Due = WorkflowLimits.Add(facts.Now, pause) };
+    }
+
+    /// <summary>Lets a suspect that has a slot wait while its node asks the other nodes. A longer wait releases the slot.</summary>
+    private OpenOperation EnqueuePaced(OpenOperation step)
+    {
+        var releaseAt = WorkflowLimits.Add(step.QueuedAt ?? facts.Now, WorkflowLimits.PacedSlotTime);
+        return releaseAt > facts.Now ? Enqueue(step) with { Due = releaseAt } : Enqueue(step with { Slot = null });
     }
 
     private static OpenOperation Cancel(Execution execution, OpenOperation open)

@@ -78,6 +78,9 @@ internal readonly record struct TurnFacts(
     /// <inheritdoc cref="EngineHost.MustPoll"/>
     public bool MustPoll { get; init; }
 
+    /// <inheritdoc cref="WorkerPool.IsPaced"/>
+    public Func<OpenOperation, bool> IsPaced { get; init; } = static _ => false;
+
     /// <inheritdoc cref="InstanceEvents.FindSendTime"/>
     public DateTimeOffset? SentAt { get; init; }
 

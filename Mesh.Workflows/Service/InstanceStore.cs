@@ -228,6 +228,7 @@ internal sealed class InstanceStore(
         {
             NextNumber = engine.NextNumber,
             MustPoll = _mustPoll,
+            IsPaced = _workers.IsPaced,
             SentAt = SentAt,
         };
         return new(engine.Definition, key, instance, facts);

@@ -61,6 +61,9 @@ internal static class WorkflowLimits
     /// <summary>How long a suspect keeps the other suspects of its node waiting. See <see cref="SuspectSteps"/>.</summary>
     public static readonly TimeSpan SuspectTime = TimeSpan.FromSeconds(30);
 
+    /// <summary>How long a step that was running in a crash keeps the slot of a limit while it may not begin.</summary>
+    public static readonly TimeSpan PacedSlotTime = TimeSpan.FromSeconds(2);
+
     /// <summary>When an instance wakes that waits for no time. A key with a reminder is exempt from <c>expire-after</c>.</summary>
     public static readonly TimeSpan IdleWake = TimeSpan.FromDays(365);
 

@@ -4,6 +4,28 @@ namespace Mesh.Workflows;
 internal sealed class TurnWorkers(WorkerPool pool, string key)
 {
     private readonly Dictionary<string, Worker?> _byStep = []; // also the lock, because an abandoned turn may still be running
+    private Dictionary<string, bool>? _isPaced;
+
+    /// <inheritdoc cref="WorkerPool.IsPaced"/>
+    public bool IsPaced(OpenOperation step)
+    {
+        if (step.Lapses == 0)
+        {
+            return false;
+        }
+
+        lock (_byStep)
+        {
+            _isPaced ??= [];
+            if (!_isPaced.TryGetValue(step.Name, out var isPaced))
+            {
+                isPaced = pool.IsPaced(step.Lapses);
+                _isPaced[step.Name] = isPaced;
+            }
+
+            return isPaced;
+        }
+    }
 
     /// <inheritdoc cref="WorkerPool.TryReserve"/>
     public Worker? TryReserve(OpenOperation step)

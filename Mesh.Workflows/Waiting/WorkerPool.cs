@@ -66,6 +66,9 @@ internal sealed class WorkerPool
 
     private bool HasFreeWorker => _running + _reserved.Count + _offers.Count < _definition.Settings.Steps;
 
+    /// <summary>Returns whether a step that was running in a crash must wait until the cluster can afford another crash.</summary>
+    public bool IsPaced(int lapses) => GetKind(lapses) is { } kind && _host.Pace?.CanBegin(kind) == false;
+
     /// <summary>Reserves a worker for a step; returns null if the step must wait.</summary>
     public Worker? TryReserve(string key, int lapses)
     {

@@ -5,16 +5,21 @@ namespace Mesh.Workflows.Tests;
 /// <summary>The test kills the node on which a step has begun, as the step would.</summary>
 public sealed class PacedStepTests(ITestOutputHelper output) : WorkflowTest(output)
 {
-    [Fact]
-    public async Task Step_WasRunningInACrash_WaitsForTheLostNode_WhileOtherStepsRun()
+    [Theory]
+    [InlineData(null)]
+    [InlineData("mail")]
+    public async Task Step_WasRunningInACrash_WaitsForTheLostNode_WhileOtherStepsRun(string? limit)
     {
-        Configure = mesh => mesh.Set("mesh.state.suspect-wait", "1h");
+        Configure = mesh => mesh.Set("mesh.state.suspect-wait", "1h").AddLimit("mail", mail => mail.Concurrency = 1);
         await StartAsync(
-            run => run.Context.StepAsync("work", step =>
-            {
-                Record($"{run.Context.Key} run {step.Run}");
-                return run.Context.Key == Key && step.Run == 1 ? new TaskCompletionSource<string>().Task : Task.FromResult("done");
-            }),
+            run => run.Context.StepAsync(
+                "work",
+                step =>
+                {
+                    Record($"{run.Context.Key} run {step.Run}");
+                    return run.Context.Key == Key && step.Run == 1 ? new TaskCompletionSource<string>().Task : Task.FromResult("done");
+                },
+                new StepOptions { Limit = limit }),
             nodes: 2);
         await WaitUntilAsync(() => Effects.Length == 1);
         Clock.Advance(TimeSpan.FromSeconds(1)); // the nodes note the size of the cluster

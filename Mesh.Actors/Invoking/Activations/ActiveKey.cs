@@ -64,6 +64,9 @@ internal sealed class ActiveKey : IKeyRequests, IActiveKey
     /// <summary>The reason for the deactivation hook. Set before a request of the kind <see cref="RequestKind.Deactivation"/>.</summary>
     public DeactivationReason StopReason { get; set; }
 
+    /// <summary>Completes when an abandoned deactivation hook returns; null if no hook was abandoned.</summary>
+    public Task? AbandonedHook { get; set; }
+
     /// <inheritdoc/>
     public RequestKind Classify(ReadOnlySpan<byte> payload) => _service.Classify(payload);
 
@@ -96,7 +99,9 @@ internal sealed class ActiveKey : IKeyRequests, IActiveKey
     {
         if (!_isActivated && _uncommittedActivation != state)
         {
+            ThrowIfAbandoned(); // a filter may have hung
             await RunHookAsync(request with { Kind = RequestKind.Activation }, state, cancellationToken).ConfigureAwait(false);
+            ThrowIfAbandoned();
             _uncommittedActivation = state;
             state.EndBatch();
             state.AfterCommit(() => (_isActivated, _uncommittedActivation, IsKept) = (true, null, state.KeepsActive));
@@ -108,7 +113,14 @@ internal sealed class ActiveKey : IKeyRequests, IActiveKey
     {
         Timers.Stop();
         IsKept = false;
-        return order.RunOnWorkerAsync("Disposing of the key's live objects", DisposeAsync, _served);
+        var stopping = DisposeAfterHookAsync();
+        return AbandonedHook is null ? stopping : Task.CompletedTask;
+
+        async Task DisposeAfterHookAsync()
+        {
+            await (AbandonedHook ?? Task.CompletedTask).ConfigureAwait(false);
+            await order.RunOnWorkerAsync("Disposing of the key's live objects", DisposeAsync, _served).ConfigureAwait(false);
+        }
 
         ValueTask DisposeAsync(DeactivationReason reason, CancellationToken cancellationToken)
         {
@@ -181,6 +193,14 @@ internal sealed class ActiveKey : IKeyRequests, IActiveKey
         }
 
         return isReloaded;
+    }
+
+    private void ThrowIfAbandoned()
+    {
+        if (_served.IsAbandoned)
+        {
+            throw new MethodAbandonedException();
+        }
     }
 
     /// <summary>Makes the key's next turn run the activation hook, which can start the timers again.</summary>

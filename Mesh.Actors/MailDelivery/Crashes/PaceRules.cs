@@ -36,7 +36,7 @@ internal readonly record struct PaceRules(TimeSpan Wait)
             return "a lost node has not been replaced yet";
         }
 
-        if (facts.HasUnreadyPeer && facts.Waited < limit)
+        if (facts.UnreadyFor < limit)
         {
             return "another node is not ready";
         }
@@ -47,10 +47,10 @@ internal readonly record struct PaceRules(TimeSpan Wait)
 
 /// <summary>What a node knows of its cluster when it wants to run suspects.</summary>
 /// <param name="MissingFor">The time since the latest loss of a node, while the cluster is too small; otherwise null.</param>
-/// <param name="HasUnreadyPeer">Whether a member is not ready, or has not answered.</param>
+/// <param name="UnreadyFor">The time since a member last stopped being ready or answering; null if all members are ready.</param>
 /// <param name="PeerClaimsTurn">Whether another node runs suspects or asks to do so, while this node does not have the turn.</param>
 /// <param name="Waited">The time since this node began to wait, or since the latest loss of a node if that is shorter.</param>
-internal readonly record struct PaceFacts(TimeSpan? MissingFor, bool HasUnreadyPeer, bool PeerClaimsTurn, TimeSpan Waited);
+internal readonly record struct PaceFacts(TimeSpan? MissingFor, TimeSpan? UnreadyFor, bool PeerClaimsTurn, TimeSpan Waited);
 
 /// <summary>The kinds of work that may have crashed a process.</summary>
 internal enum SuspectKind

@@ -16,6 +16,9 @@ internal sealed class SuspectGate(
     /// <summary>The maximum wait for a turn. If a key gets no turn within this time, the next key is invited.</summary>
     private static readonly TimeSpan MaxTurnWait = TimeSpan.FromSeconds(1);
 
+    /// <summary>The maximum time for which the node keeps its permission to run suspects for a key that waits for its turn.</summary>
+    private static readonly TimeSpan MaxExpectedTime = TimeSpan.FromMinutes(10);
+
     private volatile Ticket? _ticket; // from the time at which the key is queued until it uses its invitation
     private int _entered = NotEntered; // the step with which the key has its place
 
@@ -35,6 +38,7 @@ internal sealed class SuspectGate(
         var hasEntered = suspects.TryBegin(step, wasInvited: used is not null);
         _entered = hasEntered ? (int)step : NotEntered;
         used?.EndInvitation();
+        used?.EndExpectation();
         if (!hasEntered)
         {
             _ = WaitAsync(step);
@@ -67,7 +71,12 @@ internal sealed class SuspectGate(
 
         if (!stopping.IsCancellationRequested)
         {
-            await requestTurn().WaitAsync(MaxTurnWait, clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            ticket.BeginExpectation();
+            var turn = requestTurn();
+            await turn.WaitAsync(MaxTurnWait, clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            ticket.EndInvitation();
+            await turn.WaitAsync(MaxExpectedTime, clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            ticket.EndExpectation();
         }
 
         ticket.EndInvitation();
@@ -76,8 +85,18 @@ internal sealed class SuspectGate(
     private sealed class Ticket(Suspects suspects, MailStep step, TaskCompletionSource invitation)
     {
         private int _hasEnded;
+        private int _isExpected;
 
         public TaskCompletionSource Invitation => invitation;
+
+        public void BeginExpectation()
+        {
+            suspects.Expect(step, 1);
+            Volatile.Write(ref _isExpected, 1);
+        }
+
+        /// <summary>Called when the key has tried to begin, and when its turn has ended. Only the first call counts.</summary>
+        public void EndExpectation() => suspects.Expect(step, -Interlocked.Exchange(ref _isExpected, 0));
 
         /// <summary>Ends the invitation. The key's turn and the time limit both call this method, and only the first call counts.</summary>
         public void EndInvitation()

@@ -29,6 +29,7 @@ internal sealed class SuspectPace(NodeContext node, PaceRules rules, ISuspectClu
 
     private readonly Lock _lock = new();
     private readonly ClusterSize _size = new(rules.MaxWait);
+    private readonly UnreadyPeers _unready = new(rules);
     private readonly (int Count, TimeSpan LastBeganAt)[] _running = new (int, TimeSpan)[Kinds.Length];
     private Permission _permitted; // as of the last round
     private Permission _wanted; // since the last round
@@ -140,9 +141,10 @@ internal sealed class SuspectPace(NodeContext node, PaceRules rules, ISuspectClu
     private void StartRounds()
     {
         _wantedSince = Now;
+        _unready.Resume(Now);
         if (FindPeers().Length == 0) // a single node need not wait for a round
         {
-            Decide([], _wanted);
+            Decide([], [], _wanted);
         }
 
         WorkPool.Queue(static pace => _ = pace.RunRoundsAsync(), this, preferLocal: false);
@@ -156,7 +158,7 @@ internal sealed class SuspectPace(NodeContext node, PaceRules rules, ISuspectClu
         {
             var peers = FindPeers();
             var answers = await Task.WhenAll(peers.Select(cluster!.AskAsync)).ConfigureAwait(false);
-            if (Decide(answers, wanted) is { } obstacle)
+            if (Decide(peers, answers, wanted) is { } obstacle)
             {
                 node.ThrottledLog.Of(obstacle).SuspectsWait(obstacle);
             }
@@ -185,7 +187,7 @@ internal sealed class SuspectPace(NodeContext node, PaceRules rules, ISuspectClu
     }
 
     /// <summary>Ends a round. Returns why the waiting suspects must keep waiting; null if some may run.</summary>
-    private string? Decide(PaceStatus?[] answers, Permission wanted)
+    private string? Decide(string[] peers, PaceStatus?[] answers, Permission wanted)
     {
         lock (_lock)
         {
@@ -196,7 +198,7 @@ internal sealed class SuspectPace(NodeContext node, PaceRules rules, ISuspectClu
                 .Min();
             var facts = new PaceFacts(
                 missingFor,
-                HasUnreadyPeer: answers.Any(answer => answer is not { IsReady: true }),
+                UnreadyFor: _unready.Observe([.. peers.Where((_, index) => answers[index] is not { IsReady: true })], now),
                 PeerClaimsTurn: !_hasTurn && answers.Any(answer => answer is { ClaimsTurn: true }),
                 Waited: now - (_size.LostAt > _wantedSince ? _size.LostAt : _wantedSince)!.Value);
             var (together, alone) = (rules.FindObstacle(facts, isAlone: false), rules.FindObstacle(facts, isAlone: true));

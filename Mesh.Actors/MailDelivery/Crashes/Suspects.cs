@@ -24,6 +24,7 @@ internal sealed class Suspects
     private readonly Queue<TaskCompletionSource> _alone = new();
     private SuspectCounts _running;
     private SuspectCounts _invited;
+    private SuspectCounts _expected; // invited keys that have not tried to begin, even if their invitations have ended
     private TimeSpan? _lastSeenAt; // monotonic time; null unless the node is recovering
     private long _endedRuns; // in this recovery
     private long _totalRuns;
@@ -31,7 +32,7 @@ internal sealed class Suspects
     public Suspects(TimeProvider clock, ILogger log, SuspectPace pace)
     {
         (_clock, _log, Pace) = (clock, log, pace);
-        pace.Checked += Invite;
+        pace.Checked += OnPaceChecked;
     }
 
     public SuspectPace Pace { get; }
@@ -117,6 +118,17 @@ internal sealed class Suspects
         Invite();
     }
 
+    /// <summary>Counts an invited key until it tries to begin. The node keeps its permission meanwhile.</summary>
+    /// <param name="step">How the suspect must run.</param>
+    /// <param name="change">1 when the key is invited, and -1 afterward.</param>
+    public void Expect(MailStep step, int change)
+    {
+        lock (_lock)
+        {
+            _expected = _expected.Add(step, change);
+        }
+    }
+
     /// <summary>Reports a recovery that is over, and resets the window for the next crash.</summary>
     public void EndRecoveryIfQuiet()
     {
@@ -140,6 +152,18 @@ internal sealed class Suspects
     private int CountPermitted(MailStep step) => GetQueue(step).Count is > 0 and var count && Pace.CanBegin(GetKind(step)) ? count : 0;
 
     private Queue<TaskCompletionSource> GetQueue(MailStep step) => step == MailStep.RunAlone ? _alone : _together;
+
+    private void OnPaceChecked()
+    {
+        lock (_lock)
+        {
+            // Asking keeps the rounds running.
+            _ = _expected.Together > 0 && Pace.CanBegin(SuspectKind.Mail);
+            _ = _expected.Alone > 0 && Pace.CanBegin(SuspectKind.LoneMail);
+        }
+
+        Invite();
+    }
 
     private void Invite()
     {

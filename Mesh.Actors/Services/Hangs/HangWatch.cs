@@ -19,13 +19,14 @@ internal sealed class HangWatch(KeyedHost host)
 
     private readonly ConcurrentQueue<Activation> _busy = new();
     private readonly List<Activation> _abandoned = []; // those whose methods may still run; also the lock of a check
+    private readonly LostThreads _lostThreads = new();
     private TimeSpan? _checkedAt;
 
     /// <summary>How long after its deadline a method is abandoned.</summary>
     public TimeSpan AbandonAfter { get; set; } = host.Definition.AbandonAfter ?? TimeSpan.FromMinutes(1);
 
     /// <summary>Each abandoned method may have taken a thread with it. At this number, further hung methods keep their keys.</summary>
-    public int MaxAbandoned { get; set; } = 100;
+    public int MaxAbandoned { get; set; } = host.Definition.MaxAbandoned ?? 100;
 
     public void Add(Activation activation) => _busy.Enqueue(activation);
 
@@ -54,6 +55,8 @@ internal sealed class HangWatch(KeyedHost host)
                     _busy.Enqueue(activation);
                 }
             }
+
+            _lostThreads.Replace(_abandoned.Count);
         }
     }
 
@@ -68,14 +71,23 @@ internal sealed class HangWatch(KeyedHost host)
         }
     }
 
-    /// <summary>Keeps a deactivation hook that has exceeded its time from committing later. Does nothing if the hook has returned.</summary>
-    public void AbandonHook(Activation activation)
+    /// <summary>Keeps a deactivation hook that is overdue from committing later. Returns false if the hook has returned.</summary>
+    /// <remarks>The hook counts toward <see cref="MaxAbandoned"/>, but is also abandoned beyond it: its key must stop.</remarks>
+    public bool AbandonHook(Activation activation)
     {
-        if (activation.AbandonHook() is { } hook)
+        if (activation.AbandonHook() is not { } hook)
         {
-            host.Hangs.CountAbandonment();
-            host.Hangs.TryAdd(hook, new(hook.Describe(), activation.Key, host.Now, () => activation.Method != hook));
+            return false;
         }
+
+        lock (_abandoned)
+        {
+            _abandoned.Add(activation);
+        }
+
+        host.Hangs.CountAbandonment();
+        host.Hangs.TryAdd(hook, new(hook.Describe(), activation.Key, host.Now, () => activation.Method != hook));
+        return true;
     }
 
     /// <summary>Returns null if the method was recorded before.</summary>

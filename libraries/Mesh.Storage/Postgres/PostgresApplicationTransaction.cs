@@ -209,7 +209,7 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
             {
                 if (_connectionState == ApplicationTransactionState.Open)
                 {
-                    await TerminateBackendAsync().ConfigureAwait(false);
+                    await BreakConnectionAsync().ConfigureAwait(false);
                 }
             }
             catch (PostgresException) when (_connectionState == ApplicationTransactionState.Open) // an earlier statement has failed
@@ -217,12 +217,24 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
                 await _connection.CloseAsync().ConfigureAwait(false);
             }
         }
-        catch (Exception) // success is an error too (57P01), and the application configures this connection, so it may throw anything
+        catch (Exception) // success is an exception too, and the application configures this connection, so it may throw anything
         {
             // A connection that is in use stays with its method.
         }
 
         ReportEnd();
+    }
+
+    /// <summary>Makes Npgsql close the physical connection, which it does when an ordinary command starts a <c>COPY</c>.</summary>
+    /// <remarks>
+    /// After <c>pg_terminate_backend</c>, Npgsql would empty the pool, and avoid the host. Closing the connection would return it to the
+    /// pool while the method may be starting a statement. A command excludes the method's statements.
+    /// </remarks>
+    private async Task BreakConnectionAsync()
+    {
+        await using var command = new NpgsqlCommand("copy (select 1) to stdout", _connection);
+        command.CommandTimeout = 5;
+        await command.ExecuteNonQueryAsync().ConfigureAwait(false);
     }
 
     private async Task TerminateBackendAsync()

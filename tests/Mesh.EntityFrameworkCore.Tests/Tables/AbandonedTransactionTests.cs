@@ -1,6 +1,7 @@
 using Dapper;
 using Mesh.EntityFrameworkCore.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
+using Npgsql;
 
 namespace Mesh.EntityFrameworkCore.Tests.Tables;
 
@@ -21,10 +22,17 @@ public sealed class AbandonedTransactionTests(SharedPostgres postgres) : IClassF
         using var hanging = new SemaphoreSlim(0);
         using var returned = new SemaphoreSlim(0);
         var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var (idle, used) = (new List<int>(), new List<int>());
         var key = stock.Scripts.Add(async run =>
         {
             var connection = (await run.Transaction.GetAsync()).Connection!;
             await connection.ExecuteAsync("insert into lines (key, code) values (@Key, @Key)", new { run.Key });
+            used.Add(((NpgsqlConnection)connection).ProcessID);
+            if (run.Attempt == 1)
+            {
+                idle.AddRange(await FillPoolAsync((ICloneable)connection));
+            }
+
             if (run.Attempt <= 3)
             {
                 hanging.Release();
@@ -52,5 +60,16 @@ public sealed class AbandonedTransactionTests(SharedPostgres postgres) : IClassF
 
         await stock.Cluster.Settle();
         await stock.AssertStoredAsync(key, count: 1, rows: 1);
+        Assert.Equal(idle.Order(), used[1..3].Order()); // an abort leaves the other connections in the pool
+    }
+
+    /// <summary>Opens the pool's other two connections, leaves them idle, and returns their process IDs.</summary>
+    private static async Task<int[]> FillPoolAsync(ICloneable connection)
+    {
+        await using var second = (NpgsqlConnection)connection.Clone();
+        await using var third = (NpgsqlConnection)connection.Clone();
+        await second.OpenAsync();
+        await third.OpenAsync();
+        return [second.ProcessID, third.ProcessID];
     }
 }

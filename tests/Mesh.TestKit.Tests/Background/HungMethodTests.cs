@@ -2,6 +2,7 @@ using Mesh.Administration;
 using Mesh.Configuration;
 using Mesh.Hosting;
 using Mesh.MailDelivery;
+using Mesh.TestKit.Time;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 
@@ -101,6 +102,39 @@ public sealed class HungMethodTests(ITestOutputHelper output) : ClusterTest(outp
     }
 
     [Fact]
+    public async Task StatelessMessages_HangInEveryAttempt_AreAbandonedBeyondTheLimitOfStoredKeys()
+    {
+        const int Count = 48;
+        Work.Run = (_, _) => _release.Task;
+        await using var cluster = await StartAsync(mesh => mesh.AddService<IErrands, ErrandsService>(service =>
+            (service.BackgroundLimit, service.MaxRetryDelay) = (Count, TimeSpan.FromSeconds(1))));
+        var keys = GetRuntime(cluster).Services.Keyed.Single(host => host.Definition.Name == "errands");
+        await cluster.SendAsync(messages => Enumerable.Range(0, Count).Select(number => $"hang {number}").ToList()
+            .ForEach(job => messages.To<IErrands>(job).Send(errands => errands.Run(job))));
+
+        await AdvanceUntilAsync(TimeSpan.FromSeconds(30), () => keys.Hangs.Abandonments >= Count * 3);
+
+        Assert.InRange(Count * keys.Definition.MessageAttempts!.Value, 1, keys.HangWatch.MaxAbandoned);
+        Assert.False(IsLogged("Too many abandoned methods"));
+        await ReleaseAsync(cluster);
+    }
+
+    [Fact]
+    public async Task ActivationHook_ReturnsAfterItWasAbandoned_StartsNoMethod()
+    {
+        await using var cluster = await StartHangingAsync(blocksThread: false, mesh => mesh.AddService<ITraveler, LateTravelerService>());
+        var hung = cluster.Get<ITraveler>("a").Run("first").AsTask();
+        await WaitForHangsAsync(1);
+
+        Clock.Advance(PastAbandonment);
+        await Assert.ThrowsAsync<MeshException>(() => hung);
+        await WaitUntilAsync(() => IsLogged("Method abandoned"));
+        await ReleaseAsync(cluster);
+
+        Assert.Empty(Work.Started);
+    }
+
+    [Fact]
     public async Task StatelessCall_NeverReturns_IsNamed()
     {
         await using var cluster = await StartHangingAsync(blocksThread: false, mesh => mesh.AddService<IErrands, ErrandsService>());
@@ -160,7 +194,9 @@ public sealed class HungMethodTests(ITestOutputHelper output) : ClusterTest(outp
 
         await AdvanceUntilAsync(TimeSpan.FromMinutes(1), () => CountHangs() == 1);
         await AdvanceUntilAsync(PastRetry, () => GetAlarms(cluster).Any());
+        Assert.Equal(["hook"], Work.Started);
         await ReleaseAsync(cluster);
+        await WaitUntilAsync(() => Work.Started.Contains("disposed"));
 
         Assert.Equal(2, await traveler.Run("second"));
     }
@@ -183,7 +219,7 @@ public sealed class HungMethodTests(ITestOutputHelper output) : ClusterTest(outp
 
             if (blocksThread)
             {
-                _release.Task.Wait(CancellationToken.None);
+                PendingWork.Block(_release.Task); // otherwise the clock would wait for this thread after each timer
             }
 
             return _release.Task;
@@ -231,6 +267,17 @@ public sealed class ErrandsService(JobWork work) : IErrands
 public sealed class Luggage(JobWork work) : IDisposable
 {
     public void Dispose() => work.Started.Enqueue("disposed");
+}
+
+public sealed class LateTravelerService(IState<FinishedJobs> state, JobWork work) : ITraveler, IKeyLifecycle
+{
+    public ValueTask OnActivatedAsync(CancellationToken cancellationToken) => new(work.Run("hang", CancellationToken.None));
+
+    public ValueTask<int> Run(string job)
+    {
+        work.Started.Enqueue(job);
+        return new(state.Value.Names.Count);
+    }
 }
 
 /// <summary>Its deactivation hook runs the job that has the name of the key.</summary>

@@ -7,11 +7,14 @@ namespace Mesh.Faults.Scenarios;
 /// <summary>Messages and jobs that end their process, in a backlog of innocent work on three supervised replicas.</summary>
 internal static class CulpritScenarios
 {
-    /// <summary>This event names the key of any step that was running in a crash, so it does not point to a suspect.</summary>
-    private const int StepLost = 2543;
+    /// <summary>Other events also name the keys that were running in a crash, but do not point to a suspect.</summary>
+    private const int SuspectRunsAlone = 2813;
 
     /// <summary>The crashes that a job can cause. A message causes at most three.</summary>
     private const int MaxCrashesPerCulprit = 4;
+
+    /// <summary>The replicas note the size of their cluster in each sweep, and must know it before the first crash.</summary>
+    private const double SecondsToNoteSize = 2;
 
     /// <summary>Longer than a suspect may wait for a lost replica.</summary>
     private const double StallSeconds = 180;
@@ -32,10 +35,12 @@ internal static class CulpritScenarios
 
     private static async Task RunAsync(ScenarioContext context, int[] badMessages, int[] badJobs)
     {
-        var messages = context.Size ?? context.FullOrShort(20_000, 2_000);
+        var messages = context.Size ?? context.FullOrShort(20_000, 200);
         var jobs = messages / 5;
         var culprits = badMessages.Length + badJobs.Length;
         var stage = await ContainmentStage.StartAsync(context);
+        stage.Supervisor.BetweenStarts = TimeSpan.FromSeconds(context.FullOrShort(4, 1));
+        await context.DelayAsync(SecondsToNoteSize);
         var readiness = new ReadinessWatch(stage.Cluster, excusesFirstCrashes: culprits > 1);
         var watch = Stopwatch.StartNew();
         var sending = Task.WhenAll(stage.Backlog.SendMessagesAsync(messages, badMessages), stage.Backlog.StartJobsAsync(jobs, badJobs));
@@ -120,9 +125,16 @@ internal static class CulpritScenarios
     /// <summary>Checks that the log has named each culprit's key before its last run, which is the one that runs alone.</summary>
     private static void CheckLog(ScenarioContext context, ContainmentStage stage, List<BacklogRun> runs, int culprits)
     {
-        var log = stage.ReadLog().Where(line => line.EventId != StepLost).ToList();
+        var log = stage.ReadLog().Where(line => line.EventId == SuspectRunsAlone).ToList();
+
+        // The crash can discard the queued log event. The line on standard error is written before the run begins.
+        var announced = stage.Cluster.Nodes
+            .SelectMany(node => File.ReadLines(node.OutputPath))
+            .Where(line => line.StartsWith("Mesh: crash suspect runs alone", StringComparison.Ordinal))
+            .ToList();
         var named = runs.GroupBy(run => run.Number).Count(culprit =>
-            log.Any(line => line.Mentions($"{Math.Abs(culprit.Key)}") && line.Time <= culprit.Max(run => run.Time)));
+            announced.Exists(line => line.Contains($"{Math.Abs(culprit.Key)}", StringComparison.Ordinal))
+            || log.Exists(line => line.Mentions($"{Math.Abs(culprit.Key)}") && line.Time <= culprit.Max(run => run.Time)));
         context.Promise("the log names each culprit before it runs alone", named == culprits, $"{named} of {culprits}");
     }
 

@@ -18,7 +18,9 @@ internal static class HangScenarios
     private const int HungWebhooks = 96;
 
     private const int HealthyKeys = 30;
-    private const double ProgressSeconds = 30;
+
+    /// <summary>A replica frees its slots about every 8 s, and may have four times as many hung messages as slots.</summary>
+    private const double ProgressSeconds = 45;
 
     /// <summary>The timeout, the default of <c>abandon-after</c>, and time for a slow machine.</summary>
     private const double AbandonSeconds = 90;

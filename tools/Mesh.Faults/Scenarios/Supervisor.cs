@@ -10,7 +10,6 @@ namespace Mesh.Faults.Scenarios;
 internal sealed class Supervisor : IAsyncDisposable
 {
     private static readonly TimeSpan Between = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan BetweenStarts = TimeSpan.FromSeconds(4);
 
     private readonly ConcurrentQueue<string> _ended = new();
     private readonly CancellationTokenSource _stopping = new();
@@ -20,6 +19,9 @@ internal sealed class Supervisor : IAsyncDisposable
 
     /// <summary>The names of the nodes that ended, once for each time.</summary>
     internal IReadOnlyCollection<string> Ended => _ended;
+
+    /// <summary>The pause after a restart, before the next node is restarted.</summary>
+    internal TimeSpan BetweenStarts { get; set; } = TimeSpan.FromSeconds(4);
 
     public async ValueTask DisposeAsync()
     {

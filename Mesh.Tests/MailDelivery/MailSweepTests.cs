@@ -185,6 +185,54 @@ public sealed class MailSweepTests : IAsyncLifetime
         await PassUntilAsync("a");
     }
 
+    [Fact]
+    public async Task Sweep_RingChangesDuringAPacedBacklog_WakesTheNewestMessagesAgain()
+    {
+        var a = _rig.Activate("a");
+        foreach (var receiver in "big0 big1 holder".Split(' '))
+        {
+            await a.Ask("transfer", $$"""{"to":"{{receiver}}","cents":1}""");
+        }
+
+        var view = CreateView(CreatePacedMember("node1"));
+        var never = new TaskCompletionSource();
+        var isFirst = true;
+        using var sweep = _rig.Store.CreateSweep(_rig.Node, ["account"], () => Volatile.Read(ref view), key =>
+        {
+            _woken.Enqueue(key.Key);
+            return Interlocked.Exchange(ref isFirst, false) ? never.Task : Task.CompletedTask; // the backlog makes no progress
+        });
+        sweep.Start();
+        await PassUntilAsync("holder");
+
+        var changed = view.Services["account"] with { RingVersion = 2 };
+        Volatile.Write(ref view, view with { Services = view.Services.Keys.ToFrozenDictionary(service => service, _ => changed) });
+
+        await PassUntilAsync(() => _woken.Count(key => key == "holder") == 2);
+    }
+
+    [Fact]
+    public void BacklogWatch_BacklogMovesAndThenStops_IsStuckOnlyThen()
+    {
+        var watch = new BacklogWatch();
+        long[][] searches = [[1, 2, 3, 4], [2, 3, 4], [3, 4], [4, 5], [4, 6]]; // 5 and 6 are handled before they count as stranded
+
+        Assert.Equal([false, false, false, false, true], searches.Select(watch.IsStuck).ToArray());
+    }
+
+    [Fact]
+    public async Task Sweep_PacedBacklogDoesNotMove_AnotherNodeTakesOver()
+    {
+        await _rig.Activate("a").Ask("transfer", """{"to":"left","cents":1}""");
+
+        using var sweep = Start("node2", CreatePacedMember("node1"), CreatePacedMember("node2"));
+
+        await PassUntilAsync("left");
+    }
+
+    private static MeshMember CreatePacedMember(string name) =>
+        Member(name) with { Roles = Member(name).Roles.Add($"{NodeRoles.ConcurrentStartsPrefix}account:1") };
+
     private static MeshMember Member(string name) => Members.Of(name) with { Roles = [NodeRoles.DurablePrefix + "account", NodeRoles.MailPrefix + "account"] };
 
     private MailSweep Start(string node, params MeshMember[] members) => Start(node, members, _woken);

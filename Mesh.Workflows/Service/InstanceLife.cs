@@ -22,6 +22,7 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
     {
         var json = Definition.Values.WriteArgument(input, "input");
         WorkflowArguments.ThrowIfInvalid(options);
+        await store.HoldStartAsync().ConfigureAwait(false);
         var existing = EndIfTimedOut();
         var restart = options?.Restart ?? default;
 

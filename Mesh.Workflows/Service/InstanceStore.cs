@@ -21,13 +21,14 @@ internal sealed class InstanceStore(
     /// </summary>
     private const int MaxCheapHistory = 100;
 
-    private readonly TimeSpan _beganAt = engine.Clock.Monotonic();
     private readonly TurnWorkers _workers = new(engine.Steps.Workers, key);
     private readonly bool _isDraining = engine.Steps.IsDraining;
     private readonly bool _mustPoll = engine.Host.MustPoll;
+    private TimeSpan _beganAt = engine.Clock.Monotonic();
+    private bool _areAsksPaced;
 
-    /// <summary>The node's time, which stays the same throughout the request.</summary>
-    public DateTimeOffset Now { get; } = WorkflowLimits.Truncate(engine.Clock.GetUtcNow());
+    /// <summary>The node's time, which stays the same from the end of <see cref="HoldStartAsync"/>.</summary>
+    public DateTimeOffset Now { get; private set; } = WorkflowLimits.Truncate(engine.Clock.GetUtcNow());
 
     public IStateMap<long, RawJson> History => history;
 
@@ -55,6 +56,20 @@ internal sealed class InstanceStore(
     public Instance CreateRun(RawJson? input, TimeSpan? timeout = null) => new InstanceEvents(engine.Definition, key, Now)
         .Start(Instance, engine.CreateId() + engine.CreateId(), input, timeout ?? Settings.Timeout);
 
+    /// <summary>
+    /// Delays a start while a limit of the workflow's later steps is behind. It must precede each use of <see cref="Now"/>, so that the
+    /// wait shortens no lease and no timeout.
+    /// </summary>
+    public async ValueTask HoldStartAsync()
+    {
+        if (engine.Pacing is { HoldsAllStarts: true } pacing)
+        {
+            // The start may wait again for the gate of its first step.
+            await pacing.WaitForLimitsAsync(commit.TimeLeft / 2).ConfigureAwait(false);
+            (_beganAt, Now) = (engine.Clock.Monotonic(), WorkflowLimits.Truncate(engine.Clock.GetUtcNow()));
+        }
+    }
+
     /// <summary>Stores a new run with the first entry of its history, and runs its method.</summary>
     public async ValueTask<Instance> StartAsync(Instance instance, HistoryEntry start)
     {
@@ -73,10 +88,9 @@ internal sealed class InstanceStore(
             return;
         }
 
-        var earlier = before.Open.Select(open => open.Slot?.Id).ToHashSet();
-        var tickets = after.Open.Where(open => open.WaitsForLimit && !earlier.Contains(open.Slot!.Id)).Select(open => open.Slot!).ToList();
-        if (tickets.Count > 0)
+        if (FindNewTickets(before, after) is { Count: > 0 } tickets)
         {
+            _areAsksPaced = true;
             commit.OnCommitted(await pacing.EnterAsync(tickets[0], tickets.Count, commit.TimeLeft).ConfigureAwait(false));
         }
     }
@@ -177,6 +191,12 @@ internal sealed class InstanceStore(
 
         engine.Monitor.OnReplay();
         return rows;
+    }
+
+    private static List<SlotTicket> FindNewTickets(Instance before, Instance after)
+    {
+        var earlier = before.Open.Select(open => open.Slot?.Id).ToHashSet();
+        return [.. after.Open.Where(open => open.WaitsForLimit && !earlier.Contains(open.Slot!.Id)).Select(open => open.Slot!)];
     }
 
     private async ValueTask<Instance> AdvanceRunAsync(Instance instance)
@@ -415,6 +435,11 @@ internal sealed class InstanceStore(
 
         engine.Monitor.OnCommitted(key, before, result);
         engine.Steps.Workers.OnCommitted(key, before, after);
+        if (!_areAsksPaced && engine.Pacing is { } pacing && WaitPlace.FindLimitWaiter(after) is not null)
+        {
+            FindNewTickets(before, after).ForEach(ticket => pacing.OnUnpacedAsk(ticket.Limit));
+        }
+
         if (result.LeftLimit is { } limit)
         {
             engine.Waits.OnLimitLeft(limit);

@@ -8,6 +8,9 @@ namespace Mesh.Workflows;
 /// Keeps one workflow's starts from asking a limit faster than the limit reads its mailbox. Each limit has a <see cref="StartGate"/>,
 /// which is paused while that mailbox is long. Thread-safe.
 /// </summary>
+/// <remarks>
+/// A turn that stores a result or a signal cannot wait at that gate. If such turns ask a limit, its pauses hold all starts of the workflow.
+/// </remarks>
 /// <param name="service">The workflow.</param>
 /// <param name="places">See <see cref="WorkflowSettings.ConcurrentStarts"/>.</param>
 /// <param name="clock">The clock of the time limits.</param>
@@ -26,9 +29,30 @@ internal sealed class StartPacing(
     private const int LoggedChecks = 100;
 
     private readonly ConcurrentDictionary<string, PacedLimit> _limits = new();
+    private readonly StartGate _allStarts = new(service, int.MaxValue, clock, ThrottledLog.None, calls.Run);
+    private readonly Lock _holdsLock = new();
+    private int _holds; // the number of limits that have paused _allStarts
 
     /// <summary>The number of starts that wait.</summary>
-    public int Waiting => _limits.Values.Sum(limit => limit.Gate.Waiting);
+    public int Waiting => _allStarts.Waiting + _limits.Values.Sum(limit => limit.Gate.Waiting);
+
+    /// <summary>Whether a start must call <see cref="WaitForLimitsAsync"/> before its method runs.</summary>
+    public bool HoldsAllStarts => Volatile.Read(ref _holds) > 0;
+
+    /// <summary>Waits until no limit holds all starts.</summary>
+    /// <param name="timeLeft">The time until the start's deadline.</param>
+    public async ValueTask WaitForLimitsAsync(TimeSpan timeLeft) => (await _allStarts.EnterAsync("", timeLeft).ConfigureAwait(false))();
+
+    /// <summary>Whether the pauses of a limit hold all starts.</summary>
+    public bool HasUnpacedAsks(string limitName) => GetLimit(limitName).HasUnpacedAsks;
+
+    /// <summary>Counts an ask that was committed without <see cref="EnterAsync"/>.</summary>
+    public void OnUnpacedAsk(string limitName)
+    {
+        var limit = GetLimit(limitName);
+        limit.HasUnpacedAsks = true;
+        CountAsks(limit, 1);
+    }
 
     /// <summary>Waits until a turn may commit its asks. Returns the action that must run after that commit.</summary>
     /// <param name="ticket">The first of the turn's new tickets.</param>
@@ -36,27 +60,54 @@ internal sealed class StartPacing(
     /// <param name="timeLeft">The time until the turn's deadline.</param>
     public async ValueTask<Action> EnterAsync(SlotTicket ticket, int asks, TimeSpan timeLeft)
     {
-        var limit = _limits.GetOrAdd(ticket.Limit, name => new(name, new(service, places, clock, log, calls.Run)));
+        var limit = GetLimit(ticket.Limit);
         var free = await limit.Gate.EnterAsync(ticket.Partition ?? "", timeLeft).ConfigureAwait(false);
         return () =>
         {
-            if (limit.TryBeginCheck(asks))
-            {
-                calls.Run(() => PauseWhileBehindAsync(limit));
-            }
-
+            CountAsks(limit, asks);
             free();
         };
+    }
+
+    private PacedLimit GetLimit(string name) => _limits.GetOrAdd(name, key => new(key, new(service, places, clock, log, calls.Run)));
+
+    private void CountAsks(PacedLimit limit, int asks)
+    {
+        if (limit.TryBeginCheck(asks))
+        {
+            calls.Run(() => PauseWhileBehindAsync(limit));
+        }
+    }
+
+    private void ChangeHolds(int change)
+    {
+        lock (_holdsLock)
+        {
+            if (Interlocked.Add(ref _holds, change) > 0)
+            {
+                _allStarts.Pause();
+            }
+            else
+            {
+                _allStarts.Resume();
+            }
+        }
     }
 
     private async Task PauseWhileBehindAsync(PacedLimit limit)
     {
         var isBehind = await isBehindAsync(limit.Name).ConfigureAwait(false);
+        var holdsAllStarts = isBehind && HasUnpacedAsks(limit.Name);
+        if (holdsAllStarts)
+        {
+            ChangeHolds(1);
+        }
+
         for (var checks = 1; isBehind; checks++)
         {
             limit.Gate.Pause();
             await Task.Delay(CheckInterval, clock).ConfigureAwait(false);
-            if (limit.Gate.Waiting == 0)
+            if (limit.Gate.Waiting == 0 && !(holdsAllStarts && _allStarts.Waiting > 0))
             {
                 break; // an idle node does not poll
             }
@@ -67,6 +118,11 @@ internal sealed class StartPacing(
             }
 
             isBehind = await isBehindAsync(limit.Name).ConfigureAwait(false);
+        }
+
+        if (holdsAllStarts)
+        {
+            ChangeHolds(-1);
         }
 
         limit.Gate.Resume(); // first, because the next check may pause the gate again
@@ -82,6 +138,9 @@ internal sealed class StartPacing(
         public string Name => name;
 
         public StartGate Gate => gate;
+
+        /// <summary>Whether a turn has ever asked this limit without passing its gate.</summary>
+        public bool HasUnpacedAsks { get; set; }
 
         /// <summary>Counts committed asks, and returns whether the caller must check the mailbox.</summary>
         public bool TryBeginCheck(int asks)

@@ -352,8 +352,8 @@ internal sealed class StateStore : IAsyncDisposable
 
     /// <inheritdoc cref="IStateDatabase.FindNewestMailAsync"/>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service, CancellationToken cancellationToken) =>
-        _reads.RunAsync(() => _database.FindNewestMailAsync(service), cancellationToken);
+    public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service, long after, CancellationToken cancellationToken) =>
+        _reads.RunAsync(() => _database.FindNewestMailAsync(service, after), cancellationToken);
 
     /// <summary>
     /// Finds the keys of a service that have to be woken by now, or have a postponed message that is due: earliest first, at most 1,000.

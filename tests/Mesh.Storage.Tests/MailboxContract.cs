@@ -231,9 +231,10 @@ public abstract class MailboxContract : StoreTest
         await SendAsync([new OutgoingMessage(new DurableKey("account2", "x"), "add", Json("1"))]);
         await Store.PostponeAsync(Key("1099"), (await Store.TakeAsync(Key("1099"), default))[0].Name, 10, null, default);
 
-        var found = await Store.FindNewestMailAsync("account", default);
+        var found = await Store.FindNewestMailAsync("account", 0, default);
 
         Assert.Equal(Enumerable.Range(101, 998).Reverse().Select(number => Key($"{number:D4}")), found.Select(mail => mail.Key));
+        Assert.Equal(found.Take(2), await Store.FindNewestMailAsync("account", found[2].First, default));
     }
 
     [StoreFact]

@@ -123,10 +123,10 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
         return await database.FindMailAsync(service, from);
     }
 
-    public async Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service)
+    public async Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service, long after)
     {
         await Before();
-        return await database.FindNewestMailAsync(service);
+        return await database.FindNewestMailAsync(service, after);
     }
 
     public async Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until)

@@ -155,6 +155,27 @@ public sealed class FloodPartTests
     });
 
     [Fact]
+    public void Pacing_LimitOfALaterStepIsBehind_HoldsAllStartsUntilItHasCaughtUp() => RunInline(() =>
+    {
+        var isBehind = true;
+        var calls = new BackgroundCalls((_, _, _) => throw new NotSupportedException(), work => work.Execute());
+        var pacing = new StartPacing("job", places: 8, _clock, ThrottledLog.None, calls, _ => Task.FromResult(isBehind));
+        for (var ask = 0; ask < StartPacing.AsksPerCheck; ask++)
+        {
+            Assert.False(pacing.HoldsAllStarts);
+            pacing.OnUnpacedAsk("mail");
+        }
+
+        var held = pacing.WaitForLimitsAsync(TimeLeft).AsTask();
+        _clock.Advance(StartPacing.CheckInterval);
+        Assert.Equal((true, false, 1), (pacing.HoldsAllStarts, held.IsCompleted, pacing.Waiting));
+
+        isBehind = false;
+        _clock.Advance(StartPacing.CheckInterval);
+        Assert.Equal((false, true, 0), (pacing.HoldsAllStarts, held.IsCompleted, pacing.Waiting));
+    });
+
+    [Fact]
     public async Task MailboxLimits_MailboxOfALimitIsFull_RefuseNothing()
     {
         var database = new BreakableDatabase(new MemoryDatabase()) { WaitingMail = MailboxLimits.ForMail };

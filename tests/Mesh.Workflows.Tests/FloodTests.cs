@@ -38,6 +38,35 @@ public sealed class FloodTests(ITestOutputHelper output) : WorkflowTest(output)
     }
 
     [Fact]
+    public async Task Flood_InTheTestKit_AllStartsRunWithoutTheClock()
+    {
+        await StartLimitedAsync(nodes: 1, "mesh.workflows.concurrent-starts = 128");
+        string[] keys = [.. Enumerable.Range(0, 300).Select(number => $"big/{number}")];
+
+        await EnqueueAsync(keys, isSent: true);
+
+        await WaitUntilAsync(() => Effects.Length == 1 && !Cluster.Database.Tables.AllMail.Any());
+        Assert.Equal(0, Services.GetRequiredService<WorkflowEngine>().Pacing!.Waiting);
+    }
+
+    [Fact]
+    public async Task Flood_LimitedStepIsNotTheFirst_CountsItsAsks()
+    {
+        Configure = mesh => mesh.AddLimit("mail", limit => limit.Concurrency = 1);
+        await StartClusterAsync(async run =>
+        {
+            await run.Context.StepAsync("prepare", _ => Task.FromResult("prepared"));
+            return await WorkAsync(run);
+        });
+        var engine = Services.GetRequiredService<WorkflowEngine>();
+        Assert.False(engine.Pacing!.HasUnpacedAsks("mail"));
+
+        await EnqueueAsync(["big/0"], isSent: false);
+
+        await WaitUntilAsync(() => engine.Pacing.HasUnpacedAsks("mail"));
+    }
+
+    [Fact]
     public async Task Notices_FloodOfSentStarts_DelaysNeitherGrantsNorOtherServices()
     {
         await StartLimitedAsync(nodes: 2, "mesh.workflows.concurrent-starts = 3");

@@ -110,6 +110,7 @@ internal sealed class MailSweep(
         if (minOverdue == TimeSpan.Zero && DescribeOwners(service) is var owners && owners != search.Owners)
         {
             (search.Owners, search.Mail, search.NewestBefore) = (owners, null, long.MaxValue);
+            search.Tail = (0, search.Tail.Seen); // the newest messages include grants whose notifications went to a dead node
             return new(search, TimeSpan.Zero, IncludesMail: true);
         }
 
@@ -178,7 +179,10 @@ internal sealed class MailSweep(
 
         if (work.Mail.Contains(search.Service))
         {
-            hasWoken |= await WakeStrandedAsync(search).ConfigureAwait(false);
+            if (plan.MinOverdue == TimeSpan.Zero || !search.IsPaced || await IsBacklogStuckAsync(search).ConfigureAwait(false))
+            {
+                hasWoken |= await WakeStrandedAsync(search).ConfigureAwait(false);
+            }
         }
         else if (plan.IncludesMail)
         {
@@ -218,6 +222,14 @@ internal sealed class MailSweep(
         return hasFound;
     }
 
+    /// <summary>Returns whether a watching node must take over the stranded messages of a paced workflow.</summary>
+    private async Task<bool> IsBacklogStuckAsync(Search search)
+    {
+        var found = await connection.Store.FindMailAsync(search.Service, null, _stop.Token).ConfigureAwait(false);
+        search.NewestBefore = search.Watch.Newest;
+        return search.Watch.IsStuck([.. found.Keys.Select(mail => mail.First)]);
+    }
+
     /// <summary>Wakes keys with messages that the previous search already found: their owners are not processing them.</summary>
     private async Task<bool> WakeStrandedAsync(Search search)
     {
@@ -246,9 +258,9 @@ internal sealed class MailSweep(
     /// </summary>
     private async Task WakeNewestAsync(Search search)
     {
-        var found = await connection.Store.FindNewestMailAsync(search.Service, _stop.Token).ConfigureAwait(false);
         var (woken, seen) = search.Tail;
-        search.WakeNewest(found.Where(mail => mail.First > woken && mail.First <= seen).Select(mail => mail.Key));
+        var found = await connection.Store.FindNewestMailAsync(search.Service, woken, _stop.Token).ConfigureAwait(false);
+        search.WakeNewest(found.Where(mail => mail.First <= seen).Select(mail => mail.Key));
         search.Tail = (seen, found.Select(mail => mail.First).Append(seen).Max());
     }
 
@@ -301,6 +313,10 @@ internal sealed class MailSweep(
         /// <summary>The highest message numbers that the searches for the newest messages have woken, and have found.</summary>
         public (long Woken, long Seen) Tail { get; set; }
 
+        public BacklogWatch Watch { get; } = new();
+
+        public bool IsPaced => findPacedLimit() is not null;
+
         /// <summary>Whether stranded messages of a paced workflow wait for their notifications.</summary>
         public bool HasPacedBacklog => _backlog.Waiting > 0;
 
@@ -308,7 +324,7 @@ internal sealed class MailSweep(
         public bool WakeDue(IEnumerable<DurableKey> keys) => Wake(_notices, keys);
 
         /// <inheritdoc cref="WakeDue"/>
-        public bool WakeStranded(IEnumerable<DurableKey> keys) => Wake(findPacedLimit() is null ? _notices : _backlog, keys);
+        public bool WakeStranded(IEnumerable<DurableKey> keys) => Wake(IsPaced ? _backlog : _notices, keys);
 
         public void WakeNewest(IEnumerable<DurableKey> keys) => _ = _newest.Add(keys);
 

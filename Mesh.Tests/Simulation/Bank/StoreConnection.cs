@@ -102,7 +102,8 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
 
     public Task<MailFound> FindMailAsync(string service, string from) => RunAsync(database => database.FindMailAsync(service, from));
 
-    public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service) => RunAsync(database => database.FindNewestMailAsync(service));
+    public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service, long after) =>
+        RunAsync(database => database.FindNewestMailAsync(service, after));
 
     public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) =>
         RunAsync(database => database.FindDueAsync(service, from, until));

@@ -168,7 +168,9 @@ internal interface IStateDatabase : IAsyncDisposable
     /// Looks at the store's 1,000 newest messages, and returns those of a service that are neither postponed nor parked, newest first. A key
     /// appears once for each of these messages.
     /// </summary>
-    Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service);
+    /// <param name="service">The service.</param>
+    /// <param name="after">Only messages with a higher number are read. That bounds the dead rows that a search passes.</param>
+    Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service, long after);
 
     /// <summary>
     /// Finds the keys of a service whose wake time or postponed message is due by a given time. Returns at most 1,000 keys, earliest first,

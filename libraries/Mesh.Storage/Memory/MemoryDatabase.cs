@@ -131,7 +131,8 @@ internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateData
     public Task<MailFound> FindMailAsync(string service, string from) => RunAsync(tables => (tables, tables.FindMail(service, from)));
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service) => ReadAsync(tables => tables.FindNewestMail(service));
+    public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service, long after) =>
+        ReadAsync(tables => tables.FindNewestMail(service, after));
 
     /// <inheritdoc/>
     public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) =>

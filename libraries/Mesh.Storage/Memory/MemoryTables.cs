@@ -168,9 +168,10 @@ internal sealed partial record MemoryTables
     ]);
 
     /// <inheritdoc cref="IStateDatabase.FindNewestMailAsync"/>
-    public IReadOnlyList<WaitingMail> FindNewestMail(string service) =>
+    public IReadOnlyList<WaitingMail> FindNewestMail(string service, long after) =>
     [
         .. AllMail
+            .Where(entry => entry.Mail.Message.Seq > after)
             .OrderByDescending(entry => entry.Mail.Message.Seq)
             .Take(MailFound.PageSize)
             .Where(entry => entry.Key.Service == service && !entry.Mail.IsParked)

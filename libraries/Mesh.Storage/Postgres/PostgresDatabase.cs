@@ -204,7 +204,8 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     public Task<MailFound> FindMailAsync(string service, string from) => _mailboxes.FindMailAsync(service, from);
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service) => _mailboxes.FindNewestMailAsync(service);
+    public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service, long after) =>
+        _mailboxes.FindNewestMailAsync(service, after);
 
     /// <inheritdoc/>
     public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) =>

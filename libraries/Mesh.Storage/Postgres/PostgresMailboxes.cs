@@ -60,7 +60,7 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
 
     /// <summary>Filters after the limit, so that the cost does not depend on the messages of other services.</summary>
     public const string FindNewestMail = """
-        select key, seq from (select service, key, seq, parked from mesh_message where seq > 0 order by seq desc limit 1000) as newest
+        select key, seq from (select service, key, seq, parked from mesh_message where seq > $2 order by seq desc limit 1000) as newest
          where service = $1 and not parked order by seq desc
         """;
 
@@ -222,8 +222,15 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
         async rows => MailFound.Of(await ReadWaitingAsync(rows, service).ConfigureAwait(false)));
 
     /// <inheritdoc cref="IStateDatabase.FindNewestMailAsync"/>
-    public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service) =>
-        connections.RunAsync(FindNewestMail, parameters => Add(parameters, service), rows => ReadWaitingAsync(rows, service));
+    public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service, long after) =>
+        connections.RunAsync(
+            FindNewestMail,
+            parameters =>
+            {
+                Add(parameters, service);
+                parameters.Add(new NpgsqlParameter<long> { TypedValue = after });
+            },
+            rows => ReadWaitingAsync(rows, service));
 
     /// <inheritdoc cref="IStateDatabase.FindDueAsync"/>
     public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) => connections.RunAsync(

@@ -118,8 +118,8 @@ internal sealed class SqliteDatabase : IStateDatabase
         _reader!.RunAsync(session => SqliteMailboxes.FindMail(session, service, from));
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service) =>
-        _reader!.RunAsync(session => SqliteMailboxes.FindNewestMail(session, service));
+    public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service, long after) =>
+        _reader!.RunAsync(session => SqliteMailboxes.FindNewestMail(session, service, after));
 
     /// <inheritdoc/>
     public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) =>

@@ -102,13 +102,14 @@ internal static class SqliteMailboxes
     }
 
     /// <inheritdoc cref="IStateDatabase.FindNewestMailAsync"/>
-    public static IReadOnlyList<WaitingMail> FindNewestMail(SqliteSession session, string service) => session.All(
+    public static IReadOnlyList<WaitingMail> FindNewestMail(SqliteSession session, string service, long after) => session.All(
         """
-        select key, seq from (select service, key, seq, parked from mesh_message order by seq desc limit 1000)
+        select key, seq from (select service, key, seq, parked from mesh_message where seq > $1 order by seq desc limit 1000)
          where service = $0 and not parked order by seq desc
         """,
         row => new WaitingMail(new DurableKey(service, row.GetString(0)), row.GetInt64(1)),
-        service);
+        service,
+        after);
 
     /// <inheritdoc cref="IStateDatabase.FindServicesWithMailAsync"/>
     public static IReadOnlyList<string> FindServicesWithMail(SqliteSession session, IReadOnlyList<string> services) => session.All(

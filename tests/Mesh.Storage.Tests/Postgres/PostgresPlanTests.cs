@@ -71,7 +71,7 @@ public sealed partial class PostgresPlanTests : StoreTest
             await AssertAsync("mesh_message_key mesh_message_parked", PostgresMailboxes.Count, "text, text, bigint");
             await AssertAsync("mesh_message_parked", PostgresMailboxes.FindPostponed, "text, text, timestamptz");
             await AssertAsync("mesh_message_key", PostgresMailboxes.FindMail, "text, text");
-            await AssertAsync("mesh_message_pkey", PostgresMailboxes.FindNewestMail, "text");
+            await AssertAsync("mesh_message_pkey", PostgresMailboxes.FindNewestMail, "text, bigint");
             await AssertAsync("mesh_answer_pkey mesh_message_pkey mesh_origin_pkey", PostgresReplies.RemoveAnswers, "uuid");
             await AssertAsync("mesh_message_key mesh_message_parked mesh_origin_pkey mesh_state_pkey", PostgresReplies.RemoveReminders, "uuid");
             await AssertAsync("mesh_message_due mesh_state_due", PostgresMailboxes.FindDue, "text, timestamptz, text, timestamptz");

@@ -103,7 +103,8 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
 
     public Task<MailFound> FindMailAsync(string service, string from) => inner.FindMailAsync(service, from);
 
-    public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service) => inner.FindNewestMailAsync(service);
+    public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service, long after) =>
+        inner.FindNewestMailAsync(service, after);
 
     public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) => inner.FindDueAsync(service, from, until);
 

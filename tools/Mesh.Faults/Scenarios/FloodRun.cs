@@ -6,6 +6,7 @@ using Mesh.Faults.Traffic;
 namespace Mesh.Faults.Scenarios;
 
 /// <summary>One run of a flood scenario: the two tenants, the measurement and the checks.</summary>
+/// <remarks>A small flood of slow jobs shows how busy the slots are. The large flood follows, with jobs that return at once.</remarks>
 internal sealed class FloodRun(ScenarioContext context, ContainmentStage stage, bool usesMessages)
 {
     private const int StepsNotReported = 2547;
@@ -15,20 +16,28 @@ internal sealed class FloodRun(ScenarioContext context, ContainmentStage stage, 
     private const double QuietIntervalSeconds = 0.25;
     private const double MaxQuietWaitSeconds = 15;
     private const double StallSeconds = 30;
-    private const double SecondsAfterEnqueue = 20;
+    private const double ProgressSeconds = 30;
+    private const double MinJobsPerSecond = 25;
+
+    /// <summary>More jobs than the narrow limit can run during the measurement.</summary>
+    private const int SlowJobs = 1_500;
 
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(35);
+    private static readonly TimeSpan Measurement = TimeSpan.FromSeconds(25);
 
     private readonly int _total = context.Size ?? context.FullOrShort(100_000, 5_000);
     private readonly int[] _processes = [.. stage.Cluster.Nodes.Select(node => node.ProcessId)];
     private readonly List<QuietStart> _quietStarts = [];
     private readonly DateTimeOffset _began = Now;
-    private DateTimeOffset? _measuredUntil;
     private long _peakBytes;
     private int _enqueued;
     private int _slowDowns;
 
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
+
+    private DateTimeOffset MeasuredUntil => _began + Measurement;
+
+    private int AllJobs => SlowJobs + _total;
 
     internal static async Task RunAsync(ScenarioContext context, bool usesMessages)
     {
@@ -51,12 +60,12 @@ internal sealed class FloodRun(ScenarioContext context, ContainmentStage stage, 
 
     private async Task FloodAsync()
     {
+        context.ExtendTimeLimit(TimeSpan.FromSeconds(_total / MinJobsPerSecond));
         using var bigTenant = stage.CreateCaller();
         using var quietTenant = stage.CreateCaller();
         using var stopping = new CancellationTokenSource();
-        var enqueuing = EnqueueAsync(bigTenant, stopping.Token);
+        var enqueuing = EnqueueBothAsync(bigTenant, stopping.Token);
         var failure = await WatchAsync(quietTenant, enqueuing);
-        _measuredUntil ??= Now;
         await stopping.CancelAsync();
 
         context.Promise("the jobs of both tenants keep running", failure is null, failure ?? "yes");
@@ -75,11 +84,19 @@ internal sealed class FloodRun(ScenarioContext context, ContainmentStage stage, 
         ReportFigures();
     }
 
-    /// <summary>Enqueues the big tenant's jobs, and returns when the last one was accepted.</summary>
-    private async Task<DateTimeOffset> EnqueueAsync(RepeatingCaller caller, CancellationToken cancellationToken)
+    private async Task EnqueueBothAsync(RepeatingCaller caller, CancellationToken cancellationToken)
+    {
+        var measuring = Task.Delay(Measurement, cancellationToken);
+        await EnqueueAsync(caller, FloodServices.FirstSlowJob, SlowJobs, cancellationToken);
+        await measuring;
+        await EnqueueAsync(caller, 0, _total, cancellationToken);
+    }
+
+    /// <summary>Enqueues jobs of the big tenant, and returns when the last one was accepted.</summary>
+    private async Task EnqueueAsync(RepeatingCaller caller, int first, int count, CancellationToken cancellationToken)
     {
         var options = new ParallelOptions { MaxDegreeOfParallelism = usesMessages ? 1 : Producers, CancellationToken = cancellationToken };
-        await Parallel.ForEachAsync(Enumerable.Range(0, _total).Chunk(usesMessages ? BatchSize : 1), options, async (numbers, token) =>
+        await Parallel.ForEachAsync(Enumerable.Range(first, count).Chunk(usesMessages ? BatchSize : 1), options, async (numbers, token) =>
         {
             var call = CreateStart(usesMessages, numbers[0], numbers.Length) with { GiveUpAfter = AttemptTimeout };
             while (!(await caller.CallAsync(call)).IsReplied)
@@ -90,31 +107,37 @@ internal sealed class FloodRun(ScenarioContext context, ContainmentStage stage, 
 
             Interlocked.Add(ref _enqueued, numbers.Length);
         });
-        return Now;
     }
 
     /// <summary>Starts the quiet tenant's jobs until each job of the flood has begun.</summary>
     /// <returns>Why the run has stopped early; null if it has not.</returns>
-    private async Task<string?> WatchAsync(RepeatingCaller caller, Task<DateTimeOffset> enqueuing)
+    private async Task<string?> WatchAsync(RepeatingCaller caller, Task enqueuing)
     {
         var sinceProgress = Stopwatch.StartNew();
-        var begunBefore = 0;
+        var sincePrint = Stopwatch.StartNew();
+        var (begunBefore, begunAtPrint) = (0, 0);
         while (true)
         {
             for (var start = 0; start < 1 / QuietIntervalSeconds; start++)
             {
-                var number = -(WarmUpJobs + _quietStarts.Count + 1);
+                var number = -(WarmUpJobs + _quietStarts.Count + 1 + (Now < MeasuredUntil ? FloodServices.FirstSlowJob : 0));
                 _quietStarts.Add(new(number, Now, caller.CallAsync(CreateStart(usesMessages, number) with { GiveUpAfter = AttemptTimeout })));
                 await context.DelayAsync(QuietIntervalSeconds);
             }
 
             _peakBytes = Math.Max(_peakBytes, _processes.Max(process => Footprint.Of(process)?.Bytes ?? 0));
-            await EndMeasurementIfDueAsync(enqueuing);
             var runs = stage.Backlog.ReadRuns(FloodServices.Job);
-            if (runs.Count >= begunBefore + FloodServices.Slots)
+            if (runs.Count >= begunBefore + FloodServices.NarrowSlots)
             {
                 begunBefore = runs.Count;
                 sinceProgress.Restart();
+            }
+
+            if (sincePrint.Elapsed.TotalSeconds >= ProgressSeconds)
+            {
+                PrintProgress(runs.Count, (runs.Count - begunAtPrint) / sincePrint.Elapsed.TotalSeconds);
+                begunAtPrint = runs.Count;
+                sincePrint.Restart();
             }
 
             if (FindFailure(sinceProgress.Elapsed) is { } failure)
@@ -122,7 +145,7 @@ internal sealed class FloodRun(ScenarioContext context, ContainmentStage stage, 
                 return $"after {(Now - _began).TotalSeconds:0} s, {failure}";
             }
 
-            if (enqueuing.IsCompleted && runs.Count >= _total)
+            if (enqueuing.IsCompleted && runs.Count >= AllJobs)
             {
                 return null;
             }
@@ -146,24 +169,24 @@ internal sealed class FloodRun(ScenarioContext context, ContainmentStage stage, 
             return $"a job of the quiet tenant had waited for more than {MaxQuietWaitSeconds} s";
         }
 
-        return sinceProgress.TotalSeconds > StallSeconds ? $"fewer than {FloodServices.Slots} jobs had begun in {StallSeconds} s" : null;
+        return sinceProgress.TotalSeconds > StallSeconds
+            ? $"fewer than {FloodServices.NarrowSlots} jobs had begun in {StallSeconds} s"
+            : null;
     }
 
-    /// <summary>Makes the remaining jobs short. The measurement has a time limit, because back pressure can stretch the enqueue.</summary>
-    private async Task EndMeasurementIfDueAsync(Task<DateTimeOffset> enqueuing)
+    /// <summary>Prints the figures so far, so that a run that is cut off still has a result.</summary>
+    private void PrintProgress(int begun, double jobsPerSecond)
     {
-        var isDue = (Now - _began).TotalSeconds > context.FullOrShort(120, 30)
-            || (enqueuing.IsCompleted && (Now - await enqueuing).TotalSeconds > SecondsAfterEnqueue);
-        if (_measuredUntil is null && isDue)
-        {
-            _measuredUntil = Now;
-            await File.WriteAllTextAsync(Path.Combine(context.Folder, FloodServices.ShortJobsFile), "");
-        }
+        var waits = GetQuietWaits(_quietStarts).Order().ToList();
+        Console.WriteLine(
+            $"  {(Now - _began).TotalSeconds:0} s: {_enqueued:N0} jobs enqueued, {begun:N0} of {AllJobs:N0} begun, "
+            + $"{jobsPerSecond:0} per second; wait of the quiet tenant: median {waits[waits.Count / 2]:0.0} s, "
+            + $"longest {waits[^1]:0.0} s; {_peakBytes >> 20} MiB");
     }
 
     private async Task CheckCompletionAsync()
     {
-        var expected = _total + WarmUpJobs + _quietStarts.Count;
+        var expected = AllJobs + WarmUpJobs + _quietStarts.Count;
         long? completed = null;
         await stage.WaitUntilAsync(StallSeconds, async () => (completed = await stage.CountCompletedAsync(FloodServices.Job)) == expected);
         var runs = stage.Backlog.ReadRuns(FloodServices.Job).Concat(stage.Backlog.ReadRuns(FloodServices.QuietRuns)).ToList();
@@ -178,15 +201,19 @@ internal sealed class FloodRun(ScenarioContext context, ContainmentStage stage, 
 
     private void ReportFigures()
     {
-        var window = _measuredUntil!.Value - _began;
         var begun = stage.Backlog.ReadRuns(FloodServices.Job)
             .Concat(stage.Backlog.ReadRuns(FloodServices.QuietRuns))
-            .Count(run => run.Time >= _began && run.Time < _measuredUntil);
-        var busy = begun * (FloodServices.WorkTime / window) / FloodServices.Slots;
-        context.ReportFigure("busy time of the slots, target 90%", $"{busy:P0}, with {begun:N0} jobs in {window.TotalSeconds:0} s");
+            .Count(run => run.Time >= _began && run.Time < MeasuredUntil);
+        var busy = begun * (FloodServices.WorkTime / Measurement) / FloodServices.NarrowSlots;
+        context.ReportFigure("busy time of the slots, target 90%", $"{busy:P0}, with {begun:N0} jobs in {Measurement.TotalSeconds:0} s");
 
-        var waits = GetQuietWaits(_quietStarts.Where(start => start.Time < _measuredUntil)).Order().ToList();
+        var waits = GetQuietWaits(_quietStarts.Where(start => start.Time < MeasuredUntil)).Order().ToList();
         context.ReportFigure("median wait of the quiet tenant, target 2 s", TimeSpan.FromSeconds(waits[waits.Count / 2]));
+        if (GetQuietWaits(_quietStarts.Where(start => start.Time >= MeasuredUntil)).Order().ToList() is { Count: > 0 } later)
+        {
+            context.ReportFigure("median wait of the quiet tenant in the large flood", TimeSpan.FromSeconds(later[later.Count / 2]));
+        }
+
         context.ReportFigure("longest wait of the quiet tenant", TimeSpan.FromSeconds(GetQuietWaits(_quietStarts).Max()));
         context.ReportFigure("jobs that the big tenant has enqueued", $"{_enqueued:N0}, with {_slowDowns:N0} repeated attempts");
         context.ReportFigure("peak memory of a replica", $"{_peakBytes >> 20} MiB");

@@ -83,6 +83,9 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
     /// <summary>Cancelled when the scenario takes too long.</summary>
     internal CancellationToken Patience => _patience.Token;
 
+    /// <summary>Restarts the time limit, and adds time for work that grows with the scenario's size.</summary>
+    internal void ExtendTimeLimit(TimeSpan extra) => _patience.CancelAfter(LongestScenario + (For ?? TimeSpan.Zero) + extra);
+
     /// <summary>Returns the first value when the scenario runs in full, and the second when it is short.</summary>
     internal int FullOrShort(int full, int less) => isShort ? less : full;
 

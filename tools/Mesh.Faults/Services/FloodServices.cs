@@ -22,19 +22,27 @@ internal static class FloodServices
     /// <summary>The name under which the quiet tenant's runs are recorded.</summary>
     internal const string QuietRuns = "flood-quiet";
 
-    /// <summary>Once this file exists, jobs return at once.</summary>
-    internal const string ShortJobsFile = "short-jobs";
+    /// <summary>
+    /// Jobs with at least this absolute number take <see cref="WorkTime"/> under the narrow limit. The others return at once, under the
+    /// wide limit.
+    /// </summary>
+    internal const int FirstSlowJob = 1_000_000_000;
 
-    internal const int Slots = 20;
+    internal const int NarrowSlots = 10;
 
     internal static readonly TimeSpan WorkTime = TimeSpan.FromMilliseconds(200);
 
-    private const string Limit = "flood";
+    private const int WideSlots = 200;
+    private const string NarrowLimit = "flood-narrow";
+    private const string WideLimit = "flood-wide";
 
     internal static void AddTo(MeshBuilder mesh) => mesh
         .AddService<IFloodSender, SenderService>()
         .AddWorkflow<IFloodJob, JobWorkflow>()
-        .AddLimit(Limit, limit => limit.Concurrency = Slots);
+        .AddLimit(NarrowLimit, limit => limit.Concurrency = NarrowSlots)
+        .AddLimit(WideLimit, limit => limit.Concurrency = WideSlots);
+
+    internal static bool IsSlow(int number) => Math.Abs(number) >= FirstSlowJob;
 
     internal static string GetKey(int number) => $"{GetTenant(number)}-{Math.Abs(number)}";
 
@@ -56,13 +64,15 @@ internal static class FloodServices
     private sealed class JobWorkflow : IWorkflowDefinition<int>
     {
         public Task RunAsync(IWorkflowContext context, int input, CancellationToken cancellationToken) => context.StepAsync(
-            "work", step => WorkAsync(input, step), new StepOptions { Limit = Limit, Partition = GetTenant(input) }, cancellationToken);
+            "work",
+            step => WorkAsync(input, step),
+            new StepOptions { Limit = IsSlow(input) ? NarrowLimit : WideLimit, Partition = GetTenant(input) },
+            cancellationToken);
 
         private static Task WorkAsync(int number, StepContext step)
         {
             BacklogServices.RecordRun(number < 0 ? QuietRuns : Job, number, step.Run);
-            var isShort = File.Exists(Path.Combine(ContainmentServices.Folder, ShortJobsFile));
-            return isShort ? Task.CompletedTask : Task.Delay(WorkTime, step.CancellationToken);
+            return IsSlow(number) ? Task.Delay(WorkTime, step.CancellationToken) : Task.CompletedTask;
         }
     }
 }

@@ -122,8 +122,14 @@ internal sealed class NodeFactory(
 
     /// <summary>Whether the test names a store of its own, or nodes are to have none.</summary>
     private bool NamesStore(Config config) =>
-        HoconParser.Parse(new("the test's options", options.Hocon)).Values.HasPath("mesh.state")
+        NamesStoreInHocon(HoconParser.Parse(new("the test's options", options.Hocon)).Values)
         || config.GetString("mesh.state.store", "") == "memory";
+
+    /// <summary>Other settings of <c>mesh.state</c>, such as <c>suspect-wait</c>, also apply to the store in memory.</summary>
+    private static bool NamesStoreInHocon(Config hocon) =>
+        hocon.HasPath("mesh.state.store") || hocon.HasPath("mesh.state.postgres")
+        || hocon.HasPath("mesh.state.directory") || hocon.HasPath("mesh.state.local-directory")
+        || (hocon.HasPath("mesh.state") && hocon.HasPath("mesh.cluster.postgres"));
 
     private static int PortOf(int number) => FirstPort + (2 * number);
 }

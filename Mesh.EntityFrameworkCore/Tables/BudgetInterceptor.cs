@@ -48,7 +48,7 @@ internal sealed class BudgetInterceptor : DbConnectionInterceptor
             return null;
         }
 
-        lease.Budget.AddPool(context.GetType(), () => new NpgsqlConnectionStringBuilder(connection.ConnectionString).MaxPoolSize);
+        lease.Budget.AddOtherPool(context.GetType(), () => new NpgsqlConnectionStringBuilder(connection.ConnectionString).MaxPoolSize);
         return lease;
     }
 

@@ -70,7 +70,10 @@ internal sealed class WorkflowHosting : IMeshExtension
             provider => new WorkflowBacklogs(provider.GetServices<WorkflowEngine>(), provider.GetRequiredService<IWorkflowOperations>));
         services.AddSingleton(provider => new StepFilters([.. StepFilters.Select(create => create(provider))]));
         services.AddSingleton<IBackgroundWork, StepWork>();
-        services.AddSingleton<ApplicationPools>();
+        services.AddSingleton(provider => new ApplicationPools(
+            provider.GetRequiredService<ConnectionBudget>(),
+            provider.GetServices<ObservedContext>(),
+            services.Select(service => service.ServiceType)));
         services.AddSingleton<WorkflowOperations>();
         services.AddSingleton<IWorkflowOperations>(provider => provider.GetRequiredService<WorkflowOperations>());
         services.AddSingleton(WorkflowPalette.Create());

@@ -142,6 +142,7 @@ internal sealed class RunningStep(
             node.ThrottledLog.Of($"{definition.Service}/{key}").StepAbandoned(attempt.Name, key, definition.Service);
             Hangs.CountAbandonment();
             Hangs.TryAdd(this, new($"the step '{attempt.Name}'", key, node.RequestClock.Monotonic(), () => _hasReturned));
+            Connections?.Lease.CancelWait();
             End(attempt.CreateStopped(definition, node, TimeoutCause));
         }
     }

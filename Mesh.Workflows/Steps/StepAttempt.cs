@@ -76,6 +76,15 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
             report = CreateFailure(definition, node, $"threw {exception.GetType().Name}", exception);
         }
 
+        if (report.Ending == StepEnding.Succeeded)
+        {
+            control.Connections?.OnSucceeded();
+        }
+        else if (report.Ending == StepEnding.Interrupted && control.Connections is { HasBegun: false })
+        {
+            report = report with { HasNotBegun = true };
+        }
+
         context?.End();
         span?.SetTag(Labels.Outcome, $"{report.Ending}").SetTag("error.type", report.Error?.Code)
             .SetStatus(report.Error is null ? ActivityStatusCode.Unset : ActivityStatusCode.Error);
@@ -104,7 +113,7 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
         var scope = new AttemptScope(Origin.Workflow, Origin.Key);
         await using (scope.ConfigureAwait(false))
         {
-            var services = control.Connections?.Watch(scope.Services) ?? scope.Services;
+            var services = control.Connections?.Begin(scope.Services) ?? scope.Services;
             var step = new StepContext(StepId, Number, control.Token) { Run = Run, Services = services, Checkpoints = control.Checkpoints };
             var filters = Origin.Workflow.Activator.StepFilters;
             if (filters.Count == 0)

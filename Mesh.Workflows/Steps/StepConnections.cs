@@ -6,7 +6,7 @@ namespace Mesh.Workflows;
 /// <summary>Keeps one attempt of a step within the node's budget of connections. Thread-safe.</summary>
 /// <remarks>
 /// A context that was added with <c>UseDbContext</c> asks the lease for each connection. For other pools, the attempt waits before its
-/// code starts. The container cannot wait, so the first attempt that takes such a pool from its services is only counted.
+/// code starts. Steps with one label stop waiting once one of them has succeeded without a pool, and wait again once one has used a pool.
 /// </remarks>
 /// <param name="pools">What the node knows about the workflow's steps.</param>
 /// <param name="service">The workflow.</param>
@@ -14,39 +14,74 @@ namespace Mesh.Workflows;
 /// <param name="onWaiting">See <see cref="ConnectionLease.OnWaiting"/>.</param>
 internal sealed class StepConnections(StepPools pools, string service, string label, Action<bool> onWaiting) : IDisposable
 {
-    private UnobservedPool? _pool;
+    private UnobservedPool? _expected; // the pool for which the attempt has waited
+    private UnobservedPool? _used;
 
     public ConnectionLease Lease { get; } = new(pools.Application.Budget, service) { OnWaiting = onWaiting };
 
-    /// <summary>Waits for a place if the step is known to receive a pool.</summary>
+    /// <summary>Whether the wait before the step's code has ended, and the code has started.</summary>
+    public bool HasBegun { get; private set; }
+
+    /// <summary>Waits for a place if the step may use a pool.</summary>
     /// <remarks>This method resolves nothing in the attempt's scope, in which a step filter may still select a tenant.</remarks>
-    public ValueTask EnterAsync(WorkflowObject workflow, CancellationToken cancellationToken)
+    public async ValueTask EnterAsync(WorkflowObject workflow, CancellationToken cancellationToken)
     {
-        _pool = pools.Find(label) ?? workflow.Dependencies
+        // All steps of a workflow can reach a pool from its constructor, so only a command shows that this step uses the pool.
+        var injected = workflow.Dependencies
             .Select(dependency => pools.Application.Find(dependency, workflow.Services))
             .FirstOrDefault(pool => pool is not null);
-        return _pool?.EnterAsync(Lease, cancellationToken) ?? default;
+        if (injected is not null)
+        {
+            CommandListener.Start();
+            Lease.OnCommand = () => OnUsed(injected);
+        }
+
+        _expected = pools.TryFind(label, out var known) ? known : injected ?? (pools.IsFull ? null : pools.Application.FindAny());
+        if (_expected is { } expected)
+        {
+            await expected.EnterAsync(Lease, cancellationToken).ConfigureAwait(false);
+            if (pools.TryFind(label, out known) && known is null)
+            {
+                expected.Exit(Lease);
+            }
+        }
     }
 
-    /// <summary>Returns a provider with the same services, which notices when the step takes a pool.</summary>
-    public IServiceProvider Watch(IServiceProvider services) => new WatchedServices(services, this);
+    /// <summary>Called when the step's code starts. Returns the same services, and notices when the step takes a pool from them.</summary>
+    public IServiceProvider Begin(IServiceProvider services)
+    {
+        HasBegun = true;
+        return new WatchedServices(services, this);
+    }
+
+    public void OnSucceeded() => pools.RememberNoPool(label);
 
     public void Dispose()
     {
         Lease.Dispose();
-        Volatile.Read(ref _pool)?.Exit(Lease);
+        _expected?.Exit(Lease);
+        Volatile.Read(ref _used)?.Exit(Lease);
     }
 
     private object? OnResolved(object? resolved, IServiceProvider services)
     {
-        if (Volatile.Read(ref _pool) is null && pools.Application.Find(resolved, services) is { } pool
-            && Interlocked.CompareExchange(ref _pool, pool, null) is null)
+        if (Volatile.Read(ref _used) is null && pools.Application.Find(resolved, services) is { } pool)
         {
-            pools.Remember(label, pool);
-            pool.EnterNow(Lease);
+            OnUsed(pool);
         }
 
         return resolved;
+    }
+
+    /// <summary>Counts the attempt's first use of a pool, even above the budget, because the running code cannot wait.</summary>
+    private void OnUsed(UnobservedPool pool)
+    {
+        if (Interlocked.CompareExchange(ref _used, pool, null) is null)
+        {
+            pools.Remember(label, pool);
+            _expected?.Exit(Lease);
+            pool.EnterNow(Lease);
+        }
     }
 
     private sealed class WatchedServices(IServiceProvider inner, StepConnections step) : IKeyedServiceProvider

@@ -122,6 +122,9 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
         await WaitAsync(grace).ConfigureAwait(false);
         StopAll();
         await WaitAsync(RunningStep.ReactionTime).ConfigureAwait(false);
+
+        // All waits end first. Otherwise each abandoned step would pass its place in the budget to the next one.
+        Array.ForEach(GetSteps(), step => step.Connections?.Lease.CancelWait());
         Array.ForEach(GetSteps(), step => step.Abandon());
         await WaitAsync(timeLeft - (_node.Clock.Monotonic() - began)).ConfigureAwait(false);
 

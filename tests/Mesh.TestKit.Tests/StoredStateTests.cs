@@ -51,6 +51,17 @@ public sealed class StoredStateTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
+    public async Task Hocon_StateSettingThatNamesNoStore_KeepsTheStoreInMemory()
+    {
+        await using var cluster = await StartAsync("mesh.state.suspect-wait = 0s");
+        await cluster.Get<IShelf>("tea").Take(2);
+
+        await cluster.KillOwnerOf<IShelf>("tea");
+
+        Assert.Equal(2, await cluster.Get<IShelf>("tea").Taken());
+    }
+
+    [Fact]
     public async Task TheStoreMayBeARealOne()
     {
         await using var cluster = await StartAsync($"mesh.state.directory = \"{_directory.Replace('\\', '/')}\"");

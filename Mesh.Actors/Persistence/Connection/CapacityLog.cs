@@ -15,7 +15,8 @@ internal static partial class CapacityLog
     [LoggerMessage(
         2831,
         LogLevel.Warning,
-        "Connection budget exceeded: a method of '{Service}' has waited for half of its remaining time, and opens a connection beyond the "
-        + "budget ({Limit}). Shorten the transactions, or lower the service's background-limit")]
+        "Connection budget exceeded: a method of '{Service}' has waited for half of its remaining time for a place in the budget "
+        + "({Limit}). The method exceeds the budget or runs again, and the service's messages now keep their places until they end. "
+        + "Shorten the transactions, or lower the service's background-limit")]
     public static partial void ConnectionBudgetExceeded(this ILogger log, string service, int limit);
 }

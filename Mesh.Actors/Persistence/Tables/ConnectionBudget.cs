@@ -10,17 +10,21 @@ namespace Mesh.Persistence;
 /// A free place goes to the service that has the fewest places, and each service can have one place even above the limit. A backlog or
 /// slow methods therefore never stop another service. Each waiter holds a background slot or a worker, which bounds the queues.
 /// </remarks>
-/// <param name="getLimit">Returns the number of places, given the size of the application's smallest pool if that is known.</param>
+/// <param name="getLimit">Returns the number of places, given the size of the application's pool if that is known.</param>
 internal sealed class ConnectionBudget(Func<int?, int> getLimit)
 {
     private const int LimitForUnknownPool = 2;
     private const int DefaultServerConnections = 100;
     private const int MinShareOfServer = 4;
+    private const int DefaultPoolSize = 100;
 
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<Type, bool> _knownSources = new();
+    private readonly ConcurrentDictionary<Type, bool> _otherSources = new();
     private readonly Dictionary<string, ServiceShare> _services = [];
-    private int? _poolSize;
+    private int? _poolSize; // the smallest pool of IMeshDb and IMeshTransaction
+    private int? _otherPoolSize; // the largest other pool
+    private int? _assumedPoolSize;
     private int _running;
     private long _grants;
 
@@ -31,7 +35,7 @@ internal sealed class ConnectionBudget(Func<int?, int> getLimit)
         {
             lock (_lock)
             {
-                return (_running, getLimit(_poolSize));
+                return (_running, Limit);
             }
         }
     }
@@ -58,6 +62,8 @@ internal sealed class ConnectionBudget(Func<int?, int> getLimit)
 
     /// <summary>Whether a method has used a pool. Until then, the default limit is provisional.</summary>
     public bool KnowsPool => _poolSize is not null;
+
+    private int Limit => getLimit(_poolSize ?? _otherPoolSize ?? _assumedPoolSize);
 
     /// <summary>Returns a quarter of the pool, or this node's part of a third of the server's connections if that is less.</summary>
     /// <param name="poolSize">The size of the application's pool; null until a method has used it.</param>
@@ -89,6 +95,66 @@ internal sealed class ConnectionBudget(Func<int?, int> getLimit)
         Grant();
     }
 
+    /// <summary>Learns the size of a pool that no commit uses. A small special pool must not shrink the node's budget.</summary>
+    /// <param name="source">The type of the context or data source.</param>
+    /// <param name="getPoolSize">Called once for each type.</param>
+    public void AddOtherPool(Type source, Func<int> getPoolSize)
+    {
+        if (_otherSources.ContainsKey(source))
+        {
+            return;
+        }
+
+        var size = getPoolSize();
+        _otherSources[source] = true;
+        lock (_lock)
+        {
+            _otherPoolSize = Math.Max(_otherPoolSize ?? size, size);
+        }
+
+        Grant();
+    }
+
+    /// <summary>Assumes Npgsql's default size until a pool is known, for steps that may never use a pool.</summary>
+    public void AssumeDefaultPool()
+    {
+        lock (_lock)
+        {
+            _assumedPoolSize = DefaultPoolSize;
+        }
+
+        Grant();
+    }
+
+    /// <summary>Whether the mailbox turns of a service keep their places without a connection.</summary>
+    public bool KeepsPlaces(string service)
+    {
+        lock (_lock)
+        {
+            return CountsWholeTurns || GetShare(service).HasOverrun;
+        }
+    }
+
+    /// <summary>
+    /// Takes a place for a method that cannot wait any longer, up to a quarter above the limit. Too many methods of this service have
+    /// started, so its later turns keep their places.
+    /// </summary>
+    public bool TryExceed(string service)
+    {
+        lock (_lock)
+        {
+            var (share, limit) = (GetShare(service), Limit);
+            share.HasOverrun = true;
+            if (_running >= limit + Math.Max(1, limit / 4))
+            {
+                return false;
+            }
+
+            Take(share);
+            return true;
+        }
+    }
+
     /// <summary>Takes a place, or queues the work. <see cref="Release"/> must follow for each place.</summary>
     /// <param name="service">The service or the workflow.</param>
     /// <param name="onGranted">A brief action that is called when queued work gets its place.</param>
@@ -98,7 +164,7 @@ internal sealed class ConnectionBudget(Func<int?, int> getLimit)
         lock (_lock)
         {
             var share = GetShare(service);
-            if (share.Running == 0 || (_running < getLimit(_poolSize) && FindNext() is null))
+            if (share.Running == 0 || (_running < Limit && FindNext() is null))
             {
                 Take(share);
                 return true;
@@ -146,7 +212,7 @@ internal sealed class ConnectionBudget(Func<int?, int> getLimit)
             Action onGranted;
             lock (_lock)
             {
-                if (FindNext() is not { } share || (share.Running > 0 && _running >= getLimit(_poolSize)))
+                if (FindNext() is not { } share || (share.Running > 0 && _running >= Limit))
                 {
                     return;
                 }
@@ -192,5 +258,7 @@ internal sealed class ConnectionBudget(Func<int?, int> getLimit)
         public int Running { get; set; }
 
         public long LastGrant { get; set; }
+
+        public bool HasOverrun { get; set; }
     }
 }

@@ -1,6 +1,7 @@
 using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Primitives;
+using Npgsql;
 
 namespace Mesh.Persistence;
 
@@ -20,7 +21,7 @@ internal sealed class ConnectionLease(ConnectionBudget budget, string service, b
     private static readonly AsyncLocal<ConnectionLease?> Flow = new();
 
     private readonly Lock _lock = new();
-    private readonly bool _keepsPlace = hasPlace && budget.CountsWholeTurns;
+    private readonly bool _keepsPlace = hasPlace && budget.KeepsPlaces(service);
     private HashSet<object>? _uses; // the connections that are open, or wait to be opened
     private TaskCompletionSource? _wait; // not null while the lease is in the budget's queue
     private ITimer? _idleTimer;
@@ -36,6 +37,9 @@ internal sealed class ConnectionLease(ConnectionBudget budget, string service, b
 
     /// <summary>Called with true when a wait for a place begins, and with false when that wait ends. It must be brief.</summary>
     public Action<bool>? OnWaiting { get; init; }
+
+    /// <summary>Called when the work runs a command through Npgsql, after <see cref="CommandListener.Start"/>. It must be brief.</summary>
+    public Action? OnCommand { get; set; }
 
     private string Service => service;
 
@@ -55,6 +59,7 @@ internal sealed class ConnectionLease(ConnectionBudget budget, string service, b
     /// <summary>Waits for a place. <see cref="Close"/> or the end of the lease must follow.</summary>
     /// <param name="use">Identifies the connection.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="NpgsqlException">A method has got no place in time. As with an exhausted pool, that uses no attempt.</exception>
     public async ValueTask OpenAsync(object use, CancellationToken cancellationToken)
     {
         if (BeginWait(use) is not (var wait, var maxWait))
@@ -67,10 +72,17 @@ internal sealed class ConnectionLease(ConnectionBudget budget, string service, b
         {
             await wait.WaitAsync(maxWait, budget.Clock, cancellationToken).ConfigureAwait(false);
         }
-        catch (TimeoutException)
+        catch (TimeoutException timeout)
         {
             budget.Log.Of(service).ConnectionBudgetExceeded(service, budget.Count.Limit);
-            OpenNow(use);
+            if (!TryExceed())
+            {
+                Close(use);
+                throw new NpgsqlException(
+                    $"Cannot open a connection for '{service}', because background work uses the node's whole budget of connections. "
+                    + "Shorten the transactions, or raise mesh.state.background-connections.",
+                    timeout);
+            }
         }
         catch (OperationCanceledException)
         {
@@ -106,6 +118,16 @@ internal sealed class ConnectionLease(ConnectionBudget budget, string service, b
         }
     }
 
+    /// <summary>Cancels the wait of work that Mesh gives up on, so that the work opens no connection.</summary>
+    public void CancelWait()
+    {
+        lock (_lock)
+        {
+            _wait?.TrySetCanceled();
+            LeaveQueue();
+        }
+    }
+
     /// <summary>Frees the place. Code that still runs afterward is not limited.</summary>
     public void Dispose()
     {
@@ -118,6 +140,20 @@ internal sealed class ConnectionLease(ConnectionBudget budget, string service, b
         }
 
         ReleaseIfUnused();
+    }
+
+    private bool TryExceed()
+    {
+        lock (_lock)
+        {
+            if (!_hasEnded && !_hasPlace && budget.TryExceed(service))
+            {
+                _hasPlace = true;
+                LeaveQueue();
+            }
+
+            return _hasEnded || _hasPlace;
+        }
     }
 
     /// <summary>Returns whether the connection needs a place that the lease does not have.</summary>
@@ -188,7 +224,7 @@ internal sealed class ConnectionLease(ConnectionBudget budget, string service, b
         var wait = _wait!;
         _wait = null;
         OnWaiting?.Invoke(false);
-        wait.SetResult();
+        wait.TrySetResult();
     }
 
     private void StartIdleTimer()

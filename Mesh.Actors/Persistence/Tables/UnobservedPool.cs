@@ -20,12 +20,15 @@ internal sealed class UnobservedPool(Func<int?> countUsed, TimeProvider clock)
     private readonly List<(ConnectionLease Lease, TimeSpan Since)> _holders = []; // oldest first
     private ITimer? _timer; // runs while there are holders
 
-    /// <summary>Creates the pool of a connection string. Without pooling, Npgsql does not count the connections.</summary>
+    /// <summary>Creates the pool of a connection string.</summary>
     public static UnobservedPool Create(NpgsqlConnectionStringBuilder settings, TimeProvider clock)
     {
         var name = new NpgsqlConnectionStringBuilder(settings.ConnectionString) { Password = null }.ConnectionString;
-        return new(settings.Pooling ? () => CountUsed(name) : static () => null, clock);
+        return new(() => CountUsed(name), clock);
     }
+
+    /// <summary>Creates a stand-in for a pool that is not known. All pools of the process count.</summary>
+    public static UnobservedPool CreateUnknown(TimeProvider clock) => new(static () => CountUsed(name: null) ?? 0, clock);
 
     /// <summary>Waits for a place for work that has not started.</summary>
     public async ValueTask EnterAsync(ConnectionLease lease, CancellationToken cancellationToken)
@@ -41,20 +44,22 @@ internal sealed class UnobservedPool(Func<int?> countUsed, TimeProvider clock)
         Add(lease);
     }
 
-    /// <summary>Forgets work that has ended.</summary>
+    /// <summary>Forgets work that has ended, or that does not use this pool.</summary>
     public void Exit(ConnectionLease lease)
     {
         lock (_lock)
         {
             _holders.RemoveAll(holder => holder.Lease == lease);
         }
+
+        lease.Close(this);
     }
 
     /// <summary>
     /// Reads Npgsql's metric. A pool is named after its connection string, unless the application names it. If no name matches, all pools
     /// of the process count.
     /// </summary>
-    private static int? CountUsed(string name)
+    private static int? CountUsed(string? name)
     {
         int? own = null;
         int? all = null;
@@ -72,7 +77,7 @@ internal sealed class UnobservedPool(Func<int?> countUsed, TimeProvider clock)
             if (labels.Any(static label => label is { Key: "db.client.connection.state", Value: "used" }))
             {
                 all = (all ?? 0) + count;
-                own = labels.Any(label => name.Equals(label.Value)) ? (own ?? 0) + count : own;
+                own = name is not null && labels.Any(label => name.Equals(label.Value)) ? (own ?? 0) + count : own;
             }
         });
         listener.Start();

@@ -155,6 +155,12 @@ internal enum Safeguard
     /// <summary>A node forms no cluster before the younger nodes in its first listing have answered.</summary>
     AskSimultaneousNodes,
 
+    /// <summary>Ended instances are deleted in bulk. Otherwise each deletion costs a claim and two commits.</summary>
+    DeleteInBulk,
+
+    /// <summary>A bulk deletion leaves a key that is in memory to its owner.</summary>
+    BulkDeletionSkipsActiveKeys,
+
     // Workflows. Keep this group last, because RuleTests requires a test for each member from here on.
 
     /// <summary>A replay must arrive at the stored open operations.</summary>
@@ -270,10 +276,4 @@ internal enum Safeguard
 
     /// <summary>A signal that can restart its instance, and that a run has not received, starts the next run.</summary>
     UnreceivedSignalsRestart,
-
-    /// <summary>Ended instances are deleted in bulk. Otherwise each deletion costs a claim and two commits.</summary>
-    DeleteInBulk,
-
-    /// <summary>A bulk deletion leaves a key that is in memory to its owner.</summary>
-    BulkDeletionSkipsActiveKeys,
 }

@@ -77,7 +77,7 @@ internal sealed class SqliteDatabase : IStateDatabase
     public Task<StoredReply?> FindReplyAsync(Guid id) => _reader!.RunAsync(session => _replies.Find(session, id));
 
     /// <inheritdoc/>
-    public IBulkDeletion BulkDeletion => new SqliteBulkDeletion(_writer!, _queries!);
+    public IBulkDeletion BulkDeletion => new SqliteBulkDeletion(_writer!, _reader!);
 
     /// <inheritdoc/>
     public Task ReleaseAsync(IReadOnlyList<KeyVersion> keys) =>

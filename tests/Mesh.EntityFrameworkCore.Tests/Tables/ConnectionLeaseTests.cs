@@ -1,5 +1,6 @@
 using Mesh.Persistence;
 using Microsoft.Extensions.Time.Testing;
+using Npgsql;
 
 namespace Mesh.EntityFrameworkCore.Tests.Tables;
 
@@ -64,6 +65,50 @@ public sealed class ConnectionLeaseTests
         Assert.Equal((2, 0), (_budget.Count.Running, _budget.Waiting));
         lease.Dispose();
         Assert.Equal(1, _budget.Count.Running);
+    }
+
+    [Fact]
+    public async Task Open_BudgetIsAlreadyExceeded_FailsTransientlyAndLaterTurnsKeepTheirPlaces()
+    {
+        _budget.AcquireNow("mail");
+        _budget.AcquireNow("mail");
+        using var lease = new ConnectionLease(_budget, "mail");
+        lease.OnMethodStarted(TimeSpan.FromSeconds(20));
+        var waiting = lease.OpenAsync("connection", default).AsTask();
+
+        _clock.Advance(TimeSpan.FromSeconds(10));
+
+        Assert.True((await Assert.ThrowsAsync<NpgsqlException>(() => waiting)).IsTransient);
+        Assert.Equal((2, 0), (_budget.Count.Running, _budget.Waiting));
+        Assert.Equal((true, false), (_budget.KeepsPlaces("mail"), _budget.KeepsPlaces("other")));
+    }
+
+    [Fact]
+    public async Task CancelWait_BeforeTheHolderIsAbandoned_OpensNoConnectionAndLeavesNoPlace()
+    {
+        using var holder = new ConnectionLease(_budget, "job");
+        using var waiter = new ConnectionLease(_budget, "job");
+        await holder.OpenAsync("connection", default);
+        var waiting = waiter.OpenAsync("connection", default).AsTask();
+
+        waiter.CancelWait();
+        holder.Dispose();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
+        Assert.Equal((0, 0), (_budget.Count.Running, _budget.Waiting));
+    }
+
+    [Fact]
+    public void AddOtherPool_SmallPool_DoesNotShrinkTheBudget()
+    {
+        var budget = new ConnectionBudget(size => size ?? 0);
+        budget.AddOtherPool(typeof(int), () => 40);
+        budget.AddOtherPool(typeof(long), () => 5);
+        Assert.Equal(40, budget.Count.Limit);
+
+        budget.AddPool(typeof(string), () => 20);
+
+        Assert.Equal(20, budget.Count.Limit);
     }
 
     [Theory]

@@ -24,6 +24,9 @@ public sealed class SharedBudgetTests(SharedPostgres postgres) : IClassFixture<S
     [MeshService("report")]
     public interface IReport : IWorkflow<string>;
 
+    [MeshService("export")]
+    public interface IExport : IWorkflow<string>;
+
     [PostgresFact]
     public async Task Work_WithAndWithoutConnections_WaitsOnlyForConnections()
     {
@@ -50,6 +53,11 @@ public sealed class SharedBudgetTests(SharedPostgres postgres) : IClassFixture<S
         await AssertLimitedAsync("plain", async (step, hold) =>
         {
             await step.Services.GetRequiredService<PlainDb>().Database.OpenConnectionAsync(step.CancellationToken);
+            await hold();
+        });
+        await AssertLimitedAsync("configured", async (step, hold) =>
+        {
+            await step.Services.GetRequiredService<SelfConfiguredDb>().Database.OpenConnectionAsync(step.CancellationToken);
             await hold();
         });
 
@@ -114,6 +122,7 @@ public sealed class SharedBudgetTests(SharedPostgres postgres) : IClassFixture<S
     {
         await using var stock = await StartAsync();
         var budget = stock.Cluster.Nodes[0].Services.GetRequiredService<ConnectionBudget>();
+        budget.AddPool(typeof(StockDb), () => 4 * Budget);
         var attempts = new ConcurrentQueue<int>();
         _bodies["late"] = async step =>
         {
@@ -132,6 +141,57 @@ public sealed class SharedBudgetTests(SharedPostgres postgres) : IClassFixture<S
         Assert.Equal([1], attempts);
     }
 
+    [PostgresFact]
+    public async Task Step_PoolInTheConstructor_WaitsUnlessItsNameIsKnownToRunNoCommand()
+    {
+        await using var stock = await StartAsync();
+        var budget = stock.Cluster.Nodes[0].Services.GetRequiredService<ConnectionBudget>();
+        await stock.Cluster.Get<IExport>("first-query").StartAsync("query");
+        await stock.Cluster.Get<IExport>("first-http").StartAsync("http");
+        await stock.Cluster.WaitUntilIdleAsync();
+        var holders = Enumerable.Range(0, Budget).Select(_ => new ConnectionLease(budget, "export")).ToList();
+        holders.ForEach(holder => holder.OpenNow("connection"));
+        var hasRun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _bodies["http"] = _ => Task.FromResult(hasRun.TrySetResult());
+
+        await stock.Cluster.Get<IExport>("query").StartAsync("query");
+        await stock.Cluster.Get<IExport>("unknown").StartAsync("unknown");
+        await stock.Cluster.Get<IExport>("http").StartAsync("http");
+
+        await hasRun.Task.WaitAsync(Patience);
+        await WaitUntilAsync(() => budget.Waiting == 2);
+        holders.ForEach(holder => holder.Dispose());
+        await stock.Cluster.WaitUntilIdleAsync();
+        Assert.Equal((0, 0), (budget.Count.Running, budget.Waiting));
+    }
+
+    [PostgresFact]
+    public async Task Step_DrainInterruptsItsWait_StillHasItsFirstRun()
+    {
+        await using var stock = await StartAsync();
+        var node = stock.Cluster.Nodes[0];
+        var budget = node.Services.GetRequiredService<ConnectionBudget>();
+        budget.AddPool(typeof(StockDb), () => 4 * Budget);
+        Enumerable.Range(0, Budget).ToList().ForEach(_ => budget.AcquireNow("report"));
+        var run = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _bodies["late"] = step => Task.FromResult(run.TrySetResult(step.Run));
+        await stock.Cluster.Get<IReport>("late").StartAsync("late");
+        await WaitUntilAsync(() => budget.Waiting == 1);
+        await stock.Cluster.StartNode();
+
+        await stock.Cluster.StopNode(node.Name);
+
+        await Eventually.Async(
+            () =>
+            {
+                _clock.Advance(TimeSpan.FromSeconds(1));
+                return Task.FromResult(run.Task.IsCompleted);
+            },
+            () => "the step has not run",
+            Patience);
+        Assert.Equal(1, await run.Task);
+    }
+
     private static Task WaitUntilAsync(Func<bool> condition) =>
         Eventually.Async(() => Task.FromResult(condition()), () => "the work has not reached the expected state", Patience);
 
@@ -144,13 +204,40 @@ public sealed class SharedBudgetTests(SharedPostgres postgres) : IClassFixture<S
             services => services
                 .AddSingleton(_bodies)
                 .AddSingleton(_ => NpgsqlDataSource.Create($"{pooled};Application Name=source"))
+                .AddScoped(_ => new SelfConfiguredDb($"{pooled};Application Name=configured"))
                 .AddDbContext<StockDb>(options => options.UseNpgsql(pooled))
                 .AddDbContext<PlainDb>(options => options.UseNpgsql($"{pooled};Application Name=plain")),
-            mesh => mesh.AddWorkflow<IReport, Report>().Set("mesh.service-defaults.background-timeout", "2h"),
+            mesh => mesh.AddWorkflow<IReport, Report>().AddWorkflow<IExport, Export>()
+                .Set("mesh.service-defaults.background-timeout", "2h"),
             _clock);
     }
 
     public sealed class PlainDb(DbContextOptions<PlainDb> options) : DbContext(options);
+
+    public sealed class SelfConfiguredDb(string connectionString) : DbContext
+    {
+        protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) => optionsBuilder.UseNpgsql(connectionString);
+    }
+
+    public sealed class Export(NpgsqlDataSource source) : IWorkflowDefinition<string>
+    {
+        public Task RunAsync(IWorkflowContext context, string input, CancellationToken cancellationToken) =>
+            context.StepAsync(input, step => RunStepAsync(input, step), cancellationToken);
+
+        private async Task RunStepAsync(string name, StepContext step)
+        {
+            var bodies = step.Services.GetRequiredService<ConcurrentDictionary<string, Func<StepContext, Task>>>();
+            if (name == "query")
+            {
+                await using var command = source.CreateCommand("select 1");
+                await command.ExecuteNonQueryAsync(step.CancellationToken);
+            }
+            else if (bodies.TryGetValue(name, out var body))
+            {
+                await body(step);
+            }
+        }
+    }
 
     public sealed class Report : IWorkflowDefinition<string>
     {

@@ -106,7 +106,10 @@ public sealed class SharedBudgetTests(SharedPostgres postgres) : IClassFixture<S
             await StartJobsAsync(name, Jobs);
 
             // A step of an unobserved pool loses its place if a slow machine delays its connection, so only that count is not exact.
-            await WaitUntilAsync(() => Volatile.Read(ref holding) >= Budget && Volatile.Read(ref holding) + budget.Waiting == Jobs);
+            await Eventually.Async(
+                () => Task.FromResult(Volatile.Read(ref holding) >= Budget && Volatile.Read(ref holding) + budget.Waiting == Jobs),
+                () => $"{name}: {holding} steps hold a connection, {budget.Waiting} wait, and the places are {budget.Count}",
+                Patience);
             Assert.InRange(holding, Budget, name == "observed" ? Budget : Jobs - 1);
             mayEnd.SetResult();
             await stock.Cluster.WaitUntilIdleAsync();

@@ -118,14 +118,18 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
             var filters = Origin.Workflow.Activator.StepFilters;
             if (filters.Count == 0)
             {
-                return await scope.Bind(Body.RunAsync)(step).ConfigureAwait(false);
+                var running = scope.Bind(Body.RunAsync)(step);
+                control.Connections?.Lease.IsStarting = false;
+                return await running.ConfigureAwait(false);
             }
 
             // The step's services are resolved after the filters, which may first select a tenant in the scope.
             var call = new StepCall(service, Origin.Key, Name, step) { Options = Body.Options };
             var filtered = new FilteredStep(
                 filters, call, async () => await scope.Bind(Body.RunAsync)(step).ConfigureAwait(false), control);
-            return await filtered.RunAsync().ConfigureAwait(false);
+            var filtering = filtered.RunAsync();
+            control.Connections?.Lease.IsStarting = false;
+            return await filtering.ConfigureAwait(false);
         }
     }
 

@@ -17,7 +17,7 @@ internal sealed class StepConnections(StepPools pools, string service, string la
     private UnobservedPool? _expected; // the pool for which the attempt has waited
     private UnobservedPool? _used;
 
-    public ConnectionLease Lease { get; } = new(pools.Application.Budget, service) { OnWaiting = onWaiting };
+    public ConnectionLease Lease { get; } = new(pools.Application.Budget, service) { OnWaiting = onWaiting, IsStarting = true };
 
     /// <summary>Whether the wait before the step's code has ended, and the code has started.</summary>
     public bool HasBegun { get; private set; }

@@ -41,6 +41,9 @@ internal sealed class ConnectionLease(ConnectionBudget budget, string service, b
     /// <summary>Called when the work runs a command through Npgsql, after <see cref="CommandListener.Start"/>. It must be brief.</summary>
     public Action? OnCommand { get; set; }
 
+    /// <summary>Whether a step has yet to reach its first incomplete await. On a busy node, that can take long.</summary>
+    public bool IsStarting { get; set; }
+
     private string Service => service;
 
     /// <summary>Makes this lease the current lease, until the calling asynchronous method returns.</summary>

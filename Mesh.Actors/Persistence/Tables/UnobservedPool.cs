@@ -16,6 +16,9 @@ internal sealed class UnobservedPool(Func<int?> countUsed, TimeProvider clock)
     /// <summary>The time that work has to open its connection, and the interval of the checks.</summary>
     public static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>The longest time that work keeps its place because it is starting.</summary>
+    private static readonly TimeSpan MaxStartTime = TimeSpan.FromSeconds(2);
+
     private readonly Lock _lock = new();
     private readonly List<(ConnectionLease Lease, TimeSpan Since)> _holders = []; // oldest first
     private ITimer? _timer; // runs while there are holders
@@ -104,9 +107,9 @@ internal sealed class UnobservedPool(Func<int?> countUsed, TimeProvider clock)
         List<(ConnectionLease Lease, TimeSpan Since)> idle;
         lock (_lock)
         {
-            var settled = _holders.Count(holder => checkedAt - holder.Since >= CheckInterval);
-            idle = _holders[..Math.Max(0, settled - (used ?? settled))];
-            _holders.RemoveRange(0, idle.Count);
+            var settled = _holders.FindAll(holder => checkedAt - holder.Since >= (holder.Lease.IsStarting ? MaxStartTime : CheckInterval));
+            idle = settled[..Math.Max(0, settled.Count - (used ?? settled.Count))];
+            _holders.RemoveAll(idle.Contains);
             if (_holders.Count == 0)
             {
                 _timer?.Dispose();

@@ -18,6 +18,7 @@ public sealed class MeshTestOptions
 
     /// <summary>
     /// Settings for all nodes, in the HOCON format of configuration files, for example <c>mesh.services.cart.passivate-after = 30m</c>.
+    /// The store stays in memory, unless you set <c>store</c>, <c>postgres</c>, <c>directory</c> or <c>local-directory</c> in <c>mesh.state</c>.
     /// </summary>
     public string Hocon { get; init; } = "";
 

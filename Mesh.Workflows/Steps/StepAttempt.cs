@@ -104,7 +104,7 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
 
     private async Task<RawJson?> RunInScopeAsync(string service, IAttemptControl control)
     {
-        if (control.Connections?.EnterAsync(Origin.Workflow, control.Token) is { IsCompletedSuccessfully: false } entering)
+        if (control.Connections?.EnterAsync(Origin.Workflow, control.Token).AsTask() is { IsCompletedSuccessfully: false } entering)
         {
             await entering.ConfigureAwait(false);
             control.ThrowIfMayNotBegin();

@@ -30,7 +30,7 @@ internal static class StateRetryCommand
         if (ParkedArguments.HasFilter(context.Arguments) || context.Arguments.Has(CommandPacer.Argument))
         {
             throw new CommandFailedException(
-                "--rate, --key, --prefix and --method need the name of a service instead of a message number.");
+                "--key, --prefix, --method and --rate need the name of a service instead of a message number.");
         }
 
         var count = await context.AskStoreAsync(store => store.Parked.RetryAsync([number]));

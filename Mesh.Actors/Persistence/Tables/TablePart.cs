@@ -318,7 +318,11 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         DbConnection? connection = null;
         try
         {
-            await (_lease?.OpenAsync(this, cancellationToken) ?? default).ConfigureAwait(false);
+            if (_lease is not null)
+            {
+                await _lease.OpenAsync(this, cancellationToken).ConfigureAwait(false);
+            }
+
             connection = await session.OpenAsync(cancellationToken).ConfigureAwait(false);
             var transaction = _transaction = await tables.BeginAsync(connection, options, cancellationToken).ConfigureAwait(false);
             await session.UseAsync(transaction.Transaction, cancellationToken).ConfigureAwait(false);

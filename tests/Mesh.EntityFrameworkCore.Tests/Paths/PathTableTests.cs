@@ -15,6 +15,7 @@ public sealed class PathTableTests(PathCluster app) : IClassFixture<PathCluster>
         "IMesh.WithContext", "IOutgoingMessages.WithContext", "IEvents.Unsubscribe", "IReminders.Cancel", "ITimers.Cancel",
         "IWorkflowContext.SleepAsync", "IWorkflowContext.SleepUntilAsync", "IWorkflowContext.ReceiveAsync", "IWorkflowContext.IsChanged",
         "IWorkflowContext.ReceiveRequestAsync", "IWorkflowContext.LoopAsync", "IWorkflowContext.SetView", "IWorkflowRequest",
+        "IWorkflowContext.RaceAsync",
 
         // The application implements them.
         "IMeshFilter", "IMeshSendFilter", "IStepFilter", "IWorkflowDefinition", "IMeshStartup",

@@ -22,7 +22,7 @@ public sealed class AccessPathTests(SecuredApp app)
     [
         "IMesh.WithContext", "IEvents.Unsubscribe", "IWorkflowContext.SleepAsync", "IWorkflowContext.SleepUntilAsync",
         "IWorkflowContext.ReceiveAsync", "IWorkflowContext.IsChanged", "IWorkflowContext.LoopAsync", nameof(MeshCallKind.Hook),
-        "IWorkflowContext.ReceiveRequestAsync", "IWorkflowContext.SetView",
+        "IWorkflowContext.ReceiveRequestAsync", "IWorkflowContext.SetView", "IWorkflowContext.RaceAsync",
     ];
 
     private static readonly Dictionary<string, AccessPath> Paths = new()

@@ -61,6 +61,7 @@ internal static class TableScenarios
         await context.KillAsync(cluster[2]);
         relays[1].CutAll();
         relays[1].Release();
+        await cluster[2].StartAsync(); // a message that was running in both kills waits for this node
     }
 
     /// <summary>The other nodes must take the keys over while the transactions of the frozen node are still open.</summary>

@@ -127,17 +127,19 @@ public sealed class SharedBudgetTests(SharedPostgres postgres) : IClassFixture<S
         var budget = stock.Cluster.Nodes[0].Services.GetRequiredService<ConnectionBudget>();
         budget.AddPool(typeof(StockDb), () => 4 * Budget);
         var attempts = new ConcurrentQueue<int>();
-        _bodies["late"] = async step =>
+        _bodies[Report.Brief] = async step =>
         {
             await step.Services.GetRequiredService<StockDb>().Database.ExecuteSqlRawAsync("select 1", step.CancellationToken);
             attempts.Enqueue(step.Attempt);
         };
         var holders = Enumerable.Range(0, Budget).Select(_ => new ConnectionLease(budget, "report")).ToList();
         holders.ForEach(holder => holder.OpenNow("connection"));
-        await stock.Cluster.Get<IReport>("late").StartAsync("late");
-        await WaitUntilAsync(() => budget.Waiting == 1);
+        await stock.Cluster.Get<IReport>("late").StartAsync(Report.Brief);
 
-        _clock.Advance(Report.Options.Timeout * 2);
+        // The log line follows the stop of the step's timer, while the count of waiters precedes it.
+        await WaitUntilAsync(() => stock.Log.Any(line => line.Contains("Connection budget reached", StringComparison.Ordinal)));
+
+        _clock.Advance(Report.BriefTimeout * 2);
         holders.ForEach(holder => holder.Dispose());
 
         await stock.Cluster.WaitUntilIdleAsync();
@@ -244,12 +246,15 @@ public sealed class SharedBudgetTests(SharedPostgres postgres) : IClassFixture<S
 
     public sealed class Report : IWorkflowDefinition<string>
     {
-        public static StepOptions Options { get; } = new() { Timeout = TimeSpan.FromMinutes(2) };
+        public const string Brief = "brief";
+
+        /// <summary>Far below the lease. After a jump of the clock beyond its lease, a waiting step would not begin.</summary>
+        public static TimeSpan BriefTimeout => TimeSpan.FromSeconds(1);
 
         public Task RunAsync(IWorkflowContext context, string input, CancellationToken cancellationToken) => context.StepAsync(
             input,
             step => step.Services.GetRequiredService<ConcurrentDictionary<string, Func<StepContext, Task>>>()[input](step),
-            Options,
+            new StepOptions { Timeout = input == Brief ? BriefTimeout : TimeSpan.FromMinutes(2) },
             cancellationToken);
     }
 }

@@ -70,8 +70,8 @@ internal static partial class StateLog
     [LoggerMessage(
         2309,
         LogLevel.Information,
-        "Reminders or messages of '{Service}' are overdue, so this node takes over the search for due work. No action is needed unless "
-        + "another node has lost its connection to the store")]
+        "Reminders or messages of '{Service}' are overdue, so this node takes over the search for due work. A backlog, a hung key, or "
+        + "a node that has lost its connection to the store can cause this")]
     public static partial void SweepsInstead(this ILogger log, string service);
 
     [LoggerMessage(

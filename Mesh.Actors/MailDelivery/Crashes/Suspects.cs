@@ -143,7 +143,10 @@ internal sealed class Suspects
             (runs, _endedRuns, _lastSeenAt) = (_endedRuns, 0, null);
         }
 
-        _log.SuspectsCleared(runs);
+        if (runs > 0) // otherwise, the suspects have only moved to another node
+        {
+            _log.SuspectsCleared(runs);
+        }
     }
 
     private static SuspectKind GetKind(MailStep step) => step == MailStep.RunAlone ? SuspectKind.LoneMail : SuspectKind.Mail;

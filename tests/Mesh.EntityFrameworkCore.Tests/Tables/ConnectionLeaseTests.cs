@@ -38,11 +38,11 @@ public sealed class ConnectionLeaseTests
         var (holder, canceled, started) = (Create(), Create(), Create());
         await holder.OpenAsync("connection", default);
         Assert.False(_budget.TryAcquire("job", () => { }));
-        var giveUp = canceled.OpenAsync("connection", cancellation.Token).AsTask();
+        var canceledWait = canceled.OpenAsync("connection", cancellation.Token).AsTask();
         var waiting = started.OpenAsync("connection", default);
 
         await cancellation.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => giveUp);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => canceledWait);
         holder.Dispose();
 
         await waiting;

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Mesh.Invoking;
 using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Storage.Memory;
 using Mesh.TestKit;
 using Mesh.TestKit.Fixtures;
@@ -78,7 +79,8 @@ public sealed class MeshTestCluster : IAsyncDisposable
 
         var storeWork = new StoreWork(() => _nodes.All, _work);
         _work.IsProgressing = () => storeWork.IsBusy;
-        _work.IsMoreExpected = () => Database.Tables.HasWork(clock.GetUtcNow()) || _nodes.HasWorkInMemory || storeWork.IsMoreExpected();
+        _work.IsMoreExpected = () => Database.Tables.HasWork(clock.GetUtcNow(), service => _nodes.All.Any(node => node.HoldsMail(service)))
+            || _nodes.HasWorkInMemory || storeWork.IsMoreExpected();
     }
 
     /// <summary>The running nodes, in the order of their names.</summary>
@@ -89,6 +91,12 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// the simulated network.
     /// </summary>
     public MeshClient Client => _nodes.Client.Client;
+
+    /// <summary>The <see cref="IMeshBackground"/> of the first running node, for example to change a limit or to list the pauses.</summary>
+    /// <exception cref="InvalidOperationException">No node is running.</exception>
+    public IMeshBackground Background => Nodes is [var first, ..]
+        ? first.Services.GetRequiredService<IMeshBackground>()
+        : throw new InvalidOperationException("Cannot control background work, because no node is running. Call StartNode first.");
 
     /// <summary>The in-memory store that the nodes share.</summary>
     internal MemoryDatabase Database { get; } = new();
@@ -288,6 +296,23 @@ public sealed class MeshTestCluster : IAsyncDisposable
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Task Join(string name, string? other = null) => Reconnect(name, other);
 
+    /// <summary>Pauses background work, like <see cref="IMeshBackground.PauseAsync"/>. The task completes when all nodes know the pause.</summary>
+    /// <remarks><see cref="Settle"/> and <see cref="WaitUntilIdleAsync"/> do not wait for paused work. A reset ends all pauses.</remarks>
+    /// <param name="target">The work to pause.</param>
+    /// <param name="duration">The duration on the test's clock; null to pause until <see cref="ResumeAsync"/> is called.</param>
+    /// <exception cref="MeshException">No node has the target.</exception>
+    public async Task PauseAsync(PauseTarget target, TimeSpan? duration = null) =>
+        await ConfirmAsync(await Background.PauseAsync(target, duration, by: "the test").ConfigureAwait(false)).ConfigureAwait(false);
+
+    /// <summary>Ends a pause. The task completes when all nodes know this. To wait for the work, call <see cref="WaitUntilIdleAsync"/>.</summary>
+    /// <param name="target">The work to resume.</param>
+    public async Task ResumeAsync(PauseTarget target)
+    {
+        await ConfirmAsync(await Background.ResumeAsync(target, by: "the test").ConfigureAwait(false)).ConfigureAwait(false);
+        using var timeout = new CancellationTokenSource(_options.Timeout);
+        await IdleWait.WakeStoredWorkAsync([.. Nodes.Select(node => node.Services)], timeout.Token).ConfigureAwait(false);
+    }
+
     /// <summary>Waits until all work that the test has started has finished, or is waiting for a timer or for the test.</summary>
     /// <remarks>
     /// A call takes a moment to reach its service. If the call will wait for the clock, await this method before you advance the clock.
@@ -343,7 +368,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// <typeparam name="TInput">The input of the workflow.</typeparam>
     /// <typeparam name="TResult">The result of the workflow.</typeparam>
     /// <param name="instance">A started instance, from <see cref="Get{T}(string)"/>.</param>
-    /// <exception cref="InvalidOperationException">The instance is blocked, or waits for a signal without a timeout.</exception>
+    /// <exception cref="InvalidOperationException">The instance is blocked, or waits for a signal or a pause without an end.</exception>
     /// <exception cref="TimeoutException">A step or a call has not ended within <see cref="MeshTestOptions.Timeout"/>.</exception>
     public async Task<WorkflowStatus<TResult>> RunToEnd<TInput, TResult>(IWorkflow<TInput, TResult> instance)
     {
@@ -385,6 +410,19 @@ public sealed class MeshTestCluster : IAsyncDisposable
         catch (Exception)
         {
             // This exception follows from the startup failure, which the test receives instead.
+        }
+    }
+
+    /// <summary>Reaches the nodes that the test has cut off. They would otherwise read the store only when the cluster clock advances.</summary>
+    private async Task ConfirmAsync(BackgroundChange change)
+    {
+        foreach (var node in Nodes.Where(node => node.Runtime.Connection.IsOpen && !change.ConfirmedNodes.Contains(node.Name)))
+        {
+            using var timeout = new CancellationTokenSource(_options.Timeout);
+            if (!await node.Services.GetRequiredService<PauseWatcher>().TryReadAsync(timeout.Token).ConfigureAwait(false))
+            {
+                throw _waits.CreateTimeout($"{node.Name} cannot read the pauses from its store.");
+            }
         }
     }
 

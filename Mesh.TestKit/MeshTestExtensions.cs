@@ -13,7 +13,7 @@ public static class MeshTestExtensions
 
     /// <summary>
     /// Cancels all running work, and deletes all state, messages, reminders, timers, workflow instances, slots of limits, subscriptions
-    /// of keys, inbox IDs and stored replies, in the store and in memory.
+    /// of keys, pauses, inbox IDs and stored replies, in the store and in memory.
     /// </summary>
     /// <remarks>
     /// <para>
@@ -74,7 +74,7 @@ public static class MeshTestExtensions
 
     /// <summary>
     /// Waits until no message, event, reminder or workflow step is running or due, including the work that such work causes. The method
-    /// does not wait for work that is due later, such as a sleeping workflow or the retry of a failed message.
+    /// does not wait for work that is paused or due later, such as a sleeping workflow or the retry of a failed message.
     /// </summary>
     /// <param name="services">The factory's <c>Services</c>.</param>
     /// <param name="timeout">The maximum real time. The default is 30 seconds.</param>

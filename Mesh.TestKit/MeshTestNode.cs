@@ -58,8 +58,12 @@ public sealed class MeshTestNode
     /// <summary>Whether a key runs its messages or reminders.</summary>
     internal bool HasMailboxTurns => _hosts?.Keyed.Any(host => host.Background.Count.Running > 0) == true;
 
+    /// <summary>The services whose stored messages and reminders can run.</summary>
     internal IEnumerable<string> StoredServices =>
-        _hosts?.Keyed.Where(host => host.Definition.IsDurable).Select(host => host.Definition.Name) ?? [];
+        _hosts?.Keyed.Where(host => host.Definition.IsDurable).Select(host => host.Definition.Name).Where(name => !HoldsMail(name)) ?? [];
+
+    /// <summary>Whether this node runs, and has paused the messages and reminders of a service.</summary>
+    internal bool HoldsMail(string service) => _hasEnded == 0 && _connection?.Pauses.HoldsMail(service) == true;
 
     /// <inheritdoc/>
     public override string ToString() => Name;

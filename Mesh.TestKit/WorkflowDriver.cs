@@ -35,6 +35,8 @@ internal sealed class WorkflowDriver(
     /// </summary>
     private static readonly TimeSpan OverdueWait = TimeSpan.FromSeconds(3);
 
+    private readonly ClusterPauses _pauses = new(cluster);
+
     /// <summary>Returns when the instance has ended, or when it is idle after the duration has passed.</summary>
     /// <param name="instance">A proxy of the instance.</param>
     /// <param name="duration">How far the clock moves; null for no limit.</param>
@@ -59,6 +61,12 @@ internal sealed class WorkflowDriver(
             if (waited > timeout || TimeProvider.System.GetElapsedTime(began) > TimeoutsPerRun * timeout)
             {
                 throw createTimeout($"The workflow instance {proxy} is still running. {plan.Busy ?? "If it is endless, use RunFor."}");
+            }
+
+            if (end is null && plan is { Busy: null, Next: null, Pause: { } pause })
+            {
+                throw new InvalidOperationException(
+                    $"The workflow instance {proxy} cannot end, because {pause.Target} is paused. Call ResumeAsync first, or use RunFor.");
             }
 
             if (plan.Busy is not null || (end is null && plan is { Next: null, Signals: [] }))
@@ -126,7 +134,14 @@ internal sealed class WorkflowDriver(
         }
 
         var tables = cluster.Database.Tables;
-        var reminders = tables.AllRows.Where(row => !workflows.Contains(row.Key.Service)).Select(row => row.Value.Stored.Wake);
+        var reminders = tables.AllRows
+            .Where(row => !workflows.Contains(row.Key.Service) && !_pauses.IsPausedLimit(row.Key))
+            .Select(row => row.Value.Stored.Wake);
+        if (_pauses.FindNextEnd(plan.Now) is { } resume)
+        {
+            plan.Add(resume, "the end of a pause");
+        }
+
         if (reminders.Concat(tables.AllMail.Select(message => message.Mail.Due)).Where(due => due > plan.Now).Min() is { } earliest)
         {
             plan.Add(earliest, "a reminder or a message");
@@ -182,7 +197,14 @@ internal sealed class WorkflowDriver(
 
         foreach (var open in status.Open)
         {
-            await ExamineAsync(open, plan, mustEnd).ConfigureAwait(false);
+            if (await _pauses.FindAsync(service, key, open, plan.Now).ConfigureAwait(false) is { } pause)
+            {
+                plan.Add(pause);
+            }
+            else
+            {
+                await ExamineAsync(open, plan, mustEnd).ConfigureAwait(false);
+            }
         }
 
         return status.Phase == WorkflowPhase.Running;
@@ -355,6 +377,21 @@ internal sealed class WorkflowDriver(
 
         /// <summary>The <c>service/key</c> of the other instances that the plan covers.</summary>
         public HashSet<string> Examined { get; } = [];
+
+        /// <summary>A pause without an end that holds an operation; null if there is none.</summary>
+        public BackgroundPause? Pause { get; private set; }
+
+        public void Add(BackgroundPause pause)
+        {
+            if (pause.Until is { } until)
+            {
+                Add(until, "the end of a pause");
+            }
+            else
+            {
+                Pause = pause;
+            }
+        }
 
         public void Add(DateTimeOffset due, string name)
         {

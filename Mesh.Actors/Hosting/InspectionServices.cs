@@ -25,6 +25,7 @@ public static class InspectionServices
         services.AddMeshOptionSections();
         services.TryAddSingleton<IRoutingRulesReader>(provider => new RoutingRulesReader(provider.GetRequiredService<Deployment>()));
         services.AddSingleton(ActorPalette.Create());
+        services.AddSingleton(BackgroundPalette.Create());
         services.AddSingleton(ClusterPalette.Create());
         services.AddSingleton(LogPalette.Create());
         services.AddSingleton(MeshPalette.Create());

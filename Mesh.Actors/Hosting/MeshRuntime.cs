@@ -58,6 +58,10 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             RequestClock = requestClock,
             Jitter = jitter,
         };
+        Pauses = new PauseGate(requestClock)
+        {
+            Workflows = options.Services.Where(DurableServices.IsWorkflow).Select(service => service.Name).ToHashSet(),
+        };
         var random = new Random((int)Node.Seed);
         _running = new RunningRequests(requestClock, options.Requests.MaxDeadline);
         Services = new ServiceHosts(
@@ -122,7 +126,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 provider.GetRequiredService<Audit>,
                 DescribeStore,
                 provider.GetRequiredService<SuspectPace>,
-                options.Json));
+                options.Json).Append(NodeQueryHandler.Handler.Of(NodeQueryKinds.Pauses, (_, _) => ConfirmPauses())));
         Plane.Batches.ChecksItself = true;
         Plane.States.NodeReceived += OnPeerState;
         Plane.OnRemoved = why => End(ExitCode.Removed, $"{why}. The node must be restarted to join the cluster again.");
@@ -134,6 +138,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     public NodeContext Node { get; }
 
     public ServiceHosts Services { get; }
+
+    public PauseGate Pauses { get; }
 
     /// <summary>Whether the services have been created, so that this node can be in a cluster.</summary>
     public bool HasServices { get; set; }
@@ -346,7 +352,9 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 Log = Node.ThrottledLog,
                 Pool = pool,
                 KeyedServices = Math.Max(1, Options.Services.Count(other => other.IsKeyed)),
-                AnswerWithoutActivation = service.IsDurable ? KeyCalls.AnswerWithoutActivation : null,
+                AnswerWithoutActivation = service.IsDurable
+                    ? (payload, slots) => KeyCalls.AnswerWithoutActivation(payload, slots, Pauses.HoldsMail(service.Name))
+                    : null,
             }
             : new HandlerHost(
                 service,
@@ -365,6 +373,9 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
 
     /// <summary>Returns the random seed, which differs between nodes, and stays the same when a node restarts.</summary>
     private static ulong ComputeSeed(NodeOptions node) => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes($"{node.Name}:{node.Port}"));
+
+    private PausesAnswer ConfirmPauses() =>
+        PausesAnswer.Create(_provider.GetRequiredService<PauseWatcher>(), Services, _provider.GetService<IPausableSteps>());
 
     private StoreAnswer DescribeStore() =>
         _provider.GetRequiredService<StoreHealth>().MayBeLost ? new(IsLost: true) : new(IsLost: false, TakesWrites: Connection.IsOpen);

@@ -98,6 +98,7 @@ internal sealed class ServiceStartup(
                 if (runtime.Lifecycle.Ending is null)
                 {
                     await OpenStoreAsync(onWaitingForStore, stop.Token).ConfigureAwait(false);
+                    await WatchPausesAsync().ConfigureAwait(false);
                     await runtime.StartTopicsAsync(topics, provider.GetRequiredService<MeshClient>(), stop.Token).ConfigureAwait(false);
                     HideInternalMethods();
                     runtime.StartQueries(provider, lifetime.ApplicationStopping);
@@ -116,6 +117,10 @@ internal sealed class ServiceStartup(
             }
         }
     }
+
+    private Task WatchPausesAsync() => connection.IsOpen && runtime.Options.Services.Any(service => service.ReceivesMessages)
+        ? provider.GetRequiredService<PauseWatcher>().StartAsync()
+        : Task.CompletedTask;
 
     private void HideInternalMethods()
     {

@@ -91,6 +91,9 @@ internal static class StateHosting
             Log = GetRuntime(provider).Node.ThrottledLog,
         });
         services.AddSingleton(CreateSweep);
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<PauseWatcher>(provider, BindView(provider)));
+        services.AddSingleton(provider => new PauseControl(GetRuntime(provider).Connection, GetRuntime(provider).Node, provider));
+        services.AddSingleton<IMeshBackground, MeshBackground>();
     }
 
     private static MeshRuntime GetRuntime(IServiceProvider provider) => provider.GetRequiredService<MeshRuntime>();
@@ -123,6 +126,7 @@ internal static class StateHosting
         var runtime = GetRuntime(provider);
         var connection = new StoreConnection(postgres.ApplyTo(runtime.Options.State, provider), runtime.Node, BindView(provider))
         {
+            Pauses = runtime.Pauses,
             Decorator = provider.GetService<DatabaseDecorator>(),
         };
         runtime.Lifecycle.Exited += reason => _ = connection.UnlistAsync();

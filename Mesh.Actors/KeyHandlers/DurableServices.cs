@@ -2,6 +2,7 @@ using Mesh.Capabilities;
 using Mesh.Configuration;
 using Mesh.Invoking;
 using Mesh.MailDelivery;
+using Mesh.Workflows;
 
 namespace Mesh.KeyHandlers;
 
@@ -28,6 +29,9 @@ internal static class DurableServices
 
     /// <summary>Whether a service has state that belongs in the node's store.</summary>
     public static bool HasState(ServiceDefinition service) => !service.KeepsStateInMemory && FindStateType(service) is not null;
+
+    public static bool IsWorkflow(ServiceDefinition service) =>
+        service.Type is { GenericTypeArguments: [var contract, ..] } && WorkflowArguments.IsWorkflow(contract);
 
     /// <summary>Returns the type of a service's state; null if it has none.</summary>
     public static Type? FindStateType(ServiceDefinition service) => service.Type is not { } host ? null

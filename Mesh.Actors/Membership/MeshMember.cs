@@ -75,6 +75,9 @@ public sealed record MeshMember(
     /// <summary>Whether the member's crash limit is above two. Releases up to 1.5.0 always park a message after two crashes.</summary>
     internal bool RunsSuspectsTogether => Roles.Contains(NodeRoles.Suspects);
 
+    /// <summary>Whether the member reads the pauses and the changed limits from its store. Releases up to 1.6.0 do not.</summary>
+    internal bool HonorsPauses => Roles.Contains(NodeRoles.Pauses);
+
     /// <summary>Whether the member runs in replica mode.</summary>
     internal bool IsReplica => Roles.Contains(NodeRoles.Replica);
 

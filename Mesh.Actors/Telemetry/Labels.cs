@@ -21,9 +21,13 @@ internal static class Labels
     public const string Topic = "mesh.topic";
     public const string Alarm = "mesh.alarm";
     public const string Instance = "mesh.instance";
+    public const string Paused = "mesh.paused";
 
     /// <summary>OpenTelemetry's standard label: <c>transmit</c> or <c>receive</c>.</summary>
     public const string Direction = "network.io.direction";
+
+    /// <summary>Returns the value of a label that is true or false.</summary>
+    public static string Format(bool value) => value ? "true" : "false";
 
     /// <summary>Creates a measurement with one label.</summary>
     public static Measurement<T> Of<T>(T value, string label, string labelValue)

@@ -55,10 +55,11 @@ internal static class IdleWait
     }
 
     /// <summary>Wakes the keys that have due work, so that the test does not wait for the sweep. Returns their descriptions.</summary>
-    private static async Task<IEnumerable<string>> WakeStoredWorkAsync(IServiceProvider[] nodes, CancellationToken cancellationToken)
+    public static async Task<IEnumerable<string>> WakeStoredWorkAsync(IServiceProvider[] nodes, CancellationToken cancellationToken)
     {
         var hosts = nodes.SelectMany(GetHosts).Where(host => host.Definition.IsDurable);
-        string[] services = [.. hosts.Select(host => host.Definition.Name).Distinct()];
+        var gates = Array.ConvertAll(nodes, node => node.GetRequiredService<MeshRuntime>().Pauses);
+        string[] services = [.. hosts.Select(host => host.Definition.Name).Distinct().Where(name => !gates.Any(gate => gate.HoldsMail(name)))];
         if (services.Length == 0)
         {
             return [];

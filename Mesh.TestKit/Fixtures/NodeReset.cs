@@ -88,6 +88,7 @@ internal sealed class NodeReset(IServiceProvider services)
         Runtime.Node.ThrottledLog.Clear(); // an error of this test must not hide the same error in the next test's log
         services.GetRequiredService<MailboxLimits>().Clear();
         services.GetRequiredService<FailingReminders>().Clear();
+        services.GetRequiredService<PauseWatcher>().Clear();
         if (!Runtime.Options.TransientTopics.IsEmpty)
         {
             services.GetRequiredService<TransientFeeds>().DropEvents();

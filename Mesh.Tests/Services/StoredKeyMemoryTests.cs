@@ -74,7 +74,7 @@ public sealed class StoredKeyMemoryTests : KeyedActorTest
         var host = new KeyedHost(DefinitionOf("s") with { IsDurable = true, KeyLimit = keyLimit }, 1_000, Clock, Running)
         {
             Memory = new(AvailableBytes, () => heapBytes),
-            AnswerWithoutActivation = KeyCalls.AnswerWithoutActivation,
+            AnswerWithoutActivation = (payload, slots) => KeyCalls.AnswerWithoutActivation(payload, slots, isPaused: false),
         };
         var keys = new Keys();
         Sys.ActorOf(Props.Create(() => new KeyedServiceActor(host, keys)));

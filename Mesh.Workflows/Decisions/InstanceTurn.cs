@@ -286,6 +286,17 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
             return open with { Attempt = replyTo.Id, SuspendedIn = null, Target = operation.Target, IsVoid = operation.CanCatchUp };
         }
 
+        // A paused step gives its slot back. It would otherwise hold up other workflows, and exceed the rate after the pause.
+        if (facts.Pauses.HoldsService(definition.Service, facts.Now))
+        {
+            return Enqueue(open with { Slot = null });
+        }
+
+        if (open.Slot is { IsGranted: true } slot && facts.Pauses.HoldsSlot(slot.Limit, slot.Partition, facts.Now))
+        {
+            open = open with { Slot = null };
+        }
+
         if (operation.Step!.Options is { Limit: not null } options && open.Slot is not { IsGranted: true })
         {
             // A suspect asks its limit only when it may run, because it would keep the slot from all other steps.

@@ -1,3 +1,5 @@
+using Mesh.Persistence;
+
 namespace Mesh.Workflows;
 
 /// <summary>What one event of an instance leads to. All of it shares one commit.</summary>
@@ -80,6 +82,9 @@ internal readonly record struct TurnFacts(
 
     /// <inheritdoc cref="WorkerPool.IsPaced"/>
     public Func<OpenOperation, bool> IsPaced { get; init; } = static _ => false;
+
+    /// <summary>The pauses that the node knew when the request began.</summary>
+    public PauseTable Pauses { get; init; } = PauseTable.Empty;
 
     /// <inheritdoc cref="InstanceEvents.FindSendTime"/>
     public DateTimeOffset? SentAt { get; init; }

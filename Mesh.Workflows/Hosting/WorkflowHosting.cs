@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Text.Json;
+using Mesh.Administration;
 using Mesh.Configuration;
 using Mesh.Hosting;
 using Mesh.Invoking;
@@ -64,7 +65,11 @@ internal sealed class WorkflowHosting : IMeshExtension
         {
             IsMissing = provider.GetRequiredService<StorePeers>().IsMissing,
             Calls = CreateCalls(provider),
+            Pauses = provider.GetRequiredService<MeshRuntime>().Pauses,
         });
+        services.AddSingleton<PausedSteps>();
+        services.AddSingleton<IPausableSteps>(provider => provider.GetRequiredService<PausedSteps>());
+        services.AddSingleton<IBackgroundWork>(provider => provider.GetRequiredService<PausedSteps>());
         services.AddSingleton(provider => new SuspectSteps(provider.GetRequiredService<MeshRuntime>().Node.RequestClock));
         services.AddSingleton<IWorkflowBacklogs>(
             provider => new WorkflowBacklogs(provider.GetServices<WorkflowEngine>(), provider.GetRequiredService<IWorkflowOperations>));
@@ -109,6 +114,7 @@ internal sealed class WorkflowHosting : IMeshExtension
             Hangs = keys.Hangs,
             Pools = provider.GetRequiredService<ApplicationPools>(),
             ListStartsAsync = mailboxes.ListStartsAsync,
+            Pauses = runtime.Pauses,
         };
 
         // A pause ends on a timer. In a test, the starts would wait until the test advances its clock.
@@ -185,6 +191,7 @@ internal sealed class WorkflowHosting : IMeshExtension
                 }
             }
 
+            provider.GetRequiredService<PausedSteps>().Start();
             var meter = provider.GetRequiredService<IMeterFactory>().Create(MeshMeters.Services);
             WorkflowMeter.Create(meter, engines, provider.GetRequiredService<NodeLimits>(), provider.GetRequiredService<MailNotices>());
             return Task.CompletedTask;

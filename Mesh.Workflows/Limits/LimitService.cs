@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Mesh.Invoking;
+using Mesh.Persistence;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
@@ -28,10 +29,16 @@ internal sealed class LimitService(
     private static readonly TimeSpan FirstCheck = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MaxCheckInterval = TimeSpan.FromMinutes(15);
 
+    /// <summary>The nodes wake a limit when its pause ends. Its reminder repairs a wake that was lost.</summary>
+    private static readonly TimeSpan PauseCheck = TimeSpan.FromSeconds(10);
+
     private readonly DateTimeOffset _now = WorkflowLimits.Truncate(limits.Clock.GetUtcNow());
+    private readonly PauseTable _pauses = limits.Pauses.Table;
 
     /// <summary>The key can be on any node that has a limit, also on one without this limit.</summary>
-    private LimitSettings? Settings => limits.Settings.GetValueOrDefault(name.Value) ?? state.Value.Settings?.ToRecord<LimitSettings>();
+    private LimitSettings? Declared => limits.Settings.GetValueOrDefault(name.Value) ?? state.Value.Settings?.ToRecord<LimitSettings>();
+
+    private LimitSettings? Settings => Declared?.With(_pauses.FindChange(name.Value)?.Size);
 
     /// <summary>Reads the service, which has only system methods. The application's filters therefore never stop a release.</summary>
     public static (ServiceClass? Class, ImmutableArray<string> Errors) Read(JsonSerializerOptions json)
@@ -90,11 +97,15 @@ internal sealed class LimitService(
         commit.OnCommitted(() => next.ForEach(limits.Prepare));
     }
 
-    /// <summary>A repeated grant repairs both a dropped grant and a dropped release.</summary>
+    /// <summary>
+    /// A repeated grant repairs both a dropped grant and a dropped release. It also makes a paused step that waits for a worker give its
+    /// slot back.
+    /// </summary>
     public async ValueTask WakeAsync()
     {
         var slots = await GetSlotsAsync().ConfigureAwait(false);
-        var due = slots.Holders.Values.Where(holder => IsCheckDue(holder) && limits.Safeguards.IsOn(Safeguard.HoldersAreChecked));
+        var due = slots.Holders.Values.Where(
+            holder => (IsCheckDue(holder) || IsPaused(holder)) && limits.Safeguards.IsOn(Safeguard.HoldersAreChecked));
         foreach (var holder in due.OrderBy(holder => holder.CheckAt).Take(MaxMessagesPerCall).ToArray())
         {
             if (limits.IsMissing(holder.Service))
@@ -117,7 +128,7 @@ internal sealed class LimitService(
 
     public async ValueTask<RawJson> StatusAsync(int count) => RawJson.FromRecord(new LimitStatus(
         name.Value,
-        Settings?.Describe() ?? "not defined on the node that owns the limit",
+        DescribeSettings(),
         await holders.CountAsync().ConfigureAwait(false),
         await waiters.CountAsync().ConfigureAwait(false),
         await ListAsync(holders, count).ConfigureAwait(false),
@@ -140,6 +151,13 @@ internal sealed class LimitService(
     /// <summary>A check is also due if the clock has jumped back.</summary>
     private bool IsCheckDue(SlotClaim holder) => holder.CheckAt <= _now || holder.CheckAt > _now + MaxCheckInterval;
 
+    private bool IsPaused(SlotClaim holder) =>
+        _pauses.HoldsService(holder.Service, _now) || _pauses.HoldsSlot(name.Value, holder.Ticket.Partition, _now);
+
+    private string DescribeSettings() => (Settings?.Describe() ?? "not defined on the node that owns the limit")
+        + (_pauses.FindChange(name.Value) is null ? "" : " (changed)")
+        + (_pauses.HoldsLimit(name.Value, _now) ? " (paused)" : "");
+
     /// <summary>Grants all slots that are free, and sets the reminder.</summary>
     private async ValueTask GrantAsync(LimitSlots slots)
     {
@@ -149,7 +167,14 @@ internal sealed class LimitService(
         }
 
         slots.MissingServices.RemoveWhere(service => !limits.IsMissing(service));
-        var wakeAt = await GrantAsync(slots, settings).ConfigureAwait(false);
+        var (isPaused, pausedPartitions) = (_pauses.HoldsLimit(name.Value, _now), _pauses.ListPausedPartitions(name.Value, _now));
+        slots.SetPaused(pausedPartitions);
+        var wakeAt = isPaused ? null : await GrantAsync(slots, settings).ConfigureAwait(false);
+        if (isPaused || pausedPartitions.Length > 0)
+        {
+            wakeAt = wakeAt < _now + PauseCheck ? wakeAt : _now + PauseCheck;
+        }
+
         if (wakeAt is not null || slots.Holders.Count > 0)
         {
             wakeAt = wakeAt < _now + FirstCheck ? wakeAt : _now + FirstCheck; // a deployment may raise the rate during a long pause

@@ -1,13 +1,12 @@
 using System.Collections.Immutable;
-using System.Globalization;
 
 namespace Mesh.Workflows;
 
 /// <summary>The checked <see cref="LimitOptions"/> of one limit. A stored format.</summary>
 internal sealed record LimitSettings(int? Concurrency, int? ConcurrencyPerPartition, LimitRate? Rate)
 {
-    /// <summary>The owner of a limit keeps all its holders in memory.</summary>
-    public const int MaxConcurrency = 10_000;
+    /// <inheritdoc cref="LimitSize.MaxConcurrency"/>
+    public const int MaxConcurrency = LimitSize.MaxConcurrency;
 
     public static ImmutableDictionary<string, RawJson> ToJson(IReadOnlyDictionary<string, LimitSettings> limits) =>
         limits.ToImmutableDictionary(limit => limit.Key, limit => RawJson.FromRecord(limit.Value));
@@ -35,16 +34,17 @@ internal sealed record LimitSettings(int? Concurrency, int? ConcurrencyPerPartit
             : null;
     }
 
-    public string Describe()
+    /// <summary>Returns the settings after an operator's change.</summary>
+    public LimitSettings With(LimitSize? size) => size is null ? this : new(
+        size.Concurrency ?? Concurrency,
+        size.ConcurrencyPerPartition ?? ConcurrencyPerPartition,
+        size is { RateCount: { } count, RatePeriod: { } period } ? new(count, period) : Rate);
+
+    public string Describe() => new LimitSize
     {
-        string?[] parts =
-        [
-            Concurrency is { } all ? string.Create(CultureInfo.InvariantCulture, $"{all} at a time") : null,
-            ConcurrencyPerPartition is { } each
-                ? string.Create(CultureInfo.InvariantCulture, $"{each} at a time for each partition")
-                : null,
-            Rate is { } rate ? string.Create(CultureInfo.InvariantCulture, $"{rate.Count} in {rate.Period.TotalSeconds} s") : null,
-        ];
-        return string.Join(", ", parts.OfType<string>());
-    }
+        Concurrency = Concurrency,
+        ConcurrencyPerPartition = ConcurrencyPerPartition,
+        RateCount = Rate?.Count,
+        RatePeriod = Rate?.Period,
+    }.Describe();
 }

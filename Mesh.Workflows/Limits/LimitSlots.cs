@@ -16,6 +16,8 @@ internal sealed class LimitSlots
     private readonly Dictionary<string, int> _holdersByPartition = [];
     private SortedSet<string>? _candidates; // if not null, it includes every partition that has a waiter and a free slot
     private int? _maxPerPartition; // the setting for which the candidates were listed
+    private string[] _pausedNames = [];
+    private HashSet<string> _paused = []; // the keys of those partitions, which count as full
 
     public WaiterQueue Waiters { get; init; } = new();
 
@@ -33,6 +35,16 @@ internal sealed class LimitSlots
         }
 
         return slots;
+    }
+
+    /// <summary>Sets the partitions that get no slots.</summary>
+    public void SetPaused(string[] partitions)
+    {
+        if (!partitions.AsSpan().SequenceEqual(_pausedNames))
+        {
+            (_pausedNames, _candidates) = (partitions, null);
+            _paused = [.. partitions.Select(SlotTicket.GetPartitionKey)];
+        }
     }
 
     public void AddWaiter(IStateMap<string, RawJson> stored, SlotClaim waiter)
@@ -97,7 +109,7 @@ internal sealed class LimitSlots
         return waiter;
     }
 
-    private bool IsFull(string partition) => _holdersByPartition.GetValueOrDefault(partition) >= _maxPerPartition;
+    private bool IsFull(string partition) => _holdersByPartition.GetValueOrDefault(partition) >= _maxPerPartition || _paused.Contains(partition);
 
     /// <summary>Returns the first waiter from a key on whose partition is not full, and the number of full partitions before it.</summary>
     private async ValueTask<(SlotClaim? Waiter, int Skipped)> SkipFullAsync(IStateMap<string, RawJson> stored, string from)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Mesh.Persistence;
 using Mesh.Telemetry;
 
 namespace Mesh.Workflows;
@@ -23,6 +24,8 @@ internal sealed class NodeLimits(IReadOnlyDictionary<string, LimitSettings> sett
 
     /// <summary>Whether no member of the cluster offers a workflow.</summary>
     public Func<string, bool> IsMissing { get; init; } = static _ => false;
+
+    public PauseGate Pauses { get; init; } = new(node.RequestClock);
 
     public TimeProvider Clock => node.RequestClock;
 

@@ -77,7 +77,18 @@ internal static class WorkflowMeter
         IEnumerable<Measurement<T>> MeasureBacklog<T>(Func<WorkflowBacklog, (string Reason, T Value)[]> read)
             where T : struct => engines.SelectMany(
             engine => engine.Backlog.GetRecent() is { } backlog ? read(backlog) : [],
-            (engine, part) => Labels.Of(part.Value, Labels.Service, engine.Definition.Service, Labels.Reason, part.Reason));
+            (engine, part) => Labels.Of(
+                part.Value,
+                Labels.Service,
+                engine.Definition.Service,
+                Labels.Reason,
+                part.Reason,
+                Labels.Paused,
+                Labels.Format(IsPaused(engine, part.Reason))));
+
+        // The age is that of the oldest waiter, so that waiter decides whether the wait for limits counts as paused.
+        static bool IsPaused(WorkflowEngine engine, string reason) => engine.Host.Pauses.HoldsService(engine.Definition.Service)
+            || (reason == "limit" && engine.Backlog.OldestTicket is { } ticket && engine.Host.Pauses.HoldsSlot(ticket.Limit, ticket.Partition));
 
         IEnumerable<Measurement<long>> Measure(Func<WorkflowEngine, long> read) =>
             engines.Select(engine => Labels.Of(read(engine), Labels.Service, engine.Definition.Service));

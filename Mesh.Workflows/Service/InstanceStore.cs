@@ -1,4 +1,5 @@
 using Mesh.Capabilities;
+using Mesh.Persistence;
 using Mesh.Primitives;
 
 namespace Mesh.Workflows;
@@ -26,6 +27,7 @@ internal sealed class InstanceStore(
     private readonly bool _mustPoll = engine.Host.MustPoll;
     private TimeSpan _beganAt = engine.Clock.Monotonic();
     private bool _areAsksPaced;
+    private readonly PauseTable _pauses = engine.Host.Pauses.Table;
 
     /// <summary>The node's time, which stays the same from the end of <see cref="HoldStartAsync"/>.</summary>
     public DateTimeOffset Now { get; private set; } = WorkflowLimits.Truncate(engine.Clock.GetUtcNow());
@@ -249,6 +251,7 @@ internal sealed class InstanceStore(
             NextNumber = engine.NextNumber,
             MustPoll = _mustPoll,
             IsPaced = _workers.IsPaced,
+            Pauses = _pauses,
             SentAt = SentAt,
         };
         return new(engine.Definition, key, instance, facts);

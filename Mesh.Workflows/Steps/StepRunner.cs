@@ -35,7 +35,10 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
         _releases = new(host.Calls);
         _pools = host.Pools is null ? null : new(host.Pools);
         Workers = new(
-            definition, node, host, () => !_isDraining && !node.IsResetting && Active < definition.Settings.Steps + MaxUnreported);
+            definition,
+            node,
+            host,
+            () => !_isDraining && !node.IsResetting && !IsPaused && Active < definition.Settings.Steps + MaxUnreported);
     }
 
     public WorkerPool Workers { get; }
@@ -44,6 +47,11 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
     public int Active => _reporter.Count;
 
     public bool IsDraining => _isDraining;
+
+    private bool IsPaused => _host.Pauses.HoldsService(_definition.Service);
+
+    /// <summary>Returns the limit of each running step, or null for a step without a limit.</summary>
+    public string?[] ListRunningLimits() => Array.ConvertAll(GetSteps(), step => step.Attempt.Body.Options.Limit);
 
     /// <summary>Whether an attempt is on this node, so that it is not lost even if its lease has expired.</summary>
     public bool Has(string key, string attempt) => _reporter.Contains(key, attempt);
@@ -140,10 +148,14 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
         StopAll();
     }
 
-    /// <summary>Returns false if the commit outlasted a lease, or a later message of that commit has dropped the execution.</summary>
+    /// <summary>
+    /// Returns false if a pause began during the commit, the commit outlasted a lease, or a later message of that commit has dropped the
+    /// execution.
+    /// </summary>
     private bool TryAcquire(StepAttempt attempt)
     {
-        if (!attempt.Origin.Workflow.TryAcquire())
+        var options = attempt.Body.Options;
+        if (IsPaused || _host.Pauses.HoldsSlot(options.Limit, options.Partition) || !attempt.Origin.Workflow.TryAcquire())
         {
             Workers.Cancel(attempt.Worker);
             return false;

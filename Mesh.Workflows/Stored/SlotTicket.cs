@@ -23,8 +23,11 @@ internal sealed record SlotTicket(string Limit, string? Partition, string Id)
     public bool IsReplacement { get; init; }
 
     /// <summary>Stands for the partition in the keys of the limit's collections, which then have one length and only ASCII.</summary>
-    public string PartitionKey => Convert.ToHexStringLower(XxHash3.Hash(Encoding.UTF8.GetBytes(Partition ?? "")));
+    public string PartitionKey => GetPartitionKey(Partition);
 
     /// <summary>The key in the limit's collections.</summary>
     public string EntryKey => $"{PartitionKey}/{Id}";
+
+    /// <inheritdoc cref="PartitionKey"/>
+    public static string GetPartitionKey(string? partition) => Convert.ToHexStringLower(XxHash3.Hash(Encoding.UTF8.GetBytes(partition ?? "")));
 }

@@ -11,6 +11,9 @@ internal sealed class BacklogCounter(EngineHost host, TimeProvider clock)
     private WorkflowBacklog? _last;
     private TimeSpan _nextCountAt = TimeSpan.MinValue;
 
+    /// <summary>The ticket of the step that had waited longest for a limit at the last count; null if no step waited.</summary>
+    public SlotTicket? OldestTicket { get; private set; }
+
     /// <summary>
     /// Returns the last count without waiting, and starts the next count if that is due. Returns null before the first count, and while
     /// the store does not answer.
@@ -36,6 +39,7 @@ internal sealed class BacklogCounter(EngineHost host, TimeProvider clock)
         var index = host.Index;
         var first = await index.FindFirstAsync(WaitPlace.Worker, after: null, cancellationToken).ConfigureAwait(false);
         var limited = await index.ListOldestOfLimitsAsync(cancellationToken).ConfigureAwait(false);
+        OldestTicket = limited.MinBy(step => step.StartedAt)?.Slot;
         var scheduled = await index.CountAsync(WaitPlace.Scheduled, cancellationToken).ConfigureAwait(false);
         return new(
             await MeasureAsync(WaitPlace.Worker, WaitPlace.FindQueuedAt(first ?? Instance.None)).ConfigureAwait(false),

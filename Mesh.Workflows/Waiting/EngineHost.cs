@@ -1,5 +1,6 @@
 using Mesh.Capabilities;
 using Mesh.MailDelivery;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
@@ -25,6 +26,8 @@ internal sealed record EngineHost(WaitIndex Index, IInstancePlacement Placement,
 
     /// <summary>Whether no member of the cluster offers a service.</summary>
     public Func<string, bool> IsMissing { get; init; } = static _ => false;
+
+    public PauseGate Pauses { get; init; } = new(TimeProvider.System);
 
     /// <inheritdoc cref="MailboxReader.ListStartsAsync"/>
     public Func<string, Task<IReadOnlyList<MessageName>>> ListStartsAsync { get; init; } =

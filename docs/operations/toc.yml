@@ -16,6 +16,8 @@
   href: postgresql.md
 - name: Backup and restore
   href: backup-and-restore.md
+- name: Background work
+  href: background-work.md
 - name: Parked messages (dead letters)
   href: parked-messages.md
 - name: Workflows

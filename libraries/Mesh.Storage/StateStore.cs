@@ -153,6 +153,12 @@ internal sealed class StateStore : IAsyncDisposable
     public async Task<StoredState> ReadAsync(DurableKey key, CancellationToken cancellationToken) =>
         (await ReadRowAsync(key, _database.ReadConfirmedAsync, cancellationToken).ConfigureAwait(false))?.Stored ?? StoredState.None;
 
+    /// <summary>Reads a row ahead of all waiting reads. Unlike <see cref="ReadAsync"/>, it does not wait for a standby.</summary>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
+    public async Task<StoredState> PollAsync(DurableKey key, CancellationToken cancellationToken) =>
+        (await _reads.RunAsync(() => _database.ReadAsync(key), isUrgent: true, cancellationToken).ConfigureAwait(false))?.Stored
+            ?? StoredState.None;
+
     /// <summary>Does the same as <see cref="ReadAsync"/>, and waits while the store is a standby.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public async Task<StoredState> ReadFromPrimaryAsync(DurableKey key, CancellationToken cancellationToken) =>

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Mesh.MailDelivery;
 using Mesh.Persistence;
 using Mesh.Primitives;
+using Mesh.Storage;
 using Mesh.Telemetry;
 
 namespace Mesh.Administration;
@@ -40,33 +41,43 @@ internal static class StateMeter
             "mesh.state.messages",
             () => backlog.Current.SelectMany(entry => new[]
             {
-                Labels.Of(entry.Waiting, Labels.Service, entry.Service, Labels.State, "waiting"),
-                Labels.Of(entry.Parked, Labels.Service, entry.Service, Labels.State, "parked"),
+                Labels.Of(entry.Waiting, Labels.Service, entry.Service, Labels.State, "waiting", Labels.Paused, GetPaused(entry)),
+                Labels.Of(entry.Parked, Labels.Service, entry.Service, Labels.State, "parked", Labels.Paused, GetPaused(entry)),
             }),
             "{message}",
             "Stored messages that are waiting for delivery or are parked (dead letters).");
         meter.CreateObservableUpDownCounter(
             "mesh.state.reminders.late",
-            () => backlog.Current.Select(entry => Labels.Of(entry.Late, Labels.Service, entry.Service)),
+            () => backlog.Current.Select(entry => Measure(entry.Late, entry)),
             "{key}",
             "Keys with a reminder that is at least 10 seconds overdue.");
         meter.CreateObservableGauge(
             "mesh.state.messages.age",
             () => backlog.Current
                 .Where(entry => entry.MessageAge is not null)
-                .Select(entry => Labels.Of(entry.MessageAge!.Value.TotalSeconds, Labels.Service, entry.Service)),
+                .Select(entry => Measure(entry.MessageAge!.Value.TotalSeconds, entry)),
             "s",
             "Time since the oldest waiting message was sent.");
         meter.CreateObservableGauge(
             "mesh.state.reminders.age",
-            () => backlog.Current.Select(entry => Labels.Of(entry.ReminderAge.TotalSeconds, Labels.Service, entry.Service)),
+            () => backlog.Current.Select(entry => Measure(entry.ReminderAge.TotalSeconds, entry)),
             "s",
             "Time since the oldest late reminder was due.");
+        meter.CreateObservableGauge(
+            "mesh.background.pauses",
+            () => connection.Pauses.Table.Pauses.Length,
+            "{pause}",
+            "Pauses of services, workflows, limits and partitions that this node knows.");
         meter.CreateObservableGauge(
             "mesh.state.store.up",
             () => MeasureUp(connection, health),
             "{state}",
             "Whether the state store accepts writes from this node: 1 or 0.");
+
+        Measurement<T> Measure<T>(T value, Backlog entry)
+            where T : struct => Labels.Of(value, Labels.Service, entry.Service, Labels.Paused, GetPaused(entry));
+
+        string GetPaused(Backlog entry) => Labels.Format(connection.Pauses.HoldsMail(entry.Service));
     }
 
     private static IEnumerable<Measurement<int>> MeasureUp(StoreConnection connection, StoreHealth health) =>

@@ -31,6 +31,7 @@ namespace Mesh.Administration;
 [JsonSerializable(typeof(CertificatesAnswer))]
 [JsonSerializable(typeof(StoreAnswer))]
 [JsonSerializable(typeof(PaceStatus))]
+[JsonSerializable(typeof(PausesAnswer))]
 [JsonSerializable(typeof(VoterQuery))]
 [JsonSerializable(typeof(VoterAnswer))]
 [JsonSerializable(typeof(HistoryQuery))]

@@ -41,6 +41,9 @@ internal static class NodeQueryKinds
     /// <summary>Returns whether the node objects to another node running the suspects of a crash.</summary>
     public static NodeQueryKind<Nothing, PaceStatus> Suspects { get; } = new("suspects-1", TimeSpan.FromSeconds(1));
 
+    /// <summary>Makes the node read the pauses, and returns the background work that still runs there.</summary>
+    public static NodeQueryKind<Nothing, PausesAnswer> Pauses { get; } = new("pauses-1", DefaultTimeout);
+
     /// <summary>Returns the node's voters, and has it vote on others.</summary>
     public static NodeQueryKind<VoterQuery, VoterAnswer> Voters { get; } = new("voters-1", DefaultTimeout);
 

@@ -22,12 +22,14 @@ internal static class KeyCalls
 
     /// <summary>Answers a system call for an inactive key; null if the key must be activated.</summary>
     /// <remarks>A key that could not even wait for a slot stays in the store, so a node wakes keys no faster than it runs them.</remarks>
-    public static AttemptReply? AnswerWithoutActivation(ReadOnlyMemory<byte> payload, BackgroundSlots slots) => Classify(payload.Span) switch
-    {
-        RequestKind.Refresh => AttemptReply.Replied(default),
-        RequestKind.MailboxNotification when slots.Count.Waiting >= BackgroundSlots.MaxWaiting => AttemptReply.Replied(Delayed),
-        _ => null,
-    };
+    public static AttemptReply? AnswerWithoutActivation(ReadOnlyMemory<byte> payload, BackgroundSlots slots, bool isPaused) =>
+        Classify(payload.Span) switch
+        {
+            RequestKind.Refresh => AttemptReply.Replied(default),
+            RequestKind.MailboxNotification when isPaused => AttemptReply.Replied(default), // the sweep finds the key after the pause
+            RequestKind.MailboxNotification when slots.Count.Waiting >= BackgroundSlots.MaxWaiting => AttemptReply.Replied(Delayed),
+            _ => null,
+        };
 
     /// <summary>Returns the kind of a system call; null for any other payload.</summary>
     public static RequestKind? Classify(ReadOnlySpan<byte> payload)

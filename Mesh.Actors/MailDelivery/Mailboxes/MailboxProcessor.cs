@@ -33,7 +33,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
     public MailboxTake? TryReserveTake()
     {
         var canStart = MayTakeAhead && !context.UsesTables && !IsWaiting && context.Served.IsIdle && context.Served.IsHere
-            && context.RunsMail;
+            && context.RunsMail && !context.IsPaused;
         return canStart && context.StoredKey.Loaded is { } loaded
             ? Turns.TryReserve(loaded.Version.Claim, _processors?.Messages.Limit ?? MailboxBatch.FirstLimit)
             : null;
@@ -84,6 +84,12 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
                 if (!context.RunsMail)
                 {
                     return Reply.Empty; // another cluster on the same store runs this work, and its sweep finds it
+                }
+
+                if (context.IsPaused)
+                {
+                    await processors.Messages.HandBackAsync().ConfigureAwait(false);
+                    return Reply.Empty;
                 }
 
                 // A batch that was taken ahead is marked as started, so it must not wait for another turn.
@@ -214,6 +220,11 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
         {
             _remindersInRow = 0;
             return await messages.ProcessAsync(batch, count, loaded, turn, deadline).ConfigureAwait(false);
+        }
+
+        if (context.IsPaused) // the pause began during the load or the take, and the turn must still hand the batch back
+        {
+            return new(CommitOutcome.Committed);
         }
 
         _remindersInRow = batch.Count == 0 ? 1 : _remindersInRow + 1;

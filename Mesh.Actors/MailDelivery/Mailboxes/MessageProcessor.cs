@@ -114,6 +114,9 @@ internal sealed class MessageProcessor<TState>(
     public Task StopAsync(CancellationToken cancellationToken) =>
         mailbox.ReleaseTakenAsync(context.Safeguards.IsOn(Safeguard.ReleasePrefetchedMessages), cancellationToken);
 
+    /// <inheritdoc cref="StoredMailbox.HandBackAsync"/>
+    public Task HandBackAsync() => mailbox.HandBackAsync();
+
     /// <summary>Handles the pending retry of the previous batch. Returns null if the messages may run.</summary>
     private async Task<CommitResult?> CheckRetryAsync(IReadOnlyList<StoredMessage> messages, StoreDeadline deadline)
     {
@@ -275,6 +278,11 @@ internal sealed class MessageProcessor<TState>(
         var isBatchEmpty = true;
         foreach (var message in messages)
         {
+            if (context.IsPaused)
+            {
+                break;
+            }
+
             var tries = mailbox.Track(message);
             var unknownEnds = context.Service.IsTrusted ? 0 : tries.UnknownEnds;
             var step = crashes.ChooseStep(Key.Service, tries.Failures, unknownEnds, mailbox.GetRetries(message));

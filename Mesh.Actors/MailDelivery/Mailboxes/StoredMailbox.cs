@@ -161,6 +161,18 @@ internal sealed class StoredMailbox(
         }
     }
 
+    /// <summary>Returns the messages that a pause keeps from running, so that a crash during the pause does not count against them.</summary>
+    /// <exception cref="StoreUnavailableException">The remaining messages stay tracked.</exception>
+    public async Task HandBackAsync()
+    {
+        using var deadline = new StoreDeadline(clock, BackgroundTimeouts.Load, stopping);
+        await CollectAheadAsync(() => deadline.OrStopped).ConfigureAwait(false);
+        foreach (var (message, tries) in _taken.Unfinished.ToArray())
+        {
+            await ReturnAsync(message, tries, MailRules.GetImmediateDueTime(clock.GetUtcNow())).ConfigureAwait(false);
+        }
+    }
+
     private async ValueTask<TakenBatch?> CollectAheadAsync(Func<CancellationToken> getToken)
     {
         var batch = await Ahead.CollectAsync(getToken).ConfigureAwait(false);

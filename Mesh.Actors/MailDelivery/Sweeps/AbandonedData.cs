@@ -48,7 +48,8 @@ internal sealed class AbandonedData(StoreConnection connection, SubscriberDirect
 
         // The keys of topics outlive the last service that uses events. Only their subscriptions and waiting events matter.
         var offered = getView().Members.SelectMany(member => member.Services);
-        ReportServices([.. withKeys.Where(service => service != TopicKey.Service).Union(withWork).Except(offered)], withWork);
+        ReportServices(
+            [.. withKeys.Where(service => service is not (TopicKey.Service or PauseRow.Service)).Union(withWork).Except(offered)], withWork);
         ReportSubscriptions([.. subscriptions.Where(IsUnused)]);
     }
 

@@ -100,7 +100,8 @@ internal sealed class MailSweep(
     {
         var (service, previousRound, round) = (search.Service, search.Round, Interlocked.Read(ref _round));
         search.Round = round;
-        if (!connection.Sharing.RunsMail(service) || SweepRules.GetMinOverdue(service, node.Name, getView()) is not { } minOverdue)
+        if (!connection.Sharing.RunsMail(service) || connection.Pauses.HoldsMail(service)
+            || SweepRules.GetMinOverdue(service, node.Name, getView()) is not { } minOverdue)
         {
             search.Owners = null;
             return null;

@@ -51,6 +51,9 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
     /// <summary>Whether other clusters use the store.</summary>
     public StoreSharing Sharing { get; } = new();
 
+    /// <summary>The pauses that this node has read from the store.</summary>
+    public PauseGate Pauses { get; init; } = new(node.RequestClock);
+
     /// <summary>Replaces the database when it is opened; null outside of the fault suite.</summary>
     public DatabaseDecorator? Decorator { get; init; }
 

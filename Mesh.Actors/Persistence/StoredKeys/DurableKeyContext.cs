@@ -44,6 +44,9 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
     /// <summary>Whether this cluster runs the key's messages and reminders. If not, another cluster on the same store runs them.</summary>
     public bool RunsMail => support.Connection.Sharing.RunsMail(Key.Service);
 
+    /// <inheritdoc cref="PauseGate.HoldsMail"/>
+    public bool IsPaused => support.Connection.Pauses.HoldsMail(Key.Service);
+
     /// <inheritdoc cref="StoreHealth.MayBeLost"/>
     public bool StoreMayBeLost => support.Health.MayBeLost;
 

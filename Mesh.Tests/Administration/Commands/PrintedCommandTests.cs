@@ -23,7 +23,7 @@ public sealed partial class PrintedCommandTests
         .. new[]
         {
             ActorPalette.Create(), ClusterPalette.Create(), LogPalette.Create(), MeshPalette.Create(), StatePalette.Create(),
-            UptimePalette.Create(), WorkflowPalette.Create(), AccessLogPalette.Create(),
+            UptimePalette.Create(), WorkflowPalette.Create(), AccessLogPalette.Create(), BackgroundPalette.Create(),
         }.Select(palette => palette.Describe()),
     ];
 

@@ -7,7 +7,7 @@ namespace Mesh.Tests.Administration;
 public sealed class SessionProtocolTests : SessionTest
 {
     [Theory]
-    [InlineData("nothing", "x", "Unknown palette \"nothing\"", "palettes: actor, cluster, log, mesh, state, test, uptime.")]
+    [InlineData("nothing", "x", "Unknown palette \"nothing\"", "palettes: actor, background, cluster, log, mesh, state, test, uptime.")]
     [InlineData("actor", "x", "\"actor\"", "no command \"x\"", "commands: system, hierarchy.")]
     [InlineData("actor", "system", "Unknown argument", "\"colour\"", "takes no arguments")]
     [InlineData("test", "many", "Unknown argument", "\"colour\"", "takes count.", "\nCOUNT is missing", "how many")]

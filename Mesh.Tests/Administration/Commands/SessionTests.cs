@@ -15,8 +15,8 @@ public sealed class SessionTests : SessionTest
 
     [Theory]
     [InlineData("test", "test")]
-    [InlineData("tset", "actor cluster log mesh state test uptime")] // so that the client can list them
-    [InlineData(null, "actor cluster log mesh state test uptime")]
+    [InlineData("tset", "actor background cluster log mesh state test uptime")] // so that the client can list them
+    [InlineData(null, "actor background cluster log mesh state test uptime")]
     public async Task AClientGetsOnlyThePaletteThatItNamesIfThereIsOne(string? name, string expected)
     {
         using var client = await ConnectAsync();

@@ -21,7 +21,7 @@ public sealed class PathTableTests(PathCluster app) : IClassFixture<PathCluster>
         "IMeshFilter", "IMeshSendFilter", "IStepFilter", "IWorkflowDefinition", "IMeshStartup",
 
         // They configure or observe a node.
-        "IMeshState", "MeshDbContextExtensions.UseMeshOutbox",
+        "IMeshState", "IMeshBackground", "MeshDbContextExtensions.UseMeshOutbox",
 
         // They are ordinary calls and queries of a workflow's service, and carry no value with a limit of its own.
         "IWorkflow.CancelAsync", "IWorkflow.GetStatusAsync", "IWorkflow.WaitAsync", "IWorkflow.GetHistoryAsync",

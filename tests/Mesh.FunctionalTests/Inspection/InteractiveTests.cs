@@ -92,7 +92,7 @@ public sealed class InteractiveTests : IAsyncLifetime
         await using var pbm = PbmInTerminal.Start(_node.Address, _state);
         await pbm.HasLastRowAsync(Prompt);
         await pbm.TypeAsync("clster show\r");
-        await pbm.ShowsErrorAsync("Unknown palette \"clster\"", "palettes: actor, cluster, log, mesh, state, test, uptime.");
+        await pbm.ShowsErrorAsync("Unknown palette \"clster\"", "palettes: actor, background, cluster, log, mesh, state, test, uptime.");
         await pbm.TypeAsync("mesh explain none k\r");
         await pbm.ShowsErrorAsync("No member offers", "\"none\"", ": echo, sessions.");
         await pbm.TypeAsync("127.0.0.1:9 actor system\r");

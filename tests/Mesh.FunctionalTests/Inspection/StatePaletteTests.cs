@@ -72,6 +72,34 @@ public sealed class StatePaletteTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task Pause_ExportedAndImported_HoldsMessagesUntilItIsResumed()
+    {
+        const string Nothing = "Nothing is paused, and no limit is changed.\n";
+        await _nodes.Of("ben").Add(1);
+        Assert.StartsWith(
+            "Paused 'ledger' until it is resumed.\n",
+            await OutputAsync(0, "background", "pause", "ledger", "--reason", "audit"),
+            StringComparison.Ordinal);
+        using var export = new TemporaryFile(await OutputAsync(0, "state", "export", "mesh-background"));
+        await OutputAsync(1, "background", "resume", "ledger");
+        Assert.Equal(Nothing, await OutputAsync(0, "background", "list"));
+
+        await OutputAsync(1, "state", "import", export.Path, "--replace");
+        await Eventually.Async( // the pause is stored, so this command only waits for the nodes
+            async () => JsonNode.Parse(await OutputAsync(0, "background", "pause", "ledger", "--json"))!["confirmed"]!.AsArray().Count == 2,
+            () => "a node has not confirmed the pause",
+            Patience);
+        using var message = new TemporaryFile("""{"service":"ledger","key":"anna","method":"add","arguments":{"cents":5}}""");
+        await OutputAsync(0, "state", "import", message.Path);
+
+        var pause = Assert.Single(JsonNode.Parse(await OutputAsync(1, "background", "list", "--json"))!["pauses"]!.AsArray())!;
+        Assert.Equal(("audit", 1), ((string?)pause["reason"], (int)pause["waiting"]!));
+        Assert.Matches("ledger +paused .+ UTC +resumed +1 +pbm .+ audit", await OutputAsync(1, "background", "list"));
+        await OutputAsync(1, "background", "resume", "ledger");
+        await Eventually.Async(async () => (await _nodes.Of("anna").Show()).Cents == 5, () => "the message has no effect", Patience);
+    }
+
     private async Task<string> OutputAsync(int node, params string[] words)
     {
         var run = await ClientRun.Of([_nodes.Addresses[node], .. words]);

@@ -1,6 +1,6 @@
 namespace Mesh.Faults.Services;
 
-/// <summary>Registers the services of the scenarios in which work floods, hangs or takes all connections.</summary>
+/// <summary>Registers the services of the scenarios in which work floods, hangs, takes all connections or is paused.</summary>
 internal static class ContainmentServices
 {
     /// <summary>The variable with the application's connection string. Without it, a node does not offer these services.</summary>
@@ -18,6 +18,7 @@ internal static class ContainmentServices
             FloodServices.AddTo(mesh);
             StuckServices.AddTo(mesh);
             ReportServices.AddTo(mesh);
+            PauseServices.AddTo(mesh);
         }
     }
 }

@@ -166,7 +166,7 @@ groups:
 
       # With the default retries, a single failing message is parked before this alert fires.
       - alert: MeshMessageBacklog
-        expr: max by (job, mesh_service) (mesh_state_messages_age_seconds) > 60
+        expr: max by (job, mesh_service) (mesh_state_messages_age_seconds{mesh_paused!="true"}) > 60
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -175,9 +175,9 @@ groups:
             Messages arrive faster than they run, or they are failing. `pbm state backlog` shows how many wait. Look for the log events
             2306 (failures), 2380 (background-limit), 2382 (strict order), 2385 (recovery from a crash) and 2387 (database connections).
 
-      # If jobs are meant to queue behind a limit, add {mesh_reason="worker"}, or exclude their workflow.
+      # If jobs are meant to queue behind a limit, add mesh_reason="worker", or exclude their workflow.
       - alert: MeshJobBacklog
-        expr: max by (job, mesh_service, mesh_reason) (mesh_workflows_waiting_age_seconds) > 60
+        expr: max by (job, mesh_service, mesh_reason) (mesh_workflows_waiting_age_seconds{mesh_paused!="true"}) > 60
         for: 15m
         labels: { severity: warning }
         annotations:
@@ -187,7 +187,7 @@ groups:
             MaxConcurrentSteps. If they wait for a limit, `pbm workflows limits NAME` shows the steps that hold its slots.
 
       - alert: MeshRemindersLate
-        expr: max by (job, mesh_service) (mesh_state_reminders_late) > 0
+        expr: max by (job, mesh_service) (mesh_state_reminders_late{mesh_paused!="true"}) > 0
         for: 1m
         labels: { severity: warning }
         annotations:

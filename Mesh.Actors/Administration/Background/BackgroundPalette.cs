@@ -1,0 +1,15 @@
+using Mesh.Inspection;
+
+namespace Mesh.Administration;
+
+/// <summary>The <c>background</c> palette: the messages, reminders and jobs of the whole cluster.</summary>
+internal static class BackgroundPalette
+{
+    public static Palette Create() => new("background", "Controls the messages, reminders and jobs of the whole cluster.",
+    [
+        PauseCommands.Pause,
+        PauseCommands.Resume,
+        PauseCommands.Limit,
+        PauseListCommand.Definition,
+    ]);
+}

@@ -1,0 +1,39 @@
+namespace Mesh.Administration;
+
+/// <summary>Checks the arguments of <see cref="IMeshBackground"/>, and passes each call to the component that does the work.</summary>
+internal sealed class MeshBackground(PauseControl pauses) : IMeshBackground
+{
+    public Task<BackgroundChange> PauseAsync(
+        PauseTarget target, TimeSpan? duration = null, string? reason = null, string? by = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(target);
+        return duration <= TimeSpan.Zero || duration > PauseControl.MaxDuration
+            ? throw new ArgumentOutOfRangeException(nameof(duration), duration, "The duration must be positive, and at most 365 days.")
+            : pauses.PauseAsync(target, duration, reason, by, cancellationToken);
+    }
+
+    public Task<BackgroundChange> ResumeAsync(PauseTarget target, string? by = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(target);
+        return pauses.ResumeAsync(target, by, cancellationToken);
+    }
+
+    public Task<BackgroundChange> ChangeLimitAsync(
+        string limit, LimitSize size, string? reason = null, string? by = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(size);
+        var target = PauseTarget.Limit(limit);
+        return size.Validate() is { } error
+            ? throw new ArgumentException($"Cannot change {target}: {error}.", nameof(size))
+            : pauses.ChangeLimitAsync(target, size, reason, by, cancellationToken);
+    }
+
+    public Task<BackgroundChange> ResetLimitAsync(string limit, string? by = null, CancellationToken cancellationToken = default) =>
+        pauses.ResetLimitAsync(PauseTarget.Limit(limit), by, cancellationToken);
+
+    public async Task<IReadOnlyList<BackgroundPause>> ListPausesAsync(CancellationToken cancellationToken = default) =>
+        (await pauses.ReadAsync(cancellationToken).ConfigureAwait(false)).Pauses;
+
+    public async Task<IReadOnlyList<LimitChange>> ListLimitChangesAsync(CancellationToken cancellationToken = default) =>
+        (await pauses.ReadAsync(cancellationToken).ConfigureAwait(false)).Limits;
+}

@@ -1,0 +1,123 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Mesh.Inspection;
+using Mesh.Storage;
+using Mesh.Telemetry;
+using Mesh.Workflows;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.Administration;
+
+/// <summary><c>background list</c>: the pauses and the changed limits.</summary>
+internal static class PauseListCommand
+{
+    public static CommandDefinition Definition { get; } = new(
+        "list", "Lists the pauses and the changed limits, with the work that waits.", [], context => RunAsync(context).ExplainFailuresAsync());
+
+    public static JsonObject CreateDocument(BackgroundPause pause) => new()
+    {
+        ["service"] = pause.Target.Kind == PauseTargetKind.Service ? pause.Target.Name : null,
+        ["limit"] = pause.Target.Kind == PauseTargetKind.Limit ? pause.Target.Name : null,
+        ["partition"] = pause.Target.Partition,
+        ["since"] = UtcText.Iso(pause.Since),
+        ["until"] = pause.Until is { } until ? UtcText.Iso(until) : null,
+        ["by"] = pause.By,
+        ["reason"] = pause.Reason,
+    };
+
+    private static async IAsyncEnumerable<Output> RunAsync(CommandContext context)
+    {
+        var store = StoreAccess.GetStore(context);
+        var table = await context.Services.GetRequiredService<PauseControl>().ReadAsync(context.Cancellation);
+        var now = context.Services.GetRequiredService<NodeContext>().RequestClock.GetUtcNow();
+        var mail = new Lazy<Task<IReadOnlyList<Backlog>>>(() => store.Archive.CountAsync(now));
+        var pauses = new List<(BackgroundPause Pause, long? Waiting)>();
+        foreach (var pause in table.Pauses)
+        {
+            pauses.Add((pause, await TryCountAsync(context, pause.Target, store.HasArchive ? mail : null)));
+        }
+
+        yield return new(
+            new JsonObject
+            {
+                ["pauses"] = new JsonArray([.. pauses.Select(entry => CreateDocument(entry.Pause, entry.Waiting))]),
+                ["limits"] = new JsonArray([.. table.Limits.Select(CreateDocument)]),
+            },
+            table.Count == 0 ? [Output.LineOf("Nothing is paused, and no limit is changed.")] : [.. Format(pauses, table.Limits)]);
+    }
+
+    /// <summary>Counts the work that waits for a target. Returns null if this node cannot count it, which must not hide the pause.</summary>
+    private static async Task<long?> TryCountAsync(CommandContext context, PauseTarget target, Lazy<Task<IReadOnlyList<Backlog>>>? mail)
+    {
+        var workflows = context.Services.GetService<IWorkflowOperations>();
+        try
+        {
+            if (target.Kind == PauseTargetKind.Limit)
+            {
+                return workflows is null || target.Partition is not null
+                    ? null
+                    : (await workflows.GetLimitAsync(target.Name, count: 0, context.Cancellation)).WaiterCount;
+            }
+
+            if (workflows?.Services.Contains(target.Name) == true)
+            {
+                var jobs = await context.Services.GetRequiredService<IWorkflowBacklogs>().GetAsync(target.Name, context.Cancellation);
+                return jobs.ForWorker.Count + jobs.ForLimit.Count;
+            }
+
+            // A service that this node does not offer may be a workflow, whose steps are not mail.
+            var isOffered = context.Services.GetRequiredService<IMeshState>().View.Self?.Services.Contains(target.Name) == true;
+            return mail is null || !isOffered
+                ? null
+                : (await mail.Value).Where(backlog => backlog.Service == target.Name).Sum(backlog => backlog.Waiting + backlog.Late);
+        }
+        catch (Exception exception) when (exception is MeshException or DatabaseException)
+        {
+            return null;
+        }
+    }
+
+    private static JsonObject CreateDocument(BackgroundPause pause, long? waiting)
+    {
+        var document = CreateDocument(pause);
+        document["waiting"] = waiting;
+        return document;
+    }
+
+    private static JsonObject CreateDocument(LimitChange change) => new()
+    {
+        ["limit"] = change.Limit,
+        ["concurrency"] = change.Size.Concurrency,
+        ["concurrencyPerPartition"] = change.Size.ConcurrencyPerPartition,
+        ["rateCount"] = change.Size.RateCount,
+        ["ratePeriodSeconds"] = change.Size.RatePeriod?.TotalSeconds,
+        ["since"] = UtcText.Iso(change.Since),
+        ["by"] = change.By,
+        ["reason"] = change.Reason,
+    };
+
+    private static IEnumerable<OutputPart> Format(List<(BackgroundPause Pause, long? Waiting)> pauses, ImmutableArray<LimitChange> limits) =>
+        Output.Table(
+            [new("WHAT"), new("CHANGE"), new("SINCE"), new("UNTIL"), new("WAITING", ToTheRight: true), new("BY"), new("REASON")],
+            pauses.Select(entry => CreateRow(entry.Pause, entry.Waiting)).Concat(limits.Select(CreateRow)));
+
+    private static ImmutableArray<OutputSpan> CreateRow(BackgroundPause pause, long? waiting) =>
+    [
+        pause.Target switch
+        {
+            { Kind: PauseTargetKind.Service } service => service.Name,
+            { Partition: null } limit => $"limit {limit.Name}",
+            var part => $"limit {part.Name}, partition {part.Partition}",
+        },
+        "paused",
+        UtcText.DateAndMinute(pause.Since),
+        pause.Until is { } until ? UtcText.DateAndMinute(until) : "resumed",
+        waiting?.ToString(CultureInfo.InvariantCulture) ?? "-",
+        pause.By,
+        pause.Reason ?? "",
+    ];
+
+    private static ImmutableArray<OutputSpan> CreateRow(LimitChange change) =>
+        [$"limit {change.Limit}", change.Size.Describe(), UtcText.DateAndMinute(change.Since), "reset", "-", change.By, change.Reason ?? ""];
+}

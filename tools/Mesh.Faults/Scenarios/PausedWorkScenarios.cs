@@ -1,0 +1,133 @@
+using Mesh.Faults.Processes;
+using Mesh.Faults.Services;
+using Mesh.Faults.Traffic;
+
+namespace Mesh.Faults.Scenarios;
+
+/// <summary>A dependency goes down during a backlog. Its work is paused while one replica is killed and all are deployed.</summary>
+internal static class PausedWorkScenarios
+{
+    private const int WorkPausedEvent = 2850;
+    private const int MessagesPerKey = 50;
+    private const double WaitSeconds = 120;
+
+    /// <summary>The time in which the work that was running ends, and its failures are stored.</summary>
+    private const double SettleSeconds = 3;
+
+    private const string MessageAttempts = $"select coalesce(sum(tries), 0) from mesh_message where service = '{BacklogServices.Receiver}'";
+
+    /// <summary>Work that has passed its gate may record its run a moment after the node has logged the pause.</summary>
+    private static readonly TimeSpan RecordDelay = TimeSpan.FromMilliseconds(500);
+
+    private static readonly string[] Services = [BacklogServices.Receiver, BacklogServices.Job];
+
+    internal static Scenario[] All { get; } =
+        [new("68", "three replicas: work is paused during a kill and a deployment", Tier.Night, Needs.Postgres, RunAsync)];
+
+    private static async Task RunAsync(ScenarioContext context)
+    {
+        var size = context.Size ?? context.FullOrShort(10_000, 1_000);
+        var outage = Path.Combine(context.Folder, BacklogServices.OutageFile);
+        var stage = await ContainmentStage.StartAsync(context);
+        var backlog = stage.Backlog;
+        using var caller = stage.CreateCaller();
+        await CallAsync(caller, "resume", BacklogServices.Job); // the first call compiles code
+
+        var sending = Task.WhenAll(
+            backlog.SendMessagesAsync(size, bad: (int?)null, maxKeys: Math.Max(1, size / MessagesPerKey)), backlog.StartJobsAsync(size));
+        await RequireAsync(stage, "the work to begin", () => Services.All(service => backlog.ReadRuns(service).Count > 0));
+        await File.WriteAllTextAsync(outage, "");
+        await sending;
+        await context.DelayAsync(1);
+
+        var pausedAt = new Dictionary<string, DateTimeOffset>();
+        foreach (var service in Services)
+        {
+            pausedAt[service] = await PauseAsync(context, stage, caller, service);
+        }
+
+        await context.DelayAsync(SettleSeconds);
+        var attempts = await backlog.Database.AskAsync(MessageAttempts);
+        await ReplaceReplicasAsync(context, stage);
+        File.Delete(outage);
+        await context.DelayAsync(SettleSeconds);
+
+        var begun = Services.Sum(service => backlog.ReadRuns(service).Count(run => run.Time > pausedAt[service] + RecordDelay));
+        context.Promise("nothing begins during the pause", begun == 0, $"{begun} runs");
+        var attemptsAfter = await backlog.Database.AskAsync(MessageAttempts);
+        context.Promise(
+            "the pause uses no attempt of a message", attempts is not null && attemptsAfter == attempts, $"{attempts}, then {attemptsAfter}");
+
+        var resumedAt = TimeProvider.System.GetUtcNow();
+        await Task.WhenAll(Services.Select(service => CallAsync(caller, "resume", service)));
+        await backlog.DrainAsync();
+        context.ReportFigure("time from the resume until all work had ended", TimeProvider.System.GetUtcNow() - resumedAt);
+        await backlog.CheckMessagesAsync(size);
+        await backlog.CheckInstancesAsync(BacklogServices.Job, size);
+        CheckRuns(context, backlog, resumedAt);
+    }
+
+    /// <summary>Pauses a service, and returns when the last replica logged the pause.</summary>
+    private static async Task<DateTimeOffset> PauseAsync(ScenarioContext context, ContainmentStage stage, RepeatingCaller caller, string service)
+    {
+        var requestedAt = TimeProvider.System.GetUtcNow();
+        await CallAsync(caller, "pause", service);
+        await RequireAsync(stage, $"all replicas to log the pause of {service}", () => FindTimes().Length >= stage.Cluster.Nodes.Length);
+        var last = FindTimes().Max();
+        context.ReportFigure($"time until the pause of {service} took effect on all nodes", last - requestedAt);
+        return last;
+
+        DateTimeOffset[] FindTimes() =>
+            [.. stage.ReadLog().Where(line => line.EventId == WorkPausedEvent && line.Mentions(service)).Select(line => line.Time)];
+    }
+
+    /// <summary>Kills one replica, and then stops each replica in turn. The supervisor starts each replica again.</summary>
+    private static async Task ReplaceReplicasAsync(ScenarioContext context, ContainmentStage stage)
+    {
+        var victim = stage.Cluster[2];
+        var startedAt = victim.StartedAt;
+        await context.KillAsync(victim);
+        await WaitForReturnAsync(stage, victim, startedAt);
+        foreach (var node in stage.Cluster.Nodes)
+        {
+            startedAt = node.StartedAt;
+            context.AllowExit(node);
+            node.Terminate();
+            await WaitForReturnAsync(stage, node, startedAt);
+        }
+    }
+
+    private static async Task WaitForReturnAsync(ContainmentStage stage, FaultyNode node, long startedAt)
+    {
+        await RequireAsync(stage, $"{node.Name} to start again", () => node.StartedAt != startedAt && node.IsRunning);
+        if (await stage.Cluster.AgreeWithinAsync(WaitSeconds, stage.Cluster.Nodes) is null)
+        {
+            throw new TimeoutException($"{node.Name} did not join again: {stage.Cluster.Seen}");
+        }
+    }
+
+    /// <summary>A run number that no step has recorded would be an attempt that the pause, the kill or the deployment has used.</summary>
+    private static void CheckRuns(ScenarioContext context, BacklogStage backlog, DateTimeOffset resumedAt)
+    {
+        var skipped = backlog.ReadRuns(BacklogServices.Job).GroupBy(run => run.Number).Count(runs => runs.Max(run => run.RunNumber) != runs.Count());
+        context.Promise("the pause uses no attempt of a job", skipped == 0, $"{skipped} jobs lack a run");
+        foreach (var service in Services)
+        {
+            var resumed = backlog.ReadRuns(service).Where(run => run.Time >= resumedAt).ToList();
+            var doubled = resumed.Count - resumed.DistinctBy(run => run.Number).Count();
+            context.Promise(
+                $"work of {service} has waited, and runs once after the resume", resumed.Count > 0 && doubled == 0, $"{resumed.Count:N0} runs, {doubled} doubled");
+        }
+    }
+
+    private static async Task RequireAsync(ContainmentStage stage, string what, Func<bool> condition)
+    {
+        if (!await stage.WaitUntilAsync(WaitSeconds, condition))
+        {
+            throw new TimeoutException($"Waited {WaitSeconds} s for {what}.");
+        }
+    }
+
+    private static Task CallAsync(RepeatingCaller caller, string method, string service) =>
+        ContainmentStage.RequireReplyAsync(caller, new(PauseServices.Control, "any", method, new { service }));
+}

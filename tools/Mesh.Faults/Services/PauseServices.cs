@@ -1,0 +1,26 @@
+namespace Mesh.Faults.Services;
+
+/// <summary>Pauses and resumes background work, as an application's own admin page would.</summary>
+[MeshService(PauseServices.Control)]
+internal interface IPauseControl
+{
+    ValueTask Pause(string service);
+
+    ValueTask Resume(string service);
+}
+
+/// <summary>The service of the scenario in which work is paused.</summary>
+internal static class PauseServices
+{
+    internal const string Control = "pause-control";
+
+    internal static void AddTo(MeshBuilder mesh) => mesh.AddService<IPauseControl, ControlService>();
+
+    private sealed class ControlService(IMeshBackground background) : IPauseControl
+    {
+        public async ValueTask Pause(string service) =>
+            await background.PauseAsync(PauseTarget.Service(service), reason: "The dependency is down.");
+
+        public async ValueTask Resume(string service) => await background.ResumeAsync(PauseTarget.Service(service));
+    }
+}

@@ -325,6 +325,9 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// <exception cref="TimeoutException">Work is still running after <see cref="MeshTestOptions.Timeout"/>.</exception>
     public Task WaitUntilIdleAsync() => IdleWait.RunAsync([.. _nodes.RunningWithClient.Select(node => node.Services)], _options.Timeout);
 
+    /// <inheritdoc cref="MeshTestExtensions.GetFailedMeshWorkAsync" path="/summary"/>
+    public Task<IReadOnlyList<BackgroundItem>> GetFailedWorkAsync() => FailedWork.ListAsync(Nodes.Select(node => node.Services));
+
     /// <inheritdoc cref="MeshTestExtensions.ResetMeshAsync" path="/summary"/>
     /// <param name="resetDatabase">
     /// <inheritdoc cref="MeshTestExtensions.ResetMeshAsync" path="/param[@name='resetDatabase']/node()"/>

@@ -86,6 +86,18 @@ public static class MeshTestExtensions
         return IdleWait.RunAsync([services], timeout ?? DefaultTimeout);
     }
 
+    /// <summary>
+    /// Returns the messages, reminders and jobs that are <see cref="BackgroundState.Failed"/> or <see cref="BackgroundState.Retrying"/>,
+    /// with their errors. The method does not wait for running work, so wait until Mesh is idle first.
+    /// </summary>
+    /// <param name="services">The factory's <c>Services</c>.</param>
+    /// <exception cref="InvalidOperationException">The node does not belong to a <c>WebApplicationFactory</c>.</exception>
+    public static Task<IReadOnlyList<BackgroundItem>> GetFailedMeshWorkAsync(this IServiceProvider services)
+    {
+        GetTestDatabase(services, "list failed work");
+        return FailedWork.ListAsync([services]);
+    }
+
     /// <summary>Lets the test create a missing database. A function that sends must run again, when the node has opened its store.</summary>
     private static async Task CreateDatabaseAsync(ResetFunction function, TimeSpan limit)
     {

@@ -162,6 +162,7 @@ public static class MeshHosting
             provider.GetRequiredService<IMeshState>(),
             provider.GetRequiredService<MeshRuntime>().Queries));
         services.AddSingleton<RecentWorkflowBacklogs>();
+        services.AddWorkAdministration();
         services.AddSingleton<IClusterSnapshotSource>(provider => new ClusterSnapshotSource(
             options.Node.Name,
             provider.GetRequiredService<INodeQueryClient>(),

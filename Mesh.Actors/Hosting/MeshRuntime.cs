@@ -126,7 +126,10 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 provider.GetRequiredService<Audit>,
                 DescribeStore,
                 provider.GetRequiredService<SuspectPace>,
-                options.Json).Append(NodeQueryHandler.Handler.Of(NodeQueryKinds.Pauses, (_, _) => ConfirmPauses())));
+                options.Json)
+                .Append(NodeQueryHandler.Handler.Of(NodeQueryKinds.Pauses, (_, _) => ConfirmPauses()))
+                .Append(NodeQueryHandler.Handler.Of(
+                    NodeQueryKinds.RunningWork, (query, _) => provider.GetRequiredService<RunningWorkReader>().Answer(query))));
         Plane.Batches.ChecksItself = true;
         Plane.States.NodeReceived += OnPeerState;
         Plane.OnRemoved = why => End(ExitCode.Removed, $"{why}. The node must be restarted to join the cluster again.");

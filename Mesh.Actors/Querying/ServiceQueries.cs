@@ -73,6 +73,9 @@ internal sealed class ServiceQueries(
             + "version without the index are still writing. Retry later. \"pbm state indexes\" shows the progress.");
     }
 
+    /// <summary>Returns the registered index of a member, which may be incomplete; null if there is none yet.</summary>
+    public IndexStatus? FindIndex(IndexedMember member) => Find(Builder.Statuses, member);
+
     private static byte[] Write(Action<Utf8JsonWriter> writeMembers)
     {
         var buffer = new ArrayBufferWriter<byte>();

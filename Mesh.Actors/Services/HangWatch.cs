@@ -30,6 +30,15 @@ internal sealed class HangWatch(KeyedHost host)
 
     public void Add(Activation activation) => _busy.Enqueue(activation);
 
+    /// <summary>Returns all keys that run a request, and some that have just become idle.</summary>
+    public Activation[] ListBusy()
+    {
+        lock (_abandoned) // a check takes each key out of the queue for a moment
+        {
+            return [.. _busy];
+        }
+    }
+
     /// <summary>Checks the busy keys, unless the last check was a moment ago.</summary>
     public void Check(TimeSpan now)
     {

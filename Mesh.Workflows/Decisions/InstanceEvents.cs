@@ -129,6 +129,13 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
         return instance with { Open = open };
     }
 
+    /// <summary>Makes the sleep due that ends first. Later sleeps keep their times, because they may be deadlines.</summary>
+    public Instance EndFirstSleep(Instance instance)
+    {
+        var first = instance.Open.MinBy(sleep => sleep.Due ?? DateTimeOffset.MaxValue)!;
+        return first.Due <= now ? instance : instance.Replace(first, first with { Due = now });
+    }
+
     /// <summary>Ends a run as cancelled or terminated, without running its method.</summary>
     public Instance Stop(Instance instance, StoredError error) => error.Code == StoredError.CancelledCode
         ? instance.End(WorkflowPhase.Cancelled, now, result: null, error) with { CancelledAt = now }
@@ -163,6 +170,7 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
                 : ended.Values.FirstOrDefault();
             if (report is not null)
             {
+                (stamped, report) = TakeFailure(stamped, operation, report);
                 (operation, hasNews) = (EndAttempt(operation, report, stamped), true);
             }
             else if (running.Contains(attempt))
@@ -202,6 +210,25 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
     private Instance Stamp(Instance instance) =>
         instance.LastEventAt < (sentAt ?? now) ? instance with { LastEventAt = sentAt ?? now } : instance;
 
+    /// <summary>Moves a stack trace from a report to the instance. A success removes the step's earlier stack traces.</summary>
+    private (Instance Instance, StepReport Report) TakeFailure(Instance instance, OpenOperation step, StepReport report)
+    {
+        if (report.Error is { Failure: { } reported } error)
+        {
+            var failure = reported with { At = now, Step = step.Name };
+            var others = (instance.Failures ?? []).Where(other => other.Summary != failure.Summary);
+            instance = instance with { Failures = [.. others.TakeLast(WorkflowLimits.MaxFailures - 1), failure] };
+            return (instance, report with { Error = (error with { Failure = failure }).WithoutStackTrace() });
+        }
+
+        if (report.Ending == StepEnding.Succeeded && instance.Failures?.RemoveAll(failure => failure.Step == step.Name) is { } rest)
+        {
+            instance = instance with { Failures = rest.IsEmpty ? null : rest };
+        }
+
+        return (instance, report);
+    }
+
     private OpenOperation EndAttempt(OpenOperation step, StepReport report, Instance instance)
     {
         if (report.HasNotBegun)
@@ -234,9 +261,7 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
 
         var message = $"'{operation.Name}' was added to the code, and failed when the instance caught up with it: {error.Message} Correct "
             + "the cause and resume the instance, or guard the operation with IsChanged.";
-        return operation.Suspend(definition.Build, StoredError.Create("catch-up-failed", message) with { Cause = error.Cause }) with
-        {
-            Failures = 0,
-        };
+        var reason = StoredError.Create("catch-up-failed", message) with { Cause = error.Cause, Failure = error.Failure };
+        return operation.Suspend(definition.Build, reason) with { Failures = 0 };
     }
 }

@@ -80,6 +80,7 @@ internal sealed class WorkflowHosting : IMeshExtension
             provider.GetServices<ObservedContext>(),
             services.Select(service => service.ServiceType)));
         services.AddSingleton<WorkflowOperations>();
+        services.AddSingleton<IJobWork, JobWork>();
         services.AddSingleton<IWorkflowOperations>(provider => provider.GetRequiredService<WorkflowOperations>());
         services.AddSingleton(WorkflowPalette.Create());
         services.AddHostedService(provider => new Startup(settings, provider));

@@ -109,6 +109,28 @@ internal sealed class WorkflowOperations(
         return status;
     }
 
+    /// <inheritdoc cref="IWorkflowSystem.EndSleepAsync"/>
+    public Task<bool> EndSleepAsync(BackgroundItem job, CancellationToken cancellationToken) =>
+        CallAsync<bool>(job.Service, job.Key, "$endSleep", new { run = job.Run }, isReadOnly: false, cancellationToken);
+
+    /// <summary>Deletes a job, which is terminated first if it has not ended. Returns false if the job has left its state.</summary>
+    public async Task<bool> DiscardAsync(BackgroundItem job, CancellationToken cancellationToken)
+    {
+        var found = new { run = job.Run, state = $"{job.State}" };
+        if (!await CallAsync<bool>(job.Service, job.Key, "$discard", found, isReadOnly: false, cancellationToken).ConfigureAwait(false))
+        {
+            return false;
+        }
+
+        if (job.State != BackgroundState.Failed || job.IsBlocked)
+        {
+            await CallAsync<bool>(job.Service, job.Key, "$discard", found with { state = "" }, isReadOnly: false, cancellationToken)
+                .ConfigureAwait(false);
+        }
+
+        return true;
+    }
+
     public async Task<LimitStatus> GetLimitAsync(string name, int count, CancellationToken cancellationToken)
     {
         if (!limits.Settings.ContainsKey(name))

@@ -21,13 +21,13 @@ internal static class MethodEnd
         _ => instance.End(WorkflowPhase.Failed, now, result: null, FindFault(execution)!.ToError()),
     };
 
-    /// <summary>Keeps the cause of a child's refusal, which names the child.</summary>
+    /// <summary>Keeps the cause of a child's refusal, which names the child, and the exception of a step.</summary>
     private static StoredError CreateError(MeshException refusal, Execution execution)
     {
         var error = StoredError.FromRefusal(refusal, execution.Definition.Values.Json);
-        var child = execution.Failures.Select(failure => failure.Entry)
-            .LastOrDefault(entry => entry.Kind == WorkflowOperationKind.Child && entry.Error!.IsSameAs(error));
-        return error with { Cause = error.Cause ?? child?.Error!.Cause };
+        var same = execution.Failures.Select(failure => failure.Entry).Where(entry => entry.Error?.IsSameAs(error) == true).ToList();
+        var child = same.FindLast(entry => entry.Kind == WorkflowOperationKind.Child);
+        return error with { Cause = error.Cause ?? child?.Error!.Cause, Failure = same.LastOrDefault()?.Error!.Failure };
     }
 
     private static Exception? FindException(Task result) => result.IsCanceled ? new OperationCanceledException() : result.Exception?.InnerException;

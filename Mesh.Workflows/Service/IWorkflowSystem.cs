@@ -48,6 +48,14 @@ internal interface IWorkflowSystem
     /// <summary>Ends the pause of each step that waits for its next attempt.</summary>
     ValueTask<WorkflowStatus<JsonElement?>> RetryStepsAsync();
 
+    /// <summary>Ends the next sleep of a run that only sleeps. Returns false if the instance has moved on.</summary>
+    ValueTask<bool> EndSleepAsync(string run);
+
+    /// <summary>Terminates a run that is active, or deletes a run that has ended. Returns false if the instance has moved on.</summary>
+    /// <param name="run">The ID of the run.</param>
+    /// <param name="state">The name of its <see cref="BackgroundState"/>; empty for a run that has ended without a failure.</param>
+    ValueTask<bool> DiscardAsync(string run, string state);
+
     ValueTask DeleteAsync();
 
     ValueTask<WorkflowStatus<JsonElement?>> CancelAsync();

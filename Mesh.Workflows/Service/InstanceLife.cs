@@ -116,6 +116,38 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
         return store.AdvanceAsync(Events.EndRetryPauses(store.Instance));
     }
 
+    /// <inheritdoc cref="IWorkflowSystem.EndSleepAsync"/>
+    public async ValueTask<bool> EndSleepAsync(string run)
+    {
+        if (!JobStates.IsUnchanged(store.Instance, run, nameof(BackgroundState.Scheduled)))
+        {
+            return false;
+        }
+
+        await store.AdvanceAsync(Events.EndFirstSleep(store.Instance)).ConfigureAwait(false);
+        return true;
+    }
+
+    /// <inheritdoc cref="IWorkflowSystem.DiscardAsync"/>
+    public async ValueTask<bool> DiscardAsync(string run, string state)
+    {
+        if (!JobStates.IsUnchanged(store.Instance, run, state))
+        {
+            return false;
+        }
+
+        if (store.Instance.IsActive)
+        {
+            await TerminateAsync("An operator", "the job was deleted.").ConfigureAwait(false);
+        }
+        else
+        {
+            await DeleteAsync().ConfigureAwait(false);
+        }
+
+        return true;
+    }
+
     public async ValueTask<Instance> TerminateForOperatorAsync(string? reason)
     {
         Events.ThrowIfNotActive(store.Instance);

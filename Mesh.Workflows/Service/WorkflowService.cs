@@ -141,6 +141,10 @@ internal class WorkflowService<TContract, TInput, TResult, TState> : IWorkflow<T
     async ValueTask<WorkflowStatus<JsonElement?>> IWorkflowSystem.RetryStepsAsync() =>
         ShowToOperator(await Life.RetryStepsAsync().ConfigureAwait(false));
 
+    ValueTask<bool> IWorkflowSystem.EndSleepAsync(string run) => Life.EndSleepAsync(run);
+
+    ValueTask<bool> IWorkflowSystem.DiscardAsync(string run, string state) => Life.DiscardAsync(run, state);
+
     ValueTask IWorkflowSystem.DeleteAsync() => Life.DeleteAsync();
 
     async ValueTask<WorkflowStatus<JsonElement?>> IWorkflowSystem.CancelAsync() =>

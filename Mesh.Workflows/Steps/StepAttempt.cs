@@ -65,7 +65,8 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
         }
         catch (MeshException refusal) when (refusal.WasRefusal && definition.Safeguards.IsOn(Safeguard.RefusalsAreFinal))
         {
-            report = new(Id, StepEnding.Failed) { Error = StoredError.FromRefusal(refusal, definition.Values.Json) };
+            var error = StoredError.FromRefusal(refusal, definition.Values.Json);
+            report = new(Id, StepEnding.Failed) { Error = error with { Failure = StoredFailure.Create(error.Message, refusal) } };
         }
         catch (Exception exception) when (control.IsStopped)
         {

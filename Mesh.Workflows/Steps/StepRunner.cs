@@ -48,6 +48,9 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
 
     public bool IsDraining => _isDraining;
 
+    /// <summary>The attempts that have not ended.</summary>
+    public IEnumerable<StepAttempt> Running => GetSteps().Select(step => step.Attempt);
+
     private bool IsPaused => _host.Pauses.HoldsService(_definition.Service);
 
     /// <summary>Returns the limit of each running step, or null for a step without a limit.</summary>

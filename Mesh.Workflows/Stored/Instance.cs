@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Mesh.Capabilities;
+using Mesh.Contracts;
 
 namespace Mesh.Workflows;
 
@@ -43,6 +44,12 @@ internal sealed record Instance
 
     /// <summary>Why the instance is blocked, or why it has ended without a result.</summary>
     public StoredError? Error { get; init; }
+
+    /// <summary>
+    /// The latest failures of steps with different summaries; null for none. Only this list has their stack traces, so that those count
+    /// against no limit of the history or of the open operations. Releases before 1.7 drop the list.
+    /// </summary>
+    public ImmutableList<StoredFailure>? Failures { get; init; }
 
     public DateTimeOffset? BlockedAt { get; init; }
 
@@ -120,8 +127,17 @@ internal sealed record Instance
     public bool HasFailed => Phase == WorkflowPhase.Failed || HasTimedOut;
 
     /// <summary>Returns the instance in a final phase. Signals that were never received stay visible.</summary>
-    public Instance End(WorkflowPhase phase, DateTimeOffset now, RawJson? result, StoredError? error) =>
-        this with { Phase = phase, EndedAt = now, Result = result, Error = error, BlockedAt = null, BlockedIn = null, Open = [] };
+    public Instance End(WorkflowPhase phase, DateTimeOffset now, RawJson? result, StoredError? error) => this with
+    {
+        Phase = phase,
+        EndedAt = now,
+        Result = result,
+        Error = error,
+        Failures = phase == WorkflowPhase.Completed ? null : Failures,
+        BlockedAt = null,
+        BlockedIn = null,
+        Open = [],
+    };
 
     public Instance Replace(OpenOperation before, OpenOperation after) => this with { Open = Open.Replace(before, after) };
 

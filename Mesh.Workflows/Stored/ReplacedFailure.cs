@@ -8,7 +8,7 @@ internal sealed record ReplacedFailure(DateTimeOffset EndedAt, StoredError Error
 {
     /// <summary>Returns what a new run keeps of the run that it replaces.</summary>
     public static ReplacedFailure? After(Instance earlier) => earlier is { HasFailed: true, EndedAt: { } endedAt, Error: { } error }
-        ? new(endedAt, error with { Details = null }, (earlier.ReplacedFailure?.Count ?? 0) + 1)
+        ? new(endedAt, error with { Details = null, Failure = null }, (earlier.ReplacedFailure?.Count ?? 0) + 1)
         : earlier.ReplacedFailure;
 
     public WorkflowFailure ToPublic(bool showsCause) => new(EndedAt, Error.ToPublic(showsCause), Count);

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Mesh.Contracts;
 
 namespace Mesh.Workflows;
 
@@ -20,10 +21,17 @@ internal sealed record StoredError(string Code, string Message)
     /// <summary>The message of an exception. Only operators see it, because it may contain what callers must not see.</summary>
     public string? Cause { get; init; }
 
-    public int Bytes => Encoding.UTF8.GetByteCount(Message) + Encoding.UTF8.GetByteCount(Cause ?? "") + (Details?.Bytes ?? 0);
+    /// <summary>The exception, for operators. See <see cref="Instance.Failures"/>. Releases up to 1.6 drop it.</summary>
+    public StoredFailure? Failure { get; init; }
 
-    public static StoredError Create(string code, string message, Exception? cause = null) =>
-        new(code, Shorten(message, MaxMessageChars)) { Cause = cause is null ? null : Shorten(cause.Message, MaxCauseChars) };
+    public int Bytes =>
+        Encoding.UTF8.GetByteCount(Message) + Encoding.UTF8.GetByteCount(Cause ?? "") + (Details?.Bytes ?? 0) + (Failure?.Bytes ?? 0);
+
+    public static StoredError Create(string code, string message, Exception? cause = null) => new(code, Shorten(message, MaxMessageChars))
+    {
+        Cause = cause is null ? null : Shorten(cause.Message, MaxCauseChars),
+        Failure = cause is null ? null : StoredFailure.Create(message, cause),
+    };
 
     /// <summary>Keeps the details of a refusal if they can be stored.</summary>
     public static StoredError FromRefusal(MeshException refusal, JsonSerializerOptions json)
@@ -48,6 +56,9 @@ internal sealed record StoredError(string Code, string Message)
 
     /// <summary>Returns a copy that is small enough to be kept for each of a thousand open operations.</summary>
     public StoredError ToBrief() => new(Code, Shorten(Message, 60));
+
+    /// <summary>Returns a copy that has only the summary of its exception.</summary>
+    public StoredError WithoutStackTrace() => Failure?.Details is null ? this : this with { Failure = Failure with { Details = null } };
 
     /// <summary>Whether both errors can come from one exception.</summary>
     public bool IsSameAs(StoredError other) => Code == other.Code && Message == other.Message;

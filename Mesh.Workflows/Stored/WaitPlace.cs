@@ -13,19 +13,30 @@ internal static class WaitPlace
     public const string Worker = "worker/";
     public const string Blocked = "blocked/";
     public const string AnyLimit = "limit/";
+
+    /// <summary>The prefix of all instances without work in progress. Release 1.6 gives each of them exactly this value.</summary>
     public const string Scheduled = "scheduled/";
+
+    public const string Retrying = $"{Scheduled}retry/";
+    public const string Sleeping = $"{Scheduled}sleep/";
+
+    /// <summary>The instances with a call or a child in progress, and no running step. Release 1.6 gives them no value.</summary>
+    public const string Calling = "call/";
+
+    /// <summary>The index of phases cannot tell these instances from other terminated ones. Release 1.6 gives them no value.</summary>
+    public const string TimedOut = "timed-out/";
 
     public static string GetLimitQueue(string limit) => $"{AnyLimit}{limit}/";
 
     public static string Create(string queue, DateTimeOffset since) =>
         string.Create(CultureInfo.InvariantCulture, $"{queue}{since.UtcTicks:x16}");
 
-    /// <summary>Returns null if the instance has ended, or has work in progress and no step in a queue.</summary>
+    /// <summary>Returns null if the instance has ended without a timeout, or has a running step and no step in a queue.</summary>
     public static string? Find(Instance instance)
     {
         if (!instance.IsActive)
         {
-            return null;
+            return instance.HasTimedOut ? TimedOut : null;
         }
 
         if (FindQueuedAt(instance) is { } queuedAt)
@@ -43,7 +54,19 @@ internal static class WaitPlace
             return Create(GetLimitQueue(step.Slot!.Limit), step.StartedAt);
         }
 
-        return instance.Open.TrueForAll(static open => open.IsIdle) ? Scheduled : null;
+        if (!instance.Open.TrueForAll(static open => open.IsIdle))
+        {
+            return instance.Open.Exists(static open => open is { Kind: WorkflowOperationKind.Step, IsIdle: false }) ? null : Calling;
+        }
+
+        if (instance.Open.Exists(static open => open.WaitsForRetry))
+        {
+            return Retrying;
+        }
+
+        return !instance.Open.IsEmpty && instance.Open.TrueForAll(static open => open.Kind == WorkflowOperationKind.Sleep)
+            ? Sleeping
+            : Scheduled;
     }
 
     /// <summary>Returns since when the instance has waited for a worker; null if it does not wait for a worker.</summary>

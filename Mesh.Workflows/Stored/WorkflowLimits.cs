@@ -16,6 +16,9 @@ internal static class WorkflowLimits
     /// <summary>With more open operations, each keeps only the start of its last error.</summary>
     public const int MaxOpenWithWholeErrors = 20;
 
+    /// <summary>The number of <see cref="Instance.Failures"/>.</summary>
+    public const int MaxFailures = 3;
+
     public const int MaxWaitingSignals = 1_000;
 
     /// <summary>The size of the signals that wait, and separately that of the outcomes that wait.</summary>

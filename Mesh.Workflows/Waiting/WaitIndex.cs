@@ -80,6 +80,35 @@ internal sealed class WaitIndex(StoreConnection connection, NodeContext node, Fu
         return count!.Value;
     }
 
+    /// <summary>Counts a range up to a limit.</summary>
+    /// <exception cref="MeshException">The store is unavailable.</exception>
+    public async Task<long> CountAsync(InstanceRange range, long limit, CancellationToken cancellationToken) =>
+        (await RunAsync(range, (query, token) => connection.Store.Indexes.CountAsync(query, limit, token), cancellationToken)
+            .ConfigureAwait(false))!.Value;
+
+    /// <summary>Returns a page of a range as it is stored. Only a range of one value is narrowed to the keys.</summary>
+    /// <exception cref="MeshException">The store is unavailable.</exception>
+    public async Task<KeyPage> ScanAsync(
+        InstanceRange range, TextRange keys, QueryPosition? after, int limit, CancellationToken cancellationToken) =>
+        (await RunAsync(
+            range,
+            (query, token) => connection.Store.Indexes.QueryAsync(
+                query with { After = after, Keys = range.IsQueue ? TextRange.All : keys }, limit, MaxPageBytes, token),
+            cancellationToken).ConfigureAwait(false))!;
+
+    /// <summary>Parses the state of a key. Returns null if the state is unreadable.</summary>
+    public static Instance? ParseState(byte[] state)
+    {
+        try
+        {
+            return InstanceConverter.Unwrap(JsonSerializer.Deserialize<StoredInstance>(state, RawJson.Options)?.Instance ?? Instance.None);
+        }
+        catch (JsonException)
+        {
+            return null; // the index builder and each call to the key report unreadable state
+        }
+    }
+
     /// <summary>Returns whether the index knows all instances.</summary>
     /// <exception cref="MeshException">The store is unavailable.</exception>
     public Task<bool> IsCompleteAsync(CancellationToken cancellationToken) => RunAsync(
@@ -91,25 +120,27 @@ internal sealed class WaitIndex(StoreConnection connection, NodeContext node, Fu
     /// <summary>
     /// Parses an instance. Returns null if the state is unreadable, or if a node without the index has changed the state since.
     /// </summary>
-    private static WaitingInstance? Parse(FoundKey found)
+    private static WaitingInstance? Parse(FoundKey found) =>
+        ParseState(found.State) is { } instance && Encoding.Encode(WaitPlace.Find(instance)).AsSpan().SequenceEqual(found.Position.Value)
+            ? new(found.Position.Key, instance)
+            : null;
+
+    private static IndexRange? FindFailed(ServiceQueries queries)
     {
-        try
-        {
-            var instance = JsonSerializer.Deserialize<StoredInstance>(found.State, RawJson.Options)?.Instance;
-            instance = InstanceConverter.Unwrap(instance ?? Instance.None);
-            var isCurrent = Encoding.Encode(WaitPlace.Find(instance)).AsSpan().SequenceEqual(found.Position.Value);
-            return isCurrent ? new(found.Position.Key, instance) : null;
-        }
-        catch (JsonException)
-        {
-            return null; // the index builder and each call to the key report unreadable state
-        }
+        var phase = queries.Indexes.Find("phase")!;
+        return queries.FindIndex(phase) is { } index
+            ? IndexRange.FromValues(index.Id, [phase.Encoding.Encode(WorkflowPhase.Failed)])
+            : null;
     }
 
     private static MeshException CreateUnavailable(string why) =>
         new("store-unavailable", $"Cannot read the waiting instances: {why}", Outcome.Rejected, Reason.StoreUnavailable);
 
-    private async Task<T> RunAsync<T>(string queue, Func<KeyQuery, CancellationToken, Task<T>> read, CancellationToken cancellationToken)
+    private Task<T> RunAsync<T>(string queue, Func<KeyQuery, CancellationToken, Task<T>> read, CancellationToken cancellationToken) =>
+        RunAsync(new InstanceRange(queue, IsQueue: true), read, cancellationToken);
+
+    private async Task<T> RunAsync<T>(
+        InstanceRange wanted, Func<KeyQuery, CancellationToken, Task<T>> read, CancellationToken cancellationToken)
     {
         var queries = findQueries() ?? throw CreateUnavailable($"{node.Name} is waiting for its store.");
         using var deadline = new StoreDeadline(node.RequestClock, Timeout, cancellationToken);
@@ -119,8 +150,13 @@ internal sealed class WaitIndex(StoreConnection connection, NodeContext node, Fu
         }
 
         var id = Status?.Id ?? throw CreateUnavailable("their index is not registered yet.");
-        var range = new IndexRange(id, Encoding.Encode(queue), Encoding.Encode(queue + QueueEnd));
-        var query = new KeyQuery(queries.Service, TextRange.All, [range]) { SortIndex = id, AllowsIncomplete = true };
+        var range = wanted switch
+        {
+            { Place: null } => FindFailed(queries) ?? throw CreateUnavailable("their index is not registered yet."),
+            { IsQueue: true } => new IndexRange(id, Encoding.Encode(wanted.Place), Encoding.Encode(wanted.Place + QueueEnd)),
+            _ => IndexRange.FromValues(id, [Encoding.Encode(wanted.Place)]),
+        };
+        var query = new KeyQuery(queries.Service, TextRange.All, [range]) { SortIndex = range.Index, AllowsIncomplete = true };
         try
         {
             return await read(query, deadline.OrStopped).ConfigureAwait(false) ?? throw CreateUnavailable("their index was dropped.");
@@ -140,3 +176,8 @@ internal sealed record WaitPage(IReadOnlyList<WaitingInstance> Waiters, QueryPos
 
 /// <summary>An instance as a queue has returned it.</summary>
 internal sealed record WaitingInstance(string Key, Instance Instance);
+
+/// <summary>The instances that have a <see cref="WaitPlace"/>.</summary>
+/// <param name="Place">The value; null for the instances in the phase <see cref="WorkflowPhase.Failed"/>, which have none.</param>
+/// <param name="IsQueue">Whether the value is the prefix of a queue.</param>
+internal sealed record InstanceRange(string? Place, bool IsQueue = false);

@@ -76,6 +76,9 @@ internal sealed class StateStore : IAsyncDisposable
     /// <summary>Whether <see cref="Archive"/> is available.</summary>
     public bool HasArchive => _database.Archive is not null;
 
+    /// <inheritdoc cref="IStateDatabase.Work"/>
+    public IWorkTables? Work => _database.Work;
+
     /// <inheritdoc cref="IStateDatabase.Nodes"/>
     public INodeTable? Nodes => _database.Nodes;
 
@@ -305,16 +308,16 @@ internal sealed class StateStore : IAsyncDisposable
     /// <inheritdoc cref="IStateDatabase.PostponeAsync"/>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, CancellationToken cancellationToken) =>
-        PostponeAsync(key, message, tries, due, isUrgent: false, cancellationToken);
+        PostponeAsync(key, message, tries, due, body: null, isUrgent: false, cancellationToken);
 
     /// <summary>Postpones a message; an urgent call does not wait behind reads. A node has one urgent call at a time.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task PostponeAsync(
-        DurableKey key, MessageName message, int tries, DateTimeOffset? due, bool isUrgent,
+        DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body, bool isUrgent,
         CancellationToken cancellationToken) => _reads.RunAsync(
         async () =>
         {
-            await _database.PostponeAsync(key, message, tries, due).ConfigureAwait(false);
+            await _database.PostponeAsync(key, message, tries, due, body).ConfigureAwait(false);
             return true;
         },
         isUrgent,

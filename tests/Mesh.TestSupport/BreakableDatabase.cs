@@ -13,6 +13,8 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
 
     public IStateArchive? Archive => database.Archive;
 
+    public IWorkTables? Work => database.Work;
+
     public IInboxTable? Inbox { get => field ?? database.Inbox; init; }
 
     public ICollectionTables Collections => database.Collections;
@@ -86,10 +88,10 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
         return await database.TakeAsync(mailboxes, now, limits);
     }
 
-    public async Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due)
+    public async Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body = null)
     {
         await Before();
-        await database.PostponeAsync(key, message, tries, due);
+        await database.PostponeAsync(key, message, tries, due, body);
     }
 
     public async Task NoteReminderAsync(Guid id, DurableKey key, string mark)

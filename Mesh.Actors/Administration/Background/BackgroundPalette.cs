@@ -7,6 +7,12 @@ internal static class BackgroundPalette
 {
     public static Palette Create() => new("background", "Controls the messages, reminders and jobs of the whole cluster.",
     [
+        WorkCommands.Status,
+        WorkCommands.Show,
+        WorkCommands.Errors,
+        WorkActionCommands.RunNow,
+        WorkActionCommands.Retry,
+        WorkActionCommands.Delete,
         PauseCommands.Pause,
         PauseCommands.Resume,
         PauseCommands.Limit,

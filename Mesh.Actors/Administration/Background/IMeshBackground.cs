@@ -1,6 +1,6 @@
 namespace Mesh;
 
-/// <summary>Controls the background work of the whole cluster: messages, events, reminders and the steps of workflows.</summary>
+/// <summary>Shows and controls the background work of the whole cluster: messages, events, reminders and the steps of workflows.</summary>
 /// <remarks>
 /// <para>This service is a singleton, and needs a node with a store. It checks no permissions, so authorize its callers yourself.</para>
 /// <para>
@@ -10,6 +10,45 @@ namespace Mesh;
 /// </remarks>
 public interface IMeshBackground
 {
+    /// <summary>Counts the work of each service, workflow and limit by state.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="MeshException">The store is unavailable.</exception>
+    Task<BackgroundOverview> GetOverviewAsync(CancellationToken cancellationToken = default);
+
+    /// <summary>Lists the work that matches a filter. Show the result only to people who may see stored state.</summary>
+    /// <param name="filter">The work to list.</param>
+    /// <param name="limit">The maximum number of items, from 1 to 1,000.</param>
+    /// <param name="continuationToken">The token of the previous page of the same filter; null for the first page.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The limit is out of range.</exception>
+    /// <exception cref="MeshException">The filter or the token is invalid, or the store is unavailable.</exception>
+    Task<BackgroundPage> ListAsync(
+        BackgroundFilter filter, int limit = 50, string? continuationToken = null, CancellationToken cancellationToken = default);
+
+    /// <summary>Groups the work that matches a filter by its errors. Show the result only to people who may see stored state.</summary>
+    /// <param name="filter">The work to group, which is usually failed or retrying work.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="MeshException">The filter is invalid, or the store is unavailable.</exception>
+    Task<BackgroundErrors> GroupErrorsAsync(BackgroundFilter filter, CancellationToken cancellationToken = default);
+
+    /// <summary>Counts the items that <see cref="ChangeAsync"/> would select now, for a confirmation. Changes nothing.</summary>
+    /// <param name="action">The change.</param>
+    /// <param name="filter">The work to change.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="MeshException">The filter is invalid for the action, or the store is unavailable.</exception>
+    Task<BackgroundCount> CountMatchesAsync(
+        BackgroundAction action, BackgroundFilter filter, CancellationToken cancellationToken = default);
+
+    /// <summary>Runs, retries or deletes all messages and jobs that match a filter, up to 250,000. Running work is never changed.</summary>
+    /// <param name="action">The change.</param>
+    /// <param name="filter">The work to change. To change single items, set <see cref="BackgroundFilter.Ids"/>.</param>
+    /// <param name="maxPerSecond">The maximum number of items to change in a second; null for no limit.</param>
+    /// <param name="cancellationToken">Stops the action. The items that were already changed stay changed.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The rate is not positive.</exception>
+    /// <exception cref="MeshException">The filter is invalid for the action, or the store is unavailable.</exception>
+    Task<BackgroundActionResult> ChangeAsync(
+        BackgroundAction action, BackgroundFilter filter, int? maxPerSecond = null, CancellationToken cancellationToken = default);
+
     /// <summary>
     /// Stops work from beginning. Running work ends normally, new work is stored, and no attempt is used. The pause survives restarts.
     /// </summary>

@@ -1,8 +1,47 @@
+using Mesh.Telemetry;
+
 namespace Mesh.Administration;
 
 /// <summary>Checks the arguments of <see cref="IMeshBackground"/>, and passes each call to the component that does the work.</summary>
-internal sealed class MeshBackground(PauseControl pauses) : IMeshBackground
+internal sealed class MeshBackground(PauseControl pauses, BackgroundReader reader, BackgroundChanger changer, NodeContext node)
+    : IMeshBackground
 {
+    public Task<BackgroundOverview> GetOverviewAsync(CancellationToken cancellationToken = default) =>
+        reader.GetOverviewAsync(cancellationToken);
+
+    public Task<BackgroundPage> ListAsync(
+        BackgroundFilter filter, int limit = 50, string? continuationToken = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(filter);
+        ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, BackgroundReader.MaxPageSize);
+        return reader.ListAsync(filter, limit, continuationToken, cancellationToken);
+    }
+
+    public Task<BackgroundErrors> GroupErrorsAsync(BackgroundFilter filter, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(filter);
+        return reader.GroupErrorsAsync(filter, cancellationToken);
+    }
+
+    public async Task<BackgroundCount> CountMatchesAsync(
+        BackgroundAction action, BackgroundFilter filter, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(filter);
+        var result = await changer.RunAsync(action, filter, pacer: null, onlyCounts: true, cancellationToken)
+            .LastAsync(cancellationToken).ConfigureAwait(false);
+        return new() { Value = result.Matched, IsCapped = result.HasMore };
+    }
+
+    public Task<BackgroundActionResult> ChangeAsync(
+        BackgroundAction action, BackgroundFilter filter, int? maxPerSecond = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(filter);
+        ArgumentOutOfRangeException.ThrowIfLessThan(maxPerSecond ?? 1, 1, nameof(maxPerSecond));
+        var pacer = maxPerSecond is { } rate ? new CommandPacer(rate, node.RequestClock) : null;
+        return changer.RunAsync(action, filter, pacer, onlyCounts: false, cancellationToken).LastAsync(cancellationToken).AsTask();
+    }
+
     public Task<BackgroundChange> PauseAsync(
         PauseTarget target, TimeSpan? duration = null, string? reason = null, string? by = null, CancellationToken cancellationToken = default)
     {

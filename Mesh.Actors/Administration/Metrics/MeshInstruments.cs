@@ -26,6 +26,7 @@ internal sealed class MeshInstruments : IHostedService
         Suspects suspects,
         ConnectionBudget budget,
         StoreBacklog backlog,
+        WorkMeter work,
         TypedServiceSet typedServices,
         QueryDispatcher queries,
         UpstreamRegistry upstreams)
@@ -35,6 +36,7 @@ internal sealed class MeshInstruments : IHostedService
         StateMeter.Create(meters.Create(MeshMeters.Services), connection, health, sends, backlog);
         TopicMeter.Create(meters.Create(MeshMeters.Services), topics);
         BackgroundMeter.Create(meters.Create(MeshMeters.Services), suspects, budget);
+        work.Create(meters.Create(MeshMeters.Services));
         LiveMeter.Create(meters.Create(MeshMeters.Services), typedServices);
         QueryMeter.Create(meters.Create(MeshMeters.Services), queries);
         LinkMeter.Create(meters.Create(MeshMeters.Links), node.Plane);

@@ -9,7 +9,7 @@ namespace Mesh.Administration;
 /// <summary>The queries that this node answers.</summary>
 internal static class LocalNodeQueries
 {
-    /// <summary>Creates one handler for each of <see cref="NodeQueryKinds"/>.</summary>
+    /// <summary>Creates one handler for each of <see cref="NodeQueryKinds"/>, except those about background work.</summary>
     public static IEnumerable<NodeQueryHandler.Handler> Create(
         ManagedNode node, Func<IEnumerable<CertificateExpiry>> certificates, Func<Audit> audit, Func<StoreAnswer> describeStore,
         Func<SuspectPace> pace, JsonSerializerOptions json) =>

@@ -18,6 +18,8 @@ namespace Mesh.Administration;
     RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(Nothing))]
 [JsonSerializable(typeof(OpinionsAnswer))]
+[JsonSerializable(typeof(RunningWorkQuery))]
+[JsonSerializable(typeof(RunningWorkAnswer))]
 [JsonSerializable(typeof(ServicesAnswer))]
 [JsonSerializable(typeof(OwnersQuery))]
 [JsonSerializable(typeof(OwnersAnswer))]

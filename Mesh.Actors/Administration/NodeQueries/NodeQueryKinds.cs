@@ -26,6 +26,9 @@ internal static class NodeQueryKinds
     /// <summary>Returns the busiest keys of the node's services.</summary>
     public static NodeQueryKind<BusiestKeysQuery, BusiestKeysAnswer> Busiest { get; } = new("busiest-1", DefaultTimeout);
 
+    /// <summary>Returns the background work that the node runs. The timeout is short, because each overview waits for it.</summary>
+    public static NodeQueryKind<RunningWorkQuery, RunningWorkAnswer> RunningWork { get; } = new("running-work-1", TimeSpan.FromSeconds(1));
+
     /// <summary>Returns the methods of a typed service.</summary>
     public static NodeQueryKind<MethodsQuery, MethodsAnswer> Methods { get; } = new("methods-1", DefaultTimeout);
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Mesh.Capabilities;
+using Mesh.Contracts;
 using Mesh.Inspection;
 using Mesh.Storage;
 
@@ -13,17 +14,32 @@ internal static class MessageOutput
     private const int MostOfACall = 40;
 
     /// <summary>Returns the document of one message.</summary>
-    public static JsonNode DocumentOf(MessageItem message) => WithCall(message.Message.Method, message.Message.Body, new JsonObject
+    public static JsonNode DocumentOf(MessageItem message)
     {
-        ["number"] = message.Message.Seq,
-        ["service"] = message.Key.Service,
-        ["key"] = message.Key.Key,
-        ["method"] = message.Message.Method,
-        ["arguments"] = StoredKeyOutput.NodeOf(message.Message.Body),
-        ["tries"] = message.Message.Tried.All,
-        ["state"] = message.IsParked ? "parked" : message.Due is null ? "waiting" : "postponed",
-        ["due"] = message.Due,
-    });
+        var document = WithCall(message.Message.Method, message.Message.Body, new JsonObject
+        {
+            ["number"] = message.Message.Seq,
+            ["service"] = message.Key.Service,
+            ["key"] = message.Key.Key,
+            ["method"] = message.Message.Method,
+            ["arguments"] = StoredKeyOutput.NodeOf(MessageError.Remove(message.Message.Body)),
+            ["tries"] = message.Message.Tried.All,
+            ["state"] = message.IsParked ? "parked" : message.Due is null ? "waiting" : "postponed",
+            ["due"] = message.Due,
+        });
+        return WithError(MessageError.Find(message.Message.Body), document);
+    }
+
+    /// <summary>Adds the member <c>error</c> to the document of a message or a reminder that has failed.</summary>
+    public static JsonObject WithError(StoredFailure? failure, JsonObject document)
+    {
+        if (failure is not null)
+        {
+            document["error"] = new JsonObject { ["summary"] = failure.Summary, ["details"] = failure.Details, ["failedAt"] = failure.At };
+        }
+
+        return document;
+    }
 
     /// <summary>Shows the context and the schedule of a stored call as members of its document, and not as part of its arguments.</summary>
     public static JsonObject WithCall(string storedMethod, byte[] storedArguments, JsonObject document)
@@ -51,9 +67,7 @@ internal static class MessageOutput
             .. hasKey ? [new(message.Key.ToString())] : Array.Empty<OutputSpan>(),
             CallOf(StoredCall.Parse(message.Message.Method, message.Message.Body) ?? new(message.Message.Method, message.Message.Body)),
             message.Message.Tried.All.ToString(CultureInfo.InvariantCulture),
-            message.IsParked ? new OutputSpan("parked", Tone.Bad)
-                : message.Due is { } due ? new($"retry at {StoredKeyOutput.TimeOf(due)}", Tone.Doubtful)
-                : new("waiting"),
+            DescribeState(message),
         ]));
 
     /// <summary>Shows a call as far as there is room.</summary>
@@ -62,5 +76,16 @@ internal static class MessageOutput
         var (method, arguments) = (stored.Method, StoredJson.OneLine(stored.Arguments));
         var call = arguments == "{}" ? method : $"{method} {arguments}";
         return call.Length <= MostOfACall ? call : $"{call[..(MostOfACall - 3)]}...";
+    }
+
+    private static OutputSpan DescribeState(MessageItem message)
+    {
+        var cause = MessageError.Find(message.Message.Body) is { } failure ? $" ({failure.Summary})" : "";
+        if (message.IsParked)
+        {
+            return new($"parked{cause}", Tone.Bad);
+        }
+
+        return message.Due is { } due ? new($"retry at {StoredKeyOutput.TimeOf(due)}{cause}", Tone.Doubtful) : new($"waiting{cause}");
     }
 }

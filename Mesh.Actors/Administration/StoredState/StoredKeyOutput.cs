@@ -29,7 +29,7 @@ internal static class StoredKeyOutput
                 ["version"] = stored.Version,
                 ["state"] = NodeOf(stored.State),
                 ["collections"] = new JsonArray([.. collections.Select(one => new JsonObject { ["name"] = one.Name, ["count"] = one.Count })]),
-                ["reminders"] = reminders is null ? NodeOf(stored.Reminders) : new JsonArray([.. reminders.Select(one => DocumentOf(one.Key, one.Value))]),
+                ["reminders"] = reminders is null ? NodeOf(stored.Reminders) : new JsonArray([.. reminders.Select(DocumentWithError)]),
                 ["subscriptions"] = new JsonArray([.. metadata.Subscriptions.Names.Select(name => (JsonNode)name)]),
                 ["changedAt"] = metadata.Expiry?.ChangedAt,
                 ["keepsActive"] = metadata.KeepsActive,
@@ -101,6 +101,9 @@ internal static class StoredKeyOutput
             yield return Output.LineOf($"The service's expire-after counts from the last change, at {TimeOf(expiry.ChangedAt)} UTC.");
         }
     }
+
+    private static JsonObject DocumentWithError(KeyValuePair<string, StoredReminder> reminder) =>
+        MessageOutput.WithError(reminder.Value.Error, DocumentOf(reminder.Key, reminder.Value));
 
     private static JsonObject DocumentOf(string name, StoredReminder reminder) => MessageOutput.WithCall(reminder.Method, GetArguments(reminder), new JsonObject
     {

@@ -16,7 +16,7 @@ internal static partial class BackgroundLog
         2381,
         LogLevel.Error,
         "Reminder keeps failing: '{Reminder}' of key '{Key}' of '{Service}' has failed at least {Failures} times in a row, and is still "
-        + "being retried. Event 2308 has the cause: fix the method, or cancel the reminder")]
+        + "being retried. \"pbm background errors\" shows the cause: fix the method, or cancel the reminder")]
     public static partial void ReminderKeepsFailing(this ILogger log, string service, string key, string reminder, int failures);
 
     [LoggerMessage(

@@ -53,6 +53,7 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
     /// </summary>
     public static StoredCall? Parse(string storedMethod, byte[] storedArguments)
     {
+        storedArguments = MessageError.Remove(storedArguments);
         if (!storedMethod.StartsWith(Prefix, StringComparison.Ordinal))
         {
             return new(storedMethod, storedArguments);

@@ -46,8 +46,8 @@ internal sealed class ReminderColumn
     public DateTimeOffset? NextDue => Reminders.NextDue ?? Metadata.Expiry?.CheckAt;
 
     /// <summary>
-    /// How many bytes of <see cref="ToJson"/> are retry counts and metadata. Size limits exclude these bytes, so that a full key can still
-    /// begin a reminder or subscribe.
+    /// How many bytes of <see cref="ToJson"/> are retry counts, errors and metadata. Size limits exclude these bytes, so that a full key
+    /// can still begin a reminder or subscribe.
     /// </summary>
     public int OverheadBytes => _overheadBytes >= 0 ? _overheadBytes : _overheadBytes = CountRetryBytes() + CountMetadataBytes();
 
@@ -89,7 +89,8 @@ internal sealed class ReminderColumn
 
     private int CountRetryBytes() => Reminders.All.Values
         .Where(reminder => reminder.Next is not null)
-        .Sum(reminder => Serialize(reminder).Length - Serialize(reminder with { Tries = 0, UnknownEnds = 0, Next = null }).Length);
+        .Sum(reminder => Serialize(reminder).Length
+            - Serialize(reminder with { Tries = 0, UnknownEnds = 0, Next = null, Error = null }).Length);
 
     private int CountMetadataBytes() => Metadata.IsEmpty ? 0 : ToJson()!.Length - (Reminders.IsEmpty ? 0 : Serialize(Reminders.All).Length);
 }

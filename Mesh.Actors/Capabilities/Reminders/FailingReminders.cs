@@ -5,7 +5,7 @@ namespace Mesh.Capabilities;
 
 /// <summary>
 /// Raises an alarm for each service with a reminder that keeps failing on this node. By default, such a reminder is retried forever and
-/// never parked, so nothing else shows it. Thread-safe.
+/// never parked. Thread-safe.
 /// </summary>
 internal sealed class FailingReminders(NodeContext node)
 {
@@ -102,7 +102,7 @@ internal sealed class FailingReminders(NodeContext node)
                 AlarmKind,
                 service,
                 $"Reminders of {service} keep failing on {node.Name}, such as '{failure.Reminder}' of key '{key}'. They are still retried. "
-                + "Log event 2308 has the cause: fix the method, or cancel the reminder.");
+                + $"\"pbm background errors {service} retrying\" shows the causes: fix the method, or cancel the reminder.");
             if (isNew)
             {
                 node.ThrottledLog.Of(service).ReminderKeepsFailing(service, key, failure.Reminder, MinFailures);

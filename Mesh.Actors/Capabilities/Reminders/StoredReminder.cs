@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Mesh.Contracts;
 
 namespace Mesh.Capabilities;
 
@@ -31,6 +32,10 @@ internal sealed record StoredReminder(DateTimeOffset Due, string Method, JsonEle
     /// <summary>When the reminder is retried; null before the first attempt.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? Next { get; init; }
+
+    /// <summary>Why the last attempt has failed; null if no attempt has. Releases up to 1.6 drop this member.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public StoredFailure? Error { get; init; }
 
     /// <summary>When its key must be woken: the time of the next attempt.</summary>
     [JsonIgnore]

@@ -34,7 +34,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         var span = MessageTrace.FindSenderSpan(message.Body) is { } sender ? Spans.OfDelivery(sender, key.Service, node.Name) : null;
         span?.SetTag(Labels.Topic, key.Service == TopicKey.Service ? TopicKey.Parse(key.Key)?.Topic : topic);
         span?.SetTag("messaging.message.id", $"{message.Seq}");
-        context.BeginBackgroundMethod(RequestKind.Message, stored.Method);
+        context.BeginBackgroundMethod(RequestKind.Message, stored.Method, message.Seq);
         changes.IsRunningOneWayMessage = stored.ReplyTo is null;
         changes.RunningMessage = message.Name;
         var call = new BackgroundCall(RequestKind.Message, BackgroundCallIds.CreateForMessage(context.Store, message), stored);

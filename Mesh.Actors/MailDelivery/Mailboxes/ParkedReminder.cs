@@ -28,7 +28,7 @@ internal static class ParkedReminder
             .. JsonSerializer.SerializeToUtf8Bytes(callName),
             .. "}"u8,
         ];
-        return new(key, reminder.Method, body)
+        return new(key, reminder.Method, reminder.Error is null ? body : MessageError.Set(body, reminder.Error))
         {
             Id = BackgroundCallIds.GetOriginId(key, callName, reminder),
             // These attempts make the next mailbox turn park the message.

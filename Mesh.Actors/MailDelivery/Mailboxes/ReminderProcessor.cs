@@ -153,13 +153,14 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
         LoadedState<TState> current, string name, StoredReminder started, DeliveryFailure failure)
     {
         var now = context.Clock.GetUtcNow();
-        var failed = MailRules.FailAttempt(started, now, Retries);
+        var failed = MailRules.FailAttempt(started, now, Retries) with { Error = failure.ToStored(now) };
         if (Retries.IsExhausted(failed.Tries) && !failure.NeedsOtherVersion
             && await EndRetriesAsync(current, name, failed, failure).ConfigureAwait(false) is { } ended)
         {
             return ended;
         }
 
+        failed = MailRules.LimitError(failed, current.Reminders.Remove(name));
         var delay = Jitter.Shorten(failed.NextAttemptAt - now, context.Key.Service, context.Key.Key, name, failed.Tries);
         LogFailure(name, started, failure, delay);
         return (await ReplaceAsync(current, name, failed with { Next = now + delay }).ConfigureAwait(false)).Result;

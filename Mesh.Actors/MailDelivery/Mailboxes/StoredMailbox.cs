@@ -80,7 +80,7 @@ internal sealed class StoredMailbox(
         var before = _taken.Find(message.Name) ?? message.Tried;
         if (failure.IsForbidden)
         {
-            await ParkForbiddenAsync(message, failure.Detail).ConfigureAwait(false);
+            await ParkForbiddenAsync(message, failure).ConfigureAwait(false);
             return null;
         }
 
@@ -107,15 +107,15 @@ internal sealed class StoredMailbox(
 
         var keepsPosition = retryAt is not null && failure.HasLostTransaction && failures <= MailRules.LostTransactionsInOrder;
         var due = keepsPosition ? MailRules.GetImmediateDueTime(now) : retryAt;
-        await ReturnAsync(message.Name, new(failures, UnknownEnds: 0), due).ConfigureAwait(false);
+        await ReturnAsync(message.Name, new(failures, UnknownEnds: 0), due, AddError(message, failure)).ConfigureAwait(false);
         return keepsPosition ? retryAt - now : null;
     }
 
     /// <summary>Returns a message to the mailbox with the given attempts. A null due time parks the message.</summary>
     /// <remarks>If the write fails, the message stays tracked, so that this node does not mistake its own mark for a crash.</remarks>
-    public async Task ReturnAsync(MessageName message, MessageTries tries, DateTimeOffset? due)
+    public async Task ReturnAsync(MessageName message, MessageTries tries, DateTimeOffset? due, byte[]? body = null)
     {
-        await PostponeAsync(message, tries, due, isUrgent: false).ConfigureAwait(false);
+        await PostponeAsync(message, tries, due, isUrgent: false, body).ConfigureAwait(false);
         _taken.Remove(message);
     }
 
@@ -188,12 +188,18 @@ internal sealed class StoredMailbox(
     /// Parks a forbidden message. A sender without access to the key must not be able to block its mailbox, so strict order ignores this
     /// message.
     /// </summary>
-    private Task ParkForbiddenAsync(StoredMessage message, string detail)
+    private Task ParkForbiddenAsync(StoredMessage message, DeliveryFailure failure)
     {
         var method = StoredCall.GetMethod(message.Method);
-        log.Of($"{key.Service} {method}").MessageForbidden(message.Seq, key.Service, method, key.Key, detail);
-        return ReturnAsync(message.Name, MessageTries.Forbidden, due: null);
+        log.Of($"{key.Service} {method}").MessageForbidden(message.Seq, key.Service, method, key.Key, failure.Detail);
+        return ReturnAsync(message.Name, MessageTries.Forbidden, due: null, AddError(message, failure));
     }
+
+    /// <summary>Returns the body with the failure. A message that is parked without another attempt keeps the error that it has.</summary>
+    private byte[]? AddError(StoredMessage message, DeliveryFailure failure) =>
+        failure == DeliveryFailure.NoAttemptsLeft && MessageError.Find(message.Body) is not null
+            ? null
+            : MessageError.Set(message.Body, failure.ToStored(clock.GetUtcNow()));
 
     private async Task<IReadOnlyList<StoredMessage>> TakeInOrderAsync(StoreDeadline deadline)
     {
@@ -227,9 +233,9 @@ internal sealed class StoredMailbox(
     }
 
     /// <summary>Stores a message's attempts and its due time. A null due time parks the message.</summary>
-    private async Task PostponeAsync(MessageName message, MessageTries tries, DateTimeOffset? due, bool isUrgent)
+    private async Task PostponeAsync(MessageName message, MessageTries tries, DateTimeOffset? due, bool isUrgent, byte[]? body = null)
     {
         using var deadline = new StoreDeadline(clock, BackgroundTimeouts.Commit, stopping);
-        await store.Store.PostponeAsync(key, message, tries.Stored, due, isUrgent, deadline.Token).ConfigureAwait(false);
+        await store.Store.PostponeAsync(key, message, tries.Stored, due, body, isUrgent, deadline.Token).ConfigureAwait(false);
     }
 }

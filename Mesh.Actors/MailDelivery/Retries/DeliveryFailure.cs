@@ -1,3 +1,4 @@
+using Mesh.Contracts;
 using Mesh.Storage;
 
 namespace Mesh.MailDelivery;
@@ -16,7 +17,7 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
 
     /// <summary>The failure of a reminder that is parked after its last attempt, or of a message whose limit has been lowered.</summary>
     public static DeliveryFailure NoAttemptsLeft { get; } = new(
-        "the call has used all attempts that message-attempts or reminder-attempts allows. Event 2306 or 2632 has the cause.");
+        "the call has used all attempts that message-attempts or reminder-attempts allows. \"pbm state parked\" shows the cause.");
 
     /// <summary>The failure of a call whose method has not returned.</summary>
     public static DeliveryFailure Abandoned { get; } = new(
@@ -30,6 +31,8 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
 
     /// <summary>Whether the call's transaction was lost. The attempt counts unless the database was unavailable.</summary>
     public bool HasLostTransaction { get; init; }
+
+    public StoredFailure ToStored(DateTimeOffset now) => StoredFailure.Create(Detail, Exception) with { At = now };
 
     public static DeliveryFailure FromCommit(in CommitResult result) =>
         new(result.Detail ?? "the store refused the method's changes.", Exception: result.MethodFailure)

@@ -51,6 +51,12 @@ internal static class MailRules
     /// </summary>
     public static readonly TimeSpan HoldRecheckInterval = TimeSpan.FromMinutes(1);
 
+    /// <summary>This many reminders of a key keep their whole errors. Further reminders keep only the summary.</summary>
+    public const int MaxWholeReminderErrors = 10;
+
+    /// <summary>Further reminders of a key keep no error.</summary>
+    public const int MaxReminderErrors = 100;
+
     /// <summary>The largest expected difference between the clocks of nodes.</summary>
     private static readonly TimeSpan MaxClockSkew = TimeSpan.FromSeconds(3);
 
@@ -106,6 +112,19 @@ internal static class MailRules
     /// <summary>Returns a reminder as it is stored before its method starts, in case the method crashes the process.</summary>
     public static StoredReminder StartAttempt(StoredReminder reminder, DateTimeOffset now, MailRetries retries) =>
         reminder with { Tries = reminder.Tries + 1, UnknownEnds = reminder.UnknownEnds + 1, Next = now + retries.GetDelay(reminder.Tries) };
+
+    /// <summary>Bounds the size of the errors of a key's reminders, because each commit of the key writes all of its reminders.</summary>
+    public static StoredReminder LimitError(StoredReminder failed, ReminderSet others)
+    {
+        var errors = others.All.Values.Where(other => other.Error is not null).Select(other => other.Error!).ToList();
+        if (failed.Error is null || errors.Count >= MaxReminderErrors)
+        {
+            return failed with { Error = null };
+        }
+
+        var hasRoom = errors.Count(error => error.Details is not null) < MaxWholeReminderErrors;
+        return hasRoom ? failed : failed with { Error = failed.Error with { Details = null } };
+    }
 
     /// <summary>Returns a reminder as it is stored after its method has failed. The pause counts from the failure.</summary>
     /// <param name="started">The result of <see cref="StartAttempt"/>.</param>

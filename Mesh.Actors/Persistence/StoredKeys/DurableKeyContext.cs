@@ -77,8 +77,8 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
     }
 
     /// <summary>Like <see cref="BeginMethod"/>, for a message or a reminder. Its deadline is that of <c>background-timeout</c>.</summary>
-    public void BeginBackgroundMethod(RequestKind kind, string name) =>
-        BeginMethod(new(kind) { Name = name, Deadline = Clock.Monotonic() + Served.Definition.BackgroundTimeout });
+    public void BeginBackgroundMethod(RequestKind kind, string name, long? number = null) =>
+        BeginMethod(new(kind) { Name = name, Number = number, Deadline = Clock.Monotonic() + Served.Definition.BackgroundTimeout });
 
     /// <inheritdoc cref="Activation.TryEndMethod"/>
     public bool TryEndMethod()

@@ -11,6 +11,9 @@ internal sealed class RunningMethod(RequestKind kind)
     /// <summary>The name of a message's method, or of a reminder; null for other kinds.</summary>
     public string? Name { get; init; }
 
+    /// <summary>The number of a message; null for other kinds.</summary>
+    public long? Number { get; init; }
+
     /// <summary>The payload of a call or a tick, which has the name of its method.</summary>
     public ReadOnlyMemory<byte> Payload { get; init; }
 

@@ -88,8 +88,8 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
         IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits) =>
         RunAsync(database => database.TakeAsync(mailboxes, now, limits));
 
-    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due) =>
-        RunAsync(database => Done(database.PostponeAsync(key, message, tries, due)), isSynced: true);
+    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body = null) =>
+        RunAsync(database => Done(database.PostponeAsync(key, message, tries, due, body)), isSynced: true);
 
     public Task NoteReminderAsync(Guid id, DurableKey key, string mark) => RunAsync(database => Done(database.NoteReminderAsync(id, key, mark)));
 

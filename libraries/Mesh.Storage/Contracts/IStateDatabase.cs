@@ -25,6 +25,9 @@ internal interface IStateDatabase : IAsyncDisposable
     /// <summary>The operations for operators; null if the database does not support them.</summary>
     IStateArchive? Archive => null;
 
+    /// <summary>The messages and reminders, for operators; null if the database does not support that. Available once it is open.</summary>
+    IWorkTables? Work => null;
+
     /// <summary>The table of the nodes that use the database; null if only one cluster can reach the database.</summary>
     INodeTable? Nodes => null;
 
@@ -135,9 +138,9 @@ internal interface IStateDatabase : IAsyncDisposable
 
     /// <summary>
     /// Stores the attempts of a message and the time of its next attempt. Without a time, the message is parked until an operator retries
-    /// or drops it. Does nothing if the message does not exist.
+    /// or drops it. A body replaces the stored body. Does nothing if the message does not exist.
     /// </summary>
-    Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due);
+    Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body = null);
 
     /// <summary>
     /// Records the key of a reminder, before the reminder makes calls. The replies to those calls are kept for as long as the reminder

@@ -37,6 +37,9 @@ internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateData
     public OlderNodes Older { get; } = new();
 
     /// <inheritdoc/>
+    public IWorkTables Work => new MemoryWorkTables(this);
+
+    /// <inheritdoc/>
     public ICollectionTables Collections => new MemoryCollectionTables(this);
 
     /// <inheritdoc/>
@@ -111,8 +114,8 @@ internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateData
         });
 
     /// <inheritdoc/>
-    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due) =>
-        RunAsync(tables => (tables.Postpone(key, message, tries, due, _safeguards), true));
+    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body = null) =>
+        RunAsync(tables => (tables.Postpone(key, message, tries, due, _safeguards, body), true));
 
     /// <inheritdoc/>
     public Task NoteReminderAsync(Guid id, DurableKey key, string mark) => RunAsync(tables => (tables.NoteReminder(id, key, mark), true));

@@ -142,10 +142,17 @@ internal sealed partial record MemoryTables
     }
 
     /// <inheritdoc cref="IStateDatabase.PostponeAsync"/>
-    public MemoryTables Postpone(DurableKey key, MessageName message, int tries, DateTimeOffset? due, Safeguards safeguards) =>
+    public MemoryTables Postpone(
+        DurableKey key, MessageName message, int tries, DateTimeOffset? due, Safeguards safeguards, byte[]? body = null) =>
         Find(key, message, safeguards) is { } found
-            ? Change(found.Key, message.Seq, mail => new(mail.Message with { Tries = tries }, ToMilliseconds(due), IsParked: true))
+            ? Change(found.Key, message.Seq, mail => new(
+                mail.Message with { Tries = tries, Body = body ?? mail.Message.Body }, ToMilliseconds(due), IsParked: true))
             : this;
+
+    /// <summary>Replaces a message of a mailbox. Without a replacement, deletes the message.</summary>
+    public MemoryTables Replace(DurableKey key, Mail before, Mail? after) => after is null
+        ? WithMail(key, GetMailbox(key).Remove(before))
+        : Change(key, before.Message.Seq, _ => after with { Due = ToMilliseconds(after.Due) });
 
     /// <inheritdoc cref="IStateDatabase.FindPostponedAsync"/>
     public long? FindPostponed(DurableKey key, DateTimeOffset now) =>

@@ -53,6 +53,9 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     public IStateArchive Archive => new PostgresArchive(_connections, _hasCollectionTables);
 
     /// <inheritdoc/>
+    public IWorkTables Work => new PostgresWorkTables(_connections);
+
+    /// <inheritdoc/>
     public INodeTable Nodes => new PostgresNodes(_connections);
 
     /// <inheritdoc/>
@@ -184,8 +187,8 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
         _mailboxes.TakeAsync(mailboxes, now, limits);
 
     /// <inheritdoc/>
-    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due) =>
-        _mailboxes.PostponeAsync(key, message, tries, due);
+    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body = null) =>
+        _mailboxes.PostponeAsync(key, message, tries, due, body);
 
     /// <inheritdoc/>
     public Task NoteReminderAsync(Guid id, DurableKey key, string mark) => _replies.NoteReminderAsync(id, key, mark);

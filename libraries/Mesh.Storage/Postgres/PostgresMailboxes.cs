@@ -24,7 +24,7 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
 
     public const string Postpone = """
         with unsynced as (select set_config('synchronous_commit', 'off', true))
-        update mesh_message set tries = $2, due = $3, parked = true from unsynced
+        update mesh_message set tries = $2, due = $3, parked = true, body = coalesce($7, body) from unsynced
          where seq = $1 and id is not distinct from $4 and service = $5 and key = $6
         """;
 
@@ -153,7 +153,7 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
         rows => ReadBatchesAsync(rows, takes.Count));
 
     /// <inheritdoc cref="IStateDatabase.PostponeAsync"/>
-    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due) => connections.RunAsync(
+    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body) => connections.RunAsync(
         Postpone,
         parameters =>
         {
@@ -164,6 +164,7 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
             parameters.Add(new NpgsqlParameter { Value = (object?)message.Id ?? DBNull.Value, NpgsqlDbType = NpgsqlDbType.Uuid });
             Add(parameters, key.Service);
             Add(parameters, key.Key);
+            parameters.Add(new NpgsqlParameter { Value = (object?)body ?? DBNull.Value, NpgsqlDbType = NpgsqlDbType.Json });
         },
         _ => Task.FromResult(true));
 

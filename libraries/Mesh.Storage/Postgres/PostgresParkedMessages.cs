@@ -6,12 +6,15 @@ namespace Mesh.Storage.Postgres;
 /// <summary>The parked messages in PostgreSQL.</summary>
 internal sealed class PostgresParkedMessages(PostgresConnections connections) : IParkedMessages
 {
-    public const string Read = $"""
+    public const string ReadWhere = $"""
         select {PostgresArchive.Columns} from (
           select *, row_number() over (order by seq) as place, sum(octet_length(body::text)) over (order by seq) as bytes
-            from mesh_message where {IsSelected}
-        ) m where place = 1 or bytes <= 1048576 order by seq
+            from mesh_message where
         """;
+
+    public const string WithinSize = ") m where place = 1 or bytes <= 1048576 order by seq";
+
+    public const string Read = $"{ReadWhere} {IsSelected} {WithinSize}";
 
     public const string Retry = $"update mesh_message set parked = false, tries = 0 where {IsSelected} returning 1";
 

@@ -47,7 +47,8 @@ internal static class BacklogSql
         };
     }
 
-    private static string Services(string name, string table, string condition, string next) => $"""
+    /// <summary>Returns a recursive table of the services that have rows in an index. It reads one entry for each.</summary>
+    public static string Services(string name, string table, string condition, string next) => $"""
         {name}(service) as (
             select (select service from {table} where {condition} order by service, {next} limit 1)
             union all

@@ -36,6 +36,9 @@ internal sealed class SqliteDatabase : IStateDatabase
     public IStateArchive Archive => new SqliteArchive(File, _writer!, _reader!);
 
     /// <inheritdoc/>
+    public IWorkTables Work => new SqliteWorkTables(_writer!, _reader!);
+
+    /// <inheritdoc/>
     public INodeTable Nodes => new SqliteNodes(_writer!, _reader!);
 
     /// <inheritdoc/>
@@ -95,8 +98,8 @@ internal sealed class SqliteDatabase : IStateDatabase
             session => [.. mailboxes.Select((mailbox, index) => SqliteMailboxes.Take(session, mailbox, now, limits[index]))]);
 
     /// <inheritdoc/>
-    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due) => _writer!.WriteAsync(
-        isDurable: false, session => SqliteMailboxes.Postpone(session, key, message, tries, due));
+    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body = null) =>
+        _writer!.WriteAsync(isDurable: false, session => SqliteMailboxes.Postpone(session, key, message, tries, due, body));
 
     /// <inheritdoc/>
     public Task NoteReminderAsync(Guid id, DurableKey key, string mark) =>

@@ -43,9 +43,11 @@ internal static class SqliteMailboxes
     }
 
     /// <summary>Postpones or parks a message.</summary>
-    public static int Postpone(SqliteSession session, DurableKey key, MessageName message, int tries, DateTimeOffset? due) => session.Execute(
-        $"update mesh_message set tries = $4, due = $5, parked = 1 where {SqliteStatements.MessageCondition}",
-        message.Seq, SqliteReplies.Bytes(message.Id), key.Service, key.Key, tries, due?.ToUnixTimeMilliseconds());
+    public static int Postpone(SqliteSession session, DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body) =>
+        session.Execute(
+            "update mesh_message set tries = $4, due = $5, parked = 1, body = coalesce(cast($6 as text), body) "
+            + $"where {SqliteStatements.MessageCondition}",
+            message.Seq, SqliteReplies.Bytes(message.Id), key.Service, key.Key, tries, due?.ToUnixTimeMilliseconds(), body);
 
     /// <summary>Reads the columns <c>seq</c>, <c>method</c>, <c>body</c>, <c>tries</c> and <c>id</c>.</summary>
     public static StoredMessage ReadMessage(SqliteDataReader row, int column) =>

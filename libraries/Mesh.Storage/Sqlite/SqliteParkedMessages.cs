@@ -9,12 +9,15 @@ namespace Mesh.Storage.Sqlite;
 /// <param name="reader">A connection for short reads.</param>
 internal sealed class SqliteParkedMessages(string file, SqliteSession writer, SqliteSession reader) : IParkedMessages
 {
-    public const string Read = $"""
+    public const string ReadWhere = $"""
         select {SqliteArchive.Columns} from (
           select *, row_number() over (order by seq) as place, sum(length(cast(body as blob))) over (order by seq) as bytes
-            from mesh_message where {IsSelected})
-         where place = 1 or bytes <= 1048576 order by seq
+            from mesh_message where
         """;
+
+    public const string WithinSize = ") where place = 1 or bytes <= 1048576 order by seq";
+
+    public const string Read = $"{ReadWhere} {IsSelected} {WithinSize}";
 
     public const string Retry = $"update mesh_message set parked = 0, tries = 0 where {IsSelected}";
 

@@ -6,6 +6,8 @@ public sealed class MemoryWaitingTests() : StoreWaitingContract(new MemoryTestDa
 
 public sealed class MemoryMailboxTests() : MailboxContract(new MemoryTestDatabase());
 
+public sealed class MemoryWorkTests() : WorkContract(new MemoryTestDatabase());
+
 public sealed class MemoryKeptAnswerTests() : KeptAnswerContract(new MemoryTestDatabase());
 
 public sealed class MemoryCollectionTests() : CollectionContract(new MemoryTestDatabase());

@@ -67,7 +67,7 @@ public sealed partial class PostgresPlanTests : StoreTest
                 "mesh_message_key mesh_message_parked mesh_message_pkey mesh_state_pkey",
                 PostgresMailboxes.TakeIfClaimed,
                 "text[], text[], timestamptz, bigint[], bigint[]");
-            await AssertAsync("mesh_message_pkey", PostgresMailboxes.Postpone, "bigint, smallint, timestamptz, uuid, text, text");
+            await AssertAsync("mesh_message_pkey", PostgresMailboxes.Postpone, "bigint, smallint, timestamptz, uuid, text, text, json");
             await AssertAsync("mesh_message_key mesh_message_parked", PostgresMailboxes.Count, "text, text, bigint");
             await AssertAsync("mesh_message_parked", PostgresMailboxes.FindPostponed, "text, text, timestamptz");
             await AssertAsync("mesh_message_key", PostgresMailboxes.FindMail, "text, text");

@@ -12,6 +12,9 @@ public sealed class PostgresWaitingTests(PostgresServer server) : StoreWaitingCo
 public sealed class PostgresMailboxTests(PostgresServer server) : MailboxContract(new PostgresTestDatabase(server));
 
 [Collection(PostgresTests.Name)]
+public sealed class PostgresWorkTests(PostgresServer server) : WorkContract(new PostgresTestDatabase(server));
+
+[Collection(PostgresTests.Name)]
 public sealed class PostgresKeptAnswerTests(PostgresServer server) : KeptAnswerContract(new PostgresTestDatabase(server));
 
 [Collection(PostgresTests.Name)]

@@ -8,6 +8,8 @@ public sealed class SqliteWaitingTests() : StoreWaitingContract(new SqliteTestDa
 
 public sealed class SqliteMailboxTests() : MailboxContract(new SqliteTestDatabase());
 
+public sealed class SqliteWorkTests() : WorkContract(new SqliteTestDatabase());
+
 public sealed class SqliteKeptAnswerTests() : KeptAnswerContract(new SqliteTestDatabase());
 
 public sealed class SqliteArchiveTests() : ArchiveContract(new SqliteTestDatabase());

@@ -109,6 +109,7 @@ internal sealed class SkewedLoad(PostgresTestDatabase tables, PostgresDatabase d
 
         await RunMaintenanceAsync(measure);
         await RunQueriesAsync(measure);
+        await RunOperatorAsync(measure);
     }
 
     private static StoredReply NewReply() => new(Guid.NewGuid(), 1, Json);
@@ -197,6 +198,39 @@ internal sealed class SkewedLoad(PostgresTestDatabase tables, PostgresDatabase d
         {
             var page = await indexes.QueryAsync(query, 20, 100_000, default);
             Assert.Equal(_size == 0 ? [] : [$"j{first:000000}"], page!.Keys.Take(1).Select(key => key.Position.Key));
+        }
+    }
+
+    private async Task RunOperatorAsync(Func<string, Func<Task>, Task> measure)
+    {
+        var (work, indexes) = (database.Work, new IndexStore(database, new()));
+        var (before, late) = (Now.AddDays(-1), $"j{_size - 50:000000}");
+        long[] numbers = [.. Enumerable.Range(600, 20).Select(number => (long)number)];
+        await measure("List the services with messages", work.ListServicesAsync);
+        await measure("Count messages that are due", () => work.CountAsync("job", Now, 100));
+        await measure("Count messages that are retrying", () => work.CountAsync("job", before, 100));
+        await measure("List ready messages", () => work.FindReadyAsync("job", "", 0, 20));
+        await measure("List ready messages, late page", () => work.FindReadyAsync("job", "busy", _size - 50, 20));
+        await measure("List parked messages", () => work.FindParkedAsync("job", "", 20));
+        await measure("List postponed messages", () => work.FindPostponedAsync("job", new(before, ""), Now, 20));
+        await measure("List postponed messages, late page", () => work.FindPostponedAsync("job", new(Now.AddHours(-1), late), Now, 20));
+        await measure("List the messages of a key", () => work.FindSetAsideAsync(new("job", "j000007")));
+        await measure("Read messages", () => work.ReadAsync(numbers));
+        await measure("List reminders", () => work.ReadRemindersAsync("job", new(KeyWake.KeptActive, ""), 20));
+        await measure("List reminders, late page", () => work.ReadRemindersAsync("job", new(Now.AddHours(-1), late), 20));
+        foreach (var change in Enum.GetValues<MessageChange>())
+        {
+            await measure($"{change}", () => work.ChangeAsync("other", change, numbers, Now)); // finds the rows, and keeps the backlog
+        }
+
+        // Jobs are read from one value of an index, or from the range of a queue.
+        foreach (var range in new[] { IndexRange.FromValues(PhaseIndex, [[0, 0]]), IndexRange.All(StartIndex) })
+        {
+            var query = new KeyQuery("job", TextRange.All, [range]) { SortIndex = range.Index, AllowsIncomplete = true };
+            var last = query with { After = new(range.IsSingleValue ? [0, 0] : [0, 0, 9, 0], late) };
+            await measure($"Count jobs in index {range.Index}", () => indexes.CountAsync(query, 100, default));
+            await measure($"List jobs in index {range.Index}", () => indexes.QueryAsync(query, 20, 100_000, default));
+            await measure($"List jobs in index {range.Index}, late page", () => indexes.QueryAsync(last, 20, 100_000, default));
         }
     }
 

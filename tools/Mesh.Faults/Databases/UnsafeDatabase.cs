@@ -20,6 +20,8 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
 
     public IStateArchive? Archive => inner.Archive;
 
+    public IWorkTables? Work => inner.Work;
+
     public INodeTable? Nodes => inner.Nodes;
 
     public IApplicationTables? ApplicationTables => inner.ApplicationTables;
@@ -90,7 +92,8 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
 
     public Task<EmptyKeyPage> FindEmptyKeysAsync(string service, string from) => inner.FindEmptyKeysAsync(service, from);
 
-    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due) => inner.PostponeAsync(key, message, tries, due);
+    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body = null) =>
+        inner.PostponeAsync(key, message, tries, due, body);
 
     public Task NoteReminderAsync(Guid id, DurableKey key, string mark) => inner.NoteReminderAsync(id, key, mark);
 

@@ -1,0 +1,92 @@
+namespace Mesh;
+
+/// <summary>Represents a message, a reminder or a job. Its key, arguments and error are data of the application's users.</summary>
+public sealed record BackgroundItem
+{
+    /// <summary>Gets the ID, which selects the item in <see cref="BackgroundFilter.Ids"/>. The ID of a message is its number.</summary>
+    public required string Id { get; init; }
+
+    /// <summary>Gets the kind of work.</summary>
+    public required BackgroundItemKind Kind { get; init; }
+
+    /// <summary>Gets the state.</summary>
+    public required BackgroundState State { get; init; }
+
+    /// <summary>Gets the service or the workflow.</summary>
+    public required string Service { get; init; }
+
+    /// <summary>Gets the key.</summary>
+    public required string Key { get; init; }
+
+    /// <summary>Gets the method of a message, the name of a reminder, or the step or wait of a job. Null means none is known.</summary>
+    public string? Method { get; init; }
+
+    /// <summary>Gets the first 1,000 characters of the arguments as JSON. The value is null for jobs and for running work.</summary>
+    public string? Arguments { get; init; }
+
+    /// <summary>Gets the number of failed attempts. The value is zero for failed jobs and for running work.</summary>
+    public int FailedAttempts { get; init; }
+
+    /// <summary>Gets the time since which the item has been in its state. For a queued message, that is when it was sent.</summary>
+    public DateTimeOffset? Since { get; init; }
+
+    /// <summary>Gets the time at which scheduled or retrying work runs next, or at which a wait times out.</summary>
+    public DateTimeOffset? DueAt { get; init; }
+
+    /// <summary>Gets the node that runs the item. The value is null unless the item is running.</summary>
+    public string? Node { get; init; }
+
+    /// <summary>Gets the limit that a job waits for, or that a step runs under.</summary>
+    public string? Limit { get; init; }
+
+    /// <summary>Gets what queued or waiting work waits for, in words, such as <c>a worker</c>.</summary>
+    public string? WaitsFor { get; init; }
+
+    /// <summary>Gets the pause that keeps the item from beginning. Null means that no pause applies.</summary>
+    public BackgroundPause? Pause { get; init; }
+
+    /// <summary>Gets the last error. The error stays while the item is retried. The value is null for running work.</summary>
+    public BackgroundError? Error { get; init; }
+
+    /// <summary>Gets the actions that the item accepts in its state.</summary>
+    public IReadOnlyList<BackgroundAction> Actions { get; init; } = [];
+
+    /// <summary>The number of a message.</summary>
+    internal long Number { get; init; }
+
+    /// <summary>Whether the owner of a message's key has taken the message from its mailbox.</summary>
+    internal bool IsTaken { get; init; }
+
+    /// <summary>The ID of a job's run, so that an action leaves a later run of the key alone.</summary>
+    internal string? Run { get; init; }
+
+    internal bool IsBlocked { get; init; }
+
+    internal string? Partition { get; init; }
+}
+
+/// <summary>Specifies the kind of a <see cref="BackgroundItem"/>.</summary>
+public enum BackgroundItemKind
+{
+    /// <summary>A message or an event.</summary>
+    Message,
+
+    /// <summary>A reminder.</summary>
+    Reminder,
+
+    /// <summary>An instance of a workflow.</summary>
+    Job,
+}
+
+/// <summary>Represents a page of background work.</summary>
+public sealed record BackgroundPage
+{
+    /// <summary>Gets the items. With a filter, a page can be short or empty although more pages follow.</summary>
+    public required IReadOnlyList<BackgroundItem> Items { get; init; }
+
+    /// <summary>Gets the token for the next page. Null means that this is the last page.</summary>
+    public string? ContinuationToken { get; init; }
+
+    /// <inheritdoc cref="BackgroundOverview.Warnings"/>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+}

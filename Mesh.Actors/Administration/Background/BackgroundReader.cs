@@ -1,0 +1,220 @@
+using System.Runtime.CompilerServices;
+using Mesh.Workflows;
+
+namespace Mesh.Administration;
+
+/// <summary>Counts and lists the messages, reminders and jobs of the whole cluster. Thread-safe.</summary>
+/// <remarks>The jobs are resolved on use, because a step filter can depend on <see cref="IMeshBackground"/>.</remarks>
+internal sealed class BackgroundReader(
+    WorkStore store, IMeshState state, MessageWork messages, ReminderWork reminders, RunningWorkReader running, Func<IJobWork?> findJobs)
+{
+    public const int MaxPageSize = 1_000;
+
+    /// <summary>One page of a list, and one grouping by error, read at most this many items.</summary>
+    public const int MaxRead = 10_000;
+
+    public const int ScanPageSize = 500;
+
+    /// <summary>The number of summaries that are counted at the same time. Each uses one connection to the store.</summary>
+    private const int Concurrency = 2;
+
+    /// <summary>Returns the services, workflows and limits, including services that have messages and that no node offers.</summary>
+    public async Task<List<(string Name, BackgroundSummaryKind Kind)>> ListNamesAsync()
+    {
+        var jobs = findJobs();
+        var workflows = jobs?.Workflows ?? [];
+        var services = state.View.Members.SelectMany(member => member.StoredServices).Where(name => name != LimitStatus.Service)
+            .Union(await store.RunAsync(tables => tables.ListServicesAsync()).ConfigureAwait(false))
+            .Except(workflows)
+            .Order(StringComparer.Ordinal);
+        return
+        [
+            .. services.Select(name => (name, BackgroundSummaryKind.Service)),
+            .. workflows.Select(name => (name, BackgroundSummaryKind.Workflow)),
+            .. (jobs?.Limits ?? []).Select(name => (name, BackgroundSummaryKind.Limit)),
+        ];
+    }
+
+    public async Task<BackgroundOverview> GetOverviewAsync(CancellationToken cancellationToken)
+    {
+        var (names, warnings) = (await ListNamesAsync().ConfigureAwait(false), new List<string>());
+        var asking = running.CountAsync(warnings, cancellationToken);
+        var counts = names.ConvertAll(_ => new WorkCounts(store.Now));
+        await Parallel.ForAsync(
+            0,
+            names.Count,
+            new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = cancellationToken },
+            (index, token) => CountAsync(names[index].Name, names[index].Kind, counts[index], token)).ConfigureAwait(false);
+
+        var answers = await asking.ConfigureAwait(false);
+        warnings.AddRange(counts.Select(own => own.Warning).OfType<string>());
+        var runs = answers.SelectMany(answer => answer.Value!.Counts).ToList();
+        foreach (var ((name, kind), own) in names.Zip(counts))
+        {
+            var matches = runs.FindAll(run => (kind == BackgroundSummaryKind.Limit ? run.Limit : run.Service) == name);
+            own.Add(BackgroundState.Running, matches.Sum(run => run.Count));
+            own.Add(BackgroundState.Queued, -matches.Where(run => !run.IsStep).Sum(run => run.Count));
+        }
+
+        var foreign = answers.SelectMany(answer => answer.Value!.Workflows, (answer, workflow) => (answer.Node, Name: workflow))
+            .ExceptBy(findJobs()?.Workflows ?? [], workflow => workflow.Name);
+        warnings.AddRange(foreign.Select(workflow =>
+            $"The jobs of {workflow.Name} are missing, because {state.NodeName} does not have that workflow. Use {workflow.Node}."));
+        var summaries = names.Zip(
+            counts, (name, own) => own.ToSummary(name.Name, name.Kind) with { Pauses = FindPauses(name.Name, name.Kind) });
+        return new() { Summaries = [.. summaries], Warnings = warnings };
+    }
+
+    public async Task<BackgroundPage> ListAsync(
+        BackgroundFilter filter, int limit, string? continuationToken, CancellationToken cancellationToken)
+    {
+        var (items, warnings, read) = (new List<BackgroundItem>(), new List<string>(), 0);
+        var last = continuationToken is null ? null : WorkPosition.Parse(continuationToken);
+        var pageSize = filter.IsNarrow ? ScanPageSize : limit + 1;
+        await foreach (var (item, position) in ScanAsync(filter, last, pageSize, warnings, cancellationToken).ConfigureAwait(false))
+        {
+            if (read++ == MaxRead || (item is not null && items.Count == limit))
+            {
+                return new() { Items = items, ContinuationToken = last!.ToToken(), Warnings = warnings };
+            }
+
+            last = position;
+            if (item is not null)
+            {
+                items.Add(item);
+            }
+        }
+
+        return new() { Items = items, Warnings = warnings };
+    }
+
+    public async Task<BackgroundErrors> GroupErrorsAsync(BackgroundFilter filter, CancellationToken cancellationToken)
+    {
+        var (groups, read) = (new Dictionary<string, (long Count, BackgroundItem Example)>(), 0);
+        await foreach (var (item, _) in ScanAsync(filter, after: null, ScanPageSize, warnings: [], cancellationToken).ConfigureAwait(false))
+        {
+            if (++read > MaxRead)
+            {
+                break;
+            }
+
+            if (item is not null)
+            {
+                var name = BackgroundFilter.GetGroup(item);
+                groups[name] = (groups.GetValueOrDefault(name).Count + 1, item);
+            }
+        }
+
+        var sorted = groups.OrderByDescending(group => group.Value.Count).ThenBy(group => group.Key, StringComparer.Ordinal)
+            .Select(group => new BackgroundErrorGroup { Name = group.Key, Count = group.Value.Count, Example = group.Value.Example });
+        return new() { Groups = [.. sorted], IsCapped = read > MaxRead };
+    }
+
+    /// <summary>Reads all rows that can match a filter. The entry of a row that does not match has no item.</summary>
+    /// <exception cref="MeshException">The filter is invalid, or the store is unavailable.</exception>
+    public async IAsyncEnumerable<WorkEntry> ScanAsync(
+        BackgroundFilter filter, WorkPosition? after, int pageSize, List<string> warnings,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await ValidateAsync(filter).ConfigureAwait(false);
+        var executing = filter is { State: BackgroundState.Running } or { State: BackgroundState.Queued, IsLimit: false }
+            ? await running.ListAsync(filter.Name, filter.IsLimit, warnings, cancellationToken).ConfigureAwait(false)
+            : [];
+
+        // The store cannot tell a running message or reminder from a queued one.
+        var hidden = executing.Select(entry => entry.Item!)
+            .Where(item => filter.State == BackgroundState.Queued && item.Kind != BackgroundItemKind.Job)
+            .Select(item => item.Id)
+            .ToHashSet();
+        IEnumerable<WorkRange> ranges = filter.State == BackgroundState.Running ? [ReadExecuting] : GetRanges(filter);
+        foreach (var (index, range) in ranges.Index().Skip(after?.Range ?? 0))
+        {
+            var entries = range(after?.Range == index ? after : null, pageSize, cancellationToken);
+            await foreach (var (item, position) in entries.ConfigureAwait(false))
+            {
+                var isMatch = item is not null && filter.Matches(item) && !hidden.Contains(item.Id);
+                yield return new(isMatch ? AddPause(item!) : null, position with { Range = index });
+            }
+        }
+
+        IAsyncEnumerable<WorkEntry> ReadExecuting(WorkPosition? last, int size, CancellationToken token) =>
+            executing.Where(entry => string.CompareOrdinal(entry.Position.Key, last?.Key) > 0).ToAsyncEnumerable();
+    }
+
+    private BackgroundPause[] FindPauses(string name, BackgroundSummaryKind kind)
+    {
+        var (target, now) = (kind == BackgroundSummaryKind.Limit ? PauseTargetKind.Limit : PauseTargetKind.Service, store.Now);
+        return [.. store.Pauses.Pauses.Where(pause => pause.Target.Kind == target && pause.Target.Name == name && pause.IsInForce(now))];
+    }
+
+    /// <summary>The pause of a workflow holds only its steps, and not the messages to its jobs.</summary>
+    private BackgroundItem AddPause(BackgroundItem item)
+    {
+        if (store.Pauses.Pauses.IsEmpty || item.State is BackgroundState.Running or BackgroundState.Waiting or BackgroundState.Failed
+            || (item.Kind != BackgroundItemKind.Job && IsWorkflow(item.Service)))
+        {
+            return item;
+        }
+
+        var ofLimit = FindPauses(item.Limit ?? "", BackgroundSummaryKind.Limit)
+            .Where(pause => pause.Target.Partition is null || pause.Target.Partition == (item.Partition ?? ""));
+        if (FindPauses(item.Service, BackgroundSummaryKind.Service).Concat(ofLimit).FirstOrDefault() is not { } found)
+        {
+            return item;
+        }
+
+        var waitsFor = item.State == BackgroundState.Queued ? $"the end of the pause of {found.Target}" : null;
+        return item with { Pause = found, WaitsFor = waitsFor };
+    }
+
+    private bool IsWorkflow(string name) => findJobs()?.Workflows.Contains(name) == true;
+
+    /// <summary>Messages come first, so that a deletion removes the waiting starts of jobs before it removes the jobs.</summary>
+    private IEnumerable<WorkRange> GetRanges(BackgroundFilter filter) => filter.IsLimit
+        ? findJobs()!.GetRanges(filter)
+        : messages.GetRanges(filter).Concat(IsWorkflow(filter.Name) ? findJobs()!.GetRanges(filter) : reminders.GetRanges(filter));
+
+    private async ValueTask CountAsync(string name, BackgroundSummaryKind kind, WorkCounts counts, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (kind != BackgroundSummaryKind.Limit)
+            {
+                await messages.CountAsync(name, counts).ConfigureAwait(false);
+            }
+
+            var counting = kind == BackgroundSummaryKind.Service
+                ? reminders.CountAsync(name, counts, cancellationToken)
+                : findJobs()!.CountAsync(name, kind == BackgroundSummaryKind.Limit, counts, cancellationToken);
+            await counting.ConfigureAwait(false);
+        }
+        catch (MeshException exception) // it must not hide the other summaries
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            Array.ForEach(Enum.GetValues<BackgroundState>(), counts.MarkCapped);
+            counts.Warning = $"Failed to count the work of {name}: {exception.Message}";
+        }
+    }
+
+    private async Task ValidateAsync(BackgroundFilter filter)
+    {
+        // An empty text would select everything, which is rarely what a script with an unset variable means.
+        string?[] texts = [filter.Key, filter.KeyPrefix, filter.Method, filter.ErrorText, filter.ErrorGroup];
+        if (texts.Contains("") || filter.Ids?.Count > MaxPageSize || !Enum.IsDefined(filter.State))
+        {
+            throw WorkErrors.CreateInvalid(
+                $"The filter is invalid. It must have one of the six states, at most {MaxPageSize} IDs, and no empty text.");
+        }
+
+        var known = (await ListNamesAsync().ConfigureAwait(false))
+            .Where(name => (name.Kind == BackgroundSummaryKind.Limit) == filter.IsLimit)
+            .Select(name => name.Name)
+            .ToList();
+        if (!known.Contains(filter.Name) && (filter.IsLimit || filter.Name != LimitStatus.Service))
+        {
+            var what = filter.IsLimit ? "limit" : "service or workflow with background work";
+            throw WorkErrors.CreateUnknownName(
+                $"There is no {what} named '{filter.Name}'. The names are: {string.Join(", ", known.DefaultIfEmpty("none"))}.");
+        }
+    }
+}

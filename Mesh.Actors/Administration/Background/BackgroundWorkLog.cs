@@ -1,0 +1,14 @@
+using Microsoft.Extensions.Logging;
+
+namespace Mesh.Administration;
+
+/// <summary>Log events about the states and actions of background work: 2870 to 2889 of <c>docs/reference/log-events.md</c>.</summary>
+internal static partial class BackgroundWorkLog
+{
+    [LoggerMessage(2870, LogLevel.Information, "Background work changed: {Action} was applied to {Count} {State} items of '{Name}'.")]
+    public static partial void BackgroundWorkChanged(this ILogger log, string action, long count, string state, string name);
+
+    [LoggerMessage(
+        2871, LogLevel.Warning, "Failed to count background work. Its metrics are missing until a count succeeds. Cause: {Why}")]
+    public static partial void BackgroundCountFailed(this ILogger log, string why);
+}

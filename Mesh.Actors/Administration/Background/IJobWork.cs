@@ -1,0 +1,22 @@
+namespace Mesh.Administration;
+
+/// <summary>The jobs of this node's workflows, in the whole cluster. <c>Mesh.Workflows</c> implements this interface.</summary>
+/// <exception cref="MeshException">From each method: the store or the owner of a job is unavailable.</exception>
+internal interface IJobWork
+{
+    IReadOnlyList<string> Workflows { get; }
+
+    IReadOnlyList<string> Limits { get; }
+
+    /// <summary>Returns the steps that run on this node.</summary>
+    IEnumerable<RunningWork> ListRunning();
+
+    /// <summary>Counts the jobs in each state except <see cref="BackgroundState.Running"/>.</summary>
+    Task CountAsync(string name, bool isLimit, WorkCounts counts, CancellationToken cancellationToken);
+
+    /// <summary>Returns the ranges that contain the jobs of a filter. The caller checks the filter.</summary>
+    IEnumerable<WorkRange> GetRanges(BackgroundFilter filter);
+
+    /// <summary>Returns false if the job has left the state in which it was found.</summary>
+    Task<bool> TryChangeAsync(BackgroundAction action, BackgroundItem job, CancellationToken cancellationToken);
+}

@@ -1,0 +1,160 @@
+using System.Runtime.CompilerServices;
+using Mesh.Capabilities;
+using Mesh.Configuration;
+using Mesh.Storage;
+using Mesh.Storage.Queries;
+
+namespace Mesh.Administration;
+
+/// <summary>Counts, lists and changes stored messages. Running messages count as queued here. Thread-safe.</summary>
+internal sealed class MessageWork(WorkStore store, IMeshState state)
+{
+    private delegate Task<IReadOnlyList<MessagePlace>> FindPage(MessagePages pages, MessagePlace? after);
+
+    public async Task CountAsync(string service, WorkCounts counts)
+    {
+        var now = store.Now;
+        var messages = await store.RunAsync(tables => tables.CountAsync(service, now, WorkCounts.Max)).ConfigureAwait(false);
+        counts.Add(BackgroundState.Queued, messages.Ready);
+        counts.Add(BackgroundState.Queued, messages.Due);
+        counts.Add(BackgroundState.Retrying, messages.Postponed);
+        counts.Add(BackgroundState.Failed, messages.Parked);
+        counts.AddWait(now - MessageIds.GetAge(messages.OldestId, now));
+    }
+
+    public IEnumerable<WorkRange> GetRanges(BackgroundFilter filter)
+    {
+        var now = store.Now;
+        FindPage[] ranges = (filter.Ids, filter.State) switch
+        {
+            ({ } ids, _) => [(_, after) => Task.FromResult(SelectNumbers(ids, after))],
+            (_, BackgroundState.Failed) => [(pages, after) => pages.ListParkedAsync(filter.Keys, after)],
+            (_, BackgroundState.Retrying) => [(pages, after) => pages.ListPostponedAsync(filter.Key, now, now.AddYears(100), after)],
+            (_, BackgroundState.Queued) =>
+            [
+                (pages, after) => pages.ListPostponedAsync(filter.Key, KeyWake.Earliest, now, after),
+                (pages, after) => pages.ListReadyAsync(filter.Keys, after),
+            ],
+            _ => [],
+        };
+        return ranges.Select(find => (WorkRange)((after, size, token) => ReadAsync(filter, find, after, size, token)));
+    }
+
+    /// <summary>Returns the number of the failed message behind which a key's other messages wait; null if there is none.</summary>
+    public Task<long?> FindBlockerAsync(DurableKey key, CancellationToken cancellationToken) =>
+        state.DefinitionOf(key.Service).MessageOrder == MessageOrder.Strict
+            ? store.FindBlockerAsync(key, cancellationToken)
+            : Task.FromResult<long?>(null);
+
+    /// <summary>Changes messages of one service that were found in one state. Returns how many were still in that state.</summary>
+    public async Task<int> ChangeAsync(BackgroundAction action, BackgroundItem[] messages, CancellationToken cancellationToken)
+    {
+        var service = messages[0].Service;
+        var change = (action, messages[0].State) switch
+        {
+            (BackgroundAction.Retry, _) => MessageChange.RetryParked,
+            (BackgroundAction.RunNow, _) => MessageChange.RunPostponed,
+            (_, BackgroundState.Failed) => MessageChange.DeleteParked,
+            (_, BackgroundState.Retrying) => MessageChange.DeletePostponed,
+            _ => MessageChange.DeleteQueued,
+        };
+        var count = await ApplyAsync(change, messages).ConfigureAwait(false);
+
+        // The owner of a blocked mailbox has taken its first messages, and does not run them.
+        foreach (var taken in messages.Where(message => message.IsTaken && change == MessageChange.DeleteQueued).GroupBy(item => item.Key))
+        {
+            if (await FindBlockerAsync(new(service, taken.Key), cancellationToken).ConfigureAwait(false) is not null)
+            {
+                count += await ApplyAsync(MessageChange.DeleteBlocked, taken).ConfigureAwait(false);
+            }
+        }
+
+        return count;
+
+        Task<int> ApplyAsync(MessageChange kind, IEnumerable<BackgroundItem> items) =>
+            store.RunAsync(tables => tables.ChangeAsync(service, kind, [.. items.Select(item => item.Number)], store.Now));
+    }
+
+    private static IReadOnlyList<MessagePlace> SelectNumbers(IEnumerable<string> ids, MessagePlace? after) =>
+    [
+        .. ids.Select(ParkedArguments.ParseNumber).OfType<long>().Where(number => number > (after?.Number ?? 0)).Distinct().Order()
+            .Select(number => new MessagePlace("", number, Due: null)),
+    ];
+
+    private static BackgroundItem CreateItem(MessageItem item, DateTimeOffset now)
+    {
+        var message = item.Message;
+        var call = StoredCall.Parse(message.Method, message.Body) ?? new(message.Method, MessageError.Remove(message.Body));
+        var error = BackgroundError.From(MessageError.Find(message.Body));
+        var own = item switch
+        {
+            { IsParked: true } => BackgroundState.Failed,
+            _ when item.Due > now => BackgroundState.Retrying,
+            _ => BackgroundState.Queued,
+        };
+
+        // Workflows, limits and topics depend on Mesh's own messages, so those can be deleted only after they have failed.
+        var isSystem = call.Method.StartsWith('$');
+        return new()
+        {
+            Id = WorkIds.ForMessage(message.Seq),
+            Kind = BackgroundItemKind.Message,
+            State = own,
+            Service = item.Key.Service,
+            Key = item.Key.Key,
+            Method = call.Method,
+            Arguments = Excerpts.FromValue(call.Arguments),
+            FailedAttempts = message.Tried.Failures,
+            Since = own == BackgroundState.Queued ? now - MessageIds.GetAge(message.Id, now) : error?.FailedAt,
+            DueAt = own == BackgroundState.Retrying ? item.Due : null,
+            WaitsFor = own == BackgroundState.Queued ? "its key or a worker" : null,
+            Error = error,
+            Actions = (own, isSystem) switch
+            {
+                (BackgroundState.Failed, _) => [BackgroundAction.Retry, BackgroundAction.Delete],
+                (BackgroundState.Retrying, false) => [BackgroundAction.RunNow, BackgroundAction.Delete],
+                (BackgroundState.Retrying, true) => [BackgroundAction.RunNow],
+                (_, false) => [BackgroundAction.Delete],
+                _ => [],
+            },
+            Number = message.Seq,
+            IsTaken = message.Tries < 0,
+        };
+    }
+
+    private async IAsyncEnumerable<WorkEntry> ReadAsync(
+        BackgroundFilter filter, FindPage find, WorkPosition? after, int pageSize,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var last = after is null ? null : new MessagePlace(after.Key, after.Number, after.Time);
+        while (await store.RunAsync(tables => find(new(tables, filter.Name, pageSize), last)).ConfigureAwait(false) is [.., var end] places)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var items = await ReadItemsAsync([.. places.Select(place => place.Number)]).ConfigureAwait(false);
+            foreach (var place in places)
+            {
+                var item = items.GetValueOrDefault(place.Number);
+                yield return new(item?.State == filter.State ? item : null, new(place.Key, place.Number, place.Due));
+            }
+
+            last = end;
+        }
+    }
+
+    private async Task<Dictionary<long, BackgroundItem>> ReadItemsAsync(long[] unread)
+    {
+        var items = new Dictionary<long, BackgroundItem>();
+        while (unread.Length > 0 && await store.RunAsync(tables => tables.ReadAsync(unread)).ConfigureAwait(false) is [.., var last] read)
+        {
+            var now = store.Now;
+            foreach (var message in read)
+            {
+                items[message.Message.Seq] = CreateItem(message, now);
+            }
+
+            unread = [.. unread.Where(number => number > last.Message.Seq)]; // large messages need several reads
+        }
+
+        return items;
+    }
+}

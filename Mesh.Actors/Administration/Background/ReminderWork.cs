@@ -1,0 +1,138 @@
+using System.Runtime.CompilerServices;
+using Mesh.Capabilities;
+using Mesh.Storage;
+
+namespace Mesh.Administration;
+
+/// <summary>Counts and lists reminders. Running reminders count as queued here. Thread-safe.</summary>
+/// <remarks>An index has only the next wake time of each key, so the state of a reminder is known only after its key is read.</remarks>
+internal sealed class ReminderWork(WorkStore store, IMeshState state)
+{
+    /// <summary>A count reads the reminders of this many keys, which are the keys that are due first.</summary>
+    public const int MaxCountedKeys = 1_000;
+
+    private const int MaxPageSize = 250;
+
+    public async Task CountAsync(string service, WorkCounts counts, CancellationToken cancellationToken)
+    {
+        var (now, keys) = (store.Now, 0);
+        await foreach (var row in ReadRowsAsync(service, new(KeyWake.KeptActive, ""), MaxPageSize, cancellationToken).ConfigureAwait(false))
+        {
+            if (++keys > MaxCountedKeys)
+            {
+                BackgroundState[] all = [BackgroundState.Scheduled, BackgroundState.Retrying, BackgroundState.Queued];
+                Array.ForEach([.. all.Where(own => row.Place.Due <= GetLatestWake(service, own, now))], counts.MarkCapped);
+                return;
+            }
+
+            foreach (var (_, reminder) in Parse(row.Reminders))
+            {
+                var own = GetState(reminder, now);
+                counts.Add(own, 1);
+                counts.AddWait(own == BackgroundState.Queued ? reminder.Next ?? reminder.Due : null);
+            }
+        }
+    }
+
+    public IEnumerable<WorkRange> GetRanges(BackgroundFilter filter)
+    {
+        var hasReminders = filter.State is BackgroundState.Scheduled or BackgroundState.Queued or BackgroundState.Retrying
+            && filter.Ids?.Any(WorkIds.IsReminder) != false;
+        return hasReminders ? [(after, size, token) => ReadAsync(filter, after, size, token)] : [];
+    }
+
+    /// <summary>An attempt without an outcome is running, or will be repeated after a crash.</summary>
+    private static BackgroundState GetState(StoredReminder reminder, DateTimeOffset now)
+    {
+        if (reminder.NextAttemptAt <= now || reminder.UnknownEnds > 0)
+        {
+            return BackgroundState.Queued;
+        }
+
+        return reminder.Tries > 0 ? BackgroundState.Retrying : BackgroundState.Scheduled;
+    }
+
+    /// <summary>Returns the application's reminders. Workflows and limits show their own times as the states of jobs.</summary>
+    private static IEnumerable<KeyValuePair<string, StoredReminder>> Parse(byte[]? json) =>
+        StoredKeyOutput.TryParseReminders(StoredState.None with { Reminders = json })?.Reminders.All
+            .Where(entry => !StoredCall.GetMethod(entry.Value.Method).StartsWith('$')) ?? [];
+
+    private static BackgroundItem CreateItem(string service, string key, string name, StoredReminder reminder, BackgroundState own) => new()
+    {
+        Id = WorkIds.ForReminder(key, name),
+        Kind = BackgroundItemKind.Reminder,
+        State = own,
+        Service = service,
+        Key = key,
+        Method = name,
+        Arguments = Excerpts.FromValue(reminder.ParseCall()?.Arguments ?? StoredKeyOutput.GetArguments(reminder)),
+        FailedAttempts = Math.Max(0, reminder.Tries - reminder.UnknownEnds),
+        Since = own == BackgroundState.Queued ? reminder.Due : reminder.Error?.At,
+        DueAt = own == BackgroundState.Queued ? null : reminder.NextAttemptAt,
+        WaitsFor = own == BackgroundState.Queued ? "its key or a worker" : null,
+        Error = BackgroundError.From(reminder.Error),
+    };
+
+    /// <summary>Returns the wake time after which no key has a reminder in a state.</summary>
+    private DateTimeOffset GetLatestWake(string service, BackgroundState own, DateTimeOffset now) => own switch
+    {
+        BackgroundState.Queued => now,
+        BackgroundState.Retrying => now + state.DefinitionOf(service).MaxRetryDelay,
+        _ => DateTimeOffset.MaxValue,
+    };
+
+    private async IAsyncEnumerable<WorkEntry> ReadAsync(
+        BackgroundFilter filter, WorkPosition? after, int pageSize, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var (service, now) = (filter.Name, store.Now);
+        var rows = filter.Key is { } key
+            ? ReadKeyAsync(new(service, key), cancellationToken)
+            : ReadRowsAsync(service, new(after?.Time ?? KeyWake.KeptActive, after?.Key ?? ""), pageSize, cancellationToken);
+        var latest = GetLatestWake(service, filter.State, now);
+        await foreach (var row in rows.TakeWhile(row => row.Place.Due <= latest).ConfigureAwait(false))
+        {
+            var position = new WorkPosition(row.Place.Key, Time: row.Place.Due);
+            var isResumed = after?.Key == row.Place.Key && after.Time == row.Place.Due;
+            var reminders = Parse(row.Reminders).Where(entry => GetState(entry.Value, now) == filter.State).ToList();
+            for (var index = isResumed ? (int)Math.Clamp(after!.Number, 0, reminders.Count) : 0; index < reminders.Count; index++)
+            {
+                var (name, reminder) = reminders[index];
+                yield return new(CreateItem(service, row.Place.Key, name, reminder, filter.State), position with { Number = index + 1 });
+            }
+
+            if (reminders.Count == 0 && !isResumed)
+            {
+                yield return new(Item: null, position);
+            }
+        }
+    }
+
+    private async IAsyncEnumerable<ReminderRow> ReadKeyAsync(DurableKey key, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var stored = await store.ReadAsync(key, cancellationToken).ConfigureAwait(false);
+        yield return new(new(KeyWake.KeptActive, key.Key), stored.Reminders);
+    }
+
+    private async IAsyncEnumerable<ReminderRow> ReadRowsAsync(
+        string service, DuePlace from, int pageSize, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        pageSize = Math.Min(pageSize, MaxPageSize);
+        while (true)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var rows = await store.RunAsync(tables => tables.ReadRemindersAsync(service, from, pageSize)).ConfigureAwait(false);
+            foreach (var row in rows)
+            {
+                yield return row;
+            }
+
+            if (rows.Count < pageSize)
+            {
+                yield break;
+            }
+
+            from = rows[^1].Place with { Key = TextRange.GetSuccessor(rows[^1].Place.Key) };
+            pageSize = MaxPageSize; // most rows were of other states, or the caller would have stopped
+        }
+    }
+}

@@ -1,0 +1,52 @@
+using System.Buffers.Text;
+using System.Globalization;
+using System.Text.Json;
+
+namespace Mesh.Administration;
+
+/// <summary>Reads a range of an index, page by page, until the caller stops. A list consists of several ranges.</summary>
+internal delegate IAsyncEnumerable<WorkEntry> WorkRange(WorkPosition? after, int pageSize, CancellationToken cancellationToken);
+
+/// <summary>A row that was read. The item is null if the row has none, or if it belongs to another list.</summary>
+internal sealed record WorkEntry(BackgroundItem? Item, WorkPosition Position);
+
+/// <summary>A position in a list. Each kind of range uses the members that its index has.</summary>
+internal sealed record WorkPosition(string Key, long Number = 0, DateTimeOffset? Time = null, byte[]? Value = null)
+{
+    /// <summary>The index of the range within its list.</summary>
+    public int Range { get; init; }
+
+    /// <exception cref="MeshException">The token is invalid.</exception>
+    public static WorkPosition Parse(string token)
+    {
+        try
+        {
+            var position = JsonSerializer.Deserialize<WorkPosition>(Base64Url.DecodeFromChars(token));
+            return position is { Key: not null, Range: >= 0 } ? position : throw new FormatException();
+        }
+        catch (Exception exception) when (exception is FormatException or JsonException)
+        {
+            throw WorkErrors.CreateInvalid("The continuation token is invalid. Pass the token of the previous page.");
+        }
+    }
+
+    public string ToToken() => Base64Url.EncodeToString(JsonSerializer.SerializeToUtf8Bytes(this));
+}
+
+/// <summary>Creates and parses <see cref="BackgroundItem.Id"/>.</summary>
+internal static class WorkIds
+{
+    private const string JobPrefix = "job:";
+    private const string ReminderPrefix = "reminder:";
+
+    public static string ForMessage(long number) => number.ToString(CultureInfo.InvariantCulture);
+
+    public static string ForReminder(string key, string name) => $"{ReminderPrefix}{name}:{key}";
+
+    public static bool IsReminder(string id) => id.StartsWith(ReminderPrefix, StringComparison.Ordinal);
+
+    public static string ForJob(string key) => JobPrefix + key;
+
+    public static string? FindJobKey(string id) =>
+        id.Length > JobPrefix.Length && id.StartsWith(JobPrefix, StringComparison.Ordinal) ? id[JobPrefix.Length..] : null;
+}

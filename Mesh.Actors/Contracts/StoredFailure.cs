@@ -1,0 +1,92 @@
+using System.Text;
+using System.Text.Json.Serialization;
+
+namespace Mesh.Contracts;
+
+/// <summary>Why an attempt of a message, a reminder or a step has failed. A stored format, which only operators may see.</summary>
+/// <param name="Summary">One line with the root cause: the type and the message of the innermost exception.</param>
+internal sealed record StoredFailure(string Summary)
+{
+    public const int MaxSummaryBytes = 300;
+    public const int MaxDetailsBytes = 4_096;
+
+    private const int MaxMessageBytes = 512;
+
+    /// <summary>Of a longer chain of exceptions, the outermost and the innermost exceptions are kept.</summary>
+    private const int MaxExceptions = 5;
+
+    /// <summary>The messages of the exceptions, followed by their stack traces; null if the summary is all that is known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Details { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? At { get; init; }
+
+    /// <summary>The name of a workflow's step; null for other work.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Step { get; init; }
+
+    [JsonIgnore]
+    public int Bytes => Encoding.UTF8.GetByteCount(Summary) + Encoding.UTF8.GetByteCount(Details ?? "");
+
+    /// <param name="description">Mesh's explanation. It is the summary if there is no exception other than a cancellation.</param>
+    /// <param name="exception">The exception; null if there is none.</param>
+    public static StoredFailure Create(string description, Exception? exception)
+    {
+        var chain = new List<Exception>();
+        for (; exception is not null; exception = exception.InnerException)
+        {
+            chain.Add(exception);
+        }
+
+        var root = chain.FindLast(link => link is not OperationCanceledException);
+        var cause = root is null ? description : $"{root.GetType().Name}: {root.Message.TrimStart()}";
+        var summary = Shorten(cause.Split('\n', 2)[0].TrimEnd(), MaxSummaryBytes);
+        if (chain.Count > MaxExceptions)
+        {
+            chain.RemoveRange(1, chain.Count - MaxExceptions);
+        }
+
+        var details = chain.Count == 0 ? description : Describe(chain);
+        return new(summary) { Details = details == summary ? null : Shorten(details, MaxDetailsBytes) };
+    }
+
+    /// <summary>All messages come first, and the innermost stack trace is next, so the size limit cuts what matters least.</summary>
+    private static string Describe(List<Exception> chain)
+    {
+        var text = new StringBuilder();
+        text.AppendJoin("\n ---> ", chain.Select(link => $"{link.GetType().FullName}: {Shorten(link.Message, MaxMessageBytes)}"));
+        foreach (var link in Enumerable.Reverse(chain))
+        {
+            if (link.StackTrace is { } trace)
+            {
+                text.Append("\nStack trace of ").Append(link.GetType().Name).Append(":\n").Append(trace);
+            }
+        }
+
+        return text.ToString();
+    }
+
+    /// <summary>Cuts a text to a size in UTF-8. Replaces what a database may refuse: control characters, and invalid UTF-16.</summary>
+    private static string Shorten(string text, int maxBytes)
+    {
+        const string Ellipsis = "...";
+        var result = new StringBuilder();
+        var bytes = 0;
+        foreach (var rune in text.EnumerateRunes())
+        {
+            bytes += rune.Utf8SequenceLength;
+            if (bytes > maxBytes - Ellipsis.Length)
+            {
+                return result.Append(Ellipsis).ToString();
+            }
+
+            if (rune.Value != '\r')
+            {
+                result.Append(Rune.IsControl(rune) && rune.Value != '\n' ? " " : rune.ToString());
+            }
+        }
+
+        return result.ToString();
+    }
+}

@@ -1,0 +1,26 @@
+using System.Data.Common;
+using Mesh.Storage.Queries;
+
+namespace Mesh.Storage.Postgres;
+
+/// <summary>The messages and reminders in PostgreSQL, for operators.</summary>
+internal sealed class PostgresWorkTables(PostgresConnections connections) : SqlWorkTables
+{
+    protected override string IsAmongNumbers => "seq = any ($1)";
+
+    public override async Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers) => await connections.QueryAsync(
+        $"{PostgresParkedMessages.ReadWhere} {IsAmongNumbers} {PostgresParkedMessages.WithinSize}", [numbers], PostgresArchive.ReadMessage)
+        .ConfigureAwait(false);
+
+    protected override async Task<IReadOnlyList<T>> QueryAsync<T>(string sql, object[] values, Func<DbDataReader, T> read) =>
+        await connections.QueryAsync(sql, Array.ConvertAll(values, ToParameter), row => read(row)).ConfigureAwait(false);
+
+    protected override async Task<int> ExecuteAsync(string sql, object[] values) =>
+        (await QueryAsync($"{sql} returning 1", values, _ => true).ConfigureAwait(false)).Count;
+
+    protected override DateTimeOffset ReadTime(DbDataReader row, int column) => row.GetFieldValue<DateTimeOffset>(column);
+
+    protected override Guid? ReadId(DbDataReader row, int column) => row.IsDBNull(column) ? null : row.GetGuid(column);
+
+    private static object ToParameter(object value) => value is DateTimeOffset time ? time.UtcDateTime : value;
+}

@@ -1,0 +1,136 @@
+using Mesh.Storage.Queries;
+using Mesh.Storage.Tests.Support;
+
+namespace Mesh.Storage.Tests;
+
+/// <summary>What every store promises the operators who count, list and change messages and reminders.</summary>
+public abstract class WorkContract : StoreTest
+{
+    private const string Service = "account";
+
+    private static readonly DateTimeOffset Noon = new(2030, 1, 1, 12, 0, 0, TimeSpan.Zero);
+
+    private protected WorkContract(TestDatabase database)
+        : base(database)
+    {
+    }
+
+    private IWorkTables Work => Store.Work!;
+
+    [StoreFact]
+    public async Task Postpone_WithABody_ReplacesTheBodyUntilTheNextBody()
+    {
+        var message = (await SendAsync("a", 1))[0];
+
+        await Database.PostponeAsync(Key("a"), message.Name, 1, Noon, Json("""{"é":2}"""));
+        await Database.PostponeAsync(Key("a"), message.Name, 2, null);
+
+        var stored = Assert.Single(await Work.ReadAsync([message.Seq]));
+        Assert.Equal(("""{"é":2}""", true), (Text(stored.Message.Body), stored.IsParked));
+    }
+
+    [StoreFact]
+    public async Task Count_EachState_StopsAtTheLimit()
+    {
+        var messages = await SendAsync("a", 10);
+        await PostponeAsync("a", messages[..1], Noon);
+        await PostponeAsync("a", messages[1..3], Noon.AddSeconds(1));
+        await PostponeAsync("a", messages[3..6], null);
+
+        Assert.Equal(new MessageCounts(4, 1, 2, 3, messages[0].Id), await Work.CountAsync(Service, Noon, 100));
+        Assert.Equal(new MessageCounts(2, 0, 2, 2, messages[6].Id), await Work.CountAsync(Service, Noon.AddSeconds(-1), 2));
+        Assert.Equal(new MessageCounts(0, 0, 0, 0, null), await Work.CountAsync("other", Noon, 100));
+        Assert.Equal([Service], await Work.ListServicesAsync());
+    }
+
+    [StoreFact]
+    public async Task Pages_SmallerThanAMailbox_ReturnEachMessageOnceAndInOrder()
+    {
+        var (a, b, c) = (await SendAsync("a", 15), await SendAsync("b", 3), await SendAsync("c", 12));
+        foreach (var (key, messages) in new[] { ("a", a), ("b", b), ("c", c) })
+        {
+            var third = messages.Length / 3;
+            await PostponeAsync(key, [.. Enumerable.Reverse(messages[..third])], null);
+            await PostponeAsync(key, [.. Enumerable.Reverse(messages[third..(2 * third)])], Noon);
+        }
+
+        await AssertPagesAsync([.. a[..5], .. b[..1], .. c[..4]], (pages, after) => pages.ListParkedAsync(TextRange.All, after));
+        await AssertPagesAsync(b[..1], (pages, after) => pages.ListParkedAsync(TextRange.WithPrefix("b"), after));
+        await AssertPagesAsync([.. a[5..10], .. b[1..2], .. c[4..8]], (pages, after) => pages.ListPostponedAsync(null, Noon, Noon, after));
+        await AssertPagesAsync(c[4..8], (pages, after) => pages.ListPostponedAsync("c", Noon, Noon, after));
+        await AssertPagesAsync([.. a[10..], .. b[2..], .. c[8..]], (pages, after) => pages.ListReadyAsync(TextRange.All, after));
+        await AssertPagesAsync(a[10..], (pages, after) => pages.ListReadyAsync(TextRange.Only("a"), after));
+    }
+
+    [StoreFact]
+    public async Task Change_AllNumbers_ChangesOnlyTheMessagesThatQualify()
+    {
+        var messages = await SendAsync("a", 4); // the last message stays taken
+        long[] numbers = [.. messages.Select(message => message.Seq)];
+        await PostponeAsync("a", messages[..1], null);
+        await PostponeAsync("a", messages[1..2], Noon.AddHours(1));
+        await PostponeAsync("a", messages[2..3], Noon);
+
+        Assert.Equal(0, await Work.ChangeAsync("other", MessageChange.DeleteBlocked, numbers, Noon));
+        Assert.Equal(1, await ChangeAsync(MessageChange.DeleteQueued));
+        Assert.Equal(1, await ChangeAsync(MessageChange.RunPostponed));
+        Assert.Equal(0, await ChangeAsync(MessageChange.DeletePostponed));
+        Assert.Equal(1, await ChangeAsync(MessageChange.RetryParked));
+        Assert.Equal(0, await ChangeAsync(MessageChange.DeleteParked));
+        Assert.Equal(
+            [numbers[0], numbers[1], numbers[3]], (await Database.TakeAsync([Key("a")], Noon, [16]))[0].Select(taken => taken.Seq));
+        Assert.Equal(0, await ChangeAsync(MessageChange.DeleteQueued));
+
+        await PostponeAsync("a", messages[..1], null);
+        await PostponeAsync("a", messages[1..2], Noon.AddHours(1));
+        Assert.Equal(1, await ChangeAsync(MessageChange.DeleteBlocked));
+        Assert.Equal(1, await ChangeAsync(MessageChange.DeleteParked));
+        Assert.Equal(1, await ChangeAsync(MessageChange.DeletePostponed));
+        Assert.Empty(await Work.ReadAsync(numbers));
+
+        Task<int> ChangeAsync(MessageChange change) => Work.ChangeAsync(Service, change, numbers, Noon);
+    }
+
+    [StoreFact]
+    public async Task ReadReminders_FromAPlace_ReturnsKeysByWakeTime()
+    {
+        foreach (var (key, wake) in new[] { ("a", Noon.AddDays(1)), ("b", Noon), ("c", Noon), ("d", KeyWake.KeptActive) })
+        {
+            await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync(key), Reminders = Json($"\"{key}\""), Wake = wake }, default);
+        }
+
+        var first = await Work.ReadRemindersAsync(Service, new(KeyWake.KeptActive, ""), 2);
+        var rest = await Work.ReadRemindersAsync(Service, new(Noon, "c"), 10);
+
+        Assert.Equal([new(KeyWake.KeptActive, "d"), new DuePlace(Noon, "b")], first.Select(row => row.Place));
+        Assert.Equal(["\"c\"", "\"a\""], rest.Select(row => Text(row.Reminders)));
+    }
+
+    private async Task AssertPagesAsync(StoredMessage[] expected, Func<MessagePages, MessagePlace?, Task<IReadOnlyList<MessagePlace>>> list)
+    {
+        var (pages, found) = (new MessagePages(Work, Service, limit: 3), new List<MessagePlace>());
+        while (await list(pages, found.LastOrDefault()) is { Count: > 0 } page)
+        {
+            Assert.InRange(page.Count, 1, 3);
+            found.AddRange(page);
+        }
+
+        Assert.Equal(expected.Select(message => message.Seq), found.Select(place => place.Number));
+    }
+
+    /// <summary>Sends messages, and takes them.</summary>
+    private async Task<StoredMessage[]> SendAsync(string key, int count)
+    {
+        var sent = Enumerable.Range(0, count).Select(_ => new OutgoingMessage(Key(key), "add", Json("{}")) { Id = Guid.NewGuid() });
+        await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("sender"), Sent = [.. sent] }, default);
+        return [.. (await Database.TakeAsync([Key(key)], Noon, [count]))[0]];
+    }
+
+    private async Task PostponeAsync(string key, StoredMessage[] messages, DateTimeOffset? due)
+    {
+        foreach (var message in messages)
+        {
+            await Database.PostponeAsync(Key(key), message.Name, 1, due);
+        }
+    }
+}

@@ -16,6 +16,9 @@ internal enum RequestKind : byte
     /// <summary>Tells a stored key that another writer may have changed it. Derived from the payload, and harmless.</summary>
     Refresh,
 
+    /// <summary>An operator's change of a stored key's reminders. Derived from the payload, and rejected from HTTP callers.</summary>
+    ReminderChange,
+
     /// <summary>The turn in which a stored key runs its messages and reminders. Only the key itself creates this kind.</summary>
     MailboxTurn,
 

@@ -52,9 +52,12 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
     {
         _context.IsRunningMethod = false; // still set if the previous method threw
-        var turn = request.Kind == RequestKind.MailboxTurn
-            ? _mailbox.RunTurnAsync(request, cancellation)
-            : _requests.WriteAsync(request, cancellation);
+        var turn = request.Kind switch
+        {
+            RequestKind.MailboxTurn => _mailbox.RunTurnAsync(request, cancellation),
+            RequestKind.ReminderChange => new ReminderChangeProcessor<TState>(_context, _mailbox).ChangeAsync(request),
+            _ => _requests.WriteAsync(request, cancellation),
+        };
         return _context.Participants is { } participants ? participants.AbandonAfterAsync(turn) : turn;
     }
 

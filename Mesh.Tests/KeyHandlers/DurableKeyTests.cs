@@ -28,6 +28,7 @@ public sealed class DurableKeyTests : IAsyncLifetime
     [InlineData("count", nameof(RequestKind.ReadOnlyCall))]
     [InlineData("$mail", nameof(RequestKind.MailboxNotification))] // a mailbox turn has the same payload, and a caller must not reach it
     [InlineData("$refresh", nameof(RequestKind.Refresh))]
+    [InlineData("$changeReminders", nameof(RequestKind.ReminderChange))]
     [InlineData("$other", nameof(RequestKind.Call))]
     public void Classify_PayloadOfCaller_ReturnsKindThatCallersMayUse(string method, string kind) =>
         Assert.Equal(kind, _owner.Content.Classify(TypedCall.ToPayload(method, default)).ToString());

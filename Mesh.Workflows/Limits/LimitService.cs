@@ -222,6 +222,14 @@ internal sealed class LimitService(
                 continue;
             }
 
+            // Each paused waiter would otherwise keep a slot for a round trip, while the steps of other workflows wait behind it.
+            if (_pauses.HoldsService(waiter.Service, _now) && !waiter.Ticket.IsReplacement)
+            {
+                state.Value = state.Value with { LastPartition = waiter.Ticket.PartitionKey };
+                commit.Send(LimitCalls.CreateExpiredGrant(waiter));
+                continue;
+            }
+
             state.Value = state.Value with
             {
                 LastPartition = waiter.Ticket.PartitionKey,

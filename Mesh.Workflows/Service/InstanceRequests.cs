@@ -52,7 +52,14 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
         }
         else if (step is { WaitsForLimit: true, Slot.IsReplacement: false } && grant.ExpiresAt < store.Now)
         {
-            store.Update(instance.Replace(step, Slots.ReplaceTicket(step)));
+            if (engine.Host.Pauses.HoldsService(Definition.Service))
+            {
+                await store.AdvanceAsync(instance.Replace(step, step with { Slot = null, Due = null })).ConfigureAwait(false);
+            }
+            else
+            {
+                store.Update(instance.Replace(step, Slots.ReplaceTicket(step)));
+            }
         }
         else if (step.Attempt is null)
         {

@@ -14,6 +14,13 @@ internal static class LimitCalls
     public static OutgoingMessage CreateGrant(SlotClaim claim, bool isCheck, DateTimeOffset? expiresAt = null) =>
         Create(new(claim.Service, claim.Key), "$grant", "grant", new SlotGrant(claim.Ticket, isCheck) { ExpiresAt = expiresAt });
 
+    /// <summary>
+    /// Tells a paused waiter that the limit has removed it from the queue. An instance that does not know of the pause replaces its
+    /// ticket, and asks again. The ticket must not be a replacement, because the grant of such a ticket does not expire.
+    /// </summary>
+    public static OutgoingMessage CreateExpiredGrant(SlotClaim claim) =>
+        CreateGrant(claim, isCheck: false, expiresAt: DateTimeOffset.MinValue);
+
     /// <summary>Tells a waiter that the limit has removed it from the queue.</summary>
     public static OutgoingMessage CreateAskAgain(SlotClaim claim) =>
         Create(new(claim.Service, claim.Key), "$askAgain", "ticket", claim.Ticket);

@@ -13,6 +13,8 @@ public interface IPost
     ValueTask Deliver(string text);
 
     ValueTask Remind(string text);
+
+    ValueTask RemindDaily(string text);
 }
 
 /// <summary>What a delivery does. A text that starts with <c>bad</c> fails while <see cref="IsBroken"/> is set.</summary>
@@ -48,11 +50,19 @@ public sealed class PostService(PostOffice office, IReminders<IPost> reminders) 
         reminders.Set(text, TimeSpan.FromHours(1), post => post.Deliver(text));
         return default;
     }
+
+    public ValueTask RemindDaily(string text)
+    {
+        reminders.Every(text, TimeSpan.FromDays(1), post => post.Deliver(text));
+        return default;
+    }
 }
 
 /// <summary>A cluster with the service <c>post</c> and the workflow <c>job</c>, as an operator sees it.</summary>
 public abstract class BackgroundWorkTest : WorkflowTest
 {
+    protected const string DeliverFrame = "Mesh.Workflows.Tests.PostOffice.DeliverAsync";
+
     protected BackgroundWorkTest(ITestOutputHelper output)
         : base(output)
     {
@@ -71,6 +81,10 @@ public abstract class BackgroundWorkTest : WorkflowTest
     }
 
     protected static BackgroundFilter Select(string name, BackgroundState state) => new() { Name = name, State = state };
+
+    /// <summary>The duration of running work includes the real time that the test has taken.</summary>
+    protected static void AssertBegan(DateTimeOffset began, BackgroundItem running) =>
+        Assert.InRange(running.Since!.Value, began.AddMinutes(-30), began);
 
     protected async Task<IReadOnlyList<BackgroundItem>> ListAsync(string name, BackgroundState state) =>
         (await Background.ListAsync(Select(name, state))).Items;

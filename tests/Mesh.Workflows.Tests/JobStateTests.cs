@@ -25,12 +25,13 @@ public sealed class JobStateTests(ITestOutputHelper output) : BackgroundWorkTest
         }
 
         var running = Assert.Single((await Background.ListAsync(Select("carrier", Running) with { IsLimit = true })).Items);
-        Assert.Equal(("node1", Clock.GetUtcNow(), "send"), (running.Node, running.Since, running.Method));
+        Assert.Equal(("node1", "send"), (running.Node, running.Method));
+        AssertBegan(Clock.GetUtcNow(), running);
         Mentions.All(await ExplainAsync("limited"), "the limit 'carrier'", "pbm workflows limits carrier");
-        Mentions.All(await ExplainAsync("slow"), "running on node1 since 2030-01-01");
+        Mentions.All(await ExplainAsync("slow"), "running on node1 since");
         Mentions.All(await ExplainAsync("bad twice"), "pbm background run-now job retrying --key 'bad twice'");
         Mentions.All(await ExplainAsync("signal"), "the signal");
-        Mentions.All((await ListAsync("job", Failed))[1].Error!.Details, "FormatException", "RunJobAsync");
+        Mentions.All((await ListAsync("job", Failed))[1].Error!.Details, "System.FormatException", "Mesh.Workflows.Tests.JobStateTests.RunJobAsync");
     }
 
     [Fact]
@@ -43,7 +44,7 @@ public sealed class JobStateTests(ITestOutputHelper output) : BackgroundWorkTest
         var failed = await Cluster.GetFailedWorkAsync();
 
         Assert.Equal(["bad 1", "bad 2", "bad 3"], failed.Select(job => job.Key));
-        Assert.All(failed, job => Mentions.All(job.Error!.Details, $"secret cause of {job.Key}", "PostOffice.DeliverAsync"));
+        Assert.All(failed, job => Mentions.All(job.Error!.Details, $"secret cause of {job.Key}", DeliverFrame));
         Assert.Equal(3, Assert.Single((await Background.GroupErrorsAsync(Select("job", Failed) with { Method = "send" })).Groups).Count);
         var job = Cluster.Get<IJob>("bad 1");
         Assert.DoesNotContain(

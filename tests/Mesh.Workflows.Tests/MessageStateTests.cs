@@ -1,9 +1,12 @@
+using System.Diagnostics.Metrics;
 using System.Text;
 using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.MailDelivery;
+using Mesh.Primitives;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 using static Mesh.BackgroundAction;
 using static Mesh.BackgroundState;
@@ -22,7 +25,7 @@ public sealed class MessageStateTests(ITestOutputHelper output) : BackgroundWork
         var retrying = Assert.Single(await Cluster.GetFailedWorkAsync());
         Assert.Equal((Retrying, 1, Clock.GetUtcNow().AddSeconds(1)), (retrying.State, retrying.FailedAttempts, retrying.DueAt));
         Assert.Equal(("IOException: secret cause of bad 1", """{"text":"bad 1"}"""), (retrying.Error!.Summary, retrying.Arguments));
-        Mentions.All(retrying.Error.Details, "See the inner exception.", "secret cause of bad 1", "PostOffice.DeliverAsync");
+        Mentions.All(retrying.Error.Details, "See the inner exception.", "secret cause of bad 1", DeliverFrame);
 
         Assert.Equal(1, (await Background.ChangeAsync(RunNow, Select("post", Retrying))).Changed);
         await Cluster.WaitUntilIdleAsync();
@@ -72,7 +75,7 @@ public sealed class MessageStateTests(ITestOutputHelper output) : BackgroundWork
         var second = await Background.ListAsync(Select("post", Failed), limit: 2, first.ContinuationToken);
         Assert.Equal((4, null), (first.Items.Concat(second.Items).DistinctBy(item => item.Id).Count(), second.ContinuationToken));
         Mentions.All(await RunAsync("errors", ("service", "post")), "3", groups[0].Name);
-        Mentions.All(await RunAsync("show", ("service", "post"), ("state", "failed"), ("details", "true")), "PostOffice.DeliverAsync");
+        Mentions.All(await RunAsync("show", ("service", "post"), ("state", "failed"), ("details", "true")), DeliverFrame);
         Mentions.All(await RunAsync("status"), "post service 0 0 0 0 0 4");
 
         (string, string)[] selection = [("service", "post"), ("state", "failed"), ("prefix", "x/"), ("group", groups[0].Name)];
@@ -92,7 +95,7 @@ public sealed class MessageStateTests(ITestOutputHelper output) : BackgroundWork
         var failed = Assert.Single(await ListAsync("post", Failed));
 
         var explanation = await ExplainAsync("a");
-        Mentions.All(explanation, $"behind the failed message {failed.Id}", $"pbm background retry post --id {failed.Id}");
+        Mentions.All(explanation, $"pbm background retry post --id {failed.Id}", $"behind the failed message {failed.Id}");
         Assert.DoesNotContain("secret", explanation, StringComparison.Ordinal);
 
         Assert.Equal(600, (await Background.ChangeAsync(Delete, Select("post", Queued))).Changed);
@@ -115,13 +118,62 @@ public sealed class MessageStateTests(ITestOutputHelper output) : BackgroundWork
         Clock.Advance(TimeSpan.FromSeconds(2));
 
         var running = Assert.Single(await ListAsync("post", Running));
-        Assert.Equal((Cluster.Nodes[1].Name, began, "deliver"), (running.Node, running.Since, running.Method));
+        Assert.Equal((Cluster.Nodes[1].Name, "deliver"), (running.Node, running.Method));
+        AssertBegan(began, running);
         Assert.Equal("0 1 1 0 0 0", await CountAsync("post"));
         Assert.Equal(1, (await Background.ChangeAsync(Delete, Select("post", Queued))).Changed);
 
         Office.Gate.SetResult();
         await Cluster.WaitUntilIdleAsync();
         Assert.Equal(["slow"], Office.Begun);
+    }
+
+    [Fact]
+    public async Task Retry_WithARate_TakesTheTimeOfThatRate()
+    {
+        await StartPostAsync("message-attempts = 1");
+        await SendAsync("a", "bad 1", "bad 2", "bad 3", "bad 4");
+        Office.IsBroken = false;
+        var clock = Cluster.Nodes[0].Runtime.Node.RequestClock;
+        var began = clock.Monotonic();
+
+        var retry = RunAsync("retry", ("service", "post"), ("rate", "1"));
+        await Eventually.Async(
+            async () =>
+            {
+                await Cluster.Pass(TimeSpan.FromMilliseconds(250));
+                return retry.IsCompleted;
+            },
+            () => "the command still runs",
+            Timeout);
+
+        Assert.True(clock.Monotonic() - began >= TimeSpan.FromSeconds(2.9), "Four items have three pauses of a second between them.");
+        Mentions.All(await retry, "Retried 4 failed items");
+        await Cluster.WaitUntilIdleAsync();
+        Assert.Equal(["bad 1", "bad 2", "bad 3", "bad 4"], Office.Delivered);
+        Mentions.All(await RunAsync("retry", ("service", "post"), ("rate", "0")), "--rate", "from 1 to");
+    }
+
+    [Fact]
+    public async Task Metrics_OfAPausedServiceWithWork_HaveItsCountsAndItsWait()
+    {
+        await StartPostAsync("message-attempts = 1");
+        await SendAsync("a", "bad 1");
+        await Cluster.Get<IPost>("a").Remind("later");
+        await Cluster.PauseAsync(PauseTarget.Service("post"));
+        await SendAsync("b", "1", "2");
+        await PassAsync(TimeSpan.FromMinutes(1));
+        string[] expected =
+        [
+            "mesh.background.pauses 1", "mesh.background.wait service post true 60",
+            "mesh.background.work service post true scheduled 1", "mesh.background.work service post true queued 2",
+            "mesh.background.work service post true running 0", "mesh.background.work service post true failed 1",
+            "mesh.background.work workflow job false failed 0",
+        ];
+
+        List<string> values = [];
+        await Eventually.Async(
+            () => Task.FromResult(!expected.Except(values = ReadMetrics()).Any()), () => string.Join('\n', values), Timeout);
     }
 
     [Fact]
@@ -179,6 +231,28 @@ public sealed class MessageStateTests(ITestOutputHelper output) : BackgroundWork
 
     private Task StartPostAsync(string settings, int nodes = 1) =>
         StartClusterAsync(_ => Task.FromResult(""), nodes, $"mesh.services.post {{ {settings} }}");
+
+    private List<string> ReadMetrics()
+    {
+        var (values, factory) = (new List<string>(), Cluster.Nodes[0].Services.GetRequiredService<IMeterFactory>());
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, self) =>
+        {
+            if (instrument.Meter.Scope == factory && instrument.Name.StartsWith("mesh.background.", StringComparison.Ordinal))
+            {
+                self.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<int>((instrument, value, tags, _) => Add(instrument, tags, value));
+        listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) => Add(instrument, tags, value));
+        listener.SetMeasurementEventCallback<double>((instrument, value, tags, _) => Add(instrument, tags, (long)value));
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return values;
+
+        void Add(Instrument instrument, ReadOnlySpan<KeyValuePair<string, object?>> tags, long value) =>
+            values.Add(string.Join(' ', tags.ToArray().Select(tag => $"{tag.Value}").Prepend(instrument.Name).Append($"{value}")));
+    }
 
     private Task<string> ExplainAsync(string key) => RunAsync("explain", ("service", "post"), ("key", key));
 

@@ -9,15 +9,16 @@ namespace Mesh.Administration;
 /// A run first selects the items, and then changes them. So it ends even if items fail again, or new items keep arriving. Messages are
 /// changed in the order of their numbers, so each mailbox gets its messages back in order.
 /// </remarks>
-internal sealed class BackgroundChanger(BackgroundReader reader, MessageWork messages, NodeContext node, Func<IJobWork?> findJobs)
+internal sealed class BackgroundChanger(
+    BackgroundReader reader, MessageWork messages, ReminderWork reminders, NodeContext node, Func<IJobWork?> findJobs)
 {
     /// <summary>Bounds the memory of a run. Further items need another run.</summary>
     public const int MaxSelected = 250_000;
 
     private const int MessagesPerTransaction = 500;
 
-    /// <summary>The number of concurrent calls to jobs. It lets the store group the commits, and leaves room for other calls.</summary>
-    private const int JobsPerBatch = 32;
+    /// <summary>The number of concurrent calls to keys. It lets the store group the commits, and leaves room for other calls.</summary>
+    private const int CallsPerBatch = 32;
 
     private const int MaxErrors = 10;
 
@@ -86,7 +87,7 @@ internal sealed class BackgroundChanger(BackgroundReader reader, MessageWork mes
                     Changed = result.Changed + changed,
                     Skipped = result.Skipped + batch.Length - changed - errors.Length,
                     Failed = result.Failed + errors.Length,
-                    Errors = [.. result.Errors.Concat(errors.Select(error => error.Message)).Take(MaxErrors)],
+                    Errors = [.. result.Errors.Concat(errors.Select(error => error.Message)).Distinct().Take(MaxErrors)],
                     HasMore = result.HasMore || unanswered >= MaxUnansweredInARow,
                 };
                 if (unanswered >= MaxUnansweredInARow)
@@ -115,13 +116,17 @@ internal sealed class BackgroundChanger(BackgroundReader reader, MessageWork mes
         }
     }
 
+    /// <summary>Each batch has items of one kind.</summary>
     private static IEnumerable<BackgroundItem[]> CreateBatches(IReadOnlyCollection<BackgroundItem> items, int maxSize)
     {
         var mail = items.Where(item => item.Kind == BackgroundItemKind.Message).OrderBy(item => item.Number);
+        var timed = items.Where(item => item.Kind == BackgroundItemKind.Reminder).OrderBy(item => item.Key, StringComparer.Ordinal);
         var jobs = items.Where(item => item.Kind == BackgroundItemKind.Job);
-        return mail.Chunk(Math.Min(MessagesPerTransaction, maxSize)).Concat(jobs.Chunk(Math.Min(JobsPerBatch, maxSize)));
+        var calls = Math.Min(CallsPerBatch, maxSize);
+        return mail.Chunk(Math.Min(MessagesPerTransaction, maxSize)).Concat(timed.Chunk(calls)).Concat(jobs.Chunk(calls));
     }
 
+    /// <summary>Returns the number of changed items, and an error for each item that has failed.</summary>
     private async Task<(int Changed, MeshException[] Errors)> ChangeAsync(
         BackgroundAction action, BackgroundItem[] batch, CancellationToken cancellationToken)
     {
@@ -130,18 +135,24 @@ internal sealed class BackgroundChanger(BackgroundReader reader, MessageWork mes
             return (await messages.ChangeAsync(action, batch, cancellationToken).ConfigureAwait(false), []);
         }
 
-        var results = await Task.WhenAll(batch.Select(ChangeJobAsync)).ConfigureAwait(false);
-        return (results.Count(result => result.IsChanged), [.. results.Select(result => result.Error).OfType<MeshException>()]);
+        var results = await Task.WhenAll(batch.GroupBy(item => (item.Service, item.Key)).Select(key => ChangeKeyAsync([.. key])))
+            .ConfigureAwait(false);
+        return (results.Sum(result => result.Changed), [.. results.SelectMany(result => result.Errors)]);
 
-        async Task<(bool IsChanged, MeshException? Error)> ChangeJobAsync(BackgroundItem job)
+        async Task<(int Changed, MeshException[] Errors)> ChangeKeyAsync(BackgroundItem[] items)
         {
             try
             {
-                return (await findJobs()!.TryChangeAsync(action, job, cancellationToken).ConfigureAwait(false), null);
+                if (items[0].Kind == BackgroundItemKind.Reminder)
+                {
+                    return (await reminders.ChangeAsync(action, items, cancellationToken).ConfigureAwait(false), []);
+                }
+
+                return (await findJobs()!.TryChangeAsync(action, items[0], cancellationToken).ConfigureAwait(false) ? 1 : 0, []);
             }
             catch (MeshException exception)
             {
-                return (false, exception);
+                return (0, [.. items.Select(_ => exception)]);
             }
         }
     }

@@ -57,7 +57,7 @@ public sealed record BackgroundItem
     /// <summary>Whether the owner of a message's key has taken the message from its mailbox.</summary>
     internal bool IsTaken { get; init; }
 
-    /// <summary>The ID of a job's run, so that an action leaves a later run of the key alone.</summary>
+    /// <summary>The ID of a job's run or of a reminder's occurrence, so that an action leaves a later one alone.</summary>
     internal string? Run { get; init; }
 
     internal bool IsBlocked { get; init; }

@@ -1,17 +1,22 @@
 using System.Runtime.CompilerServices;
+using System.Text.Json;
 using Mesh.Capabilities;
+using Mesh.Invoking;
+using Mesh.MailDelivery;
 using Mesh.Storage;
 
 namespace Mesh.Administration;
 
-/// <summary>Counts and lists reminders. Running reminders count as queued here. Thread-safe.</summary>
+/// <summary>Counts, lists and changes reminders. Running reminders count as queued here. Thread-safe.</summary>
 /// <remarks>An index has only the next wake time of each key, so the state of a reminder is known only after its key is read.</remarks>
-internal sealed class ReminderWork(WorkStore store, IMeshState state)
+internal sealed class ReminderWork(WorkStore store, IMeshState state, Func<MeshClient> getClient)
 {
     /// <summary>A count reads the reminders of this many keys, which are the keys that are due first.</summary>
     public const int MaxCountedKeys = 1_000;
 
     private const int MaxPageSize = 250;
+
+    private static readonly RequestOptions ChangeOptions = new() { Idempotent = true, IsForOwner = true, IsSystemRequest = true };
 
     public async Task CountAsync(string service, WorkCounts counts, CancellationToken cancellationToken)
     {
@@ -36,9 +41,28 @@ internal sealed class ReminderWork(WorkStore store, IMeshState state)
 
     public IEnumerable<WorkRange> GetRanges(BackgroundFilter filter)
     {
-        var hasReminders = filter.State is BackgroundState.Scheduled or BackgroundState.Queued or BackgroundState.Retrying
-            && filter.Ids?.Any(WorkIds.IsReminder) != false;
+        var hasReminders = filter.State is BackgroundState.Scheduled or BackgroundState.Queued or BackgroundState.Retrying;
         return hasReminders ? [(after, size, token) => ReadAsync(filter, after, size, token)] : [];
+    }
+
+    /// <summary>Has the owner of one key change its reminders in one commit. Returns how many reminders it has changed.</summary>
+    /// <exception cref="MeshException">The owner has not confirmed the change.</exception>
+    public async Task<int> ChangeAsync(BackgroundAction action, BackgroundItem[] reminders, CancellationToken cancellationToken)
+    {
+        var key = new DurableKey(reminders[0].Service, reminders[0].Key);
+        var change = new ReminderChange(action == BackgroundAction.Delete, reminders.ToDictionary(item => item.Method!, item => item.Run!));
+        var result = await getClient().SendAsync(key.Service, key.Key, change.ToPayload(), ChangeOptions, cancellationToken)
+            .ConfigureAwait(false);
+        var reply = TypedReply.From(result);
+        if (reply.IsReplied)
+        {
+            return JsonSerializer.Deserialize<int>(reply.Json.Span);
+        }
+
+        var why = result.Reason == Reason.UnknownMethod
+            ? "its owner runs a release before Mesh 1.7.0. Upgrade that node, and repeat the action."
+            : reply.Text;
+        throw new MeshException(reply.Code!, $"Failed to change the reminders of {key}: {why}", result.Outcome, result.Reason);
     }
 
     /// <summary>An attempt without an outcome is running, or will be repeated after a crash.</summary>
@@ -55,7 +79,7 @@ internal sealed class ReminderWork(WorkStore store, IMeshState state)
     /// <summary>Returns the application's reminders. Workflows and limits show their own times as the states of jobs.</summary>
     private static IEnumerable<KeyValuePair<string, StoredReminder>> Parse(byte[]? json) =>
         StoredKeyOutput.TryParseReminders(StoredState.None with { Reminders = json })?.Reminders.All
-            .Where(entry => !StoredCall.GetMethod(entry.Value.Method).StartsWith('$')) ?? [];
+            .Where(entry => !ReminderChange.IsProtected(entry.Value)) ?? [];
 
     private static BackgroundItem CreateItem(string service, string key, string name, StoredReminder reminder, BackgroundState own) => new()
     {
@@ -67,11 +91,16 @@ internal sealed class ReminderWork(WorkStore store, IMeshState state)
         Method = name,
         Arguments = Excerpts.FromValue(reminder.ParseCall()?.Arguments ?? StoredKeyOutput.GetArguments(reminder)),
         FailedAttempts = Math.Max(0, reminder.Tries - reminder.UnknownEnds),
-        Since = own == BackgroundState.Queued ? reminder.Due : reminder.Error?.At,
+        Since = own == BackgroundState.Queued ? GetQueuedAt(reminder) : reminder.Error?.At,
         DueAt = own == BackgroundState.Queued ? null : reminder.NextAttemptAt,
         WaitsFor = own == BackgroundState.Queued ? "its key or a worker" : null,
         Error = BackgroundError.From(reminder.Error),
+        Actions = own == BackgroundState.Queued ? [BackgroundAction.Delete] : [BackgroundAction.RunNow, BackgroundAction.Delete],
+        Run = BackgroundCallIds.GetCallName(name, reminder),
     };
+
+    /// <summary>A reminder that an operator runs early has its next attempt before its due time.</summary>
+    private static DateTimeOffset GetQueuedAt(StoredReminder reminder) => reminder.Next < reminder.Due ? reminder.Next.Value : reminder.Due;
 
     /// <summary>Returns the wake time after which no key has a reminder in a state.</summary>
     private DateTimeOffset GetLatestWake(string service, BackgroundState own, DateTimeOffset now) => own switch
@@ -85,8 +114,9 @@ internal sealed class ReminderWork(WorkStore store, IMeshState state)
         BackgroundFilter filter, WorkPosition? after, int pageSize, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var (service, now) = (filter.Name, store.Now);
-        var rows = filter.Key is { } key
-            ? ReadKeyAsync(new(service, key), cancellationToken)
+        var keys = filter.Key is { } key ? [key] : filter.Ids?.Select(WorkIds.FindReminderKey).OfType<string>().Distinct().ToArray();
+        var rows = keys is not null
+            ? ReadKeysAsync(service, keys.Where(own => string.CompareOrdinal(own, after?.Key) >= 0), cancellationToken)
             : ReadRowsAsync(service, new(after?.Time ?? KeyWake.KeptActive, after?.Key ?? ""), pageSize, cancellationToken);
         var latest = GetLatestWake(service, filter.State, now);
         await foreach (var row in rows.TakeWhile(row => row.Place.Due <= latest).ConfigureAwait(false))
@@ -107,10 +137,14 @@ internal sealed class ReminderWork(WorkStore store, IMeshState state)
         }
     }
 
-    private async IAsyncEnumerable<ReminderRow> ReadKeyAsync(DurableKey key, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private async IAsyncEnumerable<ReminderRow> ReadKeysAsync(
+        string service, IEnumerable<string> keys, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var stored = await store.ReadAsync(key, cancellationToken).ConfigureAwait(false);
-        yield return new(new(KeyWake.KeptActive, key.Key), stored.Reminders);
+        foreach (var key in keys.Order(StringComparer.Ordinal))
+        {
+            var stored = await store.ReadAsync(new(service, key), cancellationToken).ConfigureAwait(false);
+            yield return new(new(KeyWake.KeptActive, key), stored.Reminders);
+        }
     }
 
     private async IAsyncEnumerable<ReminderRow> ReadRowsAsync(

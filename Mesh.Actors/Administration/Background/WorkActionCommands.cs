@@ -9,12 +9,12 @@ namespace Mesh.Administration;
 internal static class WorkActionCommands
 {
     public static CommandDefinition RunNow { get; } =
-        Create(BackgroundAction.RunNow, "Ends the delay of the scheduled or retrying messages and jobs that match.");
+        Create(BackgroundAction.RunNow, "Ends the delay of the scheduled or retrying work that matches.");
 
     public static CommandDefinition Retry { get; } = Create(BackgroundAction.Retry, "Retries the failed messages and jobs that match.");
 
     public static CommandDefinition Delete { get; } =
-        Create(BackgroundAction.Delete, "Permanently deletes the messages and jobs that match. Nothing is compensated.");
+        Create(BackgroundAction.Delete, "Permanently deletes the work that matches. Nothing is compensated.");
 
     private static CommandDefinition Create(BackgroundAction action, string description)
     {

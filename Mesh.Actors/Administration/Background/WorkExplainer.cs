@@ -67,7 +67,7 @@ internal sealed class WorkExplainer(WorkStore store, BackgroundReader reader, Me
             BackgroundItemKind.Reminder => $"The reminder '{item.Method}'",
             _ => item.Method is null ? "The job" : $"The job ('{item.Method}')",
         };
-        var selection = item.Kind == BackgroundItemKind.Message ? $"--id {item.Id}" : $"--key {key}";
+        var selection = isJob ? $"--key {key}" : $"--id {Quote(item.Id)}";
         var since = item.Since is { } time ? $" since {Format(time)}" : "";
         var cause = $"pbm background show {service} {word} {selection} --details";
         string[] runNow = item.Actions.Contains(BackgroundAction.RunNow) ? [$"pbm background run-now {service} {word} {selection}"] : [];

@@ -41,9 +41,12 @@ internal static class WorkIds
 
     public static string ForMessage(long number) => number.ToString(CultureInfo.InvariantCulture);
 
-    public static string ForReminder(string key, string name) => $"{ReminderPrefix}{name}:{key}";
+    /// <summary>The name is escaped, so that the first colon after it is where the key begins.</summary>
+    public static string ForReminder(string key, string name) =>
+        $"{ReminderPrefix}{name.Replace("%", "%25", StringComparison.Ordinal).Replace(":", "%3A", StringComparison.Ordinal)}:{key}";
 
-    public static bool IsReminder(string id) => id.StartsWith(ReminderPrefix, StringComparison.Ordinal);
+    public static string? FindReminderKey(string id) =>
+        id.StartsWith(ReminderPrefix, StringComparison.Ordinal) && id.Split(':', 3) is [_, _, { Length: > 0 } key] ? key : null;
 
     public static string ForJob(string key) => JobPrefix + key;
 

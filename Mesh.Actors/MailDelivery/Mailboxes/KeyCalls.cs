@@ -5,7 +5,8 @@ using Mesh.TypedServices;
 namespace Mesh.MailDelivery;
 
 /// <summary>
-/// The system calls that every stored key answers. No method of a contract can have their names. They are harmless from any caller.
+/// The system calls that every stored key answers. No method of a contract can have their names. Except for
+/// <see cref="ChangeReminders"/>, they are harmless from any caller.
 /// </summary>
 internal static class KeyCalls
 {
@@ -16,6 +17,9 @@ internal static class KeyCalls
     /// Tells the key that a writer other than its owner may have changed it in the store. After the reply, no request sees older state.
     /// </summary>
     public static ReadOnlyMemory<byte> Refresh { get; } = TypedCall.ToPayload("$refresh", default);
+
+    /// <summary>The start of the payload of a <see cref="ReminderChange"/>. Nodes before 1.7.0 reject it as an unknown method.</summary>
+    public static ReadOnlyMemory<byte> ChangeReminders { get; } = TypedCall.ToPayload("$changeReminders", default);
 
     /// <summary>The reply to <see cref="Mail"/> from a key that cannot check its mailbox soon. Otherwise the reply is empty.</summary>
     public static ReadOnlyMemory<byte> Delayed { get; } = "delayed"u8.ToArray();
@@ -37,6 +41,11 @@ internal static class KeyCalls
         if (payload.StartsWith(Mail.Span))
         {
             return RequestKind.MailboxNotification;
+        }
+
+        if (payload.StartsWith(ChangeReminders.Span))
+        {
+            return RequestKind.ReminderChange;
         }
 
         return payload.StartsWith(Refresh.Span) ? RequestKind.Refresh : null;

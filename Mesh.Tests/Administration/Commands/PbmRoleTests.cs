@@ -74,6 +74,27 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
         Assert.DoesNotContain("secret", File.ReadAllText(_audit.Path), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("pause echo")]
+    [InlineData("resume echo")]
+    [InlineData("limit carrier --concurrency 2")]
+    [InlineData("list")]
+    [InlineData("show echo failed")]
+    [InlineData("errors echo")]
+    [InlineData("run-now echo retrying")]
+    [InlineData("retry echo --error secret")]
+    [InlineData("delete echo failed --group secret --yes")]
+    public async Task BackgroundCommand_FromAViewerAndAnOperator_RunsOnlyForTheOperatorAndIsAudited(string line)
+    {
+        (await RunAsync($"background {line}", _tokens.AsViewer)).AssertFailed(1, "not run", "role operator", "role viewer");
+        await RunAsync($"background {line}", _tokens.AsOperator);
+
+        var entries = Audited().Select(Read).ToArray();
+        Assert.Equal([("vera", "refused"), ("olga", "begun")], entries[..2].Select(entry => (entry.Token, entry.Outcome)));
+        Assert.All(entries, entry => Assert.StartsWith($"background {line.Split(' ')[0]}", entry.Command, StringComparison.Ordinal));
+        Assert.DoesNotContain("secret", File.ReadAllText(_audit.Path), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task TheTextOfAFileIsAuditedByItsLength()
     {
@@ -172,6 +193,8 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
 
         Assert.Equal(
             [
+                "background delete", "background errors", "background limit", "background list", "background pause", "background resume",
+                "background retry", "background run-now", "background show",
                 "cluster down", "cluster down-unreachable", "cluster join", "cluster leave", "log level", "mesh call", "mesh drain",
                 "mesh listen", "mesh route", "mesh voters",
                 "state backlog", "state drop",

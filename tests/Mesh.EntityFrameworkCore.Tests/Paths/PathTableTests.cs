@@ -30,7 +30,7 @@ public sealed class PathTableTests(PathCluster app) : IClassFixture<PathCluster>
 
         // They only wake a key, which then runs a message, a reminder or a timer.
         "IOutboxReceipt.Notify", "RequestKind.MailboxNotification", "RequestKind.Refresh", "RequestKind.MailboxTurn",
-        "RequestKind.TimerTurn",
+        "RequestKind.TimerTurn", "RequestKind.ReminderChange",
     ];
 
     public static TheoryData<string, string> Probes => GetProbes(PathTable.InMemory);

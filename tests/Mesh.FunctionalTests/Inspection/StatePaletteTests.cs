@@ -73,7 +73,7 @@ public sealed class StatePaletteTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Pause_ExportedAndImported_HoldsMessagesUntilItIsResumed()
+    public async Task Pause_ExportedImportedAndRestarted_HoldsMessagesUntilItIsResumed()
     {
         const string Nothing = "Nothing is paused, and no limit is changed.\n";
         await _nodes.Of("ben").Add(1);
@@ -92,7 +92,10 @@ public sealed class StatePaletteTests : IAsyncLifetime
             Patience);
         using var message = new TemporaryFile("""{"service":"ledger","key":"anna","method":"add","arguments":{"cents":5}}""");
         await OutputAsync(0, "state", "import", message.Path);
+        await _nodes.DisposeAsync();
+        await InitializeAsync();
 
+        Assert.Equal(0, (await _nodes.Of("anna").Show()).Cents);
         var pause = Assert.Single(JsonNode.Parse(await OutputAsync(1, "background", "list", "--json"))!["pauses"]!.AsArray())!;
         Assert.Equal(("audit", 1), ((string?)pause["reason"], (int)pause["waiting"]!));
         Assert.Matches("ledger +paused .+ UTC +resumed +1 +pbm .+ audit", await OutputAsync(1, "background", "list"));

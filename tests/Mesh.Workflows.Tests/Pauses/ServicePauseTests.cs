@@ -71,6 +71,24 @@ public sealed class ServicePauseTests(ITestOutputHelper output) : PauseTest(outp
         Assert.Equal(4, await Cluster.Get<ICourier>("anna").Count());
     }
 
+    [Theory]
+    [InlineData("strict")]
+    [InlineData(null)]
+    public async Task Pause_WhileALongBatchRuns_KeepsTheOrderOfTheMessages(string? order)
+    {
+        await StartClusterAsync(ShipAsync, hocon: order is null ? "" : $"mesh.services.courier.message-order = {order}");
+        string[] parcels = [.. Enumerable.Range(0, 300).Select(number => $"{number}")];
+        OnReceived = parcel => parcel == "120" ? Cluster.PauseAsync(Courier) : Task.CompletedTask;
+
+        await SendAsync("anna", parcels);
+        await Cluster.WaitUntilIdleAsync();
+        Assert.Equal(parcels[..121], Effects);
+        await Cluster.ResumeAsync(Courier);
+        await Cluster.WaitUntilIdleAsync();
+
+        Assert.Equal(parcels, Effects);
+    }
+
     [Fact]
     public async Task TimedPause_AtItsEnd_RunsAMessageThatWasSentInTimeBeforeTheDueReminder()
     {

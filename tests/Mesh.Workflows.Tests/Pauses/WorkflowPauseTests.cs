@@ -64,6 +64,42 @@ public sealed class WorkflowPauseTests(ITestOutputHelper output) : PauseTest(out
     }
 
     [Fact]
+    public async Task PausedWorkflow_WithABacklogInASharedLimit_UsesNoSlotToLeaveTheQueue()
+    {
+        await StartClusterAsync(run => ShipAsync(run, run.Context.Key == "a0" ? Work : TimeSpan.Zero));
+        string[] keys = [.. Enumerable.Range(0, 12).Select(number => $"a{number}")];
+        await StartCasesAsync(keys);
+        await Cluster.Get<IJob>("a-other").StartAsync("input");
+        await Cluster.PauseAsync(CaseWorkflow);
+
+        await Cluster.RunToEnd(GetCase("a0"));
+        await Cluster.WaitUntilIdleAsync();
+
+        Assert.Equal(["a0", "a-other"], Effects);
+        Assert.Equal(2, Cluster.Nodes[0].Services.GetRequiredService<NodeLimits>().Counters[Limit].Grants);
+        Assert.All(keys[1..], key => Assert.True(ReadStored(key).Open is [{ Slot: null, QueuedAt: not null }]));
+        await Cluster.ResumeAsync(CaseWorkflow);
+        await Cluster.WaitUntilIdleAsync();
+        Assert.Equal(keys[1..].Order(StringComparer.Ordinal), Effects[2..].Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task PausedWorkflow_WithAStepThatACrashHasEnded_RunsItOnlyAfterTheResume()
+    {
+        await StartClusterAsync(run => ShipAsync(run, Effects.Length == 0 ? Work : TimeSpan.Zero), nodes: 2);
+        await StartCasesAsync("a1");
+        await Cluster.PauseAsync(CaseWorkflow);
+
+        await Cluster.KillOwnerOf<ICase>("a1");
+        await Cluster.RunFor(GetCase("a1"), Hour);
+
+        Assert.Equal(["a1"], Effects);
+        Assert.Equal(0L, (await Operations.GetLimitAsync(Limit, count: 0, default)).HolderCount);
+        await Cluster.ResumeAsync(CaseWorkflow);
+        Assert.Equal("run 2", (await Cluster.RunToEnd(GetCase("a1"))).Result);
+    }
+
+    [Fact]
     public async Task PausedWorkflow_UnderARate_DoesNotExceedTheRateAfterTheResume()
     {
         LimitSettings = limit => limit.Rate = new(1, Hour);

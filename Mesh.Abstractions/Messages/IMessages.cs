@@ -39,6 +39,34 @@ public interface IMessages
         where T : class => reference?.Service == MeshRef<T>.DefaultService
             ? To<T>(reference!.Key)
             : throw new NotSupportedException($"{GetType()} does not implement To for named services.");
+
+    /// <summary>Enqueues a background job, which is a message under a new key. Jobs do not wait for each other, and have no order.</summary>
+    /// <remarks>
+    /// <para>
+    /// The job is stored, retried and parked like any other message. Mesh does not store a cancellation token in the lambda: the job
+    /// receives its own token. A job that leaves no state is forgotten when it has run.
+    /// </para>
+    /// <para>
+    /// A send that repeats a <see cref="SendOptions.MessageId"/> gets the same IDs, and its jobs are dropped as duplicates. Mesh compares
+    /// the service, the method, and the job's position among the send's jobs of that method, but not the arguments.
+    /// </para>
+    /// </remarks>
+    /// <typeparam name="T">The contract of the service, which can be stateless or stateful.</typeparam>
+    /// <param name="call">A lambda that calls exactly one method that is not read-only.</param>
+    /// <returns>The job's ID, which is its key. The job's class gets the ID from <c>MeshKey</c>.</returns>
+    /// <exception cref="ArgumentException">
+    /// The interface is not a valid contract, the lambda does not make exactly one such call, or the arguments are too large.
+    /// </exception>
+    /// <exception cref="InvalidOperationException">
+    /// The request has ended, its method is read-only, it sends too many messages, or the receiving service has no store.
+    /// </exception>
+    [OverloadResolutionPriority(1)] // an async lambda fits Func<T, Task>, too
+    string Enqueue<T>(Func<T, ValueTask> call)
+        where T : class => throw new NotSupportedException($"{GetType()} does not implement Enqueue.");
+
+    /// <inheritdoc cref="Enqueue{T}(Func{T, ValueTask})"/>
+    string Enqueue<T>(Func<T, Task> call)
+        where T : class => Enqueue<T>(service => new ValueTask(call(service)));
 }
 
 /// <summary>Sends messages to one key.</summary>

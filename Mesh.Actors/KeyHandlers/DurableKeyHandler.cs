@@ -31,6 +31,10 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     public bool HasWaitingWork => _mailbox.IsWaiting;
 
     /// <inheritdoc/>
+    public bool IsFinished => JobKeys.IsJobKey(_context.Key.Key) && !_mailbox.IsWaiting && !_mailbox.HasPendingRetry
+        && _context.StoredKey.LastKnown is { State.IsEmpty: true };
+
+    /// <inheritdoc/>
     public bool AwaitsStore => !_context.IsRunningMethod || _requests.IsCommittingBatch;
 
     /// <inheritdoc/>

@@ -20,6 +20,9 @@ internal interface IKeyHandler
     /// <summary>Whether background work waits outside the key's queue, and would activate a stopped key again.</summary>
     bool HasWaitingWork => false;
 
+    /// <summary>Whether the key expects no further request, so that it leaves memory without waiting for <c>passivate-after</c>.</summary>
+    bool IsFinished => false;
+
     /// <summary>
     /// Whether changes count only once they are stored. Then a reply holds even if the node has lost its lease meanwhile, and a request
     /// that was interrupted changed nothing.

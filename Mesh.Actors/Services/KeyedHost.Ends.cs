@@ -26,6 +26,11 @@ internal sealed partial class KeyedHost
                 OnReaderEnded();
             }
 
+            if (call.Kind == RequestKind.MailboxNotification)
+            {
+                StopIfFinished(activation);
+            }
+
             return null;
         }
 
@@ -42,6 +47,15 @@ internal sealed partial class KeyedHost
         }
 
         return next;
+    }
+
+    /// <summary>Lets a finished key leave memory. Called after a mailbox turn and after its notification, which end in either order.</summary>
+    public void StopIfFinished(Activation activation)
+    {
+        if (activation is { Handler.IsFinished: true, IsIdle: true })
+        {
+            Owner?.Tell(new KeyedServiceActor.Finished(activation), ActorRefs.NoSender);
+        }
     }
 
     /// <summary>Stops a key that was closed and has no call. Notifies its owner when that is done.</summary>

@@ -23,6 +23,7 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
 
         Receive<Activate>(OnActivate);
         Receive<StopIdle>(_ => OnStopIdle());
+        Receive<Finished>(message => OnFinished(message.Activation));
         Receive<ExpireWaiting>(_ => OnExpireWaiting());
         Receive<Drain>(OnDrain);
         Receive<ReadersEnded>(_ => CompleteDrains());
@@ -150,6 +151,14 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
         }
     }
 
+    private void OnFinished(Activation activation)
+    {
+        if (activation.Handler.IsFinished && activation.TryClose())
+        {
+            Stop(activation, DeactivationReason.Idle);
+        }
+    }
+
     private void OnDrain(Drain drain)
     {
         _drains.Add(drain);
@@ -242,6 +251,9 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
     /// <param name="Request">The request.</param>
     /// <param name="IsRedelivery">Whether an actor of the key stopped before it reached the request.</param>
     internal sealed record Activate(IncomingRequest Request, bool IsRedelivery = false) : INoSerializationVerificationNeeded;
+
+    /// <summary>Says that a key may be <see cref="IKeyHandler.IsFinished"/>.</summary>
+    internal sealed record Finished(Activation Activation) : INoSerializationVerificationNeeded;
 
     /// <summary>Says that a key is not active any more.</summary>
     internal sealed record Stopped(Activation Activation) : INoSerializationVerificationNeeded;

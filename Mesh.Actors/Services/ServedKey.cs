@@ -34,6 +34,9 @@ internal class ServedKey(KeyedHost host, Activation activation)
     /// <summary>Takes a request that the key sends to itself: it gets its turn behind those that wait.</summary>
     public void Accept(in IncomingRequest request) => host.Accept(request);
 
+    /// <inheritdoc cref="KeyedHost.StopIfFinished"/>
+    public void StopIfFinished() => host.StopIfFinished(activation);
+
     /// <inheritdoc cref="KeyedHost.StartTimerTurn"/>
     public void StartTimerTurn(IReplySink sink) => host.StartTimerTurn(activation, sink);
 

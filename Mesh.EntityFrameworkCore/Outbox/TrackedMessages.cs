@@ -47,7 +47,9 @@ internal sealed class TrackedMessage(DbSet<Dictionary<string, object>> rows, Dic
     /// <summary>Whether that rollback has also undone changes of the key, which no save repeats.</summary>
     public bool HasLostKeyChanges { get; set; }
 
-    public bool HasSameTarget(TrackedMessage other) => Message.To == other.Message.To && Message.Method == other.Message.Method;
+    /// <summary>Compares the receivers and the methods. The keys of two jobs do not count, because a repeated job has a new key.</summary>
+    public bool HasSameTarget(TrackedMessage other) => Message.Method == other.Message.Method
+        && (pending.IsJob && other.Pending.IsJob ? Message.To.Service == other.Message.To.Service : Message.To == other.Message.To);
 
     public bool IsSameSend(TrackedMessage other) => HasSameTarget(other)
         && pending.Call.Context?.Identity == other.Pending.Call.Context?.Identity

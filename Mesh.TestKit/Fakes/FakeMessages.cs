@@ -54,6 +54,9 @@ public sealed class FakeMessages : IMessages
     /// <inheritdoc/>
     IMailbox<T> IMessages.To<T>(MeshRef<T> reference) => ((IMessages)_recorder).To(reference);
 
+    /// <inheritdoc/>
+    string IMessages.Enqueue<T>(Func<T, ValueTask> call) => _recorder.Enqueue(call);
+
     /// <summary>Returns the sent messages, one on each line, for example <c>account/ben deposit {"cents":100}</c>.</summary>
     public override string ToString() => string.Join('\n', Sent);
 }

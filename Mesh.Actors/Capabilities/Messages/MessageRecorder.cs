@@ -28,6 +28,9 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
     /// <summary>The values to add to the context of the code that sends; null for none.</summary>
     public RequestContext? Context { get; init; }
 
+    /// <summary>Chooses the key of each job.</summary>
+    public ChooseJobKey ChooseJobKey { get; init; } = JobKeys.Unique;
+
     /// <inheritdoc/>
     public IMailbox<T> To<T>(string key)
         where T : class => GetMailbox<T>(service: null, key);
@@ -37,6 +40,15 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
     {
         ArgumentNullException.ThrowIfNull(reference);
         return GetMailbox<T>(reference.Service, reference.Key);
+    }
+
+    /// <inheritdoc/>
+    public string Enqueue<T>(Func<T, ValueTask> call)
+        where T : class
+    {
+        var (to, job) = RecordJob(call);
+        Send(to, job);
+        return to.Key;
     }
 
     /// <inheritdoc/>
@@ -89,22 +101,33 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         where T : class
     {
         ArgumentNullException.ThrowIfNull(key);
-        var (contract, errors) = ServiceContract.Of(typeof(T), Settings.Json);
-        if (contract is null)
-        {
-            throw new ArgumentException(string.Join(Environment.NewLine, errors), nameof(T));
-        }
-
+        var contract = GetContract<T>();
         var to = new DurableKey(service ?? contract.Name, key);
         return (RequestKey.FaultOf(key) ?? to.Validate()) is { } error
             ? throw new ArgumentException($"Cannot send a message to this key: {error}", nameof(key))
             : new(this, to);
     }
 
-    private void Send<T>(DurableKey to, Func<T, ValueTask> call)
+    private ServiceContract GetContract<T>()
+    {
+        var (contract, errors) = ServiceContract.Of(typeof(T), Settings.Json);
+        return contract ?? throw new ArgumentException(string.Join(Environment.NewLine, errors), nameof(T));
+    }
+
+    /// <summary>Records a job's call, and chooses its key.</summary>
+    private (DurableKey To, RecordedCall Call) RecordJob<T>(Func<T, ValueTask> call)
         where T : class
     {
-        var recorded = RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json);
+        var service = GetContract<T>().Name;
+        var recorded = RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json) with { IsJob = true };
+        return (new(service, ChooseJobKey(service, recorded, RequestContext.Merge(AmbientContext.Current, Context))), recorded);
+    }
+
+    private void Send<T>(DurableKey to, Func<T, ValueTask> call)
+        where T : class => Send(to, RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json));
+
+    private void Send(DurableKey to, RecordedCall recorded)
+    {
         if (Settings.ValidateReceiver(to.Service) is { } error)
         {
             throw new InvalidOperationException(error);

@@ -20,6 +20,9 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
     /// <summary>Whether the key waits for a turn, or for its place among the suspects. Thread-safe.</summary>
     public bool IsWaiting => Volatile.Read(ref _turns) is { HasTurn: true } || _processors is { SuspectGate.IsWaiting: true };
 
+    /// <inheritdoc cref="MessageProcessor{TState}.HasPendingRetry"/>
+    public bool HasPendingRetry => _processors is { Messages.HasPendingRetry: true };
+
     private MailboxTurns Turns => Volatile.Read(ref _turns) ?? CreateTurns();
 
     /// <summary>

@@ -203,6 +203,7 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
         }
 
         turn.Complete(answer);
+        served.StopIfFinished();
     }
 
     /// <summary>One mailbox turn. It receives the reply to the turn's request.</summary>

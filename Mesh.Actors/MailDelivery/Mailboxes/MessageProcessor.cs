@@ -32,6 +32,9 @@ internal sealed class MessageProcessor<TState>(
     /// <summary>The due time of the last reminder that has run since the key was activated; null if none has run.</summary>
     public DateTimeOffset? LastReminderDue { get; set; }
 
+    /// <summary>Whether only this object knows how the next turn must continue with a message.</summary>
+    public bool HasPendingRetry => _retry is not null;
+
     private DurableKey Key => context.Key;
 
     /// <summary>Runs a batch of messages and commits it. Returns null if no message is ready, or if a suspect has to wait.</summary>

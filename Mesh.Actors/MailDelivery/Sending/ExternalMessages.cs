@@ -17,6 +17,9 @@ internal readonly record struct PendingMessage(OutgoingMessage Message, SendCall
 {
     /// <summary>The call, without the trace and the checks that <see cref="Message"/> also has.</summary>
     public StoredCall Call { get; init; }
+
+    /// <inheritdoc cref="RecordedCall.IsJob"/>
+    public bool IsJob { get; init; }
 }
 
 /// <summary>What the inbox and the outbox share: recording messages, and admitting them before they are stored. Thread-safe.</summary>
@@ -50,15 +53,19 @@ internal sealed class ExternalMessages(SenderStore store, OutboxSettings setting
     /// <param name="context">The values to add to the current context; null for none.</param>
     /// <param name="sender">The key whose commit stores the messages; null outside a key.</param>
     /// <param name="add">Receives each message.</param>
-    public IOutgoingMessages CreateRecorder(RequestContext? context, DurableKey? sender, Action<PendingMessage> add) =>
+    /// <param name="chooseJobKey">Chooses the keys of jobs; null for new keys.</param>
+    public IOutgoingMessages CreateRecorder(
+        RequestContext? context, DurableKey? sender, Action<PendingMessage> add, ChooseJobKey? chooseJobKey = null) =>
         new MessageRecorder(settings, new Destination(store, sender is null ? authorization : null, add))
         {
             Context = context,
             Sender = sender,
+            ChooseJobKey = chooseJobKey ?? JobKeys.Unique,
         };
 
     /// <summary>Runs the application's delegate, and returns its messages in their order.</summary>
-    public List<PendingMessage> Record(Action<IOutgoingMessages> write, RequestContext? context, DurableKey? sender = null)
+    public List<PendingMessage> Record(
+        Action<IOutgoingMessages> write, RequestContext? context, DurableKey? sender = null, ChooseJobKey? chooseJobKey = null)
     {
         ArgumentNullException.ThrowIfNull(write);
         if (write.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false))
@@ -71,7 +78,7 @@ internal sealed class ExternalMessages(SenderStore store, OutboxSettings setting
         var batch = new Batch();
         try
         {
-            write(CreateRecorder(context, sender, batch.Add));
+            write(CreateRecorder(context, sender, batch.Add, chooseJobKey));
         }
         finally
         {
@@ -94,7 +101,7 @@ internal sealed class ExternalMessages(SenderStore store, OutboxSettings setting
         }
 
         var timeout = _deadlines.At(clock.Monotonic() + CountTimeout);
-        var receivers = messages.Select(pending => pending.Message.To);
+        var receivers = messages.Where(pending => !pending.IsJob).Select(pending => pending.Message.To); // a job's mailbox is empty
 
         // The sender's transaction may hold the pooler's last connection. A reset holds all of the store's connections.
         var full = open.IsResetting || (mayHoldConnection && open.ApplicationTables is { IsPooled: true })
@@ -115,7 +122,7 @@ internal sealed class ExternalMessages(SenderStore store, OutboxSettings setting
         {
             store.CheckReceiver(to.Service);
             var (stored, check) = authorization?.Prepare(to, call, source) ?? (call, null);
-            add(new(MessageTrace.AddCurrent([stored.ToMessage(to)]).Single(), check) { Call = call });
+            add(new(MessageTrace.AddCurrent([stored.ToMessage(to)]).Single(), check) { Call = call, IsJob = source is { IsJob: true } });
         }
     }
 

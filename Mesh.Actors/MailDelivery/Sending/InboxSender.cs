@@ -1,6 +1,5 @@
-using System.Security.Cryptography;
-using System.Text;
 using System.Transactions;
+using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Persistence;
 using Mesh.Primitives;
@@ -39,7 +38,7 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
         cancellationToken.ThrowIfCancellationRequested();
         _ = external.Store.Provider; // a missing store is the cause of other errors
         var deriving = options.MessageId is null && RunningCall.Own is { Message: not null } own ? own : null;
-        var recorded = external.Record(write, context);
+        var recorded = external.Record(write, context, sender: null, GetJobKeys(options.MessageId, deriving?.Message));
         OutgoingMessage[] messages = [.. recorded.Select(pending => pending.Message)];
         if (messages.Length == 0)
         {
@@ -99,6 +98,16 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
         }
     }
 
+    private static ChooseJobKey GetJobKeys(string? messageId, CallingRequest? running)
+    {
+        if (messageId is not null)
+        {
+            return JobKeys.FromMessageId(messageId);
+        }
+
+        return running is null ? JobKeys.Unique : JobKeys.FromRunningMessage(running);
+    }
+
     /// <summary>Returns the key whose message, reminder or step is being retried by the current code; null outside a retry.</summary>
     private static (string Service, string Key)? FindRetriedWork()
     {
@@ -153,10 +162,8 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
     private static Guid DeriveId(CallingRequest running, PendingMessage pending)
     {
         var (to, call) = (pending.Message.To, pending.Call);
-        using var content = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        content.AppendData(Encoding.UTF8.GetBytes($"\0{call.Method}\0{call.Context?.Identity ?? Guid.Empty:N}"));
-        content.AppendData(call.Arguments);
-        return InboxItem.CreateId(to, ParsedRequestId.Parse(running.NextId(to.Service, to.Key, content.GetHashAndReset())).CallName);
+        var content = JobKeys.HashCall(call.Method, call.Arguments, call.Context);
+        return InboxItem.CreateId(to, ParsedRequestId.Parse(running.NextId(to.Service, to.Key, content)).CallName);
     }
 
     private InboxItem[] CreateItems(List<PendingMessage> recorded, string? messageId)
@@ -168,18 +175,21 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
             return [.. recorded.Select(pending => new InboxItem(DeriveId(running, pending), keptFor, [pending.Message]))];
         }
 
+        // No later send can repeat only some of the jobs under a random ID, so those jobs share one row of the inbox.
+        var receivers = recorded.GroupBy(
+            pending => pending.IsJob && messageId is null ? (DurableKey?)null : pending.Message.To, pending => pending.Message);
         return
         [
-            .. recorded.Select(pending => pending.Message).GroupBy(message => message.To).Select(receiver => messageId is null
+            .. receivers.Select(receiver => messageId is null
                 ? new InboxItem(Guid.NewGuid(), RandomIdRetention, [.. receiver])
-                : new InboxItem(InboxItem.CreateId(receiver.Key, messageId), retention, [.. receiver])),
+                : new InboxItem(InboxItem.CreateId(receiver.Key!.Value, messageId), retention, [.. receiver])),
         ];
     }
 
     private void Count(InboxItem[] items, SendResult? result)
     {
-        var stored = result?.Stored.Select(item => item.Receiver).ToHashSet();
-        foreach (var receiver in items.Select(item => item.Receiver).Distinct())
+        var stored = result?.Stored.SelectMany(item => item.Messages, (_, message) => message.To).ToHashSet();
+        foreach (var receiver in items.SelectMany(item => item.Messages, (_, message) => message.To).Distinct())
         {
             var outcome = result?.Outcome != CommitOutcome.Committed ? SendOutcome.Failed
                 : stored!.Contains(receiver) ? SendOutcome.Stored

@@ -38,7 +38,7 @@ internal interface IInboxTable
     Task<InboxSummary> SummarizeAsync();
 }
 
-/// <summary>The messages of one send to one receiver.</summary>
+/// <summary>The messages of one send to one receiver, or all jobs of a send without a message ID.</summary>
 /// <param name="Id">See <see cref="CreateId"/>.</param>
 /// <param name="Retention">The minimum time for which the ID is kept.</param>
 /// <param name="Messages">At least one message, in the order of sending.</param>

@@ -195,6 +195,46 @@ internal static class PathTable
             Deduplication = OncePerSender,
             Timeout = TimesOut,
         },
+        new("job in a key's commit", trial => trial.InCommitAsync<ISender>(key => trial.Enqueue(key.Messages)), "IMessages.Enqueue")
+        {
+            Authorization = SentByAKey,
+            Filters = FilteredAs(MeshSendKind.Message, MeshCallKind.Message),
+            Context = Carried,
+            Size = LimitedTo(1024),
+            Deduplication = OncePerSender,
+            Timeout = TimesOut,
+        },
+        new("job from SendAsync", trial => trial.SendAsync(trial.Enqueue))
+        {
+            Authorization = Authorized,
+            Filters = FilteredAs(MeshSendKind.Message, MeshCallKind.Message),
+            Context = Carried,
+            Size = LimitedTo(1024),
+            Deduplication = OncePerId,
+            Timeout = TimesOut,
+        },
+        new(
+            "job from a message to a stateless service",
+            trial => trial.InMessageAsync<IStateless>(sender => sender.Mesh.SendAsync(trial.Enqueue)))
+        {
+            Authorization = Authorized,
+            Filters = FilteredAs(MeshSendKind.Message, MeshCallKind.Message),
+            Context = Carried,
+            Size = LimitedTo(1024),
+            Deduplication = OncePerSender,
+            Timeout = TimesOut,
+        },
+        new(
+            "job from a step, with the ID of the step",
+            trial => trial.InStepAsync((mesh, step) => mesh.SendAsync(trial.Enqueue, new() { MessageId = step.Id })))
+        {
+            Authorization = Authorized,
+            Filters = FilteredAs(MeshSendKind.Message, MeshCallKind.Message),
+            Context = Carried,
+            Size = LimitedTo(1024),
+            Deduplication = OncePerSender,
+            Timeout = TimesOut,
+        },
         new(
             "event in a key's commit",
             trial => trial.InCommitAsync<ISender>(sender => sender.Events.Publish(new Announced(trial.Text))),
@@ -475,6 +515,15 @@ internal static class PathTable
             "message from a process without a node",
             trial => trial.SaveWithoutNodeAsync(trial.WriteMessage),
             "MeshOutboxHosting.AddMeshOutbox")
+        {
+            Authorization = Authorized,
+            Filters = FilteredAs(MeshSendKind.Message, MeshCallKind.Message),
+            Context = Carried,
+            Size = LimitedTo(1024),
+            Deduplication = BelongsToATransaction,
+            Timeout = TimesOut,
+        },
+        new("job from a process without a node", trial => trial.SaveWithoutNodeAsync(trial.Enqueue))
         {
             Authorization = Authorized,
             Filters = FilteredAs(MeshSendKind.Message, MeshCallKind.Message),

@@ -11,6 +11,7 @@ internal sealed class Trial
     public const string CallerTenant = "acme";
 
     private static readonly ConcurrentDictionary<string, Trial> ByKey = new();
+    private static readonly ThreadLocal<Trial?> Enqueuing = new();
 
     private int _senderRuns;
 
@@ -70,7 +71,21 @@ internal sealed class Trial
     /// <summary>The node's client, with the caller's tenant and user.</summary>
     public IMesh Mesh => App.Services.GetRequiredService<IMesh>().WithContext(new Tenant(CallerTenant)).WithContext(MeshUser.From(User));
 
-    public static Trial Get(string key) => ByKey[key];
+    /// <summary>A send filter sees the key of a job before <see cref="Enqueue"/> knows that key.</summary>
+    public static Trial Get(string key) => Enqueuing.Value is { } trial ? ByKey[key] = trial : ByKey[key];
+
+    public void Enqueue(IMessages messages)
+    {
+        Enqueuing.Value = this;
+        try
+        {
+            ByKey[messages.Enqueue<IStateless>(jobs => jobs.Write(Text))] = this;
+        }
+        finally
+        {
+            Enqueuing.Value = null;
+        }
+    }
 
     /// <summary>Counts a run of the sending code, and returns whether it is the first.</summary>
     public bool CountSenderRun() => Interlocked.Increment(ref _senderRuns) == 1;

@@ -15,7 +15,7 @@ public enum WorkflowOperationKind
     /// <summary>Another workflow instance that this one has started and awaits.</summary>
     Child,
 
-    /// <summary>A wait for a time.</summary>
+    /// <summary>A wait for a time. If it has a target, it is a wait for the end of that instance.</summary>
     Sleep,
 
     /// <summary>A wait for a signal.</summary>

@@ -65,7 +65,7 @@ public sealed record WorkflowFailure(DateTimeOffset EndedAt, WorkflowError Error
 /// <param name="StartedAt">When the workflow asked for it.</param>
 public sealed record WorkflowOperation(string Name, WorkflowOperationKind Kind, DateTimeOffset StartedAt)
 {
-    /// <summary>The signal's method name, or the <c>service/key</c> of a call or a child; otherwise null.</summary>
+    /// <summary>The signal's method name, or the <c>service/key</c> of a call, a child or an awaited instance; otherwise null.</summary>
     public string? Target { get; init; }
 
     /// <summary>Whether a step is running, or a call or a child is in progress.</summary>
@@ -109,7 +109,7 @@ public sealed record WorkflowEvent(long Number, string Name, WorkflowOperationKi
     /// <summary>When the workflow asked for the operation; null if the operation took no time.</summary>
     public DateTimeOffset? StartedAt { get; init; }
 
-    /// <summary>The signal's method name, or the <c>service/key</c> of a call, a message or a child; otherwise null.</summary>
+    /// <summary>The signal's method name, or the <c>service/key</c> of a receiver or an awaited instance; otherwise null.</summary>
     public string? Target { get; init; }
 
     /// <summary>The input, result or signal; null if there is none, for example after a timeout.</summary>

@@ -13,7 +13,7 @@ public sealed class WorkflowHttpTests(WorkflowNode node) : IClassFixture<Workflo
     public static TheoryData<string> SystemMethods =>
     [
         "$wake", "$report", "$answer", "$watch", "$cancel", "$resume", "$terminate", "$status", "$history",
-        "$checkpoint", "$grant", "$askAgain", "$request", "$awaitAnswer", "$retry", "$delete",
+        "$checkpoint", "$grant", "$askAgain", "$request", "$awaitAnswer", "$retry", "$delete", "$awaitEnd", "$stopAwaiting",
     ];
 
     [Fact]

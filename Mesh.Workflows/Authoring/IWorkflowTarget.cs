@@ -41,7 +41,7 @@ public interface IWorkflowTarget<out T>
     void Send<TResult>(string name, Func<T, ValueTask<TResult>> method) => Send(name, service => new ValueTask(method(service).AsTask()));
 }
 
-/// <summary>Starts child workflows.</summary>
+/// <summary>Starts child workflows, and waits for other instances.</summary>
 public static class WorkflowTargetExtensions
 {
     /// <summary>Starts an instance of a workflow, and waits for its result.</summary>
@@ -56,13 +56,38 @@ public static class WorkflowTargetExtensions
     /// <exception cref="MeshException">The child could not be started, or has ended without a result.</exception>
     public static Task<TResult> RunAsync<TInput, TResult>(
         this IWorkflowTarget<IWorkflow<TInput, TResult>> child, string name, TInput input, CancellationToken cancellationToken = default) =>
-        child is IChildStarter starter
-            ? starter.RunAsync<TInput, TResult>(name, input, cancellationToken)
+        child is IInstanceTarget target
+            ? target.RunAsync<TInput, TResult>(name, input, cancellationToken)
             : throw new ArgumentException("The child must come from IWorkflowContext.NewChild or To.", nameof(child));
+
+    /// <summary>Waits until an instance of a workflow has ended in any way. It neither starts nor cancels that instance.</summary>
+    /// <remarks>
+    /// If the instance has already ended, the result arrives after one exchange of messages. If the instance does not exist, the workflow
+    /// waits until it is started and ends. A deleted instance does not exist. Filters and <c>[Authorize]</c> do not apply.
+    /// </remarks>
+    /// <typeparam name="TInput">The input of the other workflow.</typeparam>
+    /// <typeparam name="TResult">The result of the other workflow.</typeparam>
+    /// <param name="instance">The instance, from <see cref="IWorkflowContext.To{T}(string)"/>.</param>
+    /// <param name="name">The name of the operation.</param>
+    /// <param name="timeout">The maximum time to wait. It must be positive, and at most 3,650 days.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>
+    /// The phase in which the instance has ended; null after the timeout. An instance that has exceeded its own timeout is
+    /// <see cref="WorkflowPhase.Terminated"/>.
+    /// </returns>
+    /// <exception cref="MeshException">Too many workflows already wait for the instance. The code is <c>too-many-waiters</c>.</exception>
+    public static Task<WorkflowPhase?> WaitForEndAsync<TInput, TResult>(
+        this IWorkflowTarget<IWorkflow<TInput, TResult>> instance, string name, TimeSpan timeout,
+        CancellationToken cancellationToken = default) =>
+        instance is IInstanceTarget target
+            ? target.WaitForEndAsync(name, timeout, cancellationToken)
+            : throw new ArgumentException("The instance must come from IWorkflowContext.To.", nameof(instance));
 }
 
-/// <summary>A target that can be started as a workflow.</summary>
-internal interface IChildStarter
+/// <summary>A target that is an instance of a workflow.</summary>
+internal interface IInstanceTarget
 {
     Task<TResult> RunAsync<TInput, TResult>(string name, TInput input, CancellationToken cancellationToken);
+
+    Task<WorkflowPhase?> WaitForEndAsync(string name, TimeSpan timeout, CancellationToken cancellationToken);
 }

@@ -91,7 +91,7 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
         }
     }
 
-    /// <summary>Returns a new run, which keeps only the stopped starts, and the count and the latest failure of earlier runs.</summary>
+    /// <summary>Returns a new run. It keeps only stopped starts, waiters, and the count and the latest failure of earlier runs.</summary>
     public Instance Start(Instance earlier, string id, RawJson? input, TimeSpan? timeout)
     {
         var isRestart = earlier.Phase != WorkflowPhase.NotStarted;
@@ -106,6 +106,7 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
             Restarts = isRestart ? earlier.Restarts + 1 : 0,
             ReplacedFailure = ReplacedFailure.After(earlier),
             Stopped = earlier.Stopped,
+            Waiters = earlier.Waiters,
             Timeout = timeout,
             TimeoutAt = timeout is { } time ? WorkflowLimits.Add(now, time) : null,
         };

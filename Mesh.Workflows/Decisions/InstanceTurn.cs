@@ -203,7 +203,8 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
         for (var index = _open.Count - 1; index >= 0; index--)
         {
             // Retired work that is in progress stays until it has ended, because the method may ask for it later.
-            if (_open.GetAt(index).Value is { IsIdle: true } open && !execution.Open.ContainsKey(open.Name))
+            var open = _open.GetAt(index).Value;
+            if ((open.IsIdle || open.WaitsForEnd) && !execution.Open.ContainsKey(open.Name))
             {
                 _open.RemoveAt(index);
             }
@@ -214,6 +215,11 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
             if (!_open.ContainsKey(operation.Name))
             {
                 _open[operation.Name] = execution.Recorded.FindRetried(operation)?.Reopen(Now) ?? CreateOpen(operation);
+            }
+
+            if (_open[operation.Name] is { WaitsForEnd: true, Due: null, Outcome: null }) // a retry of the instance has reopened the wait
+            {
+                _open[operation.Name] = CreateOpen(operation);
             }
         }
     }

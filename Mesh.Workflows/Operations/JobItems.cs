@@ -55,7 +55,8 @@ internal static class JobItems
             instance.Open.Where(open => open.QueuedAt is not null).MinBy(open => open.QueuedAt) ?? WaitPlace.FindLimitWaiter(instance),
         BackgroundState.Retrying => instance.Open.Where(open => open.WaitsForRetry).MinBy(open => open.Due),
         BackgroundState.Scheduled => instance.Open.MinBy(open => open.Due),
-        BackgroundState.Waiting => instance.Open.Find(open => open.Kind is not (WorkflowOperationKind.Sleep or WorkflowOperationKind.Step)),
+        BackgroundState.Waiting =>
+            instance.Open.Find(open => open.WaitsForEnd || open.Kind is not (WorkflowOperationKind.Sleep or WorkflowOperationKind.Step)),
         _ => null,
     };
 
@@ -66,6 +67,7 @@ internal static class JobItems
         { Slot: { } slot } => $"the limit '{slot.Limit}'",
         { Kind: WorkflowOperationKind.Receive } => $"the signal '{open.Target}'",
         { Kind: WorkflowOperationKind.Child } => $"the child {open.Target}",
+        { WaitsForEnd: true } => $"the end of {open.Target}",
         { Target: { } target } => $"the call to {target}",
         _ => null,
     };

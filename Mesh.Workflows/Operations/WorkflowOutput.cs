@@ -124,6 +124,7 @@ internal static class WorkflowOutput
             { Limit: { } limit } => $"waiting for the limit '{limit}'",
             { HasEnded: true } => "ended; its outcome is kept",
             { DueAt: { } due, Kind: WorkflowOperationKind.Step } => $"next attempt at {Format(due)}",
+            { DueAt: { } due, Kind: WorkflowOperationKind.Sleep, Target: not null } => $"until the target ends, or {Format(due)}",
             { DueAt: { } due } => $"until {Format(due)}",
             _ => "waiting",
         };
@@ -136,7 +137,7 @@ internal static class WorkflowOutput
         { Error: { } error } => $"{error.Code}: {error.Message}",
         { Value: { } value, MayBeUnhandled: true } => $"may be unhandled: {value.GetRawText()}",
         { Value: { } value } => value.GetRawText(),
-        { Kind: WorkflowOperationKind.Receive } => "timed out",
+        { Kind: WorkflowOperationKind.Receive } or { Kind: WorkflowOperationKind.Sleep, Target: not null } => "timed out",
         { IsLate: true } => "caught up",
         _ => entry.Target ?? "",
     };

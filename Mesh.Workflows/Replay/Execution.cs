@@ -305,7 +305,13 @@ internal sealed class Execution : IDisposable
     /// <summary>Checks that an operation has the kind that was stored under its name, and fails the turn otherwise.</summary>
     public bool TryMatch(Operation operation, WorkflowOperationKind kind, string? target)
     {
-        if (operation.Kind == kind && (kind != WorkflowOperationKind.Receive || Definition.IsSignal(target, operation.Target)))
+        var hasMatchingTarget = kind switch
+        {
+            WorkflowOperationKind.Receive => Definition.IsSignal(target, operation.Target),
+            WorkflowOperationKind.Sleep => (target is null) == (operation.Target is null),
+            _ => true,
+        };
+        if (operation.Kind == kind && hasMatchingTarget)
         {
             return true;
         }
@@ -316,8 +322,12 @@ internal sealed class Execution : IDisposable
             + $"{Describe(kind, target)}. Give the new operation another name, and guard it with IsChanged."));
         return false;
 
-        static string Describe(WorkflowOperationKind kind, string? target) =>
-            kind == WorkflowOperationKind.Receive ? $"{kind} of '{target}'" : $"{kind}";
+        static string Describe(WorkflowOperationKind kind, string? target) => kind switch
+        {
+            WorkflowOperationKind.Receive => $"{kind} of '{target}'",
+            WorkflowOperationKind.Sleep when target is not null => "WaitForEndAsync",
+            _ => $"{kind}",
+        };
     }
 
     /// <summary>Drops the open sleeps and receives whose names start with a prefix. Their tasks never complete.</summary>

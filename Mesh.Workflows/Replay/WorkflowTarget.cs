@@ -4,13 +4,13 @@ using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
 
-/// <summary>Turns calls, messages and the start of a child into operations.</summary>
+/// <summary>Turns calls, messages, the start of a child and the wait for an instance into operations.</summary>
 /// <param name="context">The context that names the operations.</param>
 /// <param name="execution">The execution.</param>
 /// <param name="service">The receiving service; null if <typeparamref name="T"/> is not a contract.</param>
 /// <param name="getKey">Returns the receiving key for the name of an operation.</param>
 internal sealed class WorkflowTarget<T>(WorkflowContext context, Execution execution, string? service, Func<string, string> getKey)
-    : IWorkflowTarget<T>, IChildStarter
+    : IWorkflowTarget<T>, IInstanceTarget
     where T : class
 {
     public Task<TResult> CallAsync<TResult>(string name, Func<T, ValueTask<TResult>> method) =>
@@ -40,22 +40,36 @@ internal sealed class WorkflowTarget<T>(WorkflowContext context, Execution execu
         ValueTask StartAsync(T child) => ((IWorkflow<TInput, TResult>)child).StartAsync(input);
     }
 
+    public Task<WorkflowPhase?> WaitForEndAsync(string name, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        if (context.Claim(name) is not { } fullName || GetKey(fullName, WorkflowOperationKind.Sleep) is not { } key)
+        {
+            return WorkflowContext.Never<WorkflowPhase?>();
+        }
+
+        if (timeout <= TimeSpan.Zero || timeout > WorkflowLimits.MaxTimeout)
+        {
+            context.Fail(
+                "invalid-operation",
+                $"The timeout of '{fullName}' is {timeout}; it must be positive, and at most {WorkflowLimits.MaxTimeout.Days} days.");
+            return WorkflowContext.Never<WorkflowPhase?>();
+        }
+
+        return execution.Ask(
+            new(fullName, WorkflowOperationKind.Sleep, cancellationToken) { Target = $"{service}/{key}", Duration = timeout },
+            static phase => phase?.ToRecord<WorkflowPhase>());
+    }
+
     /// <summary>Returns null if the operation is invalid, which fails the turn.</summary>
     private Operation? Create(
         string name, WorkflowOperationKind kind, Func<T, ValueTask> method, bool canCatchUp = false, CancellationToken token = default)
     {
-        if (context.Claim(name) is not { } fullName)
+        if (context.Claim(name) is not { } fullName || GetKey(fullName, kind) is not { } key)
         {
             return null;
         }
 
-        var (definition, key) = (execution.Definition, getKey(fullName));
-        if ((ServiceContract.Of(typeof(T), definition.Values.Json).Faults.FirstOrDefault() ?? ValidateKey(kind, key)) is { } error)
-        {
-            context.Fail("invalid-operation", $"'{fullName}' has an invalid receiver: {error}");
-            return null;
-        }
-
+        var definition = execution.Definition;
         try
         {
             var call = RecordedCall.Record(method, definition.MaxPayloadBytes / 2, definition.Values.Json);
@@ -75,6 +89,19 @@ internal sealed class WorkflowTarget<T>(WorkflowContext context, Execution execu
         }
     }
 
+    /// <summary>Returns null if the receiver is invalid, which fails the turn.</summary>
+    private string? GetKey(string fullName, WorkflowOperationKind kind)
+    {
+        var (json, key) = (execution.Definition.Values.Json, getKey(fullName));
+        if ((ServiceContract.Of(typeof(T), json).Faults.FirstOrDefault() ?? ValidateKey(kind, key)) is { } error)
+        {
+            context.Fail("invalid-operation", $"'{fullName}' has an invalid receiver: {error}");
+            return null;
+        }
+
+        return key;
+    }
+
     private string? ValidateKey(WorkflowOperationKind kind, string? key)
     {
         if (key is null)
@@ -82,8 +109,12 @@ internal sealed class WorkflowTarget<T>(WorkflowContext context, Execution execu
             return "the key is null.";
         }
 
-        return kind == WorkflowOperationKind.Child && service == execution.Definition.Service && key == execution.Key
-            ? "an instance cannot be its own child. Give the child another key."
-            : RequestKey.FaultOf(key) ?? new DurableKey(service!, key).Validate();
+        var isSelf = service == execution.Definition.Service && key == execution.Key;
+        return kind switch
+        {
+            WorkflowOperationKind.Child when isSelf => "an instance cannot be its own child. Give the child another key.",
+            WorkflowOperationKind.Sleep when isSelf => "an instance cannot wait for its own end. Use the key of another instance.",
+            _ => RequestKey.FaultOf(key) ?? new DurableKey(service!, key).Validate(),
+        };
     }
 }

@@ -27,6 +27,12 @@ internal interface IWorkflowSystem
     /// <summary>Sends the result to a parent, now or when the instance ends.</summary>
     ValueTask WatchAsync(RawJson parent);
 
+    /// <summary>Sends the final phase to an <see cref="EndWaiter"/>, now or when the instance ends.</summary>
+    ValueTask AwaitEndAsync(RawJson waiter);
+
+    /// <summary>Removes an <see cref="EndWaiter"/>.</summary>
+    ValueTask StopAwaitingAsync(RawJson waiter);
+
     /// <summary>Takes a <see cref="StepCheckpoint"/>, and returns a <see cref="CheckpointAnswer"/>.</summary>
     ValueTask<RawJson> CheckpointAsync(RawJson checkpoint);
 

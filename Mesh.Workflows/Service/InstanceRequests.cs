@@ -1,9 +1,10 @@
+using System.Collections.Immutable;
 using Mesh.Capabilities;
 using Mesh.Invoking;
 
 namespace Mesh.Workflows;
 
-/// <summary>Handles what steps, limits, services, children and parents tell an instance.</summary>
+/// <summary>Handles what steps, limits, services, children, parents and waiters tell an instance.</summary>
 internal readonly struct InstanceRequests(WorkflowEngine engine, string key, InstanceStore store)
 {
     private WorkflowDefinition Definition => engine.Definition;
@@ -84,11 +85,12 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
     public async ValueTask AnswerAsync(string id, RawJson? value, StoredError? error)
     {
         var instance = store.Instance;
-        if (instance.Open.Find(open => open.Attempt == id) is not { } operation)
+        if (instance.Open.Find(open => (open.Attempt ?? EndWaiter.FindId(instance, open)) == id) is not { } operation)
         {
-            return; // the instance was terminated
+            return; // the instance was terminated, or its wait has ended
         }
 
+        store.AnsweredId = id;
         if (!InstanceEvents.HasRoomForOutcomes(instance, (value?.Bytes ?? 0) + (error?.Bytes ?? 0)))
         {
             throw new PostponedException(
@@ -153,6 +155,44 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
         else
         {
             store.Update(instance with { Parents = instance.Parents.Add(parent) });
+        }
+    }
+
+    public void AddWaiter(EndWaiter waiter)
+    {
+        var instance = store.Instance;
+        if (instance is { IsActive: false, Phase: not WorkflowPhase.NotStarted })
+        {
+            store.Send(waiter.CreateAnswer(instance.Phase));
+            return;
+        }
+
+        var waiters = (EndWaiter.RemoveExpired(instance.Waiters, store.Now) ?? []).RemoveAll(other => other.Id == waiter.Id).Add(waiter);
+        if (waiters.Count > WorkflowLimits.MaxWaiters || RawJson.FromRecord(waiters).Bytes > WorkflowLimits.MaxWaiterBytes)
+        {
+            var message = $"Too many workflows wait for the end of {Definition.Service}/{key}; the maximum is {WorkflowLimits.MaxWaiters}, "
+                + $"and {WorkflowLimits.MaxWaiterBytes} bytes for their addresses. Let one workflow wait, and signal the others.";
+            store.Send(waiter.CreateFailure("too-many-waiters", message));
+            return;
+        }
+
+        SetWaiters(waiters);
+    }
+
+    public void RemoveWaiter(EndWaiter waiter)
+    {
+        if (store.Instance.Waiters is { } waiters && waiters.Exists(other => other.Id == waiter.Id))
+        {
+            SetWaiters(waiters.RemoveAll(other => other.Id == waiter.Id));
+        }
+    }
+
+    private void SetWaiters(ImmutableList<EndWaiter> waiters)
+    {
+        store.Update(store.Instance with { Waiters = waiters.IsEmpty ? null : waiters });
+        if (store.Instance.Phase == WorkflowPhase.NotStarted)
+        {
+            store.Delete(store.Instance.Stopped); // the key exists only for as long as it has waiters or stopped starts
         }
     }
 

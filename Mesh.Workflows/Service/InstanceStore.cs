@@ -51,6 +51,9 @@ internal sealed class InstanceStore(
     /// <inheritdoc cref="InstanceEvents.FindSendTime"/>
     public DateTimeOffset? SentAt => InstanceEvents.FindSendTime(Instance, Message?.Id, Now);
 
+    /// <summary>The ID of the answer that the request brings; null for any other request.</summary>
+    public string? AnsweredId { get; set; }
+
     private WorkflowSettings Settings => engine.Definition.Settings;
 
     private DateTimeOffset? WakeAt => commit.Reminders.Current.All.TryGetValue(Reminder, out var reminder) ? reminder.Due : null;
@@ -166,10 +169,11 @@ internal sealed class InstanceStore(
     /// <summary>Runs a brief action if the request's changes are stored.</summary>
     public void AfterCommit(Action action) => commit.OnCommitted(action);
 
-    /// <summary>Deletes the instance. If stopped starts remain, the key keeps only their record, which it checks once a day.</summary>
+    /// <summary>Deletes the instance. If stopped starts or waiters remain, the key keeps only those, which it checks once a day.</summary>
     public void Delete(StoppedStarts? remaining)
     {
-        if (remaining is null)
+        var waiters = EndWaiter.RemoveExpired(Instance.Waiters, Now);
+        if (remaining is null && waiters is null)
         {
             cell.DeleteKey();
             return;
@@ -177,7 +181,7 @@ internal sealed class InstanceStore(
 
         history.Clear();
         answers.Clear();
-        cell.Value = new() { Stopped = remaining };
+        cell.Value = new() { Stopped = remaining, Waiters = waiters };
         SetWake(Now.AddDays(1));
     }
 
@@ -326,6 +330,12 @@ internal sealed class InstanceStore(
             commit.Send(SystemCalls.CreateAnswer(parent, after));
         }
 
+        foreach (var waiter in after.IsActive ? [] : after.Waiters ?? [])
+        {
+            commit.Send(waiter.CreateAnswer(after.Phase));
+        }
+
+        after = after is { IsActive: false, Waiters: not null } ? after with { Waiters = null } : after;
         Save(after.IsActive ? after : after with { Parents = [] });
         SetWake(WakeTime.Choose(result, WakeAt, Settings, Now, _mustPoll));
         commit.OnCommitted(() => OnCommitted(before, result));
@@ -397,6 +407,11 @@ internal sealed class InstanceStore(
             {
                 Send(message);
             }
+        }
+
+        foreach (var message in EndWaiter.CreateMessages(new(engine.Definition.Service, key), before, instance, AnsweredId))
+        {
+            Send(message);
         }
 
         var raisesFormat = isExtended && instance.Format < Instance.ExtendedFormat

@@ -118,6 +118,18 @@ internal class WorkflowService<TContract, TInput, TResult, TState> : IWorkflow<T
         return default;
     }
 
+    ValueTask IWorkflowSystem.AwaitEndAsync(RawJson waiter)
+    {
+        Requests.AddWaiter(waiter.ToRecord<EndWaiter>());
+        return default;
+    }
+
+    ValueTask IWorkflowSystem.StopAwaitingAsync(RawJson waiter)
+    {
+        Requests.RemoveWaiter(waiter.ToRecord<EndWaiter>());
+        return default;
+    }
+
     ValueTask<RawJson> IWorkflowSystem.CheckpointAsync(RawJson checkpoint) =>
         new(RawJson.FromRecord(Requests.Checkpoint(checkpoint.ToRecord<StepCheckpoint>())));
 

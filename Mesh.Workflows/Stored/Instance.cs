@@ -15,6 +15,9 @@ internal sealed record Instance
     /// <summary>The format of a run that has used a view, a request, a restart, a timeout, a checkpoint or a limit.</summary>
     public const int ExtendedFormat = 2;
 
+    /// <summary>The format of the envelope while an instance has <see cref="Waiters"/>, which releases before 1.7 would drop.</summary>
+    public const int AwaitedFormat = 3;
+
     public static Instance None { get; } = new();
 
     public int Format { get; init; } = FirstFormat;
@@ -80,6 +83,9 @@ internal sealed record Instance
 
     /// <summary>The workflows that await the result.</summary>
     public ImmutableList<ReplyAddress> Parents { get; init; } = [];
+
+    /// <summary>The operations that wait until this run ends, or the next run if there is none. Null for no operations.</summary>
+    public ImmutableList<EndWaiter>? Waiters { get; init; }
 
     /// <summary>The first operation of a parent that has waited for this instance.</summary>
     public ChildWatch? StartedFor { get; init; }

@@ -13,21 +13,21 @@ internal sealed class InstanceConverter : JsonConverter<Instance>
 {
     /// <summary>Returns the instance in an envelope. The envelope of an unknown format stays closed, so it loses nothing.</summary>
     public static Instance Unwrap(Instance stored) =>
-        stored is { Format: Instance.ExtendedFormat, Result: { } inner } ? inner.ToRecord<Instance>() : stored;
+        stored is { Format: Instance.ExtendedFormat or Instance.AwaitedFormat, Result: { } inner } ? inner.ToRecord<Instance>() : stored;
 
     public override Instance Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         Unwrap(JsonSerializer.Deserialize<Instance>(ref reader, RawJson.Options)!);
 
     public override void Write(Utf8JsonWriter writer, Instance value, JsonSerializerOptions options)
     {
-        if (value.Format != Instance.ExtendedFormat)
+        if (value.Format != Instance.ExtendedFormat && value.Waiters is null)
         {
             JsonSerializer.Serialize(writer, value, RawJson.Options);
             return;
         }
 
         writer.WriteStartObject();
-        writer.WriteNumber("format", value.Format);
+        writer.WriteNumber("format", value.Waiters is null ? value.Format : Instance.AwaitedFormat);
         writer.WritePropertyName("result");
         JsonSerializer.Serialize(writer, value, RawJson.Options);
         writer.WriteEndObject();

@@ -66,6 +66,9 @@ internal sealed record OpenOperation(string Name, WorkflowOperationKind Kind, Da
 
     public bool WaitsForLimit => Slot is { IsGranted: false };
 
+    /// <summary>Whether the operation is a sleep that also ends when its target ends. See <see cref="EndWaiter"/>.</summary>
+    public bool WaitsForEnd => this is { Kind: WorkflowOperationKind.Sleep, Target: not null };
+
     /// <summary>Whether the step is in the pause after a failed attempt.</summary>
     public bool WaitsForRetry =>
         this is { Kind: WorkflowOperationKind.Step, IsIdle: true, LastError: not null, Slot: null, QueuedAt: null };

@@ -64,9 +64,8 @@ internal static class WaitPlace
             return Retrying;
         }
 
-        return !instance.Open.IsEmpty && instance.Open.TrueForAll(static open => open.Kind == WorkflowOperationKind.Sleep)
-            ? Sleeping
-            : Scheduled;
+        var onlySleeps = instance.Open.TrueForAll(static open => open is { Kind: WorkflowOperationKind.Sleep, WaitsForEnd: false });
+        return onlySleeps && !instance.Open.IsEmpty ? Sleeping : Scheduled;
     }
 
     /// <summary>Returns since when the instance has waited for a worker; null if it does not wait for a worker.</summary>

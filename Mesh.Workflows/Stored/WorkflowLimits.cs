@@ -26,6 +26,12 @@ internal static class WorkflowLimits
 
     public const int MaxParents = 20;
 
+    /// <summary>The number of <see cref="Instance.Waiters"/>.</summary>
+    public const int MaxWaiters = 100;
+
+    /// <summary>The size of <see cref="Instance.Waiters"/>.</summary>
+    public const int MaxWaiterBytes = 32 * 1024;
+
     /// <summary>Every commit writes the view.</summary>
     public const int MaxViewBytes = 32 * 1024;
 
@@ -74,6 +80,9 @@ internal static class WorkflowLimits
 
     /// <summary>How long after the arrival of a request its caller can fetch the answer.</summary>
     public static readonly TimeSpan KeepAnswersFor = TimeSpan.FromDays(1);
+
+    /// <summary>How long a waiter that was never withdrawn stays after its timeout, because the clocks of the nodes differ.</summary>
+    public static readonly TimeSpan WaiterGrace = TimeSpan.FromHours(1);
 
     public static readonly TimeSpan MinLease = TimeSpan.FromSeconds(10);
 

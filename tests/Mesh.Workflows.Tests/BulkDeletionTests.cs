@@ -74,7 +74,7 @@ public sealed class BulkDeletionTests(ITestOutputHelper output) : WorkflowTest(o
 
         Assert.True(retention.HasExpired(ReadState(), endedAt + Day));
         Assert.False(retention.HasExpired(ReadState(), endedAt + Day - Minute));
-        var newer = Encoding.UTF8.GetString(ReadState()).Replace("\"format\":1", "\"format\":3", StringComparison.Ordinal);
+        var newer = Encoding.UTF8.GetString(ReadState()).Replace("\"format\":1", "\"format\":4", StringComparison.Ordinal);
         string[] unreadable = ["[]", """{"instance":7}""", newer];
         Assert.All(unreadable, state => Assert.False(retention.HasExpired(Encoding.UTF8.GetBytes(state), endedAt + Day)));
 

@@ -75,10 +75,10 @@ internal static class WorkflowText
         _ => "waiting",
     };
 
-    /// <summary>Returns the page of a child, or of the key that a call or a message addresses; null for other operations.</summary>
+    /// <summary>Returns the page of an awaited instance, or of the key that a call or a message addresses; otherwise null.</summary>
     public static string? FindTargetUrl(WorkflowOperationKind kind, string? target) => (kind, target?.Split('/', 2)) switch
     {
-        (WorkflowOperationKind.Child, [var service, var key]) => new InstanceAddress(service, key).Url,
+        (WorkflowOperationKind.Child or WorkflowOperationKind.Sleep, [var service, var key]) => new InstanceAddress(service, key).Url,
         (WorkflowOperationKind.Call or WorkflowOperationKind.Send, [var service, var key]) => new KeyAddress(service, key).Url,
         _ => null,
     };

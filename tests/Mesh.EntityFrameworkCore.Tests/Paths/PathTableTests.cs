@@ -28,6 +28,9 @@ public sealed class PathTableTests(PathCluster app) : IClassFixture<PathCluster>
         "IWorkflowControl.RetryAsync", "IWorkflowControl.TerminateAsync", "IWorkflowControl.DeleteAsync",
         "IWorkflowView.GetViewAsync", "WorkflowExtensions.GetResultAsync", "WorkflowExtensions.WhereInstance",
 
+        // It reads only the phase of an instance, and runs none of that instance's code.
+        "WorkflowTargetExtensions.WaitForEndAsync",
+
         // They only wake a key, which then runs a message, a reminder or a timer.
         "IOutboxReceipt.Notify", "RequestKind.MailboxNotification", "RequestKind.Refresh", "RequestKind.MailboxTurn",
         "RequestKind.TimerTurn", "RequestKind.ReminderChange",

@@ -81,8 +81,15 @@ public interface IMesh
     /// completes when they are stored, and does not wait for their delivery.
     /// </summary>
     /// <remarks>
+    /// <para>
     /// The messages of one send are stored together, or not at all. If the method throws, they may have been stored. To retry safely, set
     /// <see cref="SendOptions.MessageId"/>. Concurrent sends have no order.
+    /// </para>
+    /// <para>
+    /// In a <c>TransactionScope</c>, the messages commit with the scope. Mesh inserts them on a connection from the container's
+    /// <c>NpgsqlDataSource</c>, and a failed insert aborts the scope. Open all connections of the scope from that data source, and close
+    /// them before the send. With a second connection, the scope fails when it is disposed of, and stores nothing.
+    /// </para>
     /// </remarks>
     /// <param name="write">A synchronous delegate that sends the messages and publishes the events.</param>
     /// <param name="options">The message ID and the deadline.</param>
@@ -90,7 +97,7 @@ public interface IMesh
     /// <exception cref="MeshException">A filter refuses a message, a receiver's mailbox is full, or the store is unavailable.</exception>
     /// <exception cref="ArgumentException">A message or an option is invalid.</exception>
     /// <exception cref="InvalidOperationException">
-    /// The node has no store, the caller is a method of a stateful service, or the caller is in a <c>TransactionScope</c>.
+    /// The node has no store, the caller is a method of a stateful service, or the send cannot join the <c>TransactionScope</c>.
     /// </exception>
     /// <exception cref="NotSupportedException">This is a client outside the cluster.</exception>
     ValueTask SendAsync(Action<IOutgoingMessages> write, SendOptions options = default, CancellationToken cancellationToken = default) =>

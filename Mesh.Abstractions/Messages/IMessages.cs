@@ -40,7 +40,7 @@ public interface IMessages
             ? To<T>(reference!.Key)
             : throw new NotSupportedException($"{GetType()} does not implement To for named services.");
 
-    /// <summary>Enqueues a background job, which is a message under a new key. Jobs do not wait for each other, and have no order.</summary>
+    /// <summary>Enqueues a background job: a message under a new key. Jobs do not wait for each other, and have no order.</summary>
     /// <remarks>
     /// <para>
     /// The job is stored, retried and parked like any other message. Mesh does not store a cancellation token in the lambda: the job

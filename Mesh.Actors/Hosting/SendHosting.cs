@@ -3,6 +3,7 @@ using Mesh.Invoking;
 using Mesh.MailDelivery;
 using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
+using Npgsql;
 
 namespace Mesh.Hosting;
 
@@ -18,6 +19,10 @@ internal static class SendHosting
             provider => provider.GetRequiredService<NodeContext>().RequestClock);
         services.AddSingleton(provider => new InboxSender(
             provider.GetRequiredService<ExternalMessages>(),
+            new(
+                provider.GetRequiredService<MeshOutbox>(),
+                provider.GetService<NpgsqlDataSource>,
+                provider.GetRequiredService<NodeContext>().RequestClock),
             provider.GetRequiredService<MeshRuntime>().Options.InboxRetention,
             provider.GetRequiredService<SendCounts>(),
             provider.GetRequiredService<NodeContext>().RequestClock));

@@ -49,7 +49,7 @@ internal sealed partial class KeyedHost
         return next;
     }
 
-    /// <summary>Lets a finished key leave memory. Called after a mailbox turn and after its notification, which end in either order.</summary>
+    /// <summary>Lets a finished key leave memory. Called after a mailbox turn and its notification, which end in either order.</summary>
     public void StopIfFinished(Activation activation)
     {
         if (activation is { Handler.IsFinished: true, IsIdle: true })

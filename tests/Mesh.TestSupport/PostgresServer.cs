@@ -3,15 +3,20 @@ namespace Mesh.Tests.Support;
 /// <summary>An xunit fixture with a temporary PostgreSQL server on a Unix socket.</summary>
 public sealed class PostgresServer : IAsyncLifetime
 {
-    private readonly PostgresProcess _process = new() { Settings = ["fsync=off", "deadlock_timeout=10ms"] };
+    private readonly PostgresProcess _process;
     private readonly PostgresServer? _primary;
 
     public PostgresServer()
+        : this(settings: [])
     {
     }
 
+    /// <summary>Creates a server with further settings, each as <c>name=value</c>.</summary>
+    internal PostgresServer(string[] settings) => _process = new() { Settings = ["fsync=off", "deadlock_timeout=10ms", .. settings] };
+
     /// <summary>Creates a standby of another server.</summary>
-    internal PostgresServer(PostgresServer primary) => _primary = primary;
+    internal PostgresServer(PostgresServer primary)
+        : this() => _primary = primary;
 
     /// <summary>Why the tests of PostgreSQL are skipped, or null.</summary>
     public static string? Missing { get; } = Requires.GetSkipReason(PostgresProcess.IsInstalled, PostgresProcess.NotInstalled);

@@ -9,10 +9,11 @@ namespace Mesh.MailDelivery;
 
 /// <summary>Implements <c>IMesh.SendAsync</c>: stores messages through the inbox, which drops duplicates. Thread-safe.</summary>
 /// <param name="external">Records the messages.</param>
+/// <param name="scopes">Stores the messages of a send in a <see cref="TransactionScope"/>.</param>
 /// <param name="retention">How long the inbox keeps a message ID.</param>
 /// <param name="counts">Counts the outcomes.</param>
 /// <param name="clock">The clock of deadlines.</param>
-internal sealed class InboxSender(ExternalMessages external, TimeSpan retention, SendCounts counts, TimeProvider clock)
+internal sealed class InboxSender(ExternalMessages external, ScopeSender scopes, TimeSpan retention, SendCounts counts, TimeProvider clock)
 {
     private const int MaxIdLength = 1_024;
 
@@ -33,18 +34,50 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
     {
         Validate(options);
         ExternalMessages.ThrowIfInStatefulMethod("IMesh.SendAsync");
-        ThrowIfInTransactionScope();
         ResetFunction.ThrowIfRunning();
         cancellationToken.ThrowIfCancellationRequested();
         _ = external.Store.Provider; // a missing store is the cause of other errors
+        var transaction = Transaction.Current;
+        if (transaction is not null)
+        {
+            scopes.ThrowIfCannotJoin(transaction);
+        }
+
         var deriving = options.MessageId is null && RunningCall.Own is { Message: not null } own ? own : null;
         var recorded = external.Record(write, context, sender: null, GetJobKeys(options.MessageId, deriving?.Message));
-        OutgoingMessage[] messages = [.. recorded.Select(pending => pending.Message)];
-        if (messages.Length == 0)
+        if (recorded.Count == 0)
         {
             return;
         }
 
+        var (items, result) = transaction is null
+            ? await CommitAsync(recorded, options, cancellationToken).ConfigureAwait(false)
+            : await JoinAsync(transaction, recorded, options, cancellationToken).ConfigureAwait(false);
+        if (options.MessageId is null && FindRetriedWork() is { } retried)
+        {
+            foreach (var message in result.Stored.DistinctBy(item => item.Receiver).Select(item => item.Messages[0]))
+            {
+                external.GetLog(message).SendMayRepeat(retried.Service, retried.Key, message.To.Service, message.To.Key);
+            }
+        }
+
+        var duplicates = items.ExceptBy(result.Stored.Select(stored => stored.Id), item => item.Id).DistinctBy(item => item.Receiver);
+        foreach (var message in options.MessageId is null && deriving is null ? [] : duplicates.Select(item => item.Messages[0]))
+        {
+            if (deriving is not null)
+            {
+                external.GetLog(message).EqualSendDropped(deriving.Service, deriving.Key, message.To.Service, message.To.Key);
+            }
+
+            options.OnDuplicate?.Invoke(message.To.Service, message.To.Key);
+        }
+    }
+
+    /// <summary>Stores the messages in a transaction of the store.</summary>
+    private async ValueTask<(InboxItem[] Items, SendResult Result)> CommitAsync(
+        List<PendingMessage> recorded, SendOptions options, CancellationToken cancellationToken)
+    {
+        OutgoingMessage[] messages = [.. recorded.Select(pending => pending.Message)];
         if (OpenTransactions.Exist)
         {
             external.GetLog(messages[0]).SentOutsideTransaction(recorded[0].Call.Method, messages[0].To.Service);
@@ -78,23 +111,31 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
             await firstTurn.WaitAsync(maxWait, clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        if (options.MessageId is null && FindRetriedWork() is { } retried)
+        return (items, result);
+    }
+
+    /// <summary>Stores the messages in the application's transaction. They are counted and announced after its commit.</summary>
+    private async ValueTask<(InboxItem[] Items, SendResult Result)> JoinAsync(
+        Transaction transaction, List<PendingMessage> recorded, SendOptions options, CancellationToken cancellationToken)
+    {
+        using var deadline = new StoreDeadline(clock, options.Deadline ?? DefaultDeadline, cancellationToken);
+        try
         {
-            foreach (var message in result.Stored.DistinctBy(item => item.Receiver).Select(item => item.Messages[0]))
+            var (items, result) = await scopes
+                .SendAsync(transaction, recorded, named => CreateItems(named, options.MessageId), deadline.OrStopped).ConfigureAwait(false);
+            transaction.TransactionCompleted += (_, completed) =>
             {
-                external.GetLog(message).SendMayRepeat(retried.Service, retried.Key, message.To.Service, message.To.Key);
-            }
+                if (completed.Transaction?.TransactionInformation.Status == TransactionStatus.Committed)
+                {
+                    Count(items, result);
+                    external.Store.Notify(recorded.ConvertAll(pending => pending.Message));
+                }
+            };
+            return (items, result);
         }
-
-        var duplicates = items.ExceptBy(result.Stored.Select(stored => stored.Id), item => item.Id).DistinctBy(item => item.Receiver);
-        foreach (var message in options.MessageId is null && deriving is null ? [] : duplicates.Select(item => item.Messages[0]))
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            if (deriving is not null)
-            {
-                external.GetLog(message).EqualSendDropped(deriving.Service, deriving.Key, message.To.Service, message.To.Key);
-            }
-
-            options.OnDuplicate?.Invoke(message.To.Service, message.To.Key);
+            throw SenderStore.Rejected(Reason.StoreUnavailable, "the deadline has passed. Repeat the whole TransactionScope.");
         }
     }
 
@@ -133,17 +174,6 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
         {
             throw new ArgumentOutOfRangeException(
                 nameof(options), options.Deadline, $"Invalid Deadline: it must be positive, and at most {MaxDeadline}.");
-        }
-    }
-
-    private static void ThrowIfInTransactionScope()
-    {
-        if (Transaction.Current is not null)
-        {
-            throw new InvalidOperationException(
-                "Cannot use IMesh.SendAsync in a TransactionScope: the messages would be sent even if the transaction rolls back. Send "
-                + "them with db.Messages(). With Dapper, replace the scope with BeginTransaction, and pass that transaction to "
-                + "IMeshOutbox. To send regardless of the transaction, use TransactionScopeOption.Suppress.");
         }
     }
 

@@ -6,26 +6,6 @@ namespace Mesh.Storage.Postgres;
 /// <summary>The inbox in PostgreSQL. Thread-safe.</summary>
 internal sealed class PostgresInbox(PostgresConnections connections) : IInboxTable
 {
-    /// <summary>
-    /// IDs are inserted in ascending order, so that concurrent statements cannot deadlock. <c>is true</c> makes the planner hash the new
-    /// IDs, although hash joins are off.
-    /// </summary>
-    public const string Send = """
-        with noted as (
-          insert into mesh_inbox as i (id, expires)
-          select r.id, greatest($3, clock_timestamp()) + make_interval(secs => r.seconds)
-            from unnest($1, $2) as r(id, seconds) order by r.id
-              on conflict (id) do update set expires = greatest(i.expires, excluded.expires), repeats = i.repeats + 1
-          returning i.id, i.repeats
-        ), sent as (
-          insert into mesh_message (service, key, method, body, id)
-          select o.service, o.key, o.method, o.body, o.id
-            from unnest($4, $5, $6, $7, $8, $9) with ordinality as o(item, service, key, method, body, id, nth)
-           where (o.item in (select id from noted where repeats = 0)) is true order by o.nth
-        )
-        select id from noted where repeats = 0
-        """;
-
     /// <summary>All nodes run this statement, and each skips the rows that another node is deleting.</summary>
     public const string RemoveExpired = $"""
         {PostgresStatements.Unsynced}, removed as (
@@ -44,10 +24,33 @@ internal sealed class PostgresInbox(PostgresConnections connections) : IInboxTab
     private const string Summarize =
         "select (select count(*) from (select from mesh_inbox order by expires limit $1) few), (select min(expires) from mesh_inbox)";
 
+    private static readonly string Send = CreateSend(prefix: "");
+
     private volatile bool _isUsable;
 
     /// <inheritdoc/>
     public OutboxAddress? Outbox { get; private set; }
+
+    /// <summary>
+    /// IDs are inserted in ascending order, so that concurrent statements cannot deadlock. <c>is true</c> makes the planner hash the new
+    /// IDs, although hash joins are off.
+    /// </summary>
+    /// <param name="prefix">The schema and a dot; empty to use the search path.</param>
+    public static string CreateSend(string prefix) => $"""
+        with noted as (
+          insert into {prefix}mesh_inbox as i (id, expires)
+          select r.id, greatest($3, clock_timestamp()) + make_interval(secs => r.seconds)
+            from unnest($1, $2) as r(id, seconds) order by r.id
+              on conflict (id) do update set expires = greatest(i.expires, excluded.expires), repeats = i.repeats + 1
+          returning i.id, i.repeats
+        ), sent as (
+          insert into {prefix}mesh_message (service, key, method, body, id)
+          select o.service, o.key, o.method, o.body, o.id
+            from unnest($4, $5, $6, $7, $8, $9) with ordinality as o(item, service, key, method, body, id, nth)
+           where (o.item in (select id from noted where repeats = 0)) is true order by o.nth
+        )
+        select id from noted where repeats = 0
+        """;
 
     /// <summary>Finds the schema of Mesh's tables.</summary>
     public async Task OpenAsync(DatabaseId? database)
@@ -92,7 +95,7 @@ internal sealed class PostgresInbox(PostgresConnections connections) : IInboxTab
         return rows[0];
     }
 
-    private static void AddParameters(NpgsqlParameterCollection parameters, IReadOnlyList<InboxItem> items, DateTimeOffset now)
+    public static void AddParameters(NpgsqlParameterCollection parameters, IReadOnlyList<InboxItem> items, DateTimeOffset now)
     {
         CommitArrays.Add(parameters, NpgsqlDbType.Uuid, items, item => item.Id);
         CommitArrays.Add(parameters, NpgsqlDbType.Double, items, item => item.Retention.TotalSeconds);
@@ -107,7 +110,7 @@ internal sealed class PostgresInbox(PostgresConnections connections) : IInboxTab
         CommitArrays.Add(parameters, NpgsqlDbType.Uuid, sent, one => one.Item.Id);
     }
 
-    private static async Task<IReadOnlySet<Guid>> ReadIdsAsync(NpgsqlDataReader rows)
+    public static async Task<IReadOnlySet<Guid>> ReadIdsAsync(NpgsqlDataReader rows)
     {
         var ids = new HashSet<Guid>();
         while (await rows.ReadAsync().ConfigureAwait(false))

@@ -24,8 +24,8 @@ public sealed class OutboxJobTests(SharedPostgres postgres) : IClassFixture<Shar
 
         await app.ExpectAsync("a", "relayed");
         await app.ExpectAsync("b", "relayed");
-        const string CountRows =
-            "select (select count(*) from mesh_state where service = 'relay') + (select count(*) from mesh_message where service = 'relay')";
+        const string CountRows = "select (select count(*) from mesh_state where service = 'relay') "
+            + "+ (select count(*) from mesh_message where service = 'relay')";
         await Eventually.Async(async () => await app.QueryAsync(CountRows) == 0, () => "a job has left a row", Patience);
     }
 

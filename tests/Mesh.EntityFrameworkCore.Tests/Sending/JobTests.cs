@@ -97,10 +97,10 @@ public sealed class JobTests
     [Fact]
     public async Task Jobs_MoreThanTheKeyLimit_LeaveMemoryAndEvictNoOtherKey()
     {
-        await using var cluster = await StartAsync(chores => chores.KeyLimit = 21);
+        await using var cluster = await StartAsync(chores => chores.KeyLimit = 40);
         var hosts = cluster.Nodes[0].Services.GetRequiredService<MeshRuntime>().Services;
         var host = hosts.Keyed.Single(keyed => keyed.Definition.Name == "chores");
-        Assert.Equal(21, host.KeyLimit);
+        Assert.Equal(40, host.KeyLimit);
         await cluster.SendAsync(messages => messages.To<IChores>("kept").Send(chores => chores.Run(0)));
 
         for (var round = 1; round <= 5; round++)

@@ -17,11 +17,12 @@ internal readonly record struct ErrorText(string Code, string Text)
 
     public static string Join(string code, string text) => code + Separator + text;
 
-    /// <summary>Takes the code of a refusal from its detail; any other result has the name of its reason.</summary>
+    /// <summary>Takes the code of a refusal or of "retry later" from its detail; any other result has the name of its reason.</summary>
     public static ErrorText Of(in RequestResult result)
     {
         var detail = string.IsNullOrWhiteSpace(result.Detail) ? "no further details are available." : result.Detail;
-        var end = result.Outcome == Outcome.Refused ? detail.IndexOf(Separator, StringComparison.Ordinal) : -1;
+        var hasCode = result.Outcome == Outcome.Refused || RetryLaterRules.FindReason(result.Outcome, result.Reason, detail) is not null;
+        var end = hasCode ? detail.IndexOf(Separator, StringComparison.Ordinal) : -1;
         return end > 0 && IsCode(detail[..end]) && !string.IsNullOrWhiteSpace(detail[end..][Separator.Length..])
             ? new(detail[..end], detail[(end + Separator.Length)..])
             : new(EnumNames.Of(result.Reason), detail);

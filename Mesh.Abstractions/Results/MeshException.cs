@@ -58,7 +58,7 @@ public class MeshException : Exception
     /// <summary>The reason for the outcome.</summary>
     public Reason Reason { get; }
 
-    /// <summary>How long to wait before a retry if the service is overloaded or its store is unavailable; otherwise null.</summary>
+    /// <summary>How long to wait before a retry after an overload, an outage of the store or <see cref="RetryLater"/>; otherwise null.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
     /// <summary>The data that the service attached to its refusal, as JSON; null if there is none.</summary>
@@ -75,6 +75,10 @@ public class MeshException : Exception
 
     /// <summary>Whether a service can pass it on as its own refusal. Invalid arguments of a nested call are the service's error.</summary>
     internal bool CanBeForwarded => WasRefusal && Reason != Reason.Malformed;
+
+    /// <summary>The delay of <see cref="RetryLater"/>, also from a nested call; null for any other exception.</summary>
+    internal TimeSpan? RetryLaterDelay =>
+        this is { Code: RetryLaterRules.Code, Outcome: Outcome.Rejected, RetryAfter: { } delay } ? RetryLaterRules.Clamp(delay) : null;
 
     /// <summary>The reason with which a service's caller receives this refusal.</summary>
     internal Reason RefusalReason => Reason is Reason.Unauthenticated or Reason.Forbidden ? Reason : Reason.Unprocessable;
@@ -115,6 +119,28 @@ public class MeshException : Exception
     /// <summary>Creates a refusal with the code <c>unauthenticated</c>. An HTTP caller receives status 401.</summary>
     /// <param name="text">The error message.</param>
     public static MeshException Unauthenticated(string text) => new("unauthenticated", text, Outcome.Refused, Reason.Unauthenticated);
+
+    /// <summary>
+    /// Creates the exception with which a method or a step names the time of its next try, as after status 429. Mesh discards the changes,
+    /// and frees the worker and the slot of a limit.
+    /// </summary>
+    /// <param name="delay">The time until the next try. Less than 1 second counts as 1 second, and more than 30 days as 30 days.</param>
+    /// <param name="text">The reason, which operators and callers see.</param>
+    /// <remarks>
+    /// <para>
+    /// A message, an event, a reminder or a step runs again after the delay. The try uses no attempt during the first 24 hours after the
+    /// message was sent, the reminder was due or the step began. Afterward, each try counts as a failure. With strict order, and for events
+    /// without a store, the later messages of the key wait too.
+    /// </para>
+    /// <para>
+    /// A call is not retried. Its caller gets the code <c>retry-later</c>, <see cref="Outcome.Rejected"/> and <see cref="RetryAfter"/>, or
+    /// HTTP status 429. If a message, an event, a reminder or a step does not catch that exception, it is postponed too. A call passes the
+    /// exception on only with <see cref="ForwardRefusalsAttribute"/>.
+    /// </para>
+    /// </remarks>
+    /// <exception cref="ArgumentException">The text is empty.</exception>
+    public static MeshException RetryLater(TimeSpan delay, string text) =>
+        new(RetryLaterRules.Code, text, Outcome.Rejected, Reason.Overloaded) { RetryAfter = RetryLaterRules.Clamp(delay) };
 
     /// <summary>Returns the data that the service attached to its refusal, or the default value if there is none.</summary>
     /// <typeparam name="T">The type of the data.</typeparam>

@@ -18,8 +18,8 @@ public enum Outcome : byte
     /// </summary>
     /// <remarks>
     /// The handler may have run if the reason is <see cref="Reason.StoreUnavailable"/>, or <see cref="Reason.Overloaded"/> because of a
-    /// full mailbox. Mesh discards the handler's changes to state, messages and reminders, but cannot undo other side effects, such as
-    /// calls to other services or external APIs.
+    /// full mailbox or <c>MeshException.RetryLater</c>. Mesh discards the handler's changes to state, messages and reminders, but cannot
+    /// undo other side effects, such as calls to other services or external APIs.
     /// </remarks>
     Rejected = 4,
 

@@ -11,6 +11,7 @@ internal sealed record StoredFailure(string Summary)
     public const int MaxDetailsBytes = 4_096;
 
     private const int MaxMessageBytes = 512;
+    private const string RetryLaterPrefix = "Retry later: ";
 
     /// <summary>Of a longer chain of exceptions, the outermost and the innermost exceptions are kept.</summary>
     private const int MaxExceptions = 5;
@@ -28,6 +29,20 @@ internal sealed record StoredFailure(string Summary)
 
     [JsonIgnore]
     public int Bytes => Encoding.UTF8.GetByteCount(Summary) + Encoding.UTF8.GetByteCount(Details ?? "");
+
+    /// <summary>Whether the work has thrown <see cref="MeshException.RetryLater"/>, so that it may have run without a failure.</summary>
+    [JsonIgnore]
+    public bool IsRetryLater => Summary.StartsWith(RetryLaterPrefix, StringComparison.Ordinal);
+
+    public static string DescribeRetryLater(string reason) => RetryLaterPrefix + reason;
+
+    /// <summary>Adds the error of a failure handler. The summary stays, so that messages are still grouped by their own errors.</summary>
+    public StoredFailure WithHandlerFailure(StoredFailure handler) => this with
+    {
+        Details = $"{Shorten(Details ?? Summary, MaxDetailsBytes / 2)}\n"
+            + Shorten($"The failure handler has failed too: {handler.Details ?? handler.Summary}", (MaxDetailsBytes / 2) - 1),
+        At = handler.At,
+    };
 
     /// <param name="description">Mesh's explanation. It is the summary if there is no exception other than a cancellation.</param>
     /// <param name="exception">The exception; null if there is none.</param>

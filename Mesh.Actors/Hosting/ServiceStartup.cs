@@ -99,7 +99,8 @@ internal sealed class ServiceStartup(
                 {
                     await OpenStoreAsync(onWaitingForStore, stop.Token).ConfigureAwait(false);
                     await WatchPausesAsync().ConfigureAwait(false);
-                    await runtime.StartTopicsAsync(topics, provider.GetRequiredService<MeshClient>(), stop.Token).ConfigureAwait(false);
+                    var typed = provider.GetRequiredService<TypedServiceSet>();
+                    await runtime.StartTopicsAsync(topics, provider.GetRequiredService<MeshClient>(), typed, stop.Token).ConfigureAwait(false);
                     HideInternalMethods();
                     runtime.StartQueries(provider, lifetime.ApplicationStopping);
                     await CreateServicesAsync(stop.Token).ConfigureAwait(false);

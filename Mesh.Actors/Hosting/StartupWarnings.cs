@@ -45,7 +45,10 @@ internal sealed class StartupWarnings(NodeContext node)
 
         foreach (var service in classes)
         {
-            foreach (var why in FindIgnoredAttributes(service, authorizes))
+            var receivesMessages = options.DefinitionOf(service.Contract.Name).ReceivesMessages;
+            CheckFailureHandler(service, receivesMessages);
+            var implementations = classes.SelectMany(other => other.Contract.Methods.Where(method => !method.IsSystem).Select(other.FindImplementation));
+            foreach (var why in FindIgnoredAttributes(service, authorizes).Concat(MethodOptions.FindIgnored(service, receivesMessages, implementations)))
             {
                 node.Log.AttributeIgnored(service.Contract.Name, why);
                 node.Alarms.Raise("attribute-ignored", service.Contract.Name, $"An attribute has no effect: {why}");
@@ -72,7 +75,33 @@ internal sealed class StartupWarnings(NodeContext node)
                     $"{TypeNames.Of(added)} implements IKeyLifecycle, which only typed services support. Remove the interface. In "
                     + "a KeyedActor, override OnActivate and OnDeactivate.");
             }
+
+            if (added == service.Type && added.IsAssignableTo(typeof(IFailedMessageHandler)))
+            {
+                OnFailureHandlerIgnored(service.Name, $"{TypeNames.Of(added)} is not a typed service. Remove IFailedMessageHandler.");
+            }
         }
+    }
+
+    private void CheckFailureHandler(ServiceClass service, bool receivesMessages)
+    {
+        var (name, type) = (service.Contract.Name, TypeNames.Of(service.Type));
+        if (service.HandlesFailures && !receivesMessages)
+        {
+            OnFailureHandlerIgnored(name, $"the messages of {type} are not in a store. Configure a store, or remove IFailedMessageHandler.");
+        }
+        else if (!service.HandlesFailures && service.Type.GetMethods().Any(method =>
+            method.Name == nameof(IFailedMessageHandler.TryHandleAsync) && method.GetParameters() is [var first, ..]
+            && first.ParameterType == typeof(FailedMessage)))
+        {
+            OnFailureHandlerIgnored(name, $"{type} has TryHandleAsync, but not the interface. Add IFailedMessageHandler to the class.");
+        }
+    }
+
+    private void OnFailureHandlerIgnored(string service, string why)
+    {
+        node.Log.FailureHandlerIgnored(service, why);
+        node.Alarms.Raise("hook-ignored", service, $"A failure handler never runs: {why}");
     }
 
     private void OnHookIgnored(string service, string why)

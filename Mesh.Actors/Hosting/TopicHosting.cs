@@ -93,7 +93,7 @@ internal static class TopicHosting
     /// <summary>Starts the topics of a node whose store is open, if it runs any.</summary>
     /// <exception cref="OperationCanceledException">The startup was canceled.</exception>
     internal static async Task StartTopicsAsync(
-        this MeshRuntime runtime, NodeTopics nodeTopics, MeshClient client, CancellationToken cancellation)
+        this MeshRuntime runtime, NodeTopics nodeTopics, MeshClient client, TypedServiceSet typed, CancellationToken cancellation)
     {
         var topics = runtime.Options.DefinitionOf(TopicKey.Service);
         if (topics.Type != typeof(TopicService))
@@ -107,7 +107,7 @@ internal static class TopicHosting
         }
         else
         {
-            nodeTopics.StartInMemory(client.SendAsync, runtime.Options.Requests.MaxDeadline, runtime.Options.DefinitionOf);
+            nodeTopics.StartInMemory(client.SendAsync, runtime.Options.Requests.MaxDeadline, runtime.Options.DefinitionOf, typed);
             runtime.ManagedNode.Drain.Add(nodeTopics.Mail!);
         }
     }

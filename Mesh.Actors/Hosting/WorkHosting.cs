@@ -12,8 +12,7 @@ internal static class WorkHosting
         services.AddSingleton<Func<IJobWork?>>(provider => provider.GetService<IJobWork>);
         services.AddSingleton<WorkStore>();
         services.AddSingleton<MessageWork>();
-        services.AddSingleton(provider => new ReminderWork(
-            provider.GetRequiredService<WorkStore>(), provider.GetRequiredService<IMeshState>(), provider.GetRequiredService<MeshClient>));
+        services.AddSingleton(provider => new ReminderWork(provider.GetRequiredService<WorkStore>(), provider.GetRequiredService<MeshClient>));
         services.AddSingleton(provider => new RunningWorkReader(
             provider.GetRequiredService<NodeContext>(),
             provider.GetRequiredService<MeshRuntime>().Services,

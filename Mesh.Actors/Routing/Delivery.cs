@@ -92,7 +92,7 @@ internal sealed class Delivery(
             request.Idempotent,
             request.IsStrict,
             routes?.KeepsState ?? false,
-            routes is not null && request.Spills(routes),
+            routes is not null && request.Spills(routes) && !answer.IsRetryLater,
             LossesOf(request),
             request.Retry?.Retries ?? 0);
     }

@@ -120,7 +120,8 @@ internal abstract class ServiceHost(
         : AttemptReply.Failed(Reason.HandlerThrew, $"the handler threw {ThrownText.Of(fault)}");
 
     /// <summary>Whether a handler refuses its request with an exception: that is a reply, and no fault of the handler.</summary>
-    public static bool IsRefusal(Exception fault) => fault is MeshException { IsRefusal: true };
+    public static bool IsRefusal(Exception fault) =>
+        fault is MeshException { IsRefusal: true } or MeshException { Call: null, RetryLaterDelay: not null };
 
     /// <summary>Whether an exception reports a cancellation, or wraps one that does.</summary>
     public static bool IsCancellation(Exception? fault) =>

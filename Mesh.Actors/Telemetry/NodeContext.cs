@@ -27,6 +27,8 @@ internal sealed class NodeContext(string name, TimeProvider clock, ILogger log, 
     /// <summary>Spreads the retries of messages, reminders and steps.</summary>
     public RetryJitter Jitter { get; init; }
 
+    public RetryCounts Retries { get; } = new();
+
     public ILogger Log { get; } = log;
 
     /// <summary>The same log, for events that may recur in quick succession.</summary>

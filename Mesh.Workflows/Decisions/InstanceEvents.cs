@@ -243,8 +243,10 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
         {
             StepEnding.Succeeded => End(step, new(instance.LastEventAt, report.Value)),
             StepEnding.Failed => End(step with { Failures = step.Failures + 1 }, new(instance.LastEventAt, Error: report.Error)),
-            StepEnding.Retrying =>
-                step with { Failures = step.Failures + 1, LastError = error, Due = WorkflowLimits.Add(now, report.RetryAfter) },
+            StepEnding.Retrying => step with
+            {
+                Failures = step.Failures + (report.IsPostponed ? 0 : 1), LastError = error, Due = WorkflowLimits.Add(now, report.RetryAfter),
+            },
             StepEnding.Blocked => step.Suspend(definition.Build, error!),
             _ => step,
         };

@@ -1,4 +1,5 @@
 using System.Text;
+using Mesh.Contracts;
 
 namespace Mesh.Workflows;
 
@@ -322,6 +323,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
         {
             Checkpoint = open.Checkpoint,
             Worker = worker,
+            MayBePostponed = RetryLaterRules.IsFree(facts.Now - open.StartedAt),
             ContendedSlot = open.Slot is { IsContended: true } ? open.Slot : null,
         });
         return begun;
@@ -331,7 +333,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
     private OpenOperation Enqueue(OpenOperation step)
     {
         // A step whose attempt was lost or interrupted keeps its place. A pause before a retry, or for a limit, is not part of this wait.
-        var since = step is { Failures: 0, Slot: null } ? step.StartedAt : facts.Now;
+        var since = step is { Failures: 0, Slot: null, LastError: not { Code: RetryLaterRules.Code } } ? step.StartedAt : facts.Now;
         step = step with { QueuedAt = step.QueuedAt ?? since, SuspendedIn = null };
         if (!facts.IsDraining && !facts.MustPoll)
         {

@@ -3,7 +3,7 @@ using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
 
-/// <summary>Finds methods of a workflow's class that look like signal handlers or activation hooks, which Mesh never calls.</summary>
+/// <summary>Finds methods of a workflow's class that look like signal handlers or hooks of a service, which Mesh never calls.</summary>
 internal static class IgnoredMembers
 {
     private static readonly string[] HookNames =
@@ -18,6 +18,14 @@ internal static class IgnoredMembers
             if (HookNames.Contains(method.Name))
             {
                 yield return (member, "a workflow has no activation hooks. Move its code into RunAsync or into a step.");
+            }
+            else if (method.IsDefined(typeof(MessageOptionsAttribute)))
+            {
+                yield return ($"[MessageOptions] on {member}", "a workflow retries its steps. Set MaxAttempts and Timeout in StepOptions.");
+            }
+            else if (method.Name == nameof(IFailedMessageHandler.TryHandleAsync) && shape.Class.IsAssignableTo(typeof(IFailedMessageHandler)))
+            {
+                yield return (member, "a workflow has no failure handler. Catch the exception of the step in RunAsync.");
             }
             else if (shape.Signals.Any(signal =>
                 signal.Info.Name == method.Name && GetSignature(signal.Info).SequenceEqual(GetSignature(method))))

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.IO.Hashing;
 using System.Text;
+using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Telemetry;
 
@@ -25,6 +26,9 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
 
     /// <summary>The attempt's slot of a limit, if other steps wait for that slot.</summary>
     public SlotTicket? ContendedSlot { get; init; }
+
+    /// <summary>Whether <see cref="MeshException.RetryLater"/> uses no attempt, because the step is young enough.</summary>
+    public bool MayBePostponed { get; init; }
 
     /// <summary>See <see cref="StepContext.Id"/>. Other systems store this ID, so its derivation must never change.</summary>
     public string StepId => new Guid(XxHash128.Hash(Encoding.UTF8.GetBytes($"{Origin.InstanceId}/{Name}")), bigEndian: true).ToString();
@@ -71,6 +75,12 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
         catch (Exception exception) when (control.IsStopped)
         {
             report = CreateStopped(definition, node, control.TimeoutCause, exception);
+        }
+        catch (MeshException later) when (later.RetryLaterDelay is { } delay)
+        {
+            report = MayBePostponed
+                ? CreatePostponed(definition, node, later, delay)
+                : CreateFailure(definition, node, "asked for a later try after more than 24 hours", later) with { RetryAfter = delay };
         }
         catch (Exception exception)
         {
@@ -132,6 +142,20 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
             control.Connections?.Lease.IsStarting = false;
             return await filtering.ConfigureAwait(false);
         }
+    }
+
+    private StepReport CreatePostponed(WorkflowDefinition definition, NodeContext node, MeshException later, TimeSpan delay)
+    {
+        var reason = StoredFailure.DescribeRetryLater(later.Message);
+        node.Retries.AddPostponed(definition.Service);
+        node.ThrottledLog.Of($"{definition.Service} {GetLabel()} postponed").WorkPostponed(definition.Service, Origin.Key, Name, delay, reason);
+        var error = StoredError.Create(RetryLaterRules.Code, $"The step '{Name}' has asked for a later try.", later);
+        return new(Id, StepEnding.Retrying)
+        {
+            Error = error with { Failure = StoredFailure.Create(reason, exception: null) },
+            RetryAfter = delay,
+            IsPostponed = true,
+        };
     }
 
     private StepReport CreateFailure(WorkflowDefinition definition, NodeContext node, string what, Exception exception)

@@ -29,6 +29,9 @@ internal sealed record StepReport(string Attempt, StepEnding Ending)
 
     public TimeSpan RetryAfter { get; init; }
 
+    /// <summary>Whether a retry follows without counting a failure. An owner of release 1.6 waits as long, but counts the failure.</summary>
+    public bool IsPostponed { get; init; }
+
     /// <summary>Whether the attempt was interrupted before its code began, so that it does not count as a run.</summary>
     public bool HasNotBegun { get; init; }
 

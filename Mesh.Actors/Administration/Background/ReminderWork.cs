@@ -3,13 +3,14 @@ using System.Text.Json;
 using Mesh.Capabilities;
 using Mesh.Invoking;
 using Mesh.MailDelivery;
+using Mesh.Contracts;
 using Mesh.Storage;
 
 namespace Mesh.Administration;
 
 /// <summary>Counts, lists and changes reminders. Running reminders count as queued here. Thread-safe.</summary>
 /// <remarks>An index has only the next wake time of each key, so the state of a reminder is known only after its key is read.</remarks>
-internal sealed class ReminderWork(WorkStore store, IMeshState state, Func<MeshClient> getClient)
+internal sealed class ReminderWork(WorkStore store, Func<MeshClient> getClient)
 {
     /// <summary>A count reads the reminders of this many keys, which are the keys that are due first.</summary>
     public const int MaxCountedKeys = 1_000;
@@ -26,7 +27,7 @@ internal sealed class ReminderWork(WorkStore store, IMeshState state, Func<MeshC
             if (++keys > MaxCountedKeys)
             {
                 BackgroundState[] all = [BackgroundState.Scheduled, BackgroundState.Retrying, BackgroundState.Queued];
-                Array.ForEach([.. all.Where(own => row.Place.Due <= GetLatestWake(service, own, now))], counts.MarkCapped);
+                Array.ForEach([.. all.Where(own => row.Place.Due <= GetLatestWake(own, now))], counts.MarkCapped);
                 return;
             }
 
@@ -73,7 +74,7 @@ internal sealed class ReminderWork(WorkStore store, IMeshState state, Func<MeshC
             return BackgroundState.Queued;
         }
 
-        return reminder.Tries > 0 ? BackgroundState.Retrying : BackgroundState.Scheduled;
+        return reminder.Tries > 0 || reminder.Error is not null ? BackgroundState.Retrying : BackgroundState.Scheduled;
     }
 
     /// <summary>Returns the application's reminders. Workflows and limits show their own times as the states of jobs.</summary>
@@ -103,10 +104,10 @@ internal sealed class ReminderWork(WorkStore store, IMeshState state, Func<MeshC
     private static DateTimeOffset GetQueuedAt(StoredReminder reminder) => reminder.Next < reminder.Due ? reminder.Next.Value : reminder.Due;
 
     /// <summary>Returns the wake time after which no key has a reminder in a state.</summary>
-    private DateTimeOffset GetLatestWake(string service, BackgroundState own, DateTimeOffset now) => own switch
+    private static DateTimeOffset GetLatestWake(BackgroundState own, DateTimeOffset now) => own switch
     {
         BackgroundState.Queued => now,
-        BackgroundState.Retrying => now + state.DefinitionOf(service).MaxRetryDelay,
+        BackgroundState.Retrying => now + RetryLaterRules.MaxDelay,
         _ => DateTimeOffset.MaxValue,
     };
 
@@ -118,7 +119,7 @@ internal sealed class ReminderWork(WorkStore store, IMeshState state, Func<MeshC
         var rows = keys is not null
             ? ReadKeysAsync(service, keys.Where(own => string.CompareOrdinal(own, after?.Key) >= 0), cancellationToken)
             : ReadRowsAsync(service, new(after?.Time ?? KeyWake.KeptActive, after?.Key ?? ""), pageSize, cancellationToken);
-        var latest = GetLatestWake(service, filter.State, now);
+        var latest = GetLatestWake(filter.State, now);
         await foreach (var row in rows.TakeWhile(row => row.Place.Due <= latest).ConfigureAwait(false))
         {
             var position = new WorkPosition(row.Place.Key, Time: row.Place.Due);

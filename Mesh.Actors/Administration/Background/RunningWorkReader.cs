@@ -94,7 +94,7 @@ internal sealed class RunningWorkReader(NodeContext node, ServiceHosts hosts, Fu
                 if (activation.Method is { Name: { } name, Deadline: { } deadline } method
                     && (method.Number is not null || !workflows.Contains(service.Name)))
                 {
-                    var since = now - (monotonic - (deadline - service.BackgroundTimeout));
+                    var since = now - (monotonic - (deadline - method.Timeout));
                     yield return new(service.Name, activation.Key, name, since, method.Number, IsStep: false, Limit: null);
                 }
             }

@@ -32,7 +32,7 @@ internal sealed class MeshInstruments : IHostedService
         UpstreamRegistry upstreams)
     {
         RequestMeter.Create(meters.Create(MeshMeters.Requests), node.Router);
-        ServiceMeter.Create(meters.Create(MeshMeters.Services), node.Services);
+        ServiceMeter.Create(meters.Create(MeshMeters.Services), node.Services, node.Context.Retries);
         StateMeter.Create(meters.Create(MeshMeters.Services), connection, health, sends, backlog);
         TopicMeter.Create(meters.Create(MeshMeters.Services), topics);
         BackgroundMeter.Create(meters.Create(MeshMeters.Services), suspects, budget);

@@ -7,7 +7,7 @@ namespace Mesh.Administration;
 /// <summary>Metrics of the services that run on this node.</summary>
 internal static class ServiceMeter
 {
-    public static void Create(Meter meter, ServiceHosts hosts)
+    public static void Create(Meter meter, ServiceHosts hosts, RetryCounts retries)
     {
         meter.CreateObservableCounter(
             "mesh.service.requests",
@@ -56,6 +56,16 @@ internal static class ServiceMeter
             () => Each(hosts, host => host.Keyed?.Hangs.Abandonments ?? 0),
             "{method}",
             "Methods of stored keys, messages, reminders, hooks and steps that this node has abandoned.");
+        meter.CreateObservableCounter(
+            "mesh.service.postponed",
+            () => Each(hosts, host => retries.GetPostponed(host.Definition.Name)),
+            "{attempt}",
+            "Tries of messages, events, reminders and steps that RetryLater has postponed on this node without using an attempt.");
+        meter.CreateObservableCounter(
+            "mesh.service.failures.handled",
+            () => Each(hosts, host => retries.GetHandled(host.Definition.Name)),
+            "{message}",
+            "Failed messages that the service's failure handler has removed on this node.");
     }
 
     private static IEnumerable<Measurement<T>> Each<T>(ServiceHosts hosts, Func<ServiceHost, T> value)

@@ -48,6 +48,10 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
     public static string GetMethod(string storedMethod) =>
         storedMethod.StartsWith(Prefix, StringComparison.Ordinal) ? storedMethod[Prefix.Length..] : storedMethod;
 
+    /// <summary>Returns the method's name without any prefix.</summary>
+    public static string GetCalledMethod(string storedMethod) =>
+        GetMethod(storedMethod) is var method && method.StartsWith(AskPrefix, StringComparison.Ordinal) ? method[AskPrefix.Length..] : method;
+
     /// <summary>
     /// Reads a call. Returns null if its extra argument is missing or invalid, which happens only if the data was edited.
     /// </summary>

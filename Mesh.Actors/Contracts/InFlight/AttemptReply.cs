@@ -8,6 +8,9 @@ internal readonly record struct AttemptReply(Outcome Outcome, Reason Reason, Rea
     /// <summary>Above zero only for <see cref="Reason.Overloaded"/> and <see cref="Reason.StoreUnavailable"/>.</summary>
     public TimeSpan RetryAfter { get; init; }
 
+    /// <summary>Whether the method has thrown <see cref="MeshException.RetryLater"/>. The node is not overloaded then.</summary>
+    public bool IsRetryLater => RetryLaterRules.FindReason(Outcome, Reason, Detail) is not null;
+
     /// <summary>The caller cancelled; the handler may have started.</summary>
     public static AttemptReply Cancelled { get; } =
         new(Outcome.Unknown, Reason.Cancelled, default, "the request was canceled while it was in progress. The handler may have run.");
@@ -37,6 +40,7 @@ internal readonly record struct AttemptReply(Outcome Outcome, Reason Reason, Rea
         { Call: { } call, Outcome: Outcome.Refused } =>
             Failed(Reason.HandlerThrew, $"uncaught error: Call to {call} failed (Refused): {ErrorText.Join(fault.Code, fault.Message)}"),
         { Call: not null } => Failed(Reason.HandlerThrew, $"uncaught error: {fault.Message}"),
+        { RetryLaterDelay: { } delay } => Overloaded(RetryLaterRules.ToDetail(fault), delay),
         { IsRefusal: true } => From(Reply.Refusal(fault, JsonSerializerOptions.Web), maxPayloadBytes: int.MaxValue),
         _ => Failed(Reason.HandlerThrew, $"the handler threw {fault.GetType().Name}, {ErrorText.Join(fault.Code, fault.Message)}"),
     };

@@ -9,6 +9,7 @@ internal sealed class IncomingCall : MeshCall
 {
     private readonly ServiceInstances _instances;
     private readonly PreparedMethod _method;
+    private readonly ContractMethod _called;
     private readonly Request _request;
     private readonly CancellationToken _methodToken;
     private bool _wasInvoked;
@@ -28,6 +29,7 @@ internal sealed class IncomingCall : MeshCall
         (Filters, _instances, _method, _request, _methodToken) = (filters, instances, method, request, methodToken);
         (Service, Key, IsExternal, CancellationToken) = (request.Service, request.Key ?? "", request.IsExternal, cancellationToken);
         (Kind, IsWorkflowCall) = (request.Kind.ToCallKind(call.Method.IsStream), request.AwaitsAnswer);
+        _called = call.Method;
         IsOperator = OperatorContext.IsIn(request.Context); // the request's context is not current yet
     }
 
@@ -39,7 +41,12 @@ internal sealed class IncomingCall : MeshCall
     /// <summary>Null without state, or if the filters have not continued the call.</summary>
     public CallChanges? Changes { get; set; }
 
-    /// <summary>Whether the method has returned. Otherwise its changes must be discarded, even if a filter has supplied a result.</summary>
+    public bool RunsFailureHandler => _request.Metadata is FailureMetadata;
+
+    /// <summary>
+    /// Whether the method has returned, or the failure handler has returned true. Otherwise the changes must be discarded, even if a filter
+    /// has supplied a result.
+    /// </summary>
     public bool HasSucceeded { get; private set; }
 
     /// <summary>The result of <see cref="CallChanges.FindCause"/> for the method's exception. A filter cannot hide it.</summary>
@@ -64,6 +71,12 @@ internal sealed class IncomingCall : MeshCall
         Instance = await _instances.CreateAsync(_request, Changes, outlivesRequest: _method.Stream is not null).ConfigureAwait(false);
         try
         {
+            if (_request.Metadata is FailureMetadata failure)
+            {
+                HasSucceeded = await failure.HandleAsync(Instance.Service, _called, _request.Payload, _methodToken).ConfigureAwait(false);
+                return;
+            }
+
             Result = _method.Stream is { } stream
                 ? stream.Invoke(Instance.Service, ArgumentsByPosition, _methodToken)
                 : await _method.Call!.InvokeAsync(Instance.Service, ArgumentsByPosition, _methodToken).ConfigureAwait(false);

@@ -28,7 +28,7 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
             return RunFilteredAsync(incoming, request.Context, method, call);
         }
 
-        return instances.NeedsDisposal || request.Context is not null || instances.NeedsUnitOfWork(target.State)
+        return instances.NeedsDisposal || request.Metadata is FailureMetadata or { Context: not null } || instances.NeedsUnitOfWork(target.State)
             ? RunUnfilteredAsync(request, method, call, target, cancellationToken)
             : RunDirectly(request, method, call, target.State?.Begin(method.IsReadOnly), cancellationToken);
     }
@@ -118,8 +118,11 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
             try
             {
                 // The result is serialized before the scoped services that it may refer to are disposed of.
-                outcome = new(await method.Call!.InvokeAndSerializeAsync(instance.Service, call.Arguments, call.Format, cancellationToken)
-                    .ConfigureAwait(false));
+                outcome = request.Metadata is FailureMetadata failure
+                    ? MethodOutcome.FromHandler(
+                        await failure.HandleAsync(instance.Service, call.Method, request.Payload, cancellationToken).ConfigureAwait(false))
+                    : new(await method.Call!.InvokeAndSerializeAsync(instance.Service, call.Arguments, call.Format, cancellationToken)
+                        .ConfigureAwait(false));
             }
             finally
             {
@@ -144,10 +147,12 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
             try
             {
                 await incoming.RunAsync().ConfigureAwait(false);
-                var result = call.Method.ResultType is { } type
+                var result = !incoming.RunsFailureHandler && call.Method.ResultType is { } type
                     ? method.Call!.SerializeResult(incoming.GetCheckedResult(type, incoming.HasSucceeded), call.Format)
                     : default;
-                outcome = new(result) { IsFromFilter = !incoming.HasSucceeded, Exception = incoming.Cause };
+                outcome = incoming.RunsFailureHandler
+                    ? MethodOutcome.FromHandler(incoming.HasSucceeded) with { Exception = incoming.Cause }
+                    : new(result) { DiscardsChanges = !incoming.HasSucceeded, Exception = incoming.Cause };
             }
             finally
             {
@@ -168,7 +173,7 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
     {
         try
         {
-            if (outcome.Exception is null && !outcome.IsFromFilter && changes is not null && Fits(outcome.Result))
+            if (outcome.Exception is null && !outcome.DiscardsChanges && changes is not null && Fits(outcome.Result))
             {
                 await changes.PrepareAsync(cancellationToken).ConfigureAwait(false);
                 Accept(method, changes, outcome.Result, cancellationToken);
@@ -235,7 +240,9 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
     {
         public Exception? Exception { get; init; }
 
-        /// <summary>Whether a filter has supplied the result of a method that has not returned. Its changes are then discarded.</summary>
-        public bool IsFromFilter { get; init; }
+        /// <summary>Set if a filter has supplied the result of a method that has not returned, or a failure handler has declined.</summary>
+        public bool DiscardsChanges { get; init; }
+
+        public static MethodOutcome FromHandler(bool isHandled) => isHandled ? new(FailureMetadata.Handled) : new() { DiscardsChanges = true };
     }
 }

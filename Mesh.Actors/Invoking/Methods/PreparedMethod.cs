@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Mesh.Capabilities;
+using Mesh.Contracts;
 using Mesh.TypedServices;
 
 namespace Mesh.Invoking;
@@ -38,7 +39,8 @@ internal sealed class PreparedMethod
     public bool IsAnswer(Exception exception) =>
         exception is IncompatibleStateException or EntryReadException or PostponedException or RelayException
             or MeshException { IsRefusal: true }
-        || (_forwardsRefusals && exception is MeshException { CanBeForwarded: true });
+        || (_forwardsRefusals && exception is MeshException { CanBeForwarded: true })
+        || ((_forwardsRefusals || _method.On is not null) && exception is MeshException { RetryLaterDelay: not null });
 
     /// <summary>Converts an exception for which <see cref="IsAnswer"/> is true.</summary>
     public Reply ToReply(Exception exception) => exception switch
@@ -47,6 +49,7 @@ internal sealed class PreparedMethod
         EntryReadException failure => failure.Answer,
         PostponedException postponed => postponed.Answer,
         RelayException relayed => relayed.Answer,
+        MeshException { RetryLaterDelay: { } delay } later => Reply.Rejected(Reason.Overloaded, RetryLaterRules.ToDetail(later), delay),
         _ => Reply.Refusal((MeshException)exception, _method.Json),
     };
 }

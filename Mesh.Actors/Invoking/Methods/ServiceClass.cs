@@ -53,6 +53,12 @@ internal sealed record ServiceClass(
     /// <summary>Whether the service has activation or deactivation hooks.</summary>
     public bool HasHooks { get; } = Type.IsAssignableTo(typeof(IKeyLifecycle));
 
+    /// <summary>Whether the class implements <see cref="IFailedMessageHandler"/>.</summary>
+    public bool HandlesFailures { get; } = Type.IsAssignableTo(typeof(IFailedMessageHandler));
+
+    /// <summary>The attempts and timeouts of the class's methods.</summary>
+    public MethodOptions Options { get; private init; } = MethodOptions.None;
+
     /// <summary>Whether the service's keys have live objects, timers or hooks.</summary>
     public bool IsLive => Has(ServiceNeeds.LiveKey);
 
@@ -161,7 +167,19 @@ internal sealed record ServiceClass(
                 $"{TypeNames.Of(type)}.{method.Name} has [On], which has no effect on a class. Move the attribute to the method of "
                 + $"{TypeNames.Of(contract)}."));
         found.AddRange(StateParameters.Validate(type, states, parameters.Json));
-        return found.Count > 0 ? (null, [.. found]) : (new(read!, type, chosen, features, parameters), []);
+        if (contract.IsAssignableTo(typeof(IFailedMessageHandler)))
+        {
+            found.Add($"{TypeNames.Of(contract)} extends IFailedMessageHandler, so callers could run the handler. Move the interface to the class.");
+        }
+
+        if (found.Count > 0)
+        {
+            return (null, [.. found]);
+        }
+
+        var service = new ServiceClass(read!, type, chosen, features, parameters);
+        var options = MethodOptions.Read(service, found);
+        return found.Count > 0 ? (null, [.. found]) : (service with { Options = options }, []);
     }
 
     /// <summary>
@@ -205,6 +223,16 @@ internal sealed record ServiceClass(
         var index = Array.IndexOf(map.InterfaceMethods, method.Info);
         return index < 0 ? method.Info : map.TargetMethods[index];
     }
+
+    /// <summary>Returns the method that a stored message, event or reminder calls; null if this version has no such method.</summary>
+    public ContractMethod? FindCalledMethod(string storedMethod)
+    {
+        var name = StoredCall.GetCalledMethod(storedMethod);
+        return EventMethod.TopicOf(name) is { } topic ? Contract.FindOn(topic) : Contract.Find(name);
+    }
+
+    /// <summary>Returns the options for a stored message, event or reminder; null if its method has none.</summary>
+    public MessageOptionsAttribute? FindOptions(string storedMethod) => Options.IsEmpty ? null : Options.Find(FindCalledMethod(storedMethod));
 
     public bool Has(ServiceNeeds needs) => (Needs & needs) == needs;
 

@@ -17,4 +17,8 @@ internal sealed class CrashPolicy(int limit, Func<MeshView> getView)
             && getView().Services.TryGetValue(service, out var offered) && !offered.Members.All(member => member.RunsSuspectsTogether);
         return mustRunAlone ? MailStep.RunAlone : step;
     }
+
+    /// <summary>Decides how a failure handler runs. The handler is a suspect like any method, and runs alone at the crash limit.</summary>
+    public MailStep ChooseHandlerStep(string service, int unknownEnds) =>
+        unknownEnds >= limit ? MailStep.RunAlone : ChooseStep(service, failures: 0, unknownEnds, MailRetries.Default);
 }

@@ -23,6 +23,7 @@ internal sealed class MailboxFactory(
             Budget = context.UsesTables ? budget : null,
             Ahead = new(context.Key, context.Served, context.Store.Resumption),
             Notices = notices,
+            MethodTimeout = context.LongestTimeout,
         };
     }
 
@@ -34,9 +35,12 @@ internal sealed class MailboxFactory(
         {
             Ahead = turns.Ahead,
             Jitter = node.Jitter,
+            Counts = node.Retries,
+            Class = context.Service.Class,
+            CrashLimit = crashes.Limit,
         };
         var messages = new MessageProcessor<TState>(context, gate, mailbox, turns.Ahead, calls, crashes, parkGrace, versions);
-        return new(messages, new(context, gate, crashes) { Jitter = node.Jitter }, gate);
+        return new(messages, new(context, gate, crashes) { Jitter = node.Jitter, Counts = node.Retries }, gate);
     }
 }
 

@@ -40,9 +40,12 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
     /// <summary>The running turn's use of the budget; null if the service uses no tables.</summary>
     public ConnectionLease? Lease => Volatile.Read(ref _current)?.Place?.Lease;
 
+    /// <summary>The longest time that a method of the key may take.</summary>
+    public required TimeSpan MethodTimeout { private get; init; }
+
     private TimeSpan Now => clock.Monotonic();
 
-    private TimeSpan Timeout => MailRules.GetTurnTimeout(served.Definition.BackgroundTimeout);
+    private TimeSpan Timeout => MailRules.GetTurnTimeout(MethodTimeout);
 
     /// <summary>Requests a mailbox turn. The task completes when the turn has ended, or with a rejection if it cannot run.</summary>
     public Task<AttemptReply> RequestAsync()

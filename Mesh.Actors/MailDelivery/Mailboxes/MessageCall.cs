@@ -1,5 +1,6 @@
 using Mesh.Broadcasting;
 using Mesh.Capabilities;
+using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Persistence;
 using Mesh.Storage;
@@ -11,9 +12,13 @@ namespace Mesh.MailDelivery;
 /// <summary>Turns a stored message into a call of its method.</summary>
 internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersions versions, NodeContext node)
 {
-    /// <summary>Calls a message's method. Returns null if the message is done.</summary>
+    /// <summary>The inbox keeps derived IDs for at least an hour, which outlasts any shorter delay.</summary>
+    private static readonly TimeSpan MinDelayToRenew = TimeSpan.FromMinutes(30);
+
+    /// <summary>Calls a message's method, or the failure handler if the message has a final failure. Returns null if the message is done.</summary>
     public async Task<DeliveryFailure?> RunAsync<TState>(
-        DurableKeyContext<TState> context, StoredMessage message, KeyChanges<TState> changes, RunningTurn turn, bool isRetry)
+        DurableKeyContext<TState> context, StoredMessage message, KeyChanges<TState> changes, RunningTurn turn, bool isRetry,
+        FinalFailure? final)
         where TState : class, new()
     {
         var key = context.Key;
@@ -31,21 +36,28 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
             return null; // no version of the service handles the topic, so the event is dropped
         }
 
+        if (final is not null && changes.State.ReadError is { } readError)
+        {
+            return versions.HasNewerVersion(key.Service) ? new(readError, NeedsOtherVersion: true) : final.Unhandled;
+        }
+
         var span = MessageTrace.FindSenderSpan(message.Body) is { } sender ? Spans.OfDelivery(sender, key.Service, node.Name) : null;
         span?.SetTag(Labels.Topic, key.Service == TopicKey.Service ? TopicKey.Parse(key.Key)?.Topic : topic);
         span?.SetTag("messaging.message.id", $"{message.Seq}");
-        context.BeginBackgroundMethod(RequestKind.Message, stored.Method, message.Seq);
+        var options = context.Service.Class?.FindOptions(stored.Method);
+        context.BeginBackgroundMethod(RequestKind.Message, stored.Method, options, message.Seq);
         changes.IsRunningOneWayMessage = stored.ReplyTo is null;
         changes.RunningMessage = message.Name;
-        var call = new BackgroundCall(RequestKind.Message, BackgroundCallIds.CreateForMessage(context.Store, message), stored);
-        var answer = changes.RunningAnswer = stored.ReplyTo is { } replyTo ? new(replyTo) : null;
+        var id = BackgroundCallIds.CreateForMessage(context.Store, message, isForHandler: final is not null);
+        var call = new BackgroundCall(RequestKind.Message, id, stored) { Options = options, Final = final };
+        var answer = changes.RunningAnswer = final is null && stored.ReplyTo is { } replyTo ? new(replyTo) : null;
         var outbox = ((IKeyOutbox)changes).Settings;
         var statelessCall = context.Service.Class is { IsStateless: true } ? RunningCall.Own : null;
-        statelessCall?.RetryWindow = MailRetries.ForMessages(context.Served.Definition).Window;
+        statelessCall?.RetryWindow = GetRetryWindow(context.Served.Definition, options);
         statelessCall?.Message = new(key.Service, key.Key, mayHaveRun: true, call.Id, run: 0);
         changes.RunningChecks = key.Service == TopicKey.Service ? stored.Checks?.WithFilters(outbox.GetSendFilters()) : null;
         changes.RunningSentAt = key.Service == TopicKey.Service ? FindSendTime(message, context.Clock) : null;
-        var retried = isRetry ? RunningCall.CurrentChain : null;
+        var retried = isRetry && final is null ? RunningCall.CurrentChain : null;
         retried?.IsRetry = true;
         var failure = DeliveryFilters.Run(outbox, key, context.Service.Class?.Contract, stored)
             ?? await turn.CallAsync(context.Service, changes, call, context.Settings.MaxPayloadBytes).ConfigureAwait(false);
@@ -57,6 +69,18 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         changes.RunningMessage = null;
         changes.RunningAnswer = null;
         context.EndBackgroundMethod();
+        var renewals = statelessCall?.TakeRenewals();
+        if (renewals is not null && failure?.RetryAfter is { } delay && delay >= MinDelayToRenew)
+        {
+            using var deadline = context.CreateDeadline(BackgroundTimeouts.Commit);
+            await Task.WhenAll(renewals.Select(renew => renew(delay, deadline.Token))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        if (failure is null && final is not null)
+        {
+            failure = EndHandler(key, message, stored, changes, final, isHandled: !turn.LastReply.Payload.IsEmpty);
+        }
+
         if (failure is null && answer?.CreateMessage(turn.LastReply) is { } reply)
         {
             changes.Send(MessageTrace.AddCurrent([reply]));
@@ -69,9 +93,9 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         }
 
         // If a newer version of the service runs elsewhere, that version probably wrote the state that this version cannot read.
-        if (failure is { NeedsOtherVersion: false } && changes.State.ReadError is not null && versions.HasNewerVersion(key.Service))
+        if (failure is { NeedsOtherVersion: false } && changes.State.ReadError is not null)
         {
-            return failure.Value with { NeedsOtherVersion = true };
+            return failure.Value with { NeedsOtherVersion = versions.HasNewerVersion(key.Service), SkipsHandler = true };
         }
 
         return failure;
@@ -88,6 +112,40 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
             var key = context.Key;
             context.Log.Of($"{key.Service} {topic}").ReminderOvertookEvent(key.Service, key.Key, topic, published, reminderDue);
         }
+    }
+
+    /// <summary>
+    /// Returns how long the retries of a message can take. A send at the start of one attempt can be repeated at the end of the next, which
+    /// matters only beyond the default timeout.
+    /// </summary>
+    private static TimeSpan GetRetryWindow(ServiceDefinition service, MessageOptionsAttribute? options)
+    {
+        var timeout = options?.Timeout ?? service.BackgroundTimeout;
+        return MailRetries.ForMessages(service).With(options).Window + (timeout > ServiceDefinition.DefaultBackgroundTimeout ? 2 * timeout : default);
+    }
+
+    /// <summary>Returns null if the handler has ended the message. Otherwise returns the failure with which the message is parked.</summary>
+    private DeliveryFailure? EndHandler<TState>(
+        DurableKey key, StoredMessage message, StoredCall call, KeyChanges<TState> changes, FinalFailure final, bool isHandled)
+        where TState : class, new()
+    {
+        if (!isHandled)
+        {
+            return final.Unhandled;
+        }
+
+        if (call.ReplyTo is { } address)
+        {
+            changes.Send(MessageTrace.AddCurrent([final.CreateAnswer(address, key.Service, call.Method)]));
+        }
+
+        changes.AfterCommit(() =>
+        {
+            node.Retries.AddHandled(key.Service);
+            node.ThrottledLog.Of($"{key.Service} {call.Method} handled")
+                .FailedMessageHandled(key.Service, call.Method, key.Key, message.Seq, final.Error.Summary);
+        });
+        return null;
     }
 
     private static DateTimeOffset? FindSendTime(StoredMessage message, TimeProvider clock) =>

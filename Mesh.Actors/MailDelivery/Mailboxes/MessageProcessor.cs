@@ -104,7 +104,7 @@ internal sealed class MessageProcessor<TState>(
         var messages = await mailbox.TakeAsync(claim: null, deadline).ConfigureAwait(false);
         foreach (var message in mailbox.HasStrictOrder ? messages.Take(1) : messages)
         {
-            var failure = new DeliveryFailure(detail, NeedsOtherVersion: versions.HasNewerVersion(Key.Service));
+            var failure = new DeliveryFailure(detail, NeedsOtherVersion: versions.HasNewerVersion(Key.Service)) { SkipsHandler = true };
             await mailbox.RecordFailureAsync(message, failure).ConfigureAwait(false);
         }
     }
@@ -153,7 +153,7 @@ internal sealed class MessageProcessor<TState>(
         var startedAt = context.Clock.Monotonic();
         var outage = OutageCheck.Begin(context);
         var changes = context.BeginChanges(loaded);
-        var failed = new List<FailedMessage>(0);
+        var failed = new List<FailedAttempt>(0);
         if (!await TryRunBatchAsync(messages.Take(count), changes, failed, turn).ConfigureAwait(false))
         {
             return null;
@@ -276,7 +276,7 @@ internal sealed class MessageProcessor<TState>(
     /// keeps their order.
     /// </summary>
     private async ValueTask<bool> TryRunBatchAsync(
-        IEnumerable<StoredMessage> messages, KeyChanges<TState> changes, List<FailedMessage> failed, RunningTurn turn)
+        IEnumerable<StoredMessage> messages, KeyChanges<TState> changes, List<FailedAttempt> failed, RunningTurn turn)
     {
         var isBatchEmpty = true;
         foreach (var message in messages)
@@ -288,8 +288,12 @@ internal sealed class MessageProcessor<TState>(
 
             var tries = mailbox.Track(message);
             var unknownEnds = context.Service.IsTrusted ? 0 : tries.UnknownEnds;
-            var step = crashes.ChooseStep(Key.Service, tries.Failures, unknownEnds, mailbox.GetRetries(message));
-            if (context.Settings.HoldsReminders && tries.Failures > 0)
+            var final = mailbox.FindFinalFailure(message, tries);
+            var step = final is null
+                ? crashes.ChooseStep(Key.Service, tries.Failures, unknownEnds, mailbox.GetRetries(message))
+                : crashes.ChooseHandlerStep(Key.Service, unknownEnds);
+            var hasRun = tries.Failures > 0 || MessageError.Find(message.Body) is { IsRetryLater: true };
+            if (context.Settings.HoldsReminders && hasRun)
             {
                 var recheckAt = context.Clock.GetUtcNow() + MailRules.HoldRecheckInterval;
                 await mailbox.ReturnAsync(message.Name, tries, recheckAt).ConfigureAwait(false);
@@ -302,7 +306,7 @@ internal sealed class MessageProcessor<TState>(
             }
 
             // An abandoned message takes the earlier messages of its batch with it. Under strict order, they return together with it.
-            var needsOwnBatch = step != MailStep.Run || (mailbox.HasStrictOrder && tries.Failures > 0);
+            var needsOwnBatch = step != MailStep.Run || final is not null || (mailbox.HasStrictOrder && hasRun);
             if (!isBatchEmpty && (turn.MustCommit || needsOwnBatch || changes.SentBytes + changes.Collections.Bytes > MailRules.MaxSentBytes))
             {
                 break;
@@ -325,7 +329,8 @@ internal sealed class MessageProcessor<TState>(
                 suspectGate.Announce($"the message '{StoredCall.GetMethod(message.Method)}' (number {message.Seq})", Key);
             }
 
-            if (tries.All == 0 && LastReminderDue is { } reminderDue)
+            var isRetry = hasRun || tries.All > 0;
+            if (!isRetry && LastReminderDue is { } reminderDue)
             {
                 MessageCall.WarnIfOvertaken(context, message, reminderDue);
             }
@@ -335,7 +340,7 @@ internal sealed class MessageProcessor<TState>(
             {
                 MailStep.Park when unknownEnds < crashes.Limit => DeliveryFailure.NoAttemptsLeft,
                 MailStep.Park => DeliveryFailure.CrashedProcesses,
-                _ => await calls.RunAsync(context, message, changes, turn, isRetry: tries.All > 0).ConfigureAwait(false),
+                _ => await calls.RunAsync(context, message, changes, turn, isRetry, final).ConfigureAwait(false),
             };
             _running = null;
             if (changes.Entries?.Failure is not null)
@@ -357,7 +362,7 @@ internal sealed class MessageProcessor<TState>(
                 await mailbox.ReturnAsync(message.Name, tries, due).ConfigureAwait(false);
             }
 
-            if (_suspect is not null || message.Seq <= _commitSeparatelyUpTo || changes.HasParticipants
+            if (_suspect is not null || final is not null || message.Seq <= _commitSeparatelyUpTo || changes.HasParticipants
                 || context.UsesTables || (failure is not null && mailbox.HasStrictOrder))
             {
                 break;
@@ -370,14 +375,14 @@ internal sealed class MessageProcessor<TState>(
     /// <summary>Returns whether a message may take its step now. Otherwise the key gets another mailbox turn later.</summary>
     private bool TryBeginStep(StoredMessage message, MailStep step, bool hasReachedCrashLimit)
     {
-        if (step is MailStep.RunAsSuspect or MailStep.RunAlone && !suspectGate.TryEnter(step))
+        // The message stays due during its grace period, so the sweep wakes the key again. A reminder that was converted into a message
+        // has no grace period, because it was converted only to be parked.
+        if (hasReachedCrashLimit && ParkedReminder.FindCallName(message.Body) is null && parkGrace.MayStillRun(Key, message.Name))
         {
             return false;
         }
 
-        // The message stays due during its grace period, so the sweep wakes the key again. A reminder that was converted into a message
-        // has no grace period, because it was converted only to be parked.
-        if (hasReachedCrashLimit && ParkedReminder.FindCallName(message.Body) is null && parkGrace.MayStillRun(Key, message.Name))
+        if (step is MailStep.RunAsSuspect or MailStep.RunAlone && !suspectGate.TryEnter(step))
         {
             return false;
         }
@@ -386,7 +391,7 @@ internal sealed class MessageProcessor<TState>(
         return true;
     }
 
-    private readonly record struct FailedMessage(StoredMessage Message, DeliveryFailure Failure);
+    private readonly record struct FailedAttempt(StoredMessage Message, DeliveryFailure Failure);
 
     /// <summary>A batch whose methods have run, and whose changes are not known to be stored.</summary>
     /// <param name="Message">A message of the batch. This state ends when that message is gone.</param>

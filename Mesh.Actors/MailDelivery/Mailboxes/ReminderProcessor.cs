@@ -3,6 +3,7 @@ using Mesh.Contracts;
 using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
+using Mesh.Telemetry;
 
 namespace Mesh.MailDelivery;
 
@@ -18,7 +19,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
 
     public RetryJitter Jitter { private get; init; }
 
-    private MailRetries Retries => MailRetries.ForReminders(context.Served.Definition);
+    public required RetryCounts Counts { private get; init; }
 
     /// <summary>Returns when the first due reminder became due; null if no reminder is due.</summary>
     public DateTimeOffset? FindDueTime(LoadedState<TState> loaded) =>
@@ -65,7 +66,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
         }
 
         // Failures are checked when an attempt fails.
-        var step = crashes.ChooseStep(context.Key.Service, failures: 0, reminder.UnknownEnds, Retries);
+        var step = crashes.ChooseStep(context.Key.Service, failures: 0, reminder.UnknownEnds, GetRetries(reminder));
         if (step == MailStep.Park)
         {
             return await ParkAsync(loaded, name, reminder).ConfigureAwait(false);
@@ -101,7 +102,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
         var makesCalls = context.Service.Class is { MakesCalls: true };
         var id = await BackgroundCallIds.CreateForReminderAsync(context.Store, context.Clock, context.Key, name, reminder, makesCalls)
             .ConfigureAwait(false);
-        var started = MailRules.StartAttempt(reminder, context.Clock.GetUtcNow(), Retries);
+        var started = MailRules.StartAttempt(reminder, context.Clock.GetUtcNow(), GetRetries(reminder));
         _lastAttempt = new(name, reminder, started.UnknownEnds);
         var (current, result) = await ReplaceAsync(loaded, name, started).ConfigureAwait(false);
         if (result.Outcome != CommitOutcome.Committed)
@@ -153,15 +154,26 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
         LoadedState<TState> current, string name, StoredReminder started, DeliveryFailure failure)
     {
         var now = context.Clock.GetUtcNow();
-        var failed = MailRules.FailAttempt(started, now, Retries) with { Error = failure.ToStored(now) };
-        if (Retries.IsExhausted(failed.Tries) && !failure.NeedsOtherVersion
+        var retries = GetRetries(started);
+        var failed = MailRules.FailAttempt(started, now, retries) with { Error = failure.ToStored(now) };
+        if (failure.RetryAfter is { } later && RetryLaterRules.IsFree(now - started.Due))
+        {
+            var key = context.Key;
+            Counts.AddPostponed(key.Service);
+            context.Log.Of($"{key.Service} {StoredCall.GetMethod(started.Method)} postponed")
+                .WorkPostponed(key.Service, key.Key, name, later, failure.Detail);
+            var postponed = MailRules.LimitError(failed with { Tries = failed.Tries - 1, Next = now + later }, current.Reminders.Remove(name));
+            return (await ReplaceAsync(current, name, postponed).ConfigureAwait(false)).Result;
+        }
+
+        if (retries.IsExhausted(failed.Tries) && !failure.NeedsOtherVersion
             && await EndRetriesAsync(current, name, failed, failure).ConfigureAwait(false) is { } ended)
         {
             return ended;
         }
 
         failed = MailRules.LimitError(failed, current.Reminders.Remove(name));
-        var delay = Jitter.Shorten(failed.NextAttemptAt - now, context.Key.Service, context.Key.Key, name, failed.Tries);
+        var delay = failure.RetryAfter ?? Jitter.Shorten(failed.NextAttemptAt - now, context.Key.Service, context.Key.Key, name, failed.Tries);
         LogFailure(name, started, failure, delay);
         return (await ReplaceAsync(current, name, failed with { Next = now + delay }).ConfigureAwait(false)).Result;
     }
@@ -186,9 +198,10 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
             return new(exception.Message);
         }
 
-        context.BeginBackgroundMethod(RequestKind.Reminder, name);
-        var occurrence = new BackgroundCall(RequestKind.Reminder, requestId, call, reminder.Due);
-        var retried = reminder.Tries > 0 || reminder.UnknownEnds > 0 ? RunningCall.CurrentChain : null;
+        var options = context.Service.Class?.FindOptions(call.Method);
+        context.BeginBackgroundMethod(RequestKind.Reminder, name, options);
+        var occurrence = new BackgroundCall(RequestKind.Reminder, requestId, call, reminder.Due) { Options = options };
+        var retried = reminder.Tries > 0 || reminder.UnknownEnds > 0 || reminder.Error is not null ? RunningCall.CurrentChain : null;
         retried?.IsRetry = true;
         var failure = await turn.CallAsync(context.Service, changes, occurrence, context.Settings.MaxPayloadBytes).ConfigureAwait(false);
         retried?.IsRetry = false;
@@ -250,6 +263,9 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
     /// </summary>
     private Task<CommitResult> CommitAsync(LoadedState<TState> before, KeyChanges<TState> changes) =>
         context.Committer.CommitBackgroundAsync(before, changes, outcomeIfMailboxFull: CommitOutcome.Refused);
+
+    private MailRetries GetRetries(StoredReminder reminder) =>
+        MailRetries.ForReminders(context.Served.Definition).With(context.Service.Class?.FindOptions(reminder.Method));
 
     private void LogFailure(string name, StoredReminder reminder, in DeliveryFailure failure, TimeSpan retryAfter)
     {

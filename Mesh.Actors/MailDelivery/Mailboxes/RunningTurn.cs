@@ -52,7 +52,7 @@ internal sealed class RunningTurn(
     /// <param name="maxReplyBytes">The maximum size of the result. A larger result fails the call.</param>
     public async Task<DeliveryFailure?> CallAsync(IKeyRequests service, KeyState changes, BackgroundCall call, int maxReplyBytes)
     {
-        var timeout = settings.BackgroundTimeout;
+        var timeout = call.Options?.Timeout ?? settings.BackgroundTimeout;
         using var timeLimit = new CancellationTokenSource(timeout, clock);
         using var handover = timeout > MailRules.HandoverTime ? new CancellationTokenSource(Timeout.InfiniteTimeSpan, clock) : null;
         using var onStopping = handover is null ? default : stopping.UnsafeRegister(StartHandoverTimer, handover);
@@ -66,9 +66,7 @@ internal sealed class RunningTurn(
                 Kind = call.Kind,
                 AttemptsId = call.Id,
                 Payload = TypedCall.ToPayload(call.Stored.Method, call.Stored.Arguments),
-                Metadata = call.DueTime is { } due
-                    ? new ScheduledMetadata(call.Stored.Context, due)
-                    : RequestMetadata.Create(context: call.Stored.Context),
+                Metadata = CreateMetadata(call),
                 TimeLeft = timeout,
                 MayHaveRun = true,
                 IsStored = true,
@@ -77,14 +75,20 @@ internal sealed class RunningTurn(
             };
             var reply = await service.HandleAsync(request, changes, linked.Token).ConfigureAwait(false);
             LastReply = reply;
-            return call.Stored.ReplyTo is not null && ReplyAddress.IsRefusal(reply) ? null : FindFailure(reply, maxReplyBytes);
+            var isAnswer = call is { Stored.ReplyTo: not null, Final: null } && ReplyAddress.IsRefusal(reply);
+            return isAnswer ? null : FindFailure(reply, maxReplyBytes);
         }
         catch (Exception exception) when (timeLimit.IsCancellationRequested)
         {
+            var setting = call.Options?.Timeout is null ? $"mesh.services.{settings.Name}.background-timeout" : "TimeoutSeconds in [MessageOptions]";
             return new(
                 $"the method was cancelled after {timeout.TotalSeconds} s, and its changes were discarded. If the method needs more time, "
-                + $"raise mesh.services.{settings.Name}.background-timeout.",
+                + $"raise {setting}.",
                 Exception: exception);
+        }
+        catch (MeshException later) when (later.RetryLaterDelay is { } delay)
+        {
+            return DeliveryFailure.FromRetryLater(later.Message, delay);
         }
         catch (Exception exception)
         {
@@ -97,8 +101,23 @@ internal sealed class RunningTurn(
         }
     }
 
+    private static RequestMetadata? CreateMetadata(in BackgroundCall call)
+    {
+        if (call.Final is { } final)
+        {
+            return new FailureMetadata(call.Stored.Context, final.Attempts, final.Error.Summary, final.Cause);
+        }
+
+        return call.DueTime is { } due ? new ScheduledMetadata(call.Stored.Context, due) : RequestMetadata.Create(context: call.Stored.Context);
+    }
+
     private static DeliveryFailure? FindFailure(in Reply reply, int maxReplyBytes)
     {
+        if (RetryLaterRules.FindReason(reply.Outcome, reply.Reason, reply.Detail) is { } reason)
+        {
+            return DeliveryFailure.FromRetryLater(reason, reply.RetryAfter);
+        }
+
         if (RolledBackException.IsAnswer(reply))
         {
             return new(reply.Detail!) { HasLostTransaction = true };
@@ -107,7 +126,11 @@ internal sealed class RunningTurn(
         if (reply.Reason != Reason.None)
         {
             var needsOtherVersion = reply.Reason is Reason.UnknownMethod or Reason.StoreUnavailable;
-            return new(reply.Detail ?? $"{reply.Reason}", needsOtherVersion) { IsForbidden = reply.Reason == Reason.Forbidden };
+            return new(reply.Detail ?? $"{reply.Reason}", needsOtherVersion)
+            {
+                IsForbidden = reply.Reason == Reason.Forbidden,
+                SkipsHandler = reply.Reason is Reason.Unauthenticated or Reason.Malformed,
+            };
         }
 
         if (reply.Payload.Length > maxReplyBytes)
@@ -127,4 +150,11 @@ internal sealed class RunningTurn(
 /// <param name="Id">The request id, from <see cref="BackgroundCallIds"/>.</param>
 /// <param name="Stored">The method, its arguments and its context.</param>
 /// <param name="DueTime">The time for which a reminder was due; null for a message.</param>
-internal readonly record struct BackgroundCall(RequestKind Kind, string Id, StoredCall Stored, DateTimeOffset? DueTime = null);
+internal readonly record struct BackgroundCall(RequestKind Kind, string Id, StoredCall Stored, DateTimeOffset? DueTime = null)
+{
+    /// <summary>The options of the called method; null if it has none.</summary>
+    public MessageOptionsAttribute? Options { get; init; }
+
+    /// <summary>Set if the service's failure handler runs instead of the method.</summary>
+    public FinalFailure? Final { get; init; }
+}

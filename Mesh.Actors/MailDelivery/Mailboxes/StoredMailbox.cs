@@ -1,5 +1,6 @@
 using Mesh.Capabilities;
 using Mesh.Configuration;
+using Mesh.Contracts;
 using Mesh.Invoking;
 using Mesh.Persistence;
 using Mesh.Primitives;
@@ -29,6 +30,14 @@ internal sealed class StoredMailbox(
 
     public RetryJitter Jitter { private get; init; }
 
+    public required RetryCounts Counts { private get; init; }
+
+    /// <inheritdoc cref="IKeyRequests.Class"/>
+    public required ServiceClass? Class { private get; init; }
+
+    /// <summary>The value of <c>mesh.state.crash-limit</c>.</summary>
+    public required int CrashLimit { private get; init; }
+
     /// <summary>The maximum number of messages that the next take returns.</summary>
     public int Limit { get; private set; } = MailboxBatch.FirstLimit;
 
@@ -52,10 +61,19 @@ internal sealed class StoredMailbox(
     }
 
     /// <summary>Returns the retry limits of a message. A reminder that was converted in order to be parked keeps its limit.</summary>
-    public MailRetries GetRetries(StoredMessage message) =>
-        served.Definition.ReminderAttempts is not null && ParkedReminder.FindCallName(message.Body) is not null
+    public MailRetries GetRetries(StoredMessage message)
+    {
+        var retries = served.Definition.ReminderAttempts is not null && ParkedReminder.FindCallName(message.Body) is not null
             ? MailRetries.ForReminders(served.Definition)
             : MailRetries.ForMessages(served.Definition);
+        return retries.With(Class?.FindOptions(message.Method));
+    }
+
+    /// <summary>Returns the final failure of a message whose next step is the service's failure handler; null for any other message.</summary>
+    public FinalFailure? FindFinalFailure(StoredMessage message, MessageTries tries) =>
+        HasHandler(message) && FailureRules.IsHandlerDue(tries, GetRetries(message), CrashLimit)
+            ? FailureRules.Describe(message, tries, GetRetries(message), clock.GetUtcNow())
+            : null;
 
     /// <inheritdoc cref="TakenMessages.Track"/>
     public MessageTries Track(StoredMessage message) => _taken.Track(message);
@@ -73,7 +91,7 @@ internal sealed class StoredMailbox(
         Limit = HasStrictOrder ? Math.Min(limit, MailboxBatch.FirstLimit) : limit;
     }
 
-    /// <summary>Logs a failed attempt, and schedules the message's retry or parks the message.</summary>
+    /// <summary>Logs a failed attempt, and schedules the message's retry or its failure handler, or parks the message.</summary>
     /// <returns>The time for which the key must pause if the message keeps its position; otherwise null.</returns>
     public async Task<TimeSpan?> RecordFailureAsync(StoredMessage message, DeliveryFailure failure)
     {
@@ -84,14 +102,36 @@ internal sealed class StoredMailbox(
             return null;
         }
 
+        if (FindFinalFailure(message, before) is { } final && failure != final.Unhandled)
+        {
+            await RecordHandlerFailureAsync(message, before, final, failure).ConfigureAwait(false);
+            return null;
+        }
+
         var now = clock.GetUtcNow();
-        var (failures, delay) = failure == DeliveryFailure.CrashedProcesses || failure == DeliveryFailure.NoAttemptsLeft
+        var method = StoredCall.GetMethod(message.Method);
+        if (failure.RetryAfter is { } later && RetryLaterRules.IsFree(MessageIds.GetAge(message.Id, now)))
+        {
+            Counts.AddPostponed(key.Service);
+            log.Of($"{key.Service} {method} postponed").WorkPostponed(key.Service, key.Key, method, later, failure.Detail);
+            await ReturnAsync(message.Name, before with { UnknownEnds = 0 }, now + later, AddError(message, failure)).ConfigureAwait(false);
+            return null;
+        }
+
+        var hasNotRun = failure == DeliveryFailure.CrashedProcesses || failure == DeliveryFailure.NoAttemptsLeft;
+        var (failures, delay) = hasNotRun
             ? (before.All, null)
             : MailRules.GetRetry(before.Failures, failure.NeedsOtherVersion, GetRetries(message));
-        DateTimeOffset? retryAt = delay is null ? null : now + Jitter.Shorten(delay.Value, key.Service, key.Key, name: "", failures);
-        var method = StoredCall.GetMethod(message.Method);
+        DateTimeOffset? retryAt = delay is null
+            ? null
+            : now + (failure.RetryAfter ?? Jitter.Shorten(delay.Value, key.Service, key.Key, name: "", failures));
         var methodLog = log.Of($"{key.Service} {method} {ApplicationErrors.GetKind(failure.Exception)}");
-        if (retryAt is null)
+        var isForHandler = retryAt is null && !hasNotRun && !failure.SkipsHandler && HasHandler(message);
+        if (isForHandler)
+        {
+            methodLog.LastMessageAttemptFailed(failure.Exception, key.Service, method, key.Key, failures, failure.Detail);
+        }
+        else if (retryAt is null)
         {
             methodLog.MessageParked(failure.Exception, key.Service, method, key.Key, message.Seq, failures, failure.Detail);
         }
@@ -106,7 +146,7 @@ internal sealed class StoredMailbox(
         }
 
         var keepsPosition = retryAt is not null && failure.HasLostTransaction && failures <= MailRules.LostTransactionsInOrder;
-        var due = keepsPosition ? MailRules.GetImmediateDueTime(now) : retryAt;
+        var due = keepsPosition || isForHandler ? MailRules.GetImmediateDueTime(now) : retryAt;
         await ReturnAsync(message.Name, new(failures, UnknownEnds: 0), due, AddError(message, failure)).ConfigureAwait(false);
         return keepsPosition ? retryAt - now : null;
     }
@@ -134,7 +174,8 @@ internal sealed class StoredMailbox(
         if (_taken.Find(message) is { } tries)
         {
             var due = MailRules.GetImmediateDueTime(clock.GetUtcNow());
-            await PostponeAsync(message, tries with { UnknownEnds = 0 }, due, isUrgent: true).ConfigureAwait(false);
+            var wasHandler = tries.UnknownEnds >= CrashLimit; // a handler that ends proves nothing about the message's method
+            await PostponeAsync(message, wasHandler ? tries : tries with { UnknownEnds = 0 }, due, isUrgent: true).ConfigureAwait(false);
             _taken.Remove(message);
         }
     }
@@ -193,6 +234,26 @@ internal sealed class StoredMailbox(
         var method = StoredCall.GetMethod(message.Method);
         log.Of($"{key.Service} {method}").MessageForbidden(message.Seq, key.Service, method, key.Key, failure.Detail);
         return ReturnAsync(message.Name, MessageTries.Forbidden, due: null, AddError(message, failure));
+    }
+
+    private bool HasHandler(StoredMessage message) =>
+        Class is { HandlesFailures: true } && Class.FindCalledMethod(message.Method) is { IsSystem: false };
+
+    /// <summary>Parks a message with both errors, unless its handler has to wait for another version of the service.</summary>
+    private Task RecordHandlerFailureAsync(StoredMessage message, MessageTries before, FinalFailure final, DeliveryFailure failure)
+    {
+        var (method, now) = (StoredCall.GetMethod(message.Method), clock.GetUtcNow());
+        var methodLog = log.Of($"{key.Service} {method} handler");
+        if (failure.NeedsOtherVersion)
+        {
+            methodLog.MessageFailed(failure.Exception, key.Service, method, key.Key, MailRules.VersionPause, failure.Detail);
+            return ReturnAsync(message.Name, before, now + MailRules.VersionPause);
+        }
+
+        methodLog.MessageParked(
+            failure.Exception, key.Service, method, key.Key, message.Seq, before.All, $"its failure handler has failed: {failure.Detail}");
+        var body = MessageError.Set(message.Body, final.Error.WithHandlerFailure(failure.ToStored(now)));
+        return ReturnAsync(message.Name, new(before.All, UnknownEnds: 0), due: null, body);
     }
 
     /// <summary>Returns the body with the failure. A message that is parked without another attempt keeps the error that it has.</summary>

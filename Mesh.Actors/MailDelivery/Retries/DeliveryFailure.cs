@@ -17,20 +17,32 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
 
     /// <summary>The failure of a reminder that is parked after its last attempt, or of a message whose limit has been lowered.</summary>
     public static DeliveryFailure NoAttemptsLeft { get; } = new(
-        "the call has used all attempts that message-attempts or reminder-attempts allows. \"pbm state parked\" shows the cause.");
+        "the call has used all attempts that message-attempts, reminder-attempts or [MessageOptions] allows. \"pbm state parked\" shows the cause.");
 
     /// <summary>The failure of a call whose method has not returned.</summary>
     public static DeliveryFailure Abandoned { get; } = new(
-        "the method was abandoned, because it kept running after background-timeout. Make the method observe its cancellation token.");
+        "the method was abandoned, because it kept running after its timeout (background-timeout or TimeoutSeconds). Make the method observe its cancellation token.");
 
     public static DeliveryFailure UnreadableCall { get; } =
-        new("its stored context or schedule (the argument $mesh) is invalid. Export the key, correct the value, and import the key.");
+        new("its stored context or schedule (the argument $mesh) is invalid. Export the key, correct the value, and import the key.")
+        {
+            SkipsHandler = true,
+        };
 
     /// <summary>Whether the call was refused as forbidden. Its context never changes, so a retry would be refused too.</summary>
     public bool IsForbidden { get; init; }
 
     /// <summary>Whether the call's transaction was lost. The attempt counts unless the database was unavailable.</summary>
     public bool HasLostTransaction { get; init; }
+
+    /// <summary>Whether no failure handler may see the message: its sender has no access, or the key or the call cannot be read.</summary>
+    public bool SkipsHandler { get; init; }
+
+    /// <summary>The delay of <see cref="MeshException.RetryLater"/>; null for any other failure.</summary>
+    public TimeSpan? RetryAfter { get; private init; }
+
+    public static DeliveryFailure FromRetryLater(string reason, TimeSpan delay) =>
+        new(StoredFailure.DescribeRetryLater(reason)) { RetryAfter = delay };
 
     public StoredFailure ToStored(DateTimeOffset now) => StoredFailure.Create(Detail, Exception) with { At = now };
 

@@ -1,4 +1,5 @@
 using Mesh.Configuration;
+using Mesh.Invoking;
 
 namespace Mesh.MailDelivery;
 
@@ -36,6 +37,11 @@ internal readonly record struct MailRetries(int? MaxAttempts, TimeSpan MaxDelay)
     public static MailRetries ForMessages(ServiceDefinition service) => new(service.MessageAttempts, service.MaxRetryDelay);
 
     public static MailRetries ForReminders(ServiceDefinition service) => new(service.ReminderAttempts, service.MaxRetryDelay);
+
+    /// <summary>Applies the options of a method, if it has any.</summary>
+    public MailRetries With(MessageOptionsAttribute? options) => options?.GivenAttempts is { } attempts
+        ? this with { MaxAttempts = attempts == MethodOptions.UnlimitedAttempts ? null : attempts }
+        : this;
 
     public bool IsExhausted(int failures) => failures >= MaxAttempts;
 

@@ -17,6 +17,9 @@ internal sealed class InboxSender(ExternalMessages external, ScopeSender scopes,
 {
     private const int MaxIdLength = 1_024;
 
+    /// <summary>Bounds the sends that a running message keeps in memory, in case it is postponed beyond the retention of their IDs.</summary>
+    private const int MaxRenewals = 1_000;
+
     private static readonly TimeSpan DefaultDeadline = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan MaxDeadline = TimeSpan.FromMinutes(10);
 
@@ -102,6 +105,11 @@ internal sealed class InboxSender(ExternalMessages external, ScopeSender scopes,
         {
             cancellationToken.ThrowIfCancellationRequested();
             throw ToException(result);
+        }
+
+        if (deriving?.Renewals is { Count: < MaxRenewals } renewals)
+        {
+            renewals.Enqueue((time, token) => open.SendAsync([.. items.Select(item => item with { Retention = item.Retention + time })], token));
         }
 
         // Also for duplicates: the attempt that has stored the messages may have lost its connection, or its process.

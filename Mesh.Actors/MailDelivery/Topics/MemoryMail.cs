@@ -46,11 +46,11 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     /// <summary>The largest payload of a request.</summary>
     public int MaxPayloadBytes { get; init; } = TopicBatch.MaxBytes;
 
-    /// <summary>Returns the <c>background-timeout</c> of a service.</summary>
-    public Func<string, TimeSpan> GetTimeout { get; init; } = static _ => CallTimeout;
+    /// <summary>Returns the timeout for a service and a stored method name.</summary>
+    public Func<string, string, TimeSpan> GetTimeout { get; init; } = static (_, _) => CallTimeout;
 
-    /// <summary>Returns the retry limits of a service. An event is dropped after its last attempt.</summary>
-    public Func<string, MailRetries> GetRetries { get; init; } = static _ => MailRetries.Default;
+    /// <summary>Returns the retry limits for a service and a stored method name. An event is dropped after its last attempt.</summary>
+    public Func<string, string, MailRetries> GetRetries { get; init; } = static (_, _) => MailRetries.Default;
 
     /// <summary>Whether no message waits.</summary>
     public bool IsEmpty
@@ -181,7 +181,8 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     private async Task<bool> TryDeliverAsync(OutgoingMessage message, StoredCall[] calls)
     {
         var (call, payload, id) = (calls[0], TopicBatch.ToPayload(calls), NewId());
-        for (var (tries, overloads) = (0, 0); await TrySendAsync(message.To, payload, id, call.Context).ConfigureAwait(false) is { } result;)
+        var began = node.RequestClock.Monotonic();
+        for (var (tries, overloads) = (0, 0); await TrySendAsync(message, payload, id, call.Context).ConfigureAwait(false) is { } result;)
         {
             if (result.IsReplied)
             {
@@ -202,15 +203,24 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
             }
 
             var pause = ShortPause;
-            overloads += result.Reason == Reason.Overloaded && GetStage(message.To) == SubscriberStage ? 1 : 0;
-            if (result.Reason == Reason.Overloaded
+            var later = RetryLaterRules.FindReason(result.Outcome, result.Reason, result.Detail) is null ? null : result.RetryAfter;
+            overloads += later is null && result.Reason == Reason.Overloaded && GetStage(message.To) == SubscriberStage ? 1 : 0;
+            if (later is not null && RetryLaterRules.IsFree(node.RequestClock.Monotonic() - began))
+            {
+                SetFailing(message.To, isFailing: true); // the subscriber's waiting events must not block the topics
+                pause = later.Value;
+                node.Retries.AddPostponed(message.To.Service);
+                node.ThrottledLog.Of($"{message.To.Service} {message.Method} postponed")
+                    .WorkPostponed(message.To.Service, message.To.Key, call.Method, pause, result.Detail!);
+            }
+            else if (later is null && result.Reason == Reason.Overloaded
                 ? overloads * ShortPause >= CallTimeout // a lasting overload would block all topics of this node
                 : result.Outcome != Outcome.Unreachable && result.Reason is not (Reason.Draining or Reason.Expired))
             {
                 SetFailing(message.To, isFailing: true);
-                var retries = GetRetries(message.To.Service);
+                var retries = GetRetries(message.To.Service, message.Method);
                 var reason = result.Detail ?? $"{result.Reason}";
-                pause = node.Jitter.Shorten(retries.GetDelay(tries), message.To.Service, message.To.Key, name: "", tries + 1);
+                pause = later ?? node.Jitter.Shorten(retries.GetDelay(tries), message.To.Service, message.To.Key, name: "", tries + 1);
                 if (retries.IsExhausted(++tries))
                 {
                     LogDropped(message, tries, reason);
@@ -261,14 +271,15 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
             .EventDropped(message.To.Service, StoredCall.GetMethod(message.Method), message.To.Key, tries, reason);
 
     /// <summary>Sends one request. Returns null if the node stops or is reset.</summary>
-    private async ValueTask<RequestResult?> TrySendAsync(DurableKey to, byte[] payload, string id, RequestContext? context)
+    private async ValueTask<RequestResult?> TrySendAsync(OutgoingMessage message, byte[] payload, string id, RequestContext? context)
     {
         if (node.IsResetting || !await _inFlight.TakeAsync(stopping).ConfigureAwait(false))
         {
             return null;
         }
 
-        var timeout = GetTimeout(to.Service);
+        var to = message.To;
+        var timeout = GetTimeout(to.Service, message.Method);
         var options = new RequestOptions
         {
             Deadline = timeout < maxDeadline ? timeout : maxDeadline,

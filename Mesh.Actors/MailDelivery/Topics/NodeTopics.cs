@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Mesh.Broadcasting;
 using Mesh.Configuration;
+using Mesh.Invoking;
 using Mesh.Persistence;
 using Mesh.Telemetry;
 
@@ -36,14 +37,15 @@ internal sealed class NodeTopics(
     /// <param name="send">Delivers events.</param>
     /// <param name="maxDeadline">The longest deadline of a request.</param>
     /// <param name="getDefinition">Returns the settings of a service.</param>
-    public void StartInMemory(SendRequest send, TimeSpan maxDeadline, Func<string, ServiceDefinition> getDefinition)
+    /// <param name="typed">Has the options of the subscribers' methods.</param>
+    public void StartInMemory(SendRequest send, TimeSpan maxDeadline, Func<string, ServiceDefinition> getDefinition, TypedServiceSet typed)
     {
         node.Log.EventsInMemory();
         Mail = new(send, maxDeadline, node, _stop.Token)
         {
             MaxPayloadBytes = settings.MaxPayloadBytes,
-            GetTimeout = service => getDefinition(service).BackgroundTimeout,
-            GetRetries = service => MailRetries.ForMessages(getDefinition(service)),
+            GetTimeout = (service, method) => typed.Find(service)?.Class.FindOptions(method)?.Timeout ?? getDefinition(service).BackgroundTimeout,
+            GetRetries = (service, method) => MailRetries.ForMessages(getDefinition(service)).With(typed.Find(service)?.Class.FindOptions(method)),
         };
     }
 

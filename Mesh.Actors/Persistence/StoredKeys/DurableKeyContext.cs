@@ -56,6 +56,9 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
 
     public Safeguards Safeguards => support.Node.Safeguards;
 
+    /// <summary>The longest time that the method of a message or a reminder may take.</summary>
+    public TimeSpan LongestTimeout => (service.Class?.Options ?? MethodOptions.None).GetLongestTimeout(Served.Definition.BackgroundTimeout);
+
     public KeyCommitter<TState> Committer => new(this, support.Receivers, support.FailingReminders);
 
     public KeyExpirer<TState> Expirer => new(this, support.WorkingCopies);
@@ -76,9 +79,12 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
         IsRunningMethod = true;
     }
 
-    /// <summary>Like <see cref="BeginMethod"/>, for a message or a reminder. Its deadline is that of <c>background-timeout</c>.</summary>
-    public void BeginBackgroundMethod(RequestKind kind, string name, long? number = null) =>
-        BeginMethod(new(kind) { Name = name, Number = number, Deadline = Clock.Monotonic() + Served.Definition.BackgroundTimeout });
+    /// <summary>Like <see cref="BeginMethod"/>, for a message or a reminder.</summary>
+    public void BeginBackgroundMethod(RequestKind kind, string name, MessageOptionsAttribute? options, long? number = null)
+    {
+        var timeout = options?.Timeout ?? Served.Definition.BackgroundTimeout;
+        BeginMethod(new(kind) { Name = name, Number = number, Timeout = timeout, Deadline = Clock.Monotonic() + timeout });
+    }
 
     /// <inheritdoc cref="Activation.TryEndMethod"/>
     public bool TryEndMethod()

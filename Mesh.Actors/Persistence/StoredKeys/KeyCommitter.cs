@@ -163,7 +163,7 @@ internal readonly struct KeyCommitter<TState>(
         changes.OnCommitted();
         if (changes.Reminders != before.Reminders)
         {
-            failingReminders.Update(context.Key, changes.Reminders, context.Served.Definition.BackgroundTimeout);
+            failingReminders.Update(context.Key, changes.Reminders, context.LongestTimeout);
         }
     }
 }

@@ -27,6 +27,7 @@ internal static class LoadOutcomes
     {
         Outcome.Replied or Outcome.Refused => LoadOutcome.Answered,
         Outcome.HandlerFailed => LoadOutcome.Failed,
+        Outcome.Rejected when answer.IsRetryLater => LoadOutcome.Answered,
         Outcome.Rejected when answer.Reason == Reason.Overloaded => LoadOutcome.Busy,
         _ => LoadOutcome.Withdrawn,
     };

@@ -20,6 +20,9 @@ internal sealed class RunningMethod(RequestKind kind)
     /// <summary>When the method's token is canceled, as monotonic time; null for the deadline of the key's running request.</summary>
     public TimeSpan? Deadline { get; init; }
 
+    /// <summary>The time limit of a message or a reminder; zero for other kinds.</summary>
+    public TimeSpan Timeout { get; init; }
+
     /// <summary>Names the method of a typed service's payload, as the subject of a sentence.</summary>
     public static string DescribeCall(ReadOnlySpan<byte> payload) =>
         TypedCall.TryRead(payload, out var method, out _, out _) ? $"the method '{Encoding.UTF8.GetString(method)}'" : "a method";

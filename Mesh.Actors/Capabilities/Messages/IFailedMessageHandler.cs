@@ -1,0 +1,62 @@
+namespace Mesh;
+
+/// <summary>Lets the class of a typed service react to a message that would otherwise be parked (a dead letter). Needs a store.</summary>
+/// <remarks>
+/// <para>
+/// The handler runs after the last attempt of a message, an event or a reminder that runs once, and for work that has reached the crash
+/// limit. The handler does not run for a skipped occurrence of a recurring reminder, for a message that is forbidden, unauthenticated or
+/// waiting for another version, or if the message's arguments or the key's state cannot be read.
+/// </para>
+/// <para>
+/// The handler runs in a new service object, with the context and the timeout of the message, and with its own
+/// <c>IMeshOperation.Id</c>. The incoming filters run around the handler, and see the call of the failed method without a result.
+/// </para>
+/// </remarks>
+public interface IFailedMessageHandler
+{
+    /// <summary>Reacts to a message that has failed for good.</summary>
+    /// <param name="failed">The message and its last error.</param>
+    /// <param name="cancellationToken">Canceled at the timeout of the failed method.</param>
+    /// <returns>
+    /// True to commit the handler's changes together with the removal of the message. A workflow that waits for the message then gets the
+    /// refusal <c>message-failed</c>. False to discard the changes and park the message.
+    /// </returns>
+    /// <remarks>
+    /// The handler has one attempt. If it throws any exception, or its changes cannot be saved, the message is parked with both errors.
+    /// After a crash or an outage of the store, the handler can run again, and repeats its side effects.
+    /// </remarks>
+    ValueTask<bool> TryHandleAsync(FailedMessage failed, CancellationToken cancellationToken);
+}
+
+/// <summary>Specifies why a message has failed for good.</summary>
+public enum FailedMessageCause
+{
+    /// <summary>The message has used all attempts. The last attempt threw, timed out, or could not save its changes.</summary>
+    Failed,
+
+    /// <summary>Several processes have ended while they ran the message, so the message may be what crashes them.</summary>
+    Crashed,
+}
+
+/// <summary>Represents a message that has failed for good. For a unit test, use <c>FakeFailedMessage</c> of the test kit.</summary>
+public sealed class FailedMessage
+{
+    internal FailedMessage(string method, string arguments, int attempts, string error, FailedMessageCause cause) =>
+        (Method, Arguments, Attempts, Error, Cause) = (method, arguments, attempts, error, cause);
+
+    /// <summary>Gets the C# name of the contract's method. Compare the name with <c>nameof</c>.</summary>
+    public string Method { get; }
+
+    /// <summary>Gets the method's arguments as a JSON object, with a member for each parameter.</summary>
+    public string Arguments { get; }
+
+    /// <summary>Gets the number of attempts, including the attempts that a crash has ended.</summary>
+    public int Attempts { get; }
+
+    /// <summary>Gets the last error in one line, such as the type and the message of the innermost exception.</summary>
+    /// <remarks>The text can contain details that the sender of the message must not see.</remarks>
+    public string Error { get; }
+
+    /// <summary>Gets the reason why the message is not retried.</summary>
+    public FailedMessageCause Cause { get; }
+}

@@ -1,0 +1,39 @@
+using Mesh.Capabilities;
+using Mesh.Contracts;
+using Mesh.Storage;
+
+namespace Mesh.MailDelivery;
+
+/// <summary>Decides when a service's <see cref="IFailedMessageHandler"/> runs, and what it learns. Pure.</summary>
+/// <remarks>
+/// No flag is stored. A message is due for the handler if it is due although its attempts would park it, so a node of release 1.6 parks
+/// that message.
+/// </remarks>
+internal static class FailureRules
+{
+    /// <summary>Returns whether the next step of a message is the handler. A handler that keeps crashing its process is skipped.</summary>
+    public static bool IsHandlerDue(MessageTries tries, MailRetries retries, int crashLimit) =>
+        retries.IsExhausted(tries.Failures) ? tries.UnknownEnds < crashLimit : tries.UnknownEnds == crashLimit;
+
+    /// <summary>Describes a message for which <see cref="IsHandlerDue"/> is true.</summary>
+    public static FinalFailure Describe(StoredMessage message, MessageTries tries, MailRetries retries, DateTimeOffset now) =>
+        retries.IsExhausted(tries.Failures)
+            ? new(FailedMessageCause.Failed, tries.Failures, MessageError.Find(message.Body) ?? DeliveryFailure.NoAttemptsLeft.ToStored(now))
+            : new(FailedMessageCause.Crashed, tries.All, DeliveryFailure.CrashedProcesses.ToStored(now));
+}
+
+/// <summary>Why a message is not retried.</summary>
+internal sealed record FinalFailure(FailedMessageCause Cause, int Attempts, StoredFailure Error)
+{
+    /// <summary>The failure with which the message is parked if the handler returns false.</summary>
+    public DeliveryFailure Unhandled => Cause == FailedMessageCause.Failed ? DeliveryFailure.NoAttemptsLeft : DeliveryFailure.CrashedProcesses;
+
+    /// <summary>Returns the answer for a workflow that waits. Callers can see the answer, so it has only the type of the error.</summary>
+    public OutgoingMessage CreateAnswer(ReplyAddress address, string service, string method)
+    {
+        var type = Error.Summary.Split(':', 2)[0];
+        var isType = type.EndsWith(nameof(Exception), StringComparison.Ordinal) && !type.Contains(' ', StringComparison.Ordinal);
+        return address.CreateFailure(
+            "message-failed", $"The call of {service}/{method} has failed in attempt {Attempts}{(isType ? $" with {type}" : "")}.", details: default);
+    }
+}

@@ -1,0 +1,130 @@
+using Mesh.Configuration;
+using Xunit.Abstractions;
+
+namespace Mesh.TestKit.Tests.Failures;
+
+public sealed class RetryLaterTests(ITestOutputHelper output) : ParcelTest(output)
+{
+    [Theory]
+    [InlineData("message", false)]
+    [InlineData("message", true)]
+    [InlineData("stateless", false)]
+    [InlineData("event", false)]
+    [InlineData("event", true)]
+    [InlineData("reminder", false)]
+    public async Task Work_AsksForLaterTries_UsesNoAttemptAndShowsItsReason(string kind, bool isNested)
+    {
+        await (kind == "stateless" ? StartAsync<Parcels>() : StartAsync<StoredParcels>());
+        Depot.Run = run => Depot.Runs.Count > 3 ? Task.CompletedTask : AskForLaterAsync(run, isNested);
+        await BeginAsync(kind);
+
+        await AdvanceAsync(5 * Hour);
+        await AdvanceAsync(5 * Hour);
+        await AdvanceAsync(4 * Hour);
+
+        var item = Assert.Single(await ListAsync(BackgroundState.Retrying));
+        Assert.Equal((3, 0), (Depot.Runs.Count, item.FailedAttempts));
+        Assert.Matches("^Retry later: .*The carrier is busy.$", item.Error!.Summary);
+        await AdvanceAsync(Hour);
+        Assert.Equal((4, kind == "stateless" ? "" : "p1"), (Depot.Runs.Count, await Receiver.ReadNotes()));
+    }
+
+    [Theory]
+    [InlineData("message")]
+    [InlineData("reminder")]
+    public async Task Work_OlderThanADay_UsesAnAttemptButKeepsItsDelay(string kind)
+    {
+        await StartAsync<StoredParcels>();
+        Depot.Run = _ => throw MeshException.RetryLater(25 * Hour, "Busy.");
+        await BeginAsync(kind);
+
+        await AdvanceAsync(25 * Hour);
+        await AdvanceAsync(24 * Hour);
+        Assert.Equal(1, Assert.Single(await ListAsync(BackgroundState.Retrying)).FailedAttempts);
+        await AdvanceAsync(Hour);
+
+        Assert.Equal(2, Assert.Single(await ListAsync(BackgroundState.Failed)).FailedAttempts);
+    }
+
+    [Theory]
+    [InlineData(MessageOrder.Relaxed, "second first")]
+    [InlineData(MessageOrder.Strict, "first second")]
+    public async Task Message_IsPostponed_BlocksOnlyAStrictMailbox(MessageOrder order, string notes)
+    {
+        await StartAsync<StoredParcels>(parcels => parcels.MessageOrder = order);
+        Depot.Run = run => Depot.Runs.Count == 1 ? AskForLaterAsync(run, isNested: false) : Task.CompletedTask;
+
+        await SendAsync("first", "second");
+        await AdvanceAsync(5 * Hour);
+
+        Assert.Equal(notes, await Receiver.ReadNotes());
+    }
+
+    [Fact]
+    public async Task StatelessMessage_IsPostponedForDays_KeepsTheIdsOfItsSends()
+    {
+        await StartAsync<Parcels>();
+        Depot.Run = async run =>
+        {
+            await run.Mesh.SendAsync(messages => messages.To<ICarrier>("c").Send(carrier => carrier.Count()));
+            throw MeshException.RetryLater(100 * Hour, "Busy.");
+        };
+
+        await SendAsync("p1");
+        await Cluster.WaitUntilIdleAsync();
+
+        Assert.True(Cluster.Database.Tables.Inbox.Values.Max(row => row.Expires) > Clock.GetUtcNow() + (100 * Hour));
+        Assert.Equal(2, await Cluster.Get<ICarrier>("c").Count());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task EventInMemory_AsksForALaterTry_OutlastsItsOnlyAttempt(bool isNested)
+    {
+        await StartAsync<PublishingParcels>(hocon: InMemory);
+        var (start, end) = (Clock.GetUtcNow(), DateTimeOffset.MinValue);
+        Depot.Run = run => Depot.Runs.Count == 1 ? AskForLaterAsync(run, isNested) : Task.FromResult(end = Clock.GetUtcNow());
+        await Receiver.Pack("p1");
+        await WaitUntilAsync(() => IsLogged("Work postponed", "The carrier is busy."));
+
+        await AdvanceUntilAsync(Hour, () => end > start);
+
+        Assert.True(end - start > 4.9 * Hour);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(InMemory)]
+    public async Task Call_AsksForALaterTry_TellsItsCallerButNotTheCallersCaller(string hocon)
+    {
+        await StartAsync<Parcels>(hocon: hocon);
+        Depot.Run = run => AskForLaterAsync(run, isNested: false);
+        var carrier = Cluster.Get<ICarrier>("c");
+
+        foreach (var call in new Func<Task>[] { carrier.Book, carrier.Forward, () => Receiver.Ship("p1", CancellationToken.None) })
+        {
+            var error = await Assert.ThrowsAsync<MeshException>(call);
+            Assert.Equal(("retry-later", Outcome.Rejected, 5 * Hour), (error.Code, error.Outcome, error.RetryAfter));
+        }
+
+        Assert.Single(Depot.Runs);
+        Assert.Equal(Outcome.HandlerFailed, (await Assert.ThrowsAsync<MeshException>(carrier.Relay)).Outcome);
+    }
+
+    [Theory]
+    [InlineData(-5, 1)]
+    [InlineData(int.MaxValue, 30 * 86_400)]
+    public void RetryLater_DelayOutOfRange_UsesTheNearestBound(int seconds, int expected) =>
+        Assert.Equal(TimeSpan.FromSeconds(expected), MeshException.RetryLater(TimeSpan.FromSeconds(seconds), "Busy.").RetryAfter);
+
+    private static Task AskForLaterAsync(ParcelRun run, bool isNested) =>
+        isNested ? run.Mesh.Get<ICarrier>("c").Book() : throw MeshException.RetryLater(5 * Hour, "The carrier is busy.");
+
+    private Task BeginAsync(string kind) => kind switch
+    {
+        "event" => Receiver.Pack("p1"),
+        "reminder" => Receiver.Remind("p1"),
+        _ => SendAsync("p1").AsTask(),
+    };
+}

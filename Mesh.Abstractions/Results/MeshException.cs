@@ -78,7 +78,9 @@ public class MeshException : Exception
 
     /// <summary>The delay of <see cref="RetryLater"/>, also from a nested call; null for any other exception.</summary>
     internal TimeSpan? RetryLaterDelay =>
-        this is { Code: RetryLaterRules.Code, Outcome: Outcome.Rejected, RetryAfter: { } delay } ? RetryLaterRules.Clamp(delay) : null;
+        this is { Code: RetryLaterRules.Code, Outcome: Outcome.Rejected or Outcome.Unknown, RetryAfter: { } delay }
+            ? RetryLaterRules.Clamp(delay)
+            : null;
 
     /// <summary>The reason with which a service's caller receives this refusal.</summary>
     internal Reason RefusalReason => Reason is Reason.Unauthenticated or Reason.Forbidden ? Reason : Reason.Unprocessable;
@@ -133,9 +135,10 @@ public class MeshException : Exception
     /// without a store, the later messages of the key wait too.
     /// </para>
     /// <para>
-    /// A call is not retried. Its caller gets the code <c>retry-later</c>, <see cref="Outcome.Rejected"/> and <see cref="RetryAfter"/>, or
-    /// HTTP status 429. If a message, an event, a reminder or a step does not catch that exception, it is postponed too. A call passes the
-    /// exception on only with <see cref="ForwardRefusalsAttribute"/>.
+    /// A call is not retried. Its caller gets the code <c>retry-later</c> and <see cref="RetryAfter"/>, or HTTP status 429. The outcome is
+    /// <see cref="Outcome.Rejected"/>, or <see cref="Outcome.Unknown"/> if an earlier attempt of the call may have run. If a message, an
+    /// event, a reminder or a step does not catch that exception, it is postponed too. A call passes the exception on only with
+    /// <see cref="ForwardRefusalsAttribute"/>.
     /// </para>
     /// </remarks>
     /// <exception cref="ArgumentException">The text is empty.</exception>

@@ -22,8 +22,10 @@ internal static class RetryLaterRules
     public static string ToDetail(MeshException exception) => DetailPrefix + exception.Message;
 
     /// <summary>Returns the reason that the method has given; null for any other reply.</summary>
+    /// <remarks>The outcome is unknown if an earlier attempt of the request may have run, as for each call that a message makes.</remarks>
     public static string? FindReason(Outcome? outcome, Reason reason, string? detail) =>
-        outcome == Outcome.Rejected && reason == Reason.Overloaded && detail?.StartsWith(DetailPrefix, StringComparison.Ordinal) == true
+        outcome is Outcome.Rejected or Outcome.Unknown && reason == Reason.Overloaded
+        && detail?.StartsWith(DetailPrefix, StringComparison.Ordinal) == true
             ? detail[DetailPrefix.Length..]
             : null;
 }

@@ -12,7 +12,7 @@ internal static class RequestResults
     public static RequestResult Answered(PendingRequest request, in AttemptReply answer)
     {
         var didNotRun = answer.Outcome is Outcome.Rejected or Outcome.Unreachable;
-        if (didNotRun && request.MayHaveRun)
+        if (didNotRun && request.MayHaveRun && !answer.IsRetryLater)
         {
             return Failed(request) ?? Of(request) with
             {
@@ -23,7 +23,7 @@ internal static class RequestResults
 
         return Of(request) with
         {
-            Outcome = answer.Outcome,
+            Outcome = didNotRun && request.MayHaveRun ? Outcome.Unknown : answer.Outcome, // "retry later" keeps its code and its delay
             Reason = answer.Reason,
             Payload = answer.Payload,
             Detail = answer.Detail,

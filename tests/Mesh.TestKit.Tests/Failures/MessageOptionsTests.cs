@@ -38,7 +38,7 @@ public sealed class MessageOptionsTests(ITestOutputHelper output) : ParcelTest(o
     }
 
     [Theory]
-    [InlineData("", "is parked")]
+    [InlineData("", "Message parked")]
     [InlineData(InMemory, "dropped")]
     public async Task MaxAttempts_OfAnEvent_EndsItsRetries(string hocon, string logged)
     {

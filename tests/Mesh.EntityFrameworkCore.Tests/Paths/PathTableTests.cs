@@ -20,6 +20,9 @@ public sealed class PathTableTests(PathCluster app) : IClassFixture<PathCluster>
         // The application implements them.
         "IMeshFilter", "IMeshSendFilter", "IStepFilter", "IWorkflowDefinition", "IMeshStartup",
 
+        // It ends the path of a message, behind the same checks. FailedMessageTests covers them.
+        "IFailedMessageHandler",
+
         // They configure or observe a node.
         "IMeshState", "IMeshBackground", "MeshDbContextExtensions.UseMeshOutbox",
 

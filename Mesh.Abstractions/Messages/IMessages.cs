@@ -67,11 +67,61 @@ public interface IMessages
     /// <inheritdoc cref="Enqueue{T}(Func{T, ValueTask})"/>
     string Enqueue<T>(Func<T, Task> call)
         where T : class => Enqueue<T>(service => new ValueTask(call(service)));
+
+    /// <summary>Enqueues a background job that runs after a delay.</summary>
+    /// <remarks>The rules of <see cref="Enqueue{T}(Func{T, ValueTask})"/> apply. The job waits in the store.</remarks>
+    /// <typeparam name="T">The contract of the service, which can be stateless or stateful.</typeparam>
+    /// <param name="delay">The delay, from zero to 3,650 days. It counts from this call, and not from the commit.</param>
+    /// <param name="call">A lambda that calls exactly one method that is not read-only. Its arguments can have 64 KiB as JSON.</param>
+    /// <returns>The job's ID, for <see cref="CancelJob"/>.</returns>
+    /// <exception cref="ArgumentException">The contract, the time or the lambda is invalid, or the arguments are too large.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The request has ended, its method is read-only, it sends too many messages, or the receiving service has no store.
+    /// </exception>
+    [OverloadResolutionPriority(1)]
+    string EnqueueAfter<T>(TimeSpan delay, Func<T, ValueTask> call)
+        where T : class => throw new NotSupportedException($"{GetType()} does not implement EnqueueAfter.");
+
+    /// <inheritdoc cref="EnqueueAfter{T}(TimeSpan, Func{T, ValueTask})"/>
+    string EnqueueAfter<T>(TimeSpan delay, Func<T, Task> call)
+        where T : class => EnqueueAfter<T>(delay, service => new ValueTask(call(service)));
+
+    /// <summary>Enqueues a background job that runs at a given time.</summary>
+    /// <remarks>The rules of <see cref="Enqueue{T}(Func{T, ValueTask})"/> apply. The job waits in the store.</remarks>
+    /// <typeparam name="T">The contract of the service, which can be stateless or stateful.</typeparam>
+    /// <param name="dueTime">The time, at most 3,650 days from now. If the time has passed, the job is due at once.</param>
+    /// <param name="call">A lambda that calls exactly one method that is not read-only. Its arguments can have 64 KiB as JSON.</param>
+    /// <returns>The job's ID, for <see cref="CancelJob"/>.</returns>
+    /// <exception cref="ArgumentException">The contract, the time or the lambda is invalid, or the arguments are too large.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The request has ended, its method is read-only, it sends too many messages, or the receiving service has no store.
+    /// </exception>
+    [OverloadResolutionPriority(1)]
+    string EnqueueAt<T>(DateTimeOffset dueTime, Func<T, ValueTask> call)
+        where T : class => throw new NotSupportedException($"{GetType()} does not implement EnqueueAt.");
+
+    /// <inheritdoc cref="EnqueueAt{T}(DateTimeOffset, Func{T, ValueTask})"/>
+    string EnqueueAt<T>(DateTimeOffset dueTime, Func<T, Task> call)
+        where T : class => EnqueueAt<T>(dueTime, service => new ValueTask(call(service)));
+
+    /// <summary>Cancels a delayed job. Does nothing if the job was not delayed, or is already queued.</summary>
+    /// <remarks>
+    /// The rules of <see cref="IMailbox{T}.CancelMessage"/> apply. A cancellation that is committed before the due time wins.
+    /// </remarks>
+    /// <typeparam name="T">The contract with which the job was enqueued.</typeparam>
+    /// <param name="jobId">The result of <c>EnqueueAfter</c> or <c>EnqueueAt</c>.</param>
+    /// <exception cref="ArgumentException">The interface is not a valid contract, or the value is not the ID of a job.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The request has ended, its method is read-only, it sends too many messages, or the receiving service has no store.
+    /// </exception>
+    void CancelJob<T>(string jobId)
+        where T : class => throw new NotSupportedException($"{GetType()} does not implement CancelJob.");
 }
 
 /// <summary>Sends messages to one key.</summary>
 /// <typeparam name="T">The contract of the receiving service.</typeparam>
 [SuppressMessage("Naming", "CA1716", Justification = "Call is a keyword of Visual Basic only at the start of a statement.")]
+[SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter, and are released together.")]
 public interface IMailbox<out T>
     where T : class
 {
@@ -94,4 +144,79 @@ public interface IMailbox<out T>
     /// <inheritdoc cref="Send(Func{T, ValueTask})"/>
     [OverloadResolutionPriority(1)]
     void Send<TResult>(Func<T, ValueTask<TResult>> call) => Send(service => new ValueTask(call(service).AsTask()));
+
+    /// <summary>Sends a method call as a message that runs after a delay.</summary>
+    /// <remarks>
+    /// <para>
+    /// The send is committed like any other send. When the message is due, it joins the end of the key's mailbox, and then has the retries
+    /// and the order of any message. It keeps the sender's request context and trace.
+    /// </para>
+    /// <para>
+    /// A key holds at most 100 delayed messages, with 256 KiB in total. A further message fails at the receiver, and is retried and parked.
+    /// Delayed messages keep their key from expiring. <c>DeleteKey</c> cancels them, but the deletion of a workflow instance does not.
+    /// </para>
+    /// </remarks>
+    /// <param name="delay">The delay, from zero to 3,650 days. It counts from this call, and not from the commit.</param>
+    /// <param name="call">A lambda that calls exactly one method that is not read-only. Its arguments can have 64 KiB as JSON.</param>
+    /// <param name="name">
+    /// A name for <see cref="CancelMessage"/>: 1 to 100 characters that do not begin with <c>$</c>. The message replaces the key's delayed
+    /// message with that name, by the rules of a cancellation. All senders share the names of a key.
+    /// </param>
+    /// <exception cref="ArgumentException">The delay, the lambda or the name is invalid, or the arguments are too large.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The request has ended, its method is read-only, it sends too many messages, or the receiving service has no store.
+    /// </exception>
+    [OverloadResolutionPriority(1)]
+    void SendAfter(TimeSpan delay, Func<T, ValueTask> call, string? name = null) =>
+        throw new NotSupportedException($"{GetType()} does not implement SendAfter.");
+
+    /// <inheritdoc cref="SendAfter(TimeSpan, Func{T, ValueTask}, string)"/>
+    void SendAfter(TimeSpan delay, Func<T, Task> call, string? name = null) =>
+        SendAfter(delay, service => new ValueTask(call(service)), name);
+
+    /// <inheritdoc cref="SendAfter(TimeSpan, Func{T, ValueTask}, string)"/>
+    [OverloadResolutionPriority(1)]
+    void SendAfter<TResult>(TimeSpan delay, Func<T, ValueTask<TResult>> call, string? name = null) =>
+        SendAfter(delay, service => new ValueTask(call(service).AsTask()), name);
+
+    /// <summary>Sends a method call as a message that runs at a given time.</summary>
+    /// <remarks>The rules of <see cref="SendAfter(TimeSpan, Func{T, ValueTask}, string)"/> apply.</remarks>
+    /// <param name="dueTime">The time, at most 3,650 days from now. If the time has passed, the message is due at once.</param>
+    /// <param name="call">A lambda that calls exactly one method that is not read-only. Its arguments can have 64 KiB as JSON.</param>
+    /// <param name="name">A name by which the message can be canceled or replaced; null for none.</param>
+    /// <exception cref="ArgumentException">The time, the lambda or the name is invalid, or the arguments are too large.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The request has ended, its method is read-only, it sends too many messages, or the receiving service has no store.
+    /// </exception>
+    [OverloadResolutionPriority(1)]
+    void SendAt(DateTimeOffset dueTime, Func<T, ValueTask> call, string? name = null) =>
+        throw new NotSupportedException($"{GetType()} does not implement SendAt.");
+
+    /// <inheritdoc cref="SendAt(DateTimeOffset, Func{T, ValueTask}, string)"/>
+    void SendAt(DateTimeOffset dueTime, Func<T, Task> call, string? name = null) =>
+        SendAt(dueTime, service => new ValueTask(call(service)), name);
+
+    /// <inheritdoc cref="SendAt(DateTimeOffset, Func{T, ValueTask}, string)"/>
+    [OverloadResolutionPriority(1)]
+    void SendAt<TResult>(DateTimeOffset dueTime, Func<T, ValueTask<TResult>> call, string? name = null) =>
+        SendAt(dueTime, service => new ValueTask(call(service).AsTask()), name);
+
+    /// <summary>Cancels the key's delayed message that has a name. Does nothing if there is no such message.</summary>
+    /// <remarks>
+    /// <para>
+    /// The cancellation is committed like a send. It applies to a message that was committed before this call, or sent earlier in the same
+    /// transaction. If the cancellation is committed before the due time, that message never runs, even after an outage. A later
+    /// cancellation may have no effect.
+    /// </para>
+    /// <para>
+    /// A sender outside a key must pass the <c>[Authorize]</c> attributes of the canceled call. Otherwise the cancellation is parked as
+    /// forbidden. Send filters see the method <c>$undefer</c>. Incoming filters do not see a cancellation.
+    /// </para>
+    /// </remarks>
+    /// <param name="name">The name that the message was sent with.</param>
+    /// <exception cref="ArgumentException">The name is invalid.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The request has ended, its method is read-only, it sends too many messages, or the receiving service has no store.
+    /// </exception>
+    void CancelMessage(string name) => throw new NotSupportedException($"{GetType()} does not implement CancelMessage.");
 }

@@ -55,6 +55,10 @@ internal static class KeyComponents
         services.AddSingleton<NodeTopics>();
         services.AddSingleton<SweepTakeovers>();
         services.AddSingleton<SendCounts>();
+        services.AddSingleton<DelayCounts>();
+        services.AddSingleton(provider => new DelayAuthorization(
+            provider.GetRequiredService<CallPipeline>(), provider.GetService<MeshAuthorizationOptions>() ?? new()));
+        services.AddSingleton<DelayedMessages>();
         services.AddSingleton<MessageCall>();
         services.AddSingleton<MailboxFactory>();
 
@@ -94,6 +98,7 @@ internal static class KeyComponents
         {
             EventTypes = provider.GetRequiredService<EventTypeCheck>(),
             IsTransient = provider.GetRequiredService<TransientPublisher>().Topics.IsDeclared,
+            Clock = GetNode(provider).RequestClock,
         };
     }
 }

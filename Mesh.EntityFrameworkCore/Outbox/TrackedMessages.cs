@@ -49,6 +49,7 @@ internal sealed class TrackedMessage(DbSet<Dictionary<string, object>> rows, Dic
 
     /// <summary>Compares the receivers and the methods. The keys of two jobs do not count, because a repeated job has a new key.</summary>
     public bool HasSameTarget(TrackedMessage other) => Message.Method == other.Message.Method
+        && pending.Call.Method == other.Pending.Call.Method // a delayed message is stored under its name
         && (pending.IsJob && other.Pending.IsJob ? Message.To.Service == other.Message.To.Service : Message.To == other.Message.To);
 
     public bool IsSameSend(TrackedMessage other) => HasSameTarget(other)

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Mesh.Capabilities;
+using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -42,10 +43,8 @@ public sealed class FakeMessages : IMessages
         _recorder = new(settings, _messages);
     }
 
-    /// <summary>The sent messages, in the order of sending.</summary>
-    public IReadOnlyList<SentMessage> Sent =>
-        [.. _messages.TakeAll()
-            .Select(sent => new SentMessage(sent.To.Service, sent.To.Key, sent.Method, Encoding.UTF8.GetString(sent.Body)))];
+    /// <summary>The sent messages, in the order of sending. The list includes delayed messages and their cancellations.</summary>
+    public IReadOnlyList<SentMessage> Sent => [.. _messages.TakeAll().Select(Describe)];
 
     /// <inheritdoc/>
     public IMailbox<T> To<T>(string key)
@@ -57,8 +56,27 @@ public sealed class FakeMessages : IMessages
     /// <inheritdoc/>
     string IMessages.Enqueue<T>(Func<T, ValueTask> call) => _recorder.Enqueue(call);
 
+    /// <inheritdoc/>
+    string IMessages.EnqueueAfter<T>(TimeSpan delay, Func<T, ValueTask> call) => _recorder.EnqueueAfter(delay, call);
+
+    /// <inheritdoc/>
+    string IMessages.EnqueueAt<T>(DateTimeOffset dueTime, Func<T, ValueTask> call) => _recorder.EnqueueAt(dueTime, call);
+
+    /// <inheritdoc/>
+    void IMessages.CancelJob<T>(string jobId) => _recorder.CancelJob<T>(jobId);
+
     /// <summary>Returns the sent messages, one on each line, for example <c>account/ben deposit {"cents":100}</c>.</summary>
     public override string ToString() => string.Join('\n', Sent);
+
+    private static SentMessage Describe(OutgoingMessage sent) => StoredCall.Parse(sent.Method, sent.Body) is { Deferral: { } deferral } call
+        ? new(sent.To.Service, sent.To.Key, call.Method, Encoding.UTF8.GetString(call.Arguments))
+        {
+            Delay = deferral.Delay,
+            DueTime = deferral.Delay is null ? deferral.Due : null,
+            Name = deferral.Name == Deferral.JobName ? null : deferral.Name,
+            IsCancellation = deferral.IsCancellation,
+        }
+        : new(sent.To.Service, sent.To.Key, sent.Method, Encoding.UTF8.GetString(sent.Body));
 }
 
 /// <summary>A message that a service has sent through a <see cref="FakeMessages"/>.</summary>
@@ -68,6 +86,24 @@ public sealed class FakeMessages : IMessages
 /// <param name="Arguments">The arguments, as a JSON object.</param>
 public sealed record SentMessage(string Service, string Key, string Method, string Arguments)
 {
+    /// <summary>Gets the delay that was passed to <c>SendAfter</c> or <c>EnqueueAfter</c>; otherwise null.</summary>
+    public TimeSpan? Delay { get; init; }
+
+    /// <summary>Gets the time that was passed to <c>SendAt</c> or <c>EnqueueAt</c>; otherwise null.</summary>
+    public DateTimeOffset? DueTime { get; init; }
+
+    /// <summary>Gets the name of a delayed message, or the name that is canceled; otherwise null.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>Gets whether the service has called <c>CancelMessage</c> or <c>CancelJob</c>. The method is then <c>$undefer</c>.</summary>
+    public bool IsCancellation { get; init; }
+
     /// <summary>Returns the receiver, the method and the arguments, for example <c>account/ben deposit {"cents":100}</c>.</summary>
-    public override string ToString() => $"{Service}/{Key} {Method} {Arguments}";
+    /// <remarks>A delayed message also has its time and its name, for example <c>order/7 expire {} after 00:15:00 as expire</c>.</remarks>
+    public override string ToString()
+    {
+        var name = Name is null ? "" : $" {(IsCancellation ? "" : "as ")}{Name}";
+        var time = (Delay is null ? "" : $" after {Delay:c}") + (DueTime is null ? "" : $" at {DueTime:u}");
+        return IsCancellation ? $"{Service}/{Key} cancel{name}" : $"{Service}/{Key} {Method} {Arguments}{time}{name}";
+    }
 }

@@ -175,7 +175,13 @@ internal sealed class InstanceStore(
         var waiters = EndWaiter.RemoveExpired(Instance.Waiters, Now);
         if (remaining is null && waiters is null)
         {
+            var delayed = commit.Reminders.Current.OnlyDelayedMessages(); // they may start the next instance
             cell.DeleteKey();
+            if (!delayed.IsEmpty)
+            {
+                commit.Reminders.Restore(delayed);
+            }
+
             return;
         }
 

@@ -54,6 +54,9 @@ public sealed record BackgroundItem
     /// <summary>The number of a message.</summary>
     internal long Number { get; init; }
 
+    /// <summary>The stored name of a reminder. It differs from <see cref="Method"/> for a delayed message.</summary>
+    internal string? ReminderName { get; init; }
+
     /// <summary>Whether the owner of a message's key has taken the message from its mailbox.</summary>
     internal bool IsTaken { get; init; }
 
@@ -71,7 +74,7 @@ public enum BackgroundItemKind
     /// <summary>A message or an event.</summary>
     Message,
 
-    /// <summary>A reminder.</summary>
+    /// <summary>A reminder, or a delayed message until it is due.</summary>
     Reminder,
 
     /// <summary>An instance of a workflow.</summary>

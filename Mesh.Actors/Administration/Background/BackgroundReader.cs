@@ -170,9 +170,19 @@ internal sealed class BackgroundReader(
     private bool IsWorkflow(string name) => findJobs()?.Workflows.Contains(name) == true;
 
     /// <summary>Messages come first, so that a deletion removes the waiting starts of jobs before it removes the jobs.</summary>
-    private IEnumerable<WorkRange> GetRanges(BackgroundFilter filter) => filter.IsLimit
-        ? findJobs()!.GetRanges(filter)
-        : messages.GetRanges(filter).Concat(IsWorkflow(filter.Name) ? findJobs()!.GetRanges(filter) : reminders.GetRanges(filter));
+    private IEnumerable<WorkRange> GetRanges(BackgroundFilter filter)
+    {
+        if (filter.IsLimit)
+        {
+            return findJobs()!.GetRanges(filter);
+        }
+
+        // The only reminders of a workflow that are listed hold delayed messages, and those are never retried.
+        var isWorkflow = IsWorkflow(filter.Name);
+        return messages.GetRanges(filter)
+            .Concat(isWorkflow ? findJobs()!.GetRanges(filter) : [])
+            .Concat(isWorkflow && filter.State == BackgroundState.Retrying ? [] : reminders.GetRanges(filter));
+    }
 
     private async ValueTask CountAsync(string name, BackgroundSummaryKind kind, WorkCounts counts, CancellationToken cancellationToken)
     {
@@ -181,12 +191,13 @@ internal sealed class BackgroundReader(
             if (kind != BackgroundSummaryKind.Limit)
             {
                 await messages.CountAsync(name, counts).ConfigureAwait(false);
+                await reminders.CountAsync(name, kind == BackgroundSummaryKind.Workflow, counts, cancellationToken).ConfigureAwait(false);
             }
 
-            var counting = kind == BackgroundSummaryKind.Service
-                ? reminders.CountAsync(name, counts, cancellationToken)
-                : findJobs()!.CountAsync(name, kind == BackgroundSummaryKind.Limit, counts, cancellationToken);
-            await counting.ConfigureAwait(false);
+            if (kind != BackgroundSummaryKind.Service)
+            {
+                await findJobs()!.CountAsync(name, kind == BackgroundSummaryKind.Limit, counts, cancellationToken).ConfigureAwait(false);
+            }
         }
         catch (MeshException exception) // it must not hide the other summaries
         {

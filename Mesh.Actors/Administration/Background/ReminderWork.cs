@@ -19,21 +19,24 @@ internal sealed class ReminderWork(WorkStore store, Func<MeshClient> getClient)
 
     private static readonly RequestOptions ChangeOptions = new() { Idempotent = true, IsForOwner = true, IsSystemRequest = true };
 
-    public async Task CountAsync(string service, WorkCounts counts, CancellationToken cancellationToken)
+    /// <remarks>Each instance of a workflow has a wake time, so its counts are marked as capped only if it has delayed messages.</remarks>
+    public async Task CountAsync(string service, bool isWorkflow, WorkCounts counts, CancellationToken cancellationToken)
     {
-        var (now, keys) = (store.Now, 0);
+        var (now, keys, mayHaveMore) = (store.Now, 0, !isWorkflow);
         await foreach (var row in ReadRowsAsync(service, new(KeyWake.KeptActive, ""), MaxPageSize, cancellationToken).ConfigureAwait(false))
         {
             if (++keys > MaxCountedKeys)
             {
                 BackgroundState[] all = [BackgroundState.Scheduled, BackgroundState.Retrying, BackgroundState.Queued];
-                Array.ForEach([.. all.Where(own => row.Place.Due <= GetLatestWake(own, now))], counts.MarkCapped);
+                var capped = all.Where(own => mayHaveMore && row.Place.Due <= GetLatestWake(own, now));
+                Array.ForEach([.. capped], counts.MarkCapped);
                 return;
             }
 
             foreach (var (_, reminder) in Parse(row.Reminders))
             {
                 var own = GetState(reminder, now);
+                mayHaveMore = true;
                 counts.Add(own, 1);
                 counts.AddWait(own == BackgroundState.Queued ? reminder.Next ?? reminder.Due : null);
             }
@@ -51,7 +54,8 @@ internal sealed class ReminderWork(WorkStore store, Func<MeshClient> getClient)
     public async Task<int> ChangeAsync(BackgroundAction action, BackgroundItem[] reminders, CancellationToken cancellationToken)
     {
         var key = new DurableKey(reminders[0].Service, reminders[0].Key);
-        var change = new ReminderChange(action == BackgroundAction.Delete, reminders.ToDictionary(item => item.Method!, item => item.Run!));
+        var change = new ReminderChange(
+            action == BackgroundAction.Delete, reminders.ToDictionary(item => item.ReminderName!, item => item.Run!));
         var result = await getClient().SendAsync(key.Service, key.Key, change.ToPayload(), ChangeOptions, cancellationToken)
             .ConfigureAwait(false);
         var reply = TypedReply.From(result);
@@ -89,7 +93,8 @@ internal sealed class ReminderWork(WorkStore store, Func<MeshClient> getClient)
         State = own,
         Service = service,
         Key = key,
-        Method = name,
+        Method = reminder.IsDelayedMessage ? reminder.ParseCall()?.Method ?? name : name,
+        ReminderName = name,
         Arguments = Excerpts.FromValue(reminder.ParseCall()?.Arguments ?? StoredKeyOutput.GetArguments(reminder)),
         FailedAttempts = Math.Max(0, reminder.Tries - reminder.UnknownEnds),
         Since = own == BackgroundState.Queued ? GetQueuedAt(reminder) : reminder.Error?.At,

@@ -64,6 +64,7 @@ internal sealed class WorkExplainer(WorkStore store, BackgroundReader reader, Me
         var subject = item.Kind switch
         {
             BackgroundItemKind.Message => $"Message {item.Id} ({item.Method})",
+            BackgroundItemKind.Reminder when item.ReminderName is { } name && name != item.Method => $"A delayed message ({item.Method})",
             BackgroundItemKind.Reminder => $"The reminder '{item.Method}'",
             _ => item.Method is null ? "The job" : $"The job ('{item.Method}')",
         };

@@ -1,14 +1,22 @@
 using System.Diagnostics.Metrics;
 using Mesh.MailDelivery;
 using Mesh.Persistence;
+using Mesh.Primitives;
+using Mesh.Telemetry;
 
 namespace Mesh.Administration;
 
-/// <summary>Metrics of the limits that all background work of a node shares.</summary>
+/// <summary>Metrics of delayed messages, and of the limits that all background work of a node shares.</summary>
 internal static class BackgroundMeter
 {
-    public static void Create(Meter meter, Suspects suspects, ConnectionBudget budget)
+    public static void Create(Meter meter, Suspects suspects, ConnectionBudget budget, DelayCounts delays)
     {
+        meter.CreateObservableCounter(
+            "mesh.state.delayed.messages",
+            () => delays.All.Select(
+                entry => Labels.Of(entry.Count, Labels.Service, entry.Service, Labels.Outcome, EnumNames.Of(entry.Outcome))),
+            "{message}",
+            "Delayed messages that the keys of this node have scheduled, replaced, canceled or found due.");
         meter.CreateObservableUpDownCounter(
             "mesh.state.suspects",
             () => suspects.Keys,

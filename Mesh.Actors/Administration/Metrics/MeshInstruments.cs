@@ -22,6 +22,7 @@ internal sealed class MeshInstruments : IHostedService
         StoreConnection connection,
         StoreHealth health,
         SendCounts sends,
+        DelayCounts delays,
         TopicCounts topics,
         Suspects suspects,
         ConnectionBudget budget,
@@ -35,7 +36,7 @@ internal sealed class MeshInstruments : IHostedService
         ServiceMeter.Create(meters.Create(MeshMeters.Services), node.Services, node.Context.Retries);
         StateMeter.Create(meters.Create(MeshMeters.Services), connection, health, sends, backlog);
         TopicMeter.Create(meters.Create(MeshMeters.Services), topics);
-        BackgroundMeter.Create(meters.Create(MeshMeters.Services), suspects, budget);
+        BackgroundMeter.Create(meters.Create(MeshMeters.Services), suspects, budget, delays);
         work.Create(meters.Create(MeshMeters.Services));
         LiveMeter.Create(meters.Create(MeshMeters.Services), typedServices);
         QueryMeter.Create(meters.Create(MeshMeters.Services), queries);

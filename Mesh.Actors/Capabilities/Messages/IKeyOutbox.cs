@@ -51,6 +51,9 @@ internal sealed record OutboxSettings(
     /// <summary>Returns whether a topic is declared transient.</summary>
     public Func<string, bool> IsTransient { get; init; } = static _ => false;
 
+    /// <summary>The clock from which the delay of a message counts.</summary>
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
     /// <summary>The types that <c>WithContext</c> accepts.</summary>
     public ContextTypes ContextTypes { get; init; } = ContextTypes.None;
 }

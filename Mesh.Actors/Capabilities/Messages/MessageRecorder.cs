@@ -10,7 +10,7 @@ internal interface IMessageDestination
 {
     /// <param name="to">The receiver. An event is a message to its topic key.</param>
     /// <param name="call">The call to store.</param>
-    /// <param name="source">The call as the application has made it; null for an event.</param>
+    /// <param name="source">The call as the application has made it; null for an event or a cancellation.</param>
     void Add(DurableKey to, StoredCall call, RecordedCall? source);
 }
 
@@ -49,6 +49,40 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         var (to, job) = RecordJob(call);
         Send(to, job);
         return to.Key;
+    }
+
+    /// <inheritdoc/>
+    public string EnqueueAfter<T>(TimeSpan delay, Func<T, ValueTask> call)
+        where T : class
+    {
+        var (to, job) = RecordJob(call);
+        Send(to, job, Deferral.CreateAfter(job, Deferral.JobName, delay, Settings.Clock.GetUtcNow()));
+        return to.Key;
+    }
+
+    /// <inheritdoc/>
+    public string EnqueueAt<T>(DateTimeOffset dueTime, Func<T, ValueTask> call)
+        where T : class
+    {
+        var (to, job) = RecordJob(call);
+        Send(to, job, Deferral.CreateAt(job, Deferral.JobName, dueTime, Settings.Clock.GetUtcNow()));
+        return to.Key;
+    }
+
+    /// <inheritdoc/>
+    public void CancelJob<T>(string jobId)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(jobId);
+        if (!JobKeys.IsJobKey(jobId))
+        {
+            throw new ArgumentException(
+                "Cannot cancel a job, because its ID is invalid. Pass the result of EnqueueAfter or EnqueueAt. To cancel a message to a "
+                + "key of your choice, use CancelMessage.",
+                nameof(jobId));
+        }
+
+        Cancel(new(GetContract<T>().Name, jobId), Deferral.JobName);
     }
 
     /// <inheritdoc/>
@@ -126,21 +160,54 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
     private void Send<T>(DurableKey to, Func<T, ValueTask> call)
         where T : class => Send(to, RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json));
 
-    private void Send(DurableKey to, RecordedCall recorded)
+    private void Send(DurableKey to, RecordedCall recorded, Deferral? deferral = null)
+    {
+        ThrowIfNoReceiver(to);
+        var context = RunFilters(MeshSendKind.Message, to.Service, to.Key, recorded.Method);
+        recorded.ThrowIfReceiverRefuses();
+        Destination.Add(to, new(recorded.Method, recorded.Arguments) { Context = context, Deferral = deferral }, recorded);
+    }
+
+    private void SendAfter<T>(DurableKey to, TimeSpan delay, Func<T, ValueTask> call, string? name)
+        where T : class
+    {
+        var recorded = RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json);
+        Send(to, recorded, Deferral.CreateAfter(recorded, name, delay, Settings.Clock.GetUtcNow()));
+    }
+
+    private void SendAt<T>(DurableKey to, DateTimeOffset dueTime, Func<T, ValueTask> call, string? name)
+        where T : class
+    {
+        var recorded = RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json);
+        Send(to, recorded, Deferral.CreateAt(recorded, name, dueTime, Settings.Clock.GetUtcNow()));
+    }
+
+    private void Cancel(DurableKey to, string name)
+    {
+        ThrowIfNoReceiver(to);
+        var context = RunFilters(MeshSendKind.Message, to.Service, to.Key, Deferral.CancelMethod);
+        Destination.Add(to, Deferral.CreateCancellation(name) with { Context = context }, source: null);
+    }
+
+    private void ThrowIfNoReceiver(DurableKey to)
     {
         if (Settings.ValidateReceiver(to.Service) is { } error)
         {
             throw new InvalidOperationException(error);
         }
-
-        var context = RunFilters(MeshSendKind.Message, to.Service, to.Key, recorded.Method);
-        recorded.ThrowIfReceiverRefuses();
-        Destination.Add(to, new(recorded.Method, recorded.Arguments) { Context = context }, recorded);
     }
 
     private sealed class Mailbox<T>(MessageRecorder recorder, DurableKey to) : IMailbox<T>
         where T : class
     {
         public void Send(Func<T, ValueTask> call) => recorder.Send(to, call);
+
+        public void SendAfter(TimeSpan delay, Func<T, ValueTask> call, string? name) =>
+            recorder.SendAfter(to, delay, call, name is null ? null : Deferral.ValidateName(name));
+
+        public void SendAt(DateTimeOffset dueTime, Func<T, ValueTask> call, string? name) =>
+            recorder.SendAt(to, dueTime, call, name is null ? null : Deferral.ValidateName(name));
+
+        public void CancelMessage(string name) => recorder.Cancel(to, Deferral.ValidateName(name));
     }
 }

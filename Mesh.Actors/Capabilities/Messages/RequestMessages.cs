@@ -47,8 +47,9 @@ internal sealed class RequestMessages(RequestAccess access, OutboxSettings setti
     }
 
     /// <inheritdoc/>
-    public void Add(DurableKey to, StoredCall call, RecordedCall? source) =>
-        Add(call.ToMessage(to), source is null ? "Events cannot be published or subscribed to" : "Messages cannot be sent");
+    public void Add(DurableKey to, StoredCall call, RecordedCall? source) => Add(
+        call.ToMessage(to),
+        source is null && call.Deferral is null ? "Events cannot be published or subscribed to" : "Messages cannot be sent");
 
     /// <summary>Adds a message.</summary>
     /// <param name="message">The message.</param>

@@ -41,6 +41,9 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
     /// </summary>
     public PassedChecks? Checks { get; init; }
 
+    /// <summary>Null unless the call is a delayed message, or the cancellation of a delayed message.</summary>
+    public Deferral? Deferral { get; init; }
+
     /// <summary>Returns each name under which a call of a method can be stored.</summary>
     public static string[] GetStoredNames(string method) => [method, Prefix + method, Prefix + AskPrefix + method];
 
@@ -80,6 +83,16 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
                 ReplyTo = asks && FindMember(members, "replyTo") is { } address ? ReplyAddress.Parse(address) : null,
                 Checks = members.TryGetProperty("checks", out var checks) ? PassedChecks.Parse(checks) : null,
             };
+            if (Deferral.IsStoredMethod(method))
+            {
+                if (FindMember(members, "defer") is not { } json || Deferral.Parse(json) is not { } deferral)
+                {
+                    return null;
+                }
+
+                call = call with { Method = deferral.Method, Deferral = deferral };
+            }
+
             return (context is not null && call.Context is null) || (asks && call.ReplyTo is null) ? null : call;
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException)
@@ -91,7 +104,7 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
     /// <summary>Returns the method name and the arguments as they are stored.</summary>
     public (string Method, byte[] Arguments) ToStored()
     {
-        if (Context is null && Schedule is null && ReplyTo is null && Checks is null)
+        if (Context is null && Schedule is null && ReplyTo is null && Checks is null && Deferral is null)
         {
             return (Method, Arguments);
         }
@@ -103,9 +116,10 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
         WriteMember("\"schedule\":"u8, Schedule);
         WriteMember("\"replyTo\":"u8, ReplyTo?.ToJson());
         WriteMember("\"checks\":"u8, Checks?.ToJson());
+        WriteMember("\"defer\":"u8, Deferral?.ToJson());
         stored.Write(Arguments.Length > "{}".Length ? "},"u8 : "}"u8);
         stored.Write(Arguments.AsSpan(1));
-        return (Prefix + (ReplyTo is null ? "" : AskPrefix) + Method, stored.WrittenSpan.ToArray());
+        return (Prefix + (ReplyTo is null ? "" : AskPrefix) + (Deferral?.StoredMethod ?? Method), stored.WrittenSpan.ToArray());
 
         void WriteMember(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
         {

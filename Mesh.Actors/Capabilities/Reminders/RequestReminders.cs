@@ -68,7 +68,8 @@ internal abstract class RequestReminders
             get
             {
                 _access.ThrowIfEnded();
-                return _current.All.ToDictionary(entry => entry.Key, entry => entry.Value.Due);
+                return _current.All.Where(entry => !entry.Value.IsDelayedMessage)
+                    .ToDictionary(entry => entry.Key, entry => entry.Value.Due);
             }
         }
 
@@ -124,7 +125,7 @@ internal abstract class RequestReminders
         public bool Cancel(string name)
         {
             ArgumentNullException.ThrowIfNull(name);
-            return Change(all => all.Remove(name));
+            return Change(all => all.All.GetValueOrDefault(name) is { IsDelayedMessage: true } ? all : all.Remove(name));
         }
 
         public override void Restore(ReminderSet reminders)
@@ -199,6 +200,13 @@ internal abstract class RequestReminders
                 throw new ArgumentException(
                     $"Invalid reminder name of {name.Length} characters. The name must be 1 to {MaxNameLength} characters of valid "
                     + "Unicode.", nameof(name));
+            }
+
+            if (name.StartsWith(Deferral.Prefix, StringComparison.Ordinal))
+            {
+                throw new ArgumentException(
+                    $"Invalid reminder name '{name}': the prefix {Deferral.Prefix} is for delayed messages. Choose another name.",
+                    nameof(name));
             }
         }
     }

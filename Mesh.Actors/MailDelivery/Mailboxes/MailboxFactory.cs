@@ -8,6 +8,7 @@ internal sealed class MailboxFactory(
     NodeContext node,
     StoreConnection connection,
     MessageCall calls,
+    DelayedMessages delayed,
     MailNotices notices,
     ConnectionBudget budget,
     CrashPolicy crashes,
@@ -40,7 +41,7 @@ internal sealed class MailboxFactory(
             CrashLimit = crashes.Limit,
         };
         var messages = new MessageProcessor<TState>(context, gate, mailbox, turns.Ahead, calls, crashes, parkGrace, versions);
-        return new(messages, new(context, gate, crashes) { Jitter = node.Jitter, Counts = node.Retries }, gate);
+        return new(messages, new(context, gate, crashes, delayed) { Jitter = node.Jitter, Counts = node.Retries }, gate);
     }
 }
 

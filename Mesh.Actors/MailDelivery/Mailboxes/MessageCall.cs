@@ -10,7 +10,7 @@ using Mesh.TypedServices;
 namespace Mesh.MailDelivery;
 
 /// <summary>Turns a stored message into a call of its method.</summary>
-internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersions versions, NodeContext node)
+internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersions versions, DelayedMessages delayed, NodeContext node)
 {
     /// <summary>The inbox keeps derived IDs for at least an hour, which outlasts any shorter delay.</summary>
     private static readonly TimeSpan MinDelayToRenew = TimeSpan.FromMinutes(30);
@@ -25,6 +25,11 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         if (StoredCall.Parse(message.Method, message.Body) is not { } stored)
         {
             return DeliveryFailure.UnreadableCall;
+        }
+
+        if (stored.Deferral is not null)
+        {
+            return await delayed.ApplyAsync(context, message, stored, changes).ConfigureAwait(false);
         }
 
         var topic = EventMethod.TopicOf(stored.Method);

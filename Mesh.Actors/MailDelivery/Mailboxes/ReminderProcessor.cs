@@ -11,7 +11,8 @@ namespace Mesh.MailDelivery;
 /// Runs the due reminders of a stored key. One commit records the attempt before the method starts. A second commit stores the method's
 /// changes and removes the reminder. Only the key's mailbox turn may use this object.
 /// </summary>
-internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> context, SuspectGate suspectGate, CrashPolicy crashes)
+internal sealed class ReminderProcessor<TState>(
+    DurableKeyContext<TState> context, SuspectGate suspectGate, CrashPolicy crashes, DelayedMessages delayed)
     where TState : class, new()
 {
     private Attempt? _lastAttempt;
@@ -53,6 +54,13 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
 
     private async Task<CommitResult?> TakeStepAsync(LoadedState<TState> loaded, RunningTurn turn, string name, StoredReminder reminder)
     {
+        if (reminder.IsDelayedMessage && reminder.ParseCall() is { Deferral: not null } message)
+        {
+            var changes = await delayed.ReleaseAsync(context, loaded, name, reminder, message).ConfigureAwait(false);
+            turn.HasEmptiedMailbox = false;
+            return await CommitAsync(loaded, changes).ConfigureAwait(false);
+        }
+
         if (_lastAttempt is { } last
             && last.Name == name && last.Before.Due == reminder.Due && last.StoredUnknownEnds == reminder.UnknownEnds)
         {

@@ -200,7 +200,7 @@ internal sealed class InboxSender(ExternalMessages external, ScopeSender scopes,
     private static Guid DeriveId(CallingRequest running, PendingMessage pending)
     {
         var (to, call) = (pending.Message.To, pending.Call);
-        var content = JobKeys.HashCall(call.Method, call.Arguments, call.Context);
+        var content = JobKeys.HashCall(call.Method + call.Deferral?.Identity, call.Arguments, call.Context);
         return InboxItem.CreateId(to, ParsedRequestId.Parse(running.NextId(to.Service, to.Key, content)).CallName);
     }
 

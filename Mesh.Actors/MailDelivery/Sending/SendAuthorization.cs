@@ -31,7 +31,7 @@ internal sealed class SendAuthorization(
     /// <summary>Returns the call to store, and the check that must pass first, if there is one.</summary>
     /// <param name="to">The receiver.</param>
     /// <param name="stored">The call, which has passed the send filters.</param>
-    /// <param name="call">The call as the application has made it; null for an event.</param>
+    /// <param name="call">The call as the application has made it; null for an event or a cancellation.</param>
     public (StoredCall Call, SendCall? Check) Prepare(DurableKey to, StoredCall stored, RecordedCall? call)
     {
         var context = stored.Context;

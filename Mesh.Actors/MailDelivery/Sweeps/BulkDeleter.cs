@@ -54,12 +54,13 @@ internal sealed class BulkDeleter(
         return [.. due.Where(key => !deleted.Contains(key.Key))];
     }
 
-    /// <summary>A key with metadata can have subscriptions, which only the key itself can end.</summary>
-    private static bool HasMetadata(byte[]? reminders)
+    /// <summary>A key with metadata can have subscriptions, which only the key itself can end. Delayed messages must stay.</summary>
+    private static bool NeedsOwner(byte[]? reminders)
     {
         try
         {
-            return !ReminderColumn.Parse(reminders).Metadata.IsEmpty;
+            var column = ReminderColumn.Parse(reminders);
+            return !column.Metadata.IsEmpty || !column.Reminders.OnlyDelayedMessages().IsEmpty;
         }
         catch (Exception exception) when (exception is JsonException or NotSupportedException)
         {
@@ -75,7 +76,7 @@ internal sealed class BulkDeleter(
         // Check the use after the read. A key that is loaded after this check has a new claim, and keeps its row.
         var now = node.RequestClock.GetUtcNow();
         KeyVersion[] expired = [.. rows
-            .Where(row => retention.HasExpired(row.State, now) && !HasMetadata(row.Reminders) && IsUnused(row.Version.Key.Key))
+            .Where(row => retention.HasExpired(row.State, now) && !NeedsOwner(row.Reminders) && IsUnused(row.Version.Key.Key))
             .Select(row => row.Version)];
         return expired.Length == 0 ? [] : await store.DeleteAsync(expired).ConfigureAwait(false);
     }

@@ -26,6 +26,7 @@ internal sealed class KeyChanges<T>(
     private ReminderColumn _column = column; // the result of the last GetColumn
     private List<OutgoingMessage>? _sent; // both lists are created on first use, because most requests need neither
     private List<MessageName>? _consumed;
+    private List<MessageName>? _superseded;
     private Action? _afterCommit;
     private Action? _afterUnknownOutcome;
     private KeyChanges<T>? _previous; // the uncommitted copy that this copy continues
@@ -198,6 +199,12 @@ internal sealed class KeyChanges<T>(
 
     /// <summary>Marks a message as processed.</summary>
     public void Consume(MessageName message) => (_consumed ??= []).Add(message);
+
+    /// <summary>Removes messages that will never run from the mailbox, because a consumed message has canceled or replaced them.</summary>
+    public void Supersede(IEnumerable<MessageName> messages) => (_superseded ??= []).AddRange(messages);
+
+    /// <summary>Returns all messages that the commit removes from the mailbox.</summary>
+    public IReadOnlyList<MessageName> GetRemovedMessages() => _superseded is { Count: > 0 } ? [.. Consumed.Union(_superseded)] : Consumed;
 
     /// <inheritdoc/>
     public void Send(IEnumerable<OutgoingMessage> messages)

@@ -62,7 +62,7 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
             Reminders = column.ToJson(),
             UncountedBytes = column.OverheadBytes,
             Wake = column.Wake,
-            Consumed = changes.Consumed,
+            Consumed = changes.GetRemovedMessages(),
             Sent = changes.Sent,
             Reply = reply,
             Collections = changes.Collections.ToWrites(),

@@ -18,6 +18,9 @@ internal static class PathSteps
     public static void WriteMessage(this Trial trial, IMessages messages) =>
         messages.To<IStateful>(trial.Key).Send(receiver => receiver.Write(trial.Text));
 
+    public static void WriteDelayedMessage(this Trial trial, IMessages messages) =>
+        messages.To<IStateful>(trial.Key).SendAfter(TimeSpan.Zero, receiver => receiver.Write(trial.Text));
+
     /// <summary>Runs code in the method of a message, which Mesh retries if it fails.</summary>
     public static Task InMessageAsync<T>(this Trial trial, Func<Sender, ValueTask> code)
         where T : class, IRunsTrial

@@ -236,6 +236,39 @@ internal static class PathTable
             Timeout = TimesOut,
         },
         new(
+            "delayed message in a key's commit",
+            trial => trial.InCommitAsync<ISender>(sender => sender.Messages.To<IStateful>(trial.Key)
+                .SendAt(DateTimeOffset.UnixEpoch, receiver => receiver.Write(trial.Text), "name")),
+            "IMailbox.SendAt", "IMailbox.SendAfter")
+        {
+            Authorization = SentByAKey,
+            Filters = FilteredAs(MeshSendKind.Message, MeshCallKind.Message),
+            Context = Carried,
+            Size = LimitedTo(64),
+            Deduplication = OncePerSender,
+            Timeout = TimesOut,
+        },
+        new("delayed job from SendAsync", trial => trial.SendAsync(trial.EnqueueDelayed), "IMessages.EnqueueAfter", "IMessages.EnqueueAt")
+        {
+            Authorization = Authorized,
+            Filters = FilteredAs(MeshSendKind.Message, MeshCallKind.Message),
+            Context = Carried,
+            Size = LimitedTo(64),
+            Deduplication = OncePerId,
+            Timeout = TimesOut,
+        },
+        new(
+            "delayed message from SendAsync in a message to a stateless service",
+            trial => trial.InMessageAsync<IStateless>(sender => sender.Mesh.SendAsync(trial.WriteDelayedMessage)))
+        {
+            Authorization = Authorized,
+            Filters = FilteredAs(MeshSendKind.Message, MeshCallKind.Message),
+            Context = Carried,
+            Size = LimitedTo(64),
+            Deduplication = OncePerSender,
+            Timeout = TimesOut,
+        },
+        new(
             "event in a key's commit",
             trial => trial.InCommitAsync<ISender>(sender => sender.Events.Publish(new Announced(trial.Text))),
             "IEvents.Publish", "RequestKind.Event")
@@ -529,6 +562,16 @@ internal static class PathTable
             Filters = FilteredAs(MeshSendKind.Message, MeshCallKind.Message),
             Context = Carried,
             Size = LimitedTo(1024),
+            Deduplication = BelongsToATransaction,
+            Timeout = TimesOut,
+        },
+        new("delayed message from a process without a node", trial => trial.SaveWithoutNodeAsync(messages => messages
+            .To<IStateful>(trial.Key).SendAt(DateTimeOffset.UnixEpoch, receiver => receiver.Write(trial.Text), "name")))
+        {
+            Authorization = Authorized,
+            Filters = FilteredAs(MeshSendKind.Message, MeshCallKind.Message),
+            Context = Carried,
+            Size = LimitedTo(64),
             Deduplication = BelongsToATransaction,
             Timeout = TimesOut,
         },

@@ -17,6 +17,9 @@ public sealed class PathTableTests(PathCluster app) : IClassFixture<PathCluster>
         "IWorkflowContext.ReceiveRequestAsync", "IWorkflowContext.LoopAsync", "IWorkflowContext.SetView", "IWorkflowRequest",
         "IWorkflowContext.RaceAsync",
 
+        // They remove a delayed message, and run no method. DelayedAccessTests has their checks.
+        "IMailbox.CancelMessage", "IMessages.CancelJob",
+
         // The application implements them.
         "IMeshFilter", "IMeshSendFilter", "IStepFilter", "IWorkflowDefinition", "IMeshStartup",
 

@@ -74,12 +74,17 @@ internal sealed class Trial
     /// <summary>A send filter sees the key of a job before <see cref="Enqueue"/> knows that key.</summary>
     public static Trial Get(string key) => Enqueuing.Value is { } trial ? ByKey[key] = trial : ByKey[key];
 
-    public void Enqueue(IMessages messages)
+    public void Enqueue(IMessages messages) => AddJob(() => messages.Enqueue<IStateless>(jobs => jobs.Write(Text)));
+
+    public void EnqueueDelayed(IMessages messages) =>
+        AddJob(() => messages.EnqueueAfter<IStateless>(TimeSpan.Zero, jobs => jobs.Write(Text)));
+
+    public void AddJob(Func<string> enqueue)
     {
         Enqueuing.Value = this;
         try
         {
-            ByKey[messages.Enqueue<IStateless>(jobs => jobs.Write(Text))] = this;
+            ByKey[enqueue()] = this;
         }
         finally
         {

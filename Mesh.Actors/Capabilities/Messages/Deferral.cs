@@ -1,0 +1,132 @@
+using System.IO.Hashing;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Mesh.Capabilities;
+
+/// <summary>What makes a message a delayed message, or the cancellation of a delayed message.</summary>
+/// <remarks>
+/// A stored format: the member <c>defer</c> of a <see cref="StoredCall"/>. The stored method is <c>$defer:</c> or <c>$undefer:</c> and a
+/// hash of the name, so the store can find the messages of one name. Releases up to 1.6 find no such method, and let the message wait.
+/// </remarks>
+/// <param name="Method">The method to call, or <see cref="CancelMethod"/>.</param>
+/// <param name="Name">The name by which the message is replaced or canceled; null for none.</param>
+internal sealed record Deferral(
+    [property: JsonPropertyName("method"), JsonRequired] string Method,
+    [property: JsonPropertyName("name"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Name)
+{
+    public const string CancelMethod = "$undefer";
+
+    /// <summary>Begins the stored method of a delayed message, and the name of the reminder that holds the message.</summary>
+    public const string Prefix = "$defer:";
+
+    /// <summary>The name of each delayed job. A job has its own key, so nothing can replace it.</summary>
+    public const string JobName = "$job";
+
+    public const int MaxNameLength = 100;
+    public const int MaxArgumentBytes = 64 * 1024;
+
+    private const string CancelPrefix = CancelMethod + ":";
+
+    public static readonly TimeSpan MaxDelay = ReminderSchedule.MaxPeriod;
+
+    /// <summary>When the message is due; null for a cancellation.</summary>
+    [JsonPropertyName("due")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? Due { get; init; }
+
+    /// <summary>The delay from which <see cref="Due"/> was computed; null if the sender has named the time.</summary>
+    [JsonPropertyName("delay")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TimeSpan? Delay { get; init; }
+
+    [JsonIgnore]
+    public bool IsCancellation => Due is null;
+
+    /// <summary>The method under which the message is stored, without the prefix of <see cref="StoredCall"/>.</summary>
+    [JsonIgnore]
+    public string StoredMethod => (IsCancellation ? CancelPrefix : Prefix) + (Name is null ? Method : Hash(Name));
+
+    /// <summary>What the sender has asked for. A sender that runs again asks for the same delay, but computes another due time.</summary>
+    [JsonIgnore]
+    public string Identity => FormattableString.Invariant($"\0{Name}\0{Delay?.Ticks}\0{(Delay is null ? Due?.UtcTicks : null)}");
+
+    public static bool IsStoredMethod(string method) =>
+        method.StartsWith(Prefix, StringComparison.Ordinal) || method.StartsWith(CancelPrefix, StringComparison.Ordinal);
+
+    /// <summary>Returns the stored methods of all messages that set or cancel a name.</summary>
+    public static string[] GetStoredNames(string name) =>
+        [.. StoredCall.GetStoredNames(Prefix + Hash(name)), .. StoredCall.GetStoredNames(CancelPrefix + Hash(name))];
+
+    /// <exception cref="JsonException">The JSON is invalid.</exception>
+    public static Deferral? Parse(byte[] json) => JsonSerializer.Deserialize<Deferral>(json) is { Method: not null } read ? read : null;
+
+    /// <summary>Returns the call that cancels the delayed message with a name.</summary>
+    public static StoredCall CreateCancellation(string name) =>
+        new(CancelMethod, JsonSerializer.SerializeToUtf8Bytes(new { name })) { Deferral = new(CancelMethod, name) };
+
+    /// <summary>Validates a message that is sent after a delay.</summary>
+    public static Deferral CreateAfter(RecordedCall call, string? name, TimeSpan delay, DateTimeOffset now) =>
+        delay >= TimeSpan.Zero && delay <= MaxDelay
+            ? CreateAt(call, name, now + delay, now) with { Delay = delay }
+            : throw new ArgumentOutOfRangeException(
+                nameof(delay),
+                delay,
+                $"Invalid delay for {call.Method}: it must be from zero to {MaxDelay.Days} days. For a time that may have passed, use "
+                + "SendAt or EnqueueAt.");
+
+    /// <summary>Validates a message that is sent at a time.</summary>
+    public static Deferral CreateAt(RecordedCall call, string? name, DateTimeOffset dueTime, DateTimeOffset now)
+    {
+        if (dueTime - now > MaxDelay)
+        {
+            throw new ArgumentOutOfRangeException(
+                nameof(dueTime),
+                dueTime,
+                $"Invalid due time for {call.Method}: it must be at most {MaxDelay.Days} days from now. If the message must never run, do "
+                + "not send it.");
+        }
+
+        if (call.Arguments.Length > MaxArgumentBytes || IsTooDeep(call.Arguments))
+        {
+            throw new ArgumentException(
+                $"Cannot delay {call.Method}: its arguments have {call.Arguments.Length} bytes as JSON. A delayed message can have at most "
+                + $"{MaxArgumentBytes} bytes and {RequestReminders.MaxArgumentDepth} levels. Store the data elsewhere, and pass its ID.",
+                nameof(call));
+        }
+
+        return new(call.Method, name) { Due = dueTime.ToUniversalTime() };
+    }
+
+    /// <summary>Returns a name that the application has chosen, if it is valid.</summary>
+    public static string ValidateName(string name)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        return name.Length is 0 or > MaxNameLength || name[0] == '$' || name.Any(char.IsControl) || RequestKey.FaultOf(name) is not null
+            ? throw new ArgumentException(
+                $"Invalid name of a delayed message ({name.Length} characters). Use 1 to {MaxNameLength} characters of valid Unicode, "
+                + "without control characters, and do not begin with $.",
+                nameof(name))
+            : name;
+    }
+
+    public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this);
+
+    private static string Hash(string name) => Convert.ToHexStringLower(XxHash64.Hash(Encoding.UTF8.GetBytes(name)));
+
+    private static bool IsTooDeep(byte[] arguments)
+    {
+        try
+        {
+            var reader = new Utf8JsonReader(arguments, new JsonReaderOptions { MaxDepth = RequestReminders.MaxArgumentDepth });
+            reader.Read();
+            reader.Skip();
+            return false;
+        }
+        catch (JsonException)
+        {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,60 @@
+using Mesh.Capabilities;
+using Mesh.Invoking;
+using Mesh.Storage;
+using Mesh.TypedServices;
+
+namespace Mesh.MailDelivery;
+
+/// <summary>Applies <c>[Authorize]</c> to a sender outside a key who sets, replaces or cancels a delayed message. Thread-safe.</summary>
+/// <remarks>Only the receiver knows which call a name stands for. A sender may remove only a call that it may send.</remarks>
+internal sealed class DelayAuthorization(CallPipeline pipeline, MeshAuthorizationOptions options)
+{
+    private FilterChain Filter => field ??= pipeline.Incoming!.Select<AuthorizationFilter>();
+
+    /// <summary>Returns null if the sender of a message may send a call.</summary>
+    /// <param name="service">The receiver's class.</param>
+    /// <param name="key">The receiver.</param>
+    /// <param name="sender">The message, which has its sender's context.</param>
+    /// <param name="call">The call that the message sets or removes.</param>
+    /// <param name="timeout">Limits the application's authorization handlers.</param>
+    /// <param name="clock">The clock of that limit.</param>
+    public async ValueTask<DeliveryFailure?> CheckAsync(
+        ServiceClass? service, DurableKey key, StoredCall sender, StoredCall call, TimeSpan timeout, TimeProvider clock)
+    {
+        if (service is null || sender.Checks is null || !pipeline.Authorizes || !options.ChecksSend(sender.Context))
+        {
+            return null;
+        }
+
+        if (service.Contract.Find(call.Method) is not { } method)
+        {
+            return new($"Mesh cannot authorize the sender, because this node has no method '{call.Method}'.", NeedsOtherVersion: true);
+        }
+
+        var attributes = service.GetAttributes(method);
+        if (!AttributePolicy.IsRequired(attributes))
+        {
+            return null;
+        }
+
+        if (ArgumentReader.Read(method, call.Arguments, out var error) is not { } arguments)
+        {
+            return new($"Mesh cannot authorize the sender, because {error}", NeedsOtherVersion: true);
+        }
+
+        try
+        {
+            var check = new SendCall(Filter, key.Service, key.Key, (method, arguments), attributes, sender.Context);
+            await check.AuthorizeAsync().AsTask().WaitAsync(timeout, clock).ConfigureAwait(false);
+            return null;
+        }
+        catch (MeshException refusal) when (refusal.IsRefusal)
+        {
+            return new($"its sender may not set or remove a delayed call of {method.Name}: {refusal.Message}") { IsForbidden = true };
+        }
+        catch (Exception exception) // handlers may throw anything
+        {
+            return new($"the authorization of its sender threw {exception.GetType().Name}: {exception.Message}", Exception: exception);
+        }
+    }
+}

@@ -1,0 +1,173 @@
+using System.Text.Json;
+using Mesh.Capabilities;
+using Mesh.Persistence;
+using Mesh.Storage;
+
+namespace Mesh.MailDelivery;
+
+/// <summary>Sets, replaces, cancels and releases the delayed messages of a key, in the key's mailbox turn. Thread-safe.</summary>
+/// <remarks>
+/// The messages that set or cancel a name take effect in the order in which they were stored, even if some of them are postponed or parked.
+/// Two rules ensure this. A message removes the earlier messages of its name from the mailbox. A due message waits while the mailbox has a
+/// message of its name that was sent in time.
+/// </remarks>
+internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCounts counts)
+{
+    /// <summary>Applies a message that has a <see cref="Deferral"/>. Returns null if the message is done.</summary>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
+    public async Task<DeliveryFailure?> ApplyAsync<TState>(
+        DurableKeyContext<TState> context, StoredMessage message, StoredCall call, KeyChanges<TState> changes)
+        where TState : class, new()
+    {
+        var (key, deferral) = (context.Key, call.Deferral!);
+        var name = DelayRules.GetReminderName(deferral, message);
+        var existing = changes.Reminders.All.GetValueOrDefault(name);
+        var failure = DeliveryFilters.Run(changes.Settings, key, context.Service.Class?.Contract, call);
+        if (failure is null && !deferral.IsCancellation && call.Checks is { HasAuthorization: false })
+        {
+            failure = await AuthorizeAsync(context, call, call).ConfigureAwait(false);
+        }
+
+        if (failure is null && existing?.ParseCall() is { } removed)
+        {
+            failure = await AuthorizeAsync(context, call, removed).ConfigureAwait(false);
+        }
+
+        var overtaken = new List<MessageName>(0);
+        failure ??= await FindOvertakenAsync(context, message, call, changes, overtaken).ConfigureAwait(false);
+        failure ??= Change(changes, name, message, deferral, context.Clock.GetUtcNow());
+        if (failure is not null)
+        {
+            return failure;
+        }
+
+        changes.Supersede(overtaken);
+        if (existing is not null)
+        {
+            Count(changes, key, deferral.IsCancellation ? DelayOutcome.Canceled : DelayOutcome.Replaced);
+        }
+
+        if (!deferral.IsCancellation)
+        {
+            Count(changes, key, DelayOutcome.Scheduled);
+        }
+        else if (existing is null && overtaken.Count == 0)
+        {
+            context.Log.Of($"{key.Service} nothing to cancel").NothingToCancel(key.Service, key.Key, deferral.Name);
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns the changes that move a due message to its mailbox, or that postpone it until its cancellation has run.</summary>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
+    public async Task<KeyChanges<TState>> ReleaseAsync<TState>(
+        DurableKeyContext<TState> context, LoadedState<TState> loaded, string name, StoredReminder reminder, StoredCall call)
+        where TState : class, new()
+    {
+        var (key, now) = (context.Key, context.Clock.GetUtcNow());
+        var pending = await FindPendingChangeAsync(context, call.Deferral!, reminder.Due).ConfigureAwait(false);
+        var changes = context.BeginChanges(loaded);
+        if (pending is { } number)
+        {
+            if (reminder.Next is not null) // at the first check, the cancellation is often the next message to run
+            {
+                context.Log.Of($"{key.Service} {call.Method} held").DelayedMessageHeld(call.Method, key.Service, key.Key, number);
+            }
+
+            changes.Reminders = changes.Reminders.Set(name, reminder with { Next = DelayRules.GetNextCheck(reminder.Due, now) });
+            return changes;
+        }
+
+        changes.Reminders = changes.Reminders.Remove(name);
+        changes.Send(DelayRules.ToMessage(key, reminder, call, now));
+        Count(changes, key, DelayOutcome.Due);
+        return changes;
+    }
+
+    private static DeliveryFailure? Change<TState>(
+        KeyChanges<TState> changes, string name, StoredMessage message, Deferral deferral, DateTimeOffset now)
+        where TState : class, new()
+    {
+        var others = changes.Reminders.Remove(name);
+        if (deferral.Due is not { } due)
+        {
+            changes.Reminders = others;
+            return null;
+        }
+
+        try
+        {
+            var reminder = DelayRules.ToReminder(message, due, now);
+            if (DelayRules.FindLimitError(others, reminder) is { } error)
+            {
+                return new(error);
+            }
+
+            changes.Reminders = others.Set(name, reminder);
+            return null;
+        }
+        catch (JsonException exception)
+        {
+            return new($"its request context is too deep for a delayed message: {exception.Message}");
+        }
+    }
+
+    /// <summary>Returns the number of a waiting message that cancels or replaces a due message; null if there is none.</summary>
+    private static async Task<long?> FindPendingChangeAsync<TState>(
+        DurableKeyContext<TState> context, Deferral deferral, DateTimeOffset due)
+        where TState : class, new()
+    {
+        if (deferral.Name is null)
+        {
+            return null;
+        }
+
+        using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
+        var (mail, now) = (new NamedMail(context.Store, context.Key, deferral.Name, deadline), context.Clock.GetUtcNow());
+        var inTime = (await mail.ListAsync().ConfigureAwait(false)).Where(change => DelayRules.IsInTime(change, due, now));
+        await foreach (var (message, _) in mail.ReadAsync(inTime).ConfigureAwait(false))
+        {
+            if (!message.Tried.IsForbidden) // a sender without access must not hold the message back
+            {
+                return message.Seq;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Collects the earlier messages of the same name in the mailbox. Returns null if they may be removed.</summary>
+    private async Task<DeliveryFailure?> FindOvertakenAsync<TState>(
+        DurableKeyContext<TState> context, StoredMessage message, StoredCall call, KeyChanges<TState> changes, List<MessageName> overtaken)
+        where TState : class, new()
+    {
+        if (call.Deferral is not { Name: { } name } deferral || deferral is { Name: Deferral.JobName, IsCancellation: false })
+        {
+            return null; // nothing precedes a job
+        }
+
+        using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
+        var mail = new NamedMail(context.Store, context.Key, name, deadline);
+        var earlier = (await mail.ListAsync(before: message.Seq).ConfigureAwait(false)).Except(changes.GetRemovedMessages());
+        await foreach (var (other, otherCall) in mail.ReadAsync(earlier).ConfigureAwait(false))
+        {
+            if (!otherCall.Deferral!.IsCancellation && !other.Tried.IsForbidden
+                && await AuthorizeAsync(context, call, otherCall).ConfigureAwait(false) is { } failure)
+            {
+                return failure;
+            }
+
+            overtaken.Add(other.Name);
+        }
+
+        return null;
+    }
+
+    private ValueTask<DeliveryFailure?> AuthorizeAsync<TState>(DurableKeyContext<TState> context, StoredCall sender, StoredCall call)
+        where TState : class, new() => authorization.CheckAsync(
+            context.Service.Class, context.Key, sender, call, context.Served.Definition.BackgroundTimeout, context.Clock);
+
+    private void Count(KeyState changes, DurableKey key, DelayOutcome outcome) =>
+        changes.AfterCommit(() => counts.Add(key.Service, outcome));
+}

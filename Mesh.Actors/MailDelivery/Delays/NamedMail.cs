@@ -1,0 +1,54 @@
+using Mesh.Capabilities;
+using Mesh.Persistence;
+using Mesh.Storage;
+
+namespace Mesh.MailDelivery;
+
+/// <summary>Finds the messages in a mailbox that set or cancel one name, including postponed and parked messages.</summary>
+/// <exception cref="StoreUnavailableException">Every method reports a failure of the store with this exception.</exception>
+internal readonly struct NamedMail(StateStore store, DurableKey key, string name, StoreDeadline deadline)
+{
+    /// <summary>Lists the messages below a sequence number, oldest first. The limit of a mailbox bounds the result.</summary>
+    public async Task<IEnumerable<MessageName>> ListAsync(long before = long.MaxValue)
+    {
+        var methods = Deferral.GetStoredNames(name);
+        for (var limit = 16; ; limit *= 4)
+        {
+            var found = await store.ListMailAsync(key, methods, limit, deadline.OrStopped).ConfigureAwait(false);
+            if (found.Count < limit || found[^1].Seq >= before)
+            {
+                return found.Where(message => message.Seq < before);
+            }
+        }
+    }
+
+    /// <summary>Reads those of the listed messages that still exist. Only a page of them is in memory at a time.</summary>
+    public async IAsyncEnumerable<(StoredMessage Message, StoredCall Call)> ReadAsync(IEnumerable<MessageName> messages)
+    {
+        long[] unread = [.. messages.Select(message => message.Seq)];
+        while (unread.Length > 0 && await ReadPageAsync(unread).ConfigureAwait(false) is [.., var last] page)
+        {
+            foreach (var message in page.Select(item => item.Message))
+            {
+                if (StoredCall.Parse(message.Method, message.Body) is { Deferral: { } deferral } call && deferral.Name == name)
+                {
+                    yield return (message, call);
+                }
+            }
+
+            unread = [.. unread.Where(number => number > last.Message.Seq)];
+        }
+    }
+
+    private async Task<IReadOnlyList<MessageItem>> ReadPageAsync(long[] numbers)
+    {
+        try
+        {
+            return await store.Work!.ReadAsync(numbers).WaitAsync(deadline.OrStopped).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (exception is DatabaseException or OperationCanceledException)
+        {
+            throw new StoreUnavailableException($"Failed to read the messages of {key}: {exception.Message}", exception);
+        }
+    }
+}

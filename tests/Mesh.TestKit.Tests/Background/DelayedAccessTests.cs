@@ -1,0 +1,82 @@
+using System.Security.Claims;
+using Microsoft.AspNetCore.Authorization;
+using Xunit.Abstractions;
+
+namespace Mesh.TestKit.Tests.Background;
+
+/// <summary>Who may cancel or replace a delayed message.</summary>
+public sealed class DelayedAccessTests(ITestOutputHelper output) : ClusterTest(output)
+{
+    private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+
+    [MeshService("vault")]
+    public interface IVault
+    {
+        ValueTask Lock(string by);
+
+        ValueTask Knock();
+    }
+
+    [Theory]
+    [InlineData("admin", false, "")]
+    [InlineData("admin", true, "knock")]
+    [InlineData("clerk", false, "lock")]
+    [InlineData("clerk", true, "lock")]
+    public async Task CancelOrReplace_ByAUser_NeedsAccessToTheStoredCall(string role, bool replaces, string expected)
+    {
+        await using var cluster = await StartAsync(mesh => mesh.AddAuthorization().AddService<IVault, Vault>());
+        await As(cluster, "admin").SendAsync(messages => messages.To<IVault>("a").SendAfter(Hour, vault => vault.Lock("anna"), "night"));
+
+        await As(cluster, role).SendAsync(messages =>
+        {
+            if (replaces)
+            {
+                messages.To<IVault>("a").SendAfter(Hour, vault => vault.Knock(), "night");
+            }
+            else
+            {
+                messages.To<IVault>("a").CancelMessage("night");
+            }
+        });
+        await cluster.WaitUntilIdleAsync();
+        Clock.Advance(Hour);
+        await cluster.WaitUntilIdleAsync();
+
+        Assert.Equal((expected, role == "admin" ? 0 : 1), (string.Join(' ', Work.Started), (await cluster.GetFailedWorkAsync()).Count));
+    }
+
+    [Fact]
+    public async Task CancelMessage_SendFilterRefusesTheKey_Throws()
+    {
+        await using var cluster = await StartAsync(mesh => mesh.AddFilter<KeyFilter>().AddService<IVault, Vault>().AddAuthorization());
+
+        var refusal = await Assert.ThrowsAsync<MeshException>(
+            () => cluster.SendAsync(messages => messages.To<IVault>("foreign").CancelMessage("night")).AsTask());
+
+        Assert.Contains("$undefer foreign", refusal.Message, StringComparison.Ordinal);
+    }
+
+    private static IMesh As(MeshTestCluster cluster, string role) =>
+        cluster.WithContext(MeshUser.From(new(new ClaimsIdentity([new(ClaimTypes.Name, role), new(ClaimTypes.Role, role)], "test"))));
+
+    private sealed class KeyFilter : IMeshSendFilter
+    {
+        public ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next) => next(call);
+
+        public void OnSend(MeshSend send) => throw MeshException.Forbidden($"{send.Method} {send.Key}");
+    }
+
+    private sealed class Vault(JobWork work) : IVault
+    {
+        [Authorize(Roles = "admin")]
+        public ValueTask Lock(string by) => Record("lock");
+
+        public ValueTask Knock() => Record("knock");
+
+        private ValueTask Record(string what)
+        {
+            work.Started.Enqueue(what);
+            return default;
+        }
+    }
+}

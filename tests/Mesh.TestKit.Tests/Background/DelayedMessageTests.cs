@@ -1,0 +1,395 @@
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+using System.Text;
+using Mesh.Capabilities;
+using Mesh.Configuration;
+using Mesh.Hosting;
+using Mesh.MailDelivery;
+using Mesh.Persistence;
+using Mesh.Storage;
+using Mesh.Tests.Support;
+using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
+using Xunit.Abstractions;
+
+namespace Mesh.TestKit.Tests.Background;
+
+public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(output), IAsyncLifetime
+{
+    private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+    private static readonly DurableKey Key = new("jobs", "a");
+    private static readonly PauseTarget Jobs = PauseTarget.Service("jobs");
+
+    private MeshTestCluster _cluster = null!;
+
+    [MeshService("errands")]
+    public interface IErrands
+    {
+        Task Run(string job);
+    }
+
+    [MeshService("planner")]
+    public interface IPlanner
+    {
+        ValueTask Plan(string job, bool fails);
+
+        /// <summary>Tries to cancel a reminder, and returns how many reminders the key sees or has canceled.</summary>
+        ValueTask<int> CountReminders(string canceled);
+    }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _cluster?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+
+    [Fact]
+    public async Task SendAfter_NamedAndUnnamedMessages_RunWhenDueInTheirOrder()
+    {
+        await StartDelaysAsync();
+        using var listener = ListenToCounts(out var counts);
+        await SendAsync(mailbox =>
+        {
+            mailbox.SendAfter(Hour, jobs => jobs.Run("replaced"), "debounce");
+            mailbox.SendAfter(Hour, jobs => jobs.Run("first"), "z");
+            mailbox.SendAfter(Hour, jobs => jobs.Run("second"));
+            mailbox.SendAt(Clock.GetUtcNow() + Hour, jobs => jobs.Run("third"), "a");
+            mailbox.SendAfter(2 * Hour, jobs => jobs.Run("last"), "debounce");
+            mailbox.SendAt(DateTimeOffset.MinValue, jobs => jobs.Run("past"));
+            mailbox.SendAt(DateTimeOffset.MinValue, jobs => jobs.Run("canceled"), "past");
+            mailbox.CancelMessage("past");
+        });
+
+        Assert.Equal("past", await PassAsync(Hour - TimeSpan.FromMilliseconds(1)));
+        Assert.Equal("past first second third", await PassAsync(TimeSpan.FromMilliseconds(1)));
+        Assert.Equal("past first second third last", await PassAsync(Hour));
+        listener.RecordObservableInstruments();
+        Assert.Equal(["jobs canceled 1", "jobs due 5", "jobs replaced 1", "jobs scheduled 7"], counts.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task CancelMessage_RepeatedOrBeforeTheSend_DoesNothing()
+    {
+        await StartDelaysAsync();
+
+        await SendAsync(mailbox => mailbox.CancelMessage("kept"));
+        await DelayAsync("kept");
+        await DelayAsync("canceled");
+        await SendAsync(mailbox => mailbox.CancelMessage("canceled"));
+        await SendAsync(mailbox => mailbox.CancelMessage("canceled"));
+
+        Assert.Equal("kept", await PassAsync(Hour));
+        Assert.Equal(0, _cluster.Database.Tables.CountMail(Key, 10));
+    }
+
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 0)]
+    [InlineData(true, 3 * MailboxBatch.FirstLimit)]
+    [InlineData(false, 3 * MailboxBatch.FirstLimit)]
+    public async Task CancelMessage_WaitsInABacklogUntilAfterTheDueTime_Wins(bool isScheduled, int backlog)
+    {
+        await StartDelaysAsync();
+        await (isScheduled ? DelayAsync("canceled") : Task.CompletedTask);
+        await _cluster.PauseAsync(Jobs);
+        await (isScheduled ? Task.CompletedTask : DelayAsync("canceled"));
+        await DelayAsync("kept");
+        var earlier = Enumerable.Repeat("x", backlog).ToList();
+        await SendAsync(mailbox => earlier.ForEach(job => mailbox.Send(jobs => jobs.Run(job))));
+        await SendAsync(mailbox => mailbox.CancelMessage("canceled"));
+        Assert.Equal("", await PassAsync(2 * Hour));
+
+        await _cluster.ResumeAsync(Jobs);
+
+        Assert.Equal(string.Join(' ', earlier.Append("kept")), await PassAsync(TimeSpan.Zero));
+    }
+
+    [Fact]
+    public async Task CancelMessage_NoNodeOffersTheServiceUntilAfterTheDueTime_Wins()
+    {
+        var offersJobs = true;
+        _cluster = await StartAsync(mesh => _ = offersJobs ? mesh.AddService<IJobs, JobsService>() : mesh.AddService<IPlanner, Planner>());
+        await DelayAsync("canceled");
+        await DelayAsync("kept");
+        offersJobs = false;
+        await _cluster.StartNode();
+        await _cluster.StopNode("node1");
+        await _cluster.SendAsync(messages => messages.To<IJobs>("a").CancelMessage("canceled"));
+        Clock.Advance(2 * Hour);
+
+        offersJobs = true;
+        await _cluster.StartNode("node1");
+
+        Assert.Equal("kept", await PassAsync(TimeSpan.Zero));
+    }
+
+    [Fact]
+    public async Task CancelMessage_BehindAParkedMessageUnderStrictOrder_Wins()
+    {
+        await StartDelaysAsync(jobs => (jobs.MessageOrder, jobs.MessageAttempts) = (MessageOrder.Strict, 1));
+        Work.Run = (job, _) => job == "blocker" ? throw new IOException("broken") : Task.CompletedTask;
+        await DelayAsync("canceled");
+        await DelayAsync("kept");
+        await SendAsync(mailbox => mailbox.Send(jobs => jobs.Run("blocker")));
+        await SendAsync(mailbox => mailbox.CancelMessage("canceled"));
+        Assert.Equal("", await PassAsync(2 * Hour));
+        Assert.Equal("", await PassAsync(Hour));
+        Assert.True(IsLogged("Delayed message is held back", "jobs/a"));
+
+        Work.Run = (_, _) => Task.CompletedTask;
+        await _cluster.Background.ChangeAsync(BackgroundAction.Retry, Select(BackgroundState.Failed));
+
+        Assert.Equal("blocker kept", await PassAsync(Hour));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(10)]
+    public async Task CancelMessage_ItsMessageIsParkedOrRetrying_RemovesThatMessage(int attempts)
+    {
+        await StartDelaysAsync(jobs => jobs.MessageAttempts = attempts);
+        var names = Enumerable.Range(0, DelayRules.MaxMessagesPerKey).Select(number => $"{number}").ToList();
+        await SendAsync(mailbox => names.ForEach(name => mailbox.SendAfter(9 * Hour, jobs => jobs.Run(name), name)));
+        await DelayAsync("further");
+        var failed = Assert.Single(await ListAsync(attempts == 1 ? BackgroundState.Failed : BackgroundState.Retrying));
+        Mentions.All(failed.Error!.Summary, "101 delayed messages", "EnqueueAfter");
+
+        await SendAsync(mailbox => mailbox.CancelMessage("further"));
+
+        Assert.Equal(0, _cluster.Database.Tables.CountMail(Key, 10));
+        Assert.Equal("", await PassAsync(2 * Hour));
+    }
+
+    [Fact]
+    public async Task SendAfter_AnEarlierCancellationIsParked_IsNotCanceledByIt()
+    {
+        await StartDelaysAsync(jobs => jobs.MessageAttempts = 1);
+        await DelayAsync("name");
+        var cancellation = Deferral.CreateCancellation("name").ToMessage(Key) with { Tries = 1 };
+        await _cluster.Database.RunAsync(tables => (tables.Send(cancellation), true));
+        await _cluster.WaitUntilIdleAsync();
+        Assert.Single(await ListAsync(BackgroundState.Failed));
+        Assert.Equal("", await PassAsync(2 * Hour));
+
+        await SendAsync(mailbox => mailbox.SendAfter(Hour, jobs => jobs.Run("again"), "name"));
+
+        Assert.Empty(await ListAsync(BackgroundState.Failed));
+        Assert.Equal("again", await PassAsync(Hour));
+    }
+
+    [Fact]
+    public async Task DueMessage_MethodFails_IsRetriedAndParkedWithItsTrace()
+    {
+        await StartDelaysAsync(jobs => jobs.MessageAttempts = 2);
+        Work.Run = (_, _) => throw new IOException("broken");
+        ActivityTraceId trace;
+        using (var span = new Activity("send") { ActivityTraceFlags = ActivityTraceFlags.Recorded }.Start())
+        {
+            trace = span.TraceId;
+            await _cluster.SendAsync(messages => messages.To<IJobs>("a").SendAfter(Hour, jobs => jobs.Run("bad")));
+        }
+
+        await PassAsync(Hour);
+        Assert.Single(await ListAsync(BackgroundState.Retrying));
+        await PassAsync(Hour);
+
+        var parked = Assert.Single(await ListAsync(BackgroundState.Failed));
+        Assert.Equal(("run", 2), (parked.Method, parked.FailedAttempts));
+        Assert.Equal(trace, MessageTrace.FindSenderSpan(Encoding.UTF8.GetBytes(parked.Arguments!))?.TraceId);
+    }
+
+    [Fact]
+    public async Task SendAfter_SenderFailsOrReceiverIsDeleted_NeverRuns()
+    {
+        await StartDelaysAsync();
+        await _cluster.Get<IPlanner>("p").Plan("deleted", fails: false);
+        await _cluster.WaitUntilIdleAsync();
+        await _cluster.Get<IJobs>("a").Delete(thenSchedule: "much later");
+
+        await Assert.ThrowsAsync<MeshException>(() => _cluster.Get<IPlanner>("p").Plan("rolled back", fails: true).AsTask());
+        await _cluster.Get<IPlanner>("p").Plan("kept", fails: false);
+
+        Assert.Equal("kept", await PassAsync(Hour));
+    }
+
+    [Fact]
+    public async Task Reminders_KeyHasADelayedMessage_NeitherShowNorCancelIt()
+    {
+        await StartDelaysAsync();
+        await _cluster.SendAsync(messages => messages.To<IPlanner>("p").SendAfter(Hour, planner => planner.Plan("planned", false), "plan"));
+        await _cluster.WaitUntilIdleAsync();
+
+        Assert.Equal(0, await _cluster.Get<IPlanner>("p").CountReminders("$defer:plan"));
+
+        await PassAsync(Hour);
+        Assert.Equal("planned", await PassAsync(Hour));
+    }
+
+    [Fact]
+    public async Task Operator_ListsRunsAndDeletesDelayedMessages_SeesTheRealCalls()
+    {
+        await StartDelaysAsync();
+        await DelayAsync("early");
+        await DelayAsync("deleted");
+
+        var items = await ListAsync(BackgroundState.Scheduled);
+        Assert.Equal(["""run {"job":"deleted"}""", """run {"job":"early"}"""], items.Select(item => $"{item.Method} {item.Arguments}"));
+        Assert.All(items, item => Assert.Equal(Clock.GetUtcNow() + Hour, item.DueAt));
+        await _cluster.Background.ChangeAsync(BackgroundAction.Delete, Select(BackgroundState.Scheduled) with { Ids = [items[0].Id] });
+        await _cluster.Background.ChangeAsync(BackgroundAction.RunNow, Select(BackgroundState.Scheduled) with { Method = "run" });
+
+        Assert.Equal("early", await PassAsync(TimeSpan.Zero));
+        Assert.Equal("early", await PassAsync(Hour));
+    }
+
+    [Fact]
+    public async Task EnqueueAfter_JobsOfAStatelessService_CostNoMemoryAndNoCommitsUntilTheyAreDue()
+    {
+        await StartDelaysAsync();
+        var (node, ids) = (_cluster.Nodes[0].Services, new List<string>());
+        await _cluster.SendAsync(messages => ids.AddRange(
+            Enumerable.Range(0, 100).Select(number => messages.EnqueueAfter<IErrands>(9 * Hour, errands => errands.Run($"{number}")))));
+        await _cluster.SendAsync(messages =>
+        {
+            ids.AddRange(Enumerable.Range(0, 20).Select(_ => messages.EnqueueAfter<IErrands>(TimeSpan.Zero, errands => errands.Run("x"))));
+            ids.Skip(2).ToList().ForEach(messages.CancelJob<IErrands>);
+        });
+        await _cluster.WaitUntilIdleAsync();
+        var commits = CountCommits();
+        var scheduled = await _cluster.Background.ListAsync(new() { Name = "errands", State = BackgroundState.Scheduled });
+        Assert.Equal(ids.Take(2).Order(StringComparer.Ordinal), scheduled.Items.Select(item => item.Key));
+
+        await PassAsync(8 * Hour);
+        var host = node.GetRequiredService<MeshRuntime>().Services.Keyed.Single(keyed => keyed.Definition.Name == "errands");
+        await WaitUntilAsync(() => host.Activations.IsEmpty);
+        Assert.Equal((commits, 0), (CountCommits(), Work.Started.Count));
+
+        await PassAsync(Hour);
+        Assert.Equal(["0", "1"], Work.Started.Order(StringComparer.Ordinal));
+
+        long CountCommits() => node.GetRequiredService<StoreHealth>().Commits.All.Sum(entry => entry.Count);
+    }
+
+    [Fact]
+    public async Task StoredMethod_CalledDirectly_IsUnknown()
+    {
+        await StartDelaysAsync();
+        await DelayAsync("kept");
+        var delayed = new StoredCall("run", """{"job":"forged"}"""u8.ToArray()) { Deferral = new("run", "x") { Due = Clock.GetUtcNow() } };
+
+        // A node of release 1.6 makes the call without the prefix v2, and lets a message or a reminder wait after this answer.
+        foreach (var (method, arguments) in new[] { delayed.ToStored(), Deferral.CreateCancellation("kept").ToStored() })
+        {
+            foreach (var name in new[] { method, StoredCall.GetMethod(method), StoredCall.GetMethod(method).Split(':')[0] })
+            {
+                var result = await _cluster.Client.SendAsync("jobs", "a", TypedCall.ToPayload(name, arguments));
+                Assert.Equal(Reason.UnknownMethod, result.Reason);
+            }
+        }
+
+        Assert.Equal("kept", await PassAsync(Hour));
+    }
+
+    [Fact]
+    public void Fake_DelayedMessagesAndJobs_RecordsTheirTimesAndNames()
+    {
+        var fake = new FakeMessages();
+        IMessages messages = fake;
+
+        messages.To<IJobs>("a").SendAfter(Hour, jobs => jobs.Run("x"), "name");
+        messages.To<IJobs>("a").CancelMessage("name");
+        var id = messages.EnqueueAt<IErrands>(DateTimeOffset.UnixEpoch, errands => errands.Run("y"));
+        messages.CancelJob<IErrands>(id);
+
+        Assert.Equal(
+            [
+                """jobs/a run {"job":"x"} after 01:00:00 as name""", "jobs/a cancel name",
+                $$"""errands/{{id}} run {"job":"y"} at 1970-01-01 00:00:00Z""", $"errands/{id} cancel",
+            ],
+            fake.Sent.Select(sent => sent.ToString()));
+    }
+
+    [Fact]
+    public void Send_BeyondALimit_IsRefusedWithTheRemedy()
+    {
+        var fake = new FakeMessages();
+        var mailbox = fake.To<IJobs>("a");
+
+        AssertRefused(() => mailbox.SendAfter(-Hour, jobs => jobs.Run("x")), "SendAt");
+        AssertRefused(() => mailbox.SendAfter(TimeSpan.MaxValue, jobs => jobs.Run("x")), "3650 days");
+        AssertRefused(() => mailbox.SendAt(DateTimeOffset.MaxValue, jobs => jobs.Run("x")), "3650 days");
+        AssertRefused(() => mailbox.SendAfter(Hour, jobs => jobs.Run(new string('x', Deferral.MaxArgumentBytes))), "pass its ID");
+        AssertRefused(() => ((IMessages)fake).CancelJob<IJobs>("17"), "EnqueueAfter");
+        foreach (var name in new[] { "", "$job", "a\0", new string('x', 101) })
+        {
+            AssertRefused(() => mailbox.SendAfter(Hour, jobs => jobs.Run("x"), name), "1 to 100 characters");
+            AssertRefused(() => mailbox.CancelMessage(name), "1 to 100 characters");
+        }
+
+        Assert.Empty(fake.Sent);
+
+        static void AssertRefused(Action send, string remedy) => Mentions.All(Assert.ThrowsAny<ArgumentException>(send).Message, remedy);
+    }
+
+    private static BackgroundFilter Select(BackgroundState state) => new() { Name = "jobs", State = state };
+
+    private async Task StartDelaysAsync(Action<ServiceSettings>? settings = null) => _cluster = await StartAsync(
+        mesh => mesh.AddService<IJobs, JobsService>(settings ?? (_ => { }))
+            .AddService<IErrands, Errands>().AddService<IPlanner, Planner>());
+
+    private async Task SendAsync(Action<IMailbox<IJobs>> send)
+    {
+        await _cluster.SendAsync(messages => send(messages.To<IJobs>("a")));
+        await _cluster.WaitUntilIdleAsync();
+    }
+
+    private Task DelayAsync(string name) => SendAsync(mailbox => mailbox.SendAfter(Hour, jobs => jobs.Run(name), name));
+
+    /// <summary>Moves the clock, and returns the jobs that have finished.</summary>
+    private async Task<string> PassAsync(TimeSpan time)
+    {
+        await _cluster.WaitUntilIdleAsync();
+        Clock.Advance(time);
+        await _cluster.WaitUntilIdleAsync();
+        return string.Join(' ', await _cluster.Get<IJobs>("a").GetFinished());
+    }
+
+    private async Task<IReadOnlyList<BackgroundItem>> ListAsync(BackgroundState state) =>
+        (await _cluster.Background.ListAsync(Select(state))).Items;
+
+    private MeterListener ListenToCounts(out List<string> counts)
+    {
+        var (factory, seen) = (_cluster.Nodes[0].Services.GetRequiredService<IMeterFactory>(), counts = []);
+        var listener = new MeterListener
+        {
+            InstrumentPublished = (instrument, own) =>
+            {
+                if (instrument.Name == "mesh.state.delayed.messages" && instrument.Meter.Scope == factory)
+                {
+                    own.EnableMeasurementEvents(instrument);
+                }
+            },
+        };
+        listener.SetMeasurementEventCallback<long>((_, value, tags, _) => seen.Add($"{tags[0].Value} {tags[1].Value} {value}"));
+        listener.Start();
+        return listener;
+    }
+
+    private sealed class Errands(JobWork work) : IErrands
+    {
+        public Task Run(string job)
+        {
+            work.Started.Enqueue(job);
+            return Task.CompletedTask;
+        }
+    }
+
+    private sealed class Planner(IMessages messages, IReminders<IPlanner> reminders) : IPlanner
+    {
+        public ValueTask Plan(string job, bool fails)
+        {
+            messages.To<IJobs>("a").SendAfter(Hour, jobs => jobs.Run(job));
+            return fails ? throw MeshException.Refused("failed", "The plan has failed.") : default;
+        }
+
+        public ValueTask<int> CountReminders(string canceled) => new(reminders.All.Count + (reminders.Cancel(canceled) ? 1 : 0));
+    }
+}

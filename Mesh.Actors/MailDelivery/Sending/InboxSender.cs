@@ -107,7 +107,7 @@ internal sealed class InboxSender(ExternalMessages external, ScopeSender scopes,
             throw ToException(result);
         }
 
-        if (deriving?.Renewals is { Count: < MaxRenewals } renewals)
+        if (options.MessageId is null && RunningCall.Own is { Message: not null, Renewals: { Count: < MaxRenewals } renewals })
         {
             renewals.Enqueue((time, token) => open.SendAsync([.. items.Select(item => item with { Retention = item.Retention + time })], token));
         }

@@ -98,10 +98,10 @@ public sealed class OutboxTests
         Assert.False(room.IsCompleted);
 
         _pipe.Reader.AdvanceTo(read.Buffer.Start);
-        while (!room.IsCompleted)
-        {
-            await _reader.ReadAsync(CancellationToken.None);
-        }
+        await _reader.ReadAsync(CancellationToken.None); // the outbox now takes the first part of the payload
+
+        // Another thread completes the task, possibly after the last frame. A loop that reads until then could wait forever.
+        await room.WaitAsync(Patience);
     }
 
     [Fact]

@@ -79,8 +79,10 @@ public sealed class MeshTestCluster : IAsyncDisposable
 
         var storeWork = new StoreWork(() => _nodes.All, _work);
         _work.IsProgressing = () => storeWork.IsBusy;
+
+        // The checks follow the path of the work, so that work that moves on between two checks is not missed.
         _work.IsMoreExpected = () => Database.Tables.HasWork(clock.GetUtcNow(), service => _nodes.All.Any(node => node.HoldsMail(service)))
-            || _nodes.HasWorkInMemory || storeWork.IsMoreExpected();
+            || _nodes.HasMailboxTurns || _nodes.HasWorkInMemory || storeWork.IsMoreExpected();
     }
 
     /// <summary>The running nodes, in the order of their names.</summary>

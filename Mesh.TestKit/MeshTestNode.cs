@@ -56,7 +56,7 @@ public sealed class MeshTestNode
     internal StateStore? ExternalStore => _hasEnded == 0 ? _externalStore : null;
 
     /// <summary>Whether a key runs its messages or reminders.</summary>
-    internal bool HasMailboxTurns => _hosts?.Keyed.Any(host => host.Background.Count.Running > 0) == true;
+    internal bool HasMailboxTurns => _hasEnded == 0 && _hosts?.Keyed.Any(host => host.Background.Count.Running > 0) == true;
 
     /// <summary>The services whose stored messages and reminders can run.</summary>
     internal IEnumerable<string> StoredServices =>

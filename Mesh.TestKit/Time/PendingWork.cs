@@ -90,7 +90,8 @@ internal sealed class PendingWork
         for (var (rounds, before) = (0, -1L);
             rounds < QuietRounds
             || ((rounds < ExpectingRounds || TimeProvider.System.GetElapsedTime(began) - quietSince < MinExpectingTime)
-                && IsMoreExpected());)
+                && IsMoreExpected())
+            || Begun != before;) // the expected work may have ended just now, and queued further work
         {
             var waited = TimeProvider.System.GetElapsedTime(began);
             if (rounds >= QuietRounds && waited > mostExpected)

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Mesh.Capabilities;
 using Mesh.Storage;
+using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Xunit.Abstractions;
@@ -11,6 +12,7 @@ namespace Mesh.TestKit.Tests.Work;
 public sealed class AddedFeatureTests(ITestOutputHelper output)
 {
     private readonly ConcurrentQueue<string> _steps = new();
+    private readonly TaskCompletionSource _mayComplete = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public interface IAuditTrail
     {
@@ -55,10 +57,28 @@ public sealed class AddedFeatureTests(ITestOutputHelper output)
         await using var cluster = await StartAsync();
 
         await cluster.Get<IAudited>("a").WriteLater(["first", "second"]);
-        await cluster.Settle();
+        await cluster.WaitUntilIdleAsync();
 
         const string OneCommit = "prepare validate apply end:True join complete:Committed committed";
         Assert.Equal($"{OneCommit} {OneCommit}", string.Join(' ', _steps));
+    }
+
+    [Fact]
+    public async Task Settle_TurnContinuesAfterItsCommit_StillExpectsWork()
+    {
+        await using var cluster = await StartAsync();
+        try
+        {
+            await cluster.Get<IAudited>("a").WriteLater(["complete-waits"]);
+            await Eventually.Async(() => _steps.Contains("complete:Committed"), () => string.Join(' ', _steps), TimeSpan.FromMinutes(1));
+
+            Assert.Empty(cluster.Database.Tables.AllMail);
+            Assert.True(cluster.HasDueWork);
+        }
+        finally
+        {
+            _mayComplete.SetResult();
+        }
     }
 
     [Fact]
@@ -72,7 +92,7 @@ public sealed class AddedFeatureTests(ITestOutputHelper output)
     private Task<MeshTestCluster> StartAsync(string hocon = "") => MeshTestCluster.StartAsync(
         nodes: 1,
         new FakeTimeProvider(),
-        mesh => mesh.AddService<IAudited, AuditedService>().AddFeature(new AuditFeature(_steps)),
+        mesh => mesh.AddService<IAudited, AuditedService>().AddFeature(new AuditFeature(_steps, _mayComplete.Task)),
         new() { Hocon = hocon, Services = services => services.AddScoped<Auditor>(), Log = output.WriteLine });
 
     public sealed record Entry
@@ -115,15 +135,19 @@ public sealed class AddedFeatureTests(ITestOutputHelper output)
         public ValueTask<string?> Read() => new(state.Value.Text);
     }
 
-    private sealed class AuditFeature(ConcurrentQueue<string> steps) : IKeyFeature
+    private sealed class AuditFeature(ConcurrentQueue<string> steps, Task mayComplete) : IKeyFeature
     {
         public IEnumerable<ParameterBinding> Bindings =>
         [
-            new(typeof(IAuditTrail), ServiceNeeds.CommitParticipants, _ => (in call) => call.Work.GetPart(work => new AuditPart(work, steps))),
+            new(
+                typeof(IAuditTrail),
+                ServiceNeeds.CommitParticipants,
+                _ => (in call) => call.Work.GetPart(work => new AuditPart(work, steps, mayComplete))),
         ];
     }
 
-    private sealed class AuditPart(UnitOfWork work, ConcurrentQueue<string> steps) : WorkPart, IAuditTrail, ICommitParticipant
+    private sealed class AuditPart(UnitOfWork work, ConcurrentQueue<string> steps, Task mayComplete)
+        : WorkPart, IAuditTrail, ICommitParticipant
     {
         private string? _entry;
 
@@ -165,7 +189,7 @@ public sealed class AddedFeatureTests(ITestOutputHelper output)
         public ValueTask CompleteAsync(CommitOutcome? outcome)
         {
             Step($"complete:{outcome}");
-            return default;
+            return _entry == "complete-waits" ? new(mayComplete) : default;
         }
 
         private void Step(string name)

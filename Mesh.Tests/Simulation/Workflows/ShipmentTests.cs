@@ -34,7 +34,7 @@ public sealed class ShipmentTests(ITestOutputHelper output)
 
     [Fact]
     public void Instance_WithoutDroppingStaleLiveObjects_GetsAheadOfItsHistory() =>
-        AssertBreaks("an instance has not completed", Safeguards.All.Without(Safeguard.DropStaleLiveObjects));
+        AssertBreaks("an instance has not completed", Safeguards.All.Without(Safeguard.DropStaleLiveObjects), likelySeed: 105);
 
     [Fact]
     public void Step_WithoutWaitingForTheCommit_RunsWithoutBeingStored() =>
@@ -49,11 +49,12 @@ public sealed class ShipmentTests(ITestOutputHelper output)
         Assert.Empty(ShipmentRun.RunWithQueuedSteps(breaking, Few, Safeguards.All).Broken);
     }
 
-    private void AssertBreaks(string violation, Safeguards safeguards) =>
-        FindBreakingSeed(violation, seed => ShipmentRun.Run(seed, Few, safeguards));
+    private void AssertBreaks(string violation, Safeguards safeguards, ulong likelySeed = 1) =>
+        FindBreakingSeed(violation, seed => ShipmentRun.Run(seed, Few, safeguards), likelySeed);
 
-    private ulong FindBreakingSeed(string violation, Func<ulong, Verdict> run) =>
-        Assert.Single(new SeedRange(1, MaxSeeds).All.Where(seed =>
+    /// <summary>Tries <paramref name="likelySeed"/> first. If a search takes long, pass the last seed in the test's output.</summary>
+    private ulong FindBreakingSeed(string violation, Func<ulong, Verdict> run, ulong likelySeed = 1) =>
+        Assert.Single(new SeedRange(1, MaxSeeds).All.Prepend(likelySeed).Distinct().Where(seed =>
         {
             var broken = run(seed).Broken.FirstOrDefault(line => line.StartsWith(violation, StringComparison.Ordinal));
             output.WriteLine($"seed {seed}: {broken}");

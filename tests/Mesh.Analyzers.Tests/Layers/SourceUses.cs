@@ -28,6 +28,9 @@ internal static class SourceUses
 
     private static readonly CSharpParseOptions Options = CSharpParseOptions.Default.WithDocumentationMode(DocumentationMode.None);
 
+    /// <summary>The assemblies of this process, by name. Compilations that share a reference read its metadata only once.</summary>
+    private static readonly Lazy<(string Name, PortableExecutableReference Reference)[]> Platform = new(LoadPlatform);
+
     private static string Repository => GetRepository();
 
     /// <summary>Lists the folders of the product's projects, relative to the repository.</summary>
@@ -88,16 +91,21 @@ internal static class SourceUses
     private static string GetRepository([CallerFilePath] string here = "") =>
         Path.GetFullPath(Path.Combine(Path.GetDirectoryName(here)!, "../../.."));
 
+    private static (string Name, PortableExecutableReference Reference)[] LoadPlatform() =>
+    [
+        .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
+            .Select(path => (Path.GetFileNameWithoutExtension(path), MetadataReference.CreateFromFile(path))),
+    ];
+
     private static SyntaxTree[] Parse(IReadOnlyDictionary<string, string> sources) =>
         [.. sources.Select(source => CSharpSyntaxTree.ParseText(source.Value, Options, source.Key))];
 
     private static SourceUse[] Find(string assembly, SyntaxTree[] trees, Func<string, string, bool> mustBind)
     {
-        var platform = ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator);
         var compilation = CSharpCompilation.Create(
             assembly,
             [.. trees, CSharpSyntaxTree.ParseText(ImplicitUsings, Options, "usings.cs")],
-            platform.Where(path => Path.GetFileNameWithoutExtension(path) != assembly).Select(path => MetadataReference.CreateFromFile(path)),
+            Platform.Value.Where(other => other.Name != assembly).Select(other => other.Reference),
             new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, concurrentBuild: false));
         var uses = new List<SourceUse>();
         foreach (var tree in trees) // in parallel it would take all threads of the pool, and starve other tests

@@ -42,6 +42,9 @@ internal sealed class RunningStep(
     /// <summary>Receives the attempt if it is abandoned.</summary>
     public required HungMethods Hangs { private get; init; }
 
+    /// <summary>Returns whether a pause keeps an attempt from beginning.</summary>
+    public required Func<StepAttempt, bool> IsHeld { private get; init; }
+
     /// <summary>Names the attempt if it is a suspect that runs alone.</summary>
     public required SuspectPace? Pace { private get; init; }
 
@@ -124,7 +127,8 @@ internal sealed class RunningStep(
 
     public void ThrowIfMayNotBegin()
     {
-        if (IsStopped || HasLostLease)
+        // A pause may have begun while the step waited for a connection.
+        if (IsStopped || HasLostLease || (Connections is { HasBegun: false } && IsHeld(attempt)))
         {
             Stop();
             throw new OperationCanceledException(Token);

@@ -21,6 +21,7 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
     private readonly StepReporter _reporter;
     private readonly EarlyReleases _releases;
     private readonly StepPools? _pools;
+    private readonly Func<StepAttempt, bool> _isHeld;
     private volatile bool _isDraining;
 
     /// <param name="definition">The workflow.</param>
@@ -34,6 +35,7 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
         _reporter = new(definition, node, send, Stop) { OnReported = OnReported, Discard = Discard };
         _releases = new(host.Calls);
         _pools = host.Pools is null ? null : new(host.Pools);
+        _isHeld = attempt => IsPaused || host.Pauses.HoldsSlot(attempt.Body.Options.Limit, attempt.Body.Options.Partition);
         Workers = new(
             definition,
             node,
@@ -74,6 +76,7 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
         var step = new RunningStep(attempt, _definition, _node, _reporter, _send, OnEnded)
         {
             Hangs = _host.Hangs,
+            IsHeld = _isHeld,
             Pace = _host.Pace,
             Pools = _pools,
         };
@@ -157,8 +160,7 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
     /// </summary>
     private bool TryAcquire(StepAttempt attempt)
     {
-        var options = attempt.Body.Options;
-        if (IsPaused || _host.Pauses.HoldsSlot(options.Limit, options.Partition) || !attempt.Origin.Workflow.TryAcquire())
+        if (_isHeld(attempt) || !attempt.Origin.Workflow.TryAcquire())
         {
             Workers.Cancel(attempt.Worker);
             return false;

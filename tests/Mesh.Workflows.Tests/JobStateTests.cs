@@ -29,7 +29,7 @@ public sealed class JobStateTests(ITestOutputHelper output) : BackgroundWorkTest
         AssertBegan(Clock.GetUtcNow(), running);
         Mentions.All(await ExplainAsync("limited"), "the limit 'carrier'", "pbm workflows limits carrier");
         Mentions.All(await ExplainAsync("slow"), "running on node1 since");
-        Mentions.All(await ExplainAsync("bad twice"), "pbm background run-now job retrying --key 'bad twice'");
+        Mentions.All(await ExplainAsync("bad twice"), "pbm background run-now job retrying --id 'job:bad twice'");
         Mentions.All(await ExplainAsync("signal"), "the signal");
         Mentions.All((await ListAsync("job", Failed))[1].Error!.Details, "System.FormatException", "Mesh.Workflows.Tests.JobStateTests.RunJobAsync");
     }

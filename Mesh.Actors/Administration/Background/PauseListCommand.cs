@@ -99,7 +99,7 @@ internal static class PauseListCommand
 
     private static IEnumerable<OutputPart> Format(List<(BackgroundPause Pause, long? Waiting)> pauses, ImmutableArray<LimitChange> limits) =>
         Output.Table(
-            [new("WHAT"), new("CHANGE"), new("SINCE"), new("UNTIL"), new("WAITING", ToTheRight: true), new("BY"), new("REASON")],
+            [new("WHAT"), new("CHANGE"), new("UNTIL"), new("WAITING", ToTheRight: true), new("BY, WHEN AND WHY")],
             pauses.Select(entry => CreateRow(entry.Pause, entry.Waiting)).Concat(limits.Select(CreateRow)));
 
     private static ImmutableArray<OutputSpan> CreateRow(BackgroundPause pause, long? waiting) =>
@@ -111,13 +111,15 @@ internal static class PauseListCommand
             var part => $"limit {part.Name}, partition {part.Partition}",
         },
         "paused",
-        UtcText.DateAndMinute(pause.Since),
         pause.Until is { } until ? UtcText.DateAndMinute(until) : "resumed",
         waiting?.ToString(CultureInfo.InvariantCulture) ?? "-",
-        pause.By,
-        pause.Reason ?? "",
+        DescribeOrigin(pause.By, pause.Since, pause.Reason),
     ];
 
     private static ImmutableArray<OutputSpan> CreateRow(LimitChange change) =>
-        [$"limit {change.Limit}", change.Size.Describe(), UtcText.DateAndMinute(change.Since), "reset", "-", change.By, change.Reason ?? ""];
+        [$"limit {change.Limit}", change.Size.Describe(), "reset", "-", DescribeOrigin(change.By, change.Since, change.Reason)];
+
+    /// <summary>One long cell can wrap. Three short cells cannot, so a terminal of 80 columns would cut them.</summary>
+    private static string DescribeOrigin(string by, DateTimeOffset since, string? reason) =>
+        $"{by} at {UtcText.DateAndMinute(since)}{(reason is null ? "" : ": ")}{reason}";
 }

@@ -67,10 +67,10 @@ internal sealed class WorkExplainer(WorkStore store, BackgroundReader reader, Me
             BackgroundItemKind.Reminder => $"The reminder '{item.Method}'",
             _ => item.Method is null ? "The job" : $"The job ('{item.Method}')",
         };
-        var selection = isJob ? $"--key {key}" : $"--id {Quote(item.Id)}";
+        var id = Quote(item.Id);
         var since = item.Since is { } time ? $" since {Format(time)}" : "";
-        var cause = $"pbm background show {service} {word} {selection} --details";
-        string[] runNow = item.Actions.Contains(BackgroundAction.RunNow) ? [$"pbm background run-now {service} {word} {selection}"] : [];
+        var cause = $"pbm background show {service} {word} --id {id} --details";
+        string[] runNow = item.Actions.Contains(BackgroundAction.RunNow) ? [$"pbm background run-now {service} {word} --id {id}"] : [];
         string[] show = isJob ? [$"pbm workflows show {service} {key}"] : [];
         return item.State switch
         {
@@ -79,7 +79,7 @@ internal sealed class WorkExplainer(WorkStore store, BackgroundReader reader, Me
                 word,
                 item.IsBlocked ? $"{subject} has been blocked{since}." : $"{subject} has failed, and waits for an operator.",
                 cause,
-                $"pbm background retry {service} {selection}"),
+                $"pbm background retry {service} --id {id}"),
             BackgroundState.Retrying => new(
                 word, $"{subject} has failed in attempt {item.FailedAttempts}, and runs again at {Format(item.DueAt)}.",
                 [cause, .. runNow]),

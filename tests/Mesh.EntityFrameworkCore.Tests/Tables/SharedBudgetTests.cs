@@ -187,6 +187,29 @@ public sealed class SharedBudgetTests(SharedPostgres postgres) : IClassFixture<S
         Assert.Equal(1, await run.Task);
     }
 
+    [PostgresFact]
+    public async Task Step_PausedDuringItsWait_BeginsOnlyAfterTheResume()
+    {
+        await using var stock = await StartAsync();
+        var budget = stock.Cluster.Nodes[0].Services.GetRequiredService<ConnectionBudget>();
+        budget.AddPool(typeof(StockDb), () => 4 * Budget);
+        var holders = Enumerable.Range(0, Budget).Select(_ => new ConnectionLease(budget, "report")).ToList();
+        holders.ForEach(holder => holder.OpenNow("connection"));
+        var run = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _bodies["late"] = step => Task.FromResult(run.TrySetResult(step.Run));
+        await stock.Cluster.Get<IReport>("late").StartAsync("late");
+        await WaitUntilAsync(() => budget.Waiting == 1);
+
+        await stock.Cluster.PauseAsync(PauseTarget.Workflow("report"));
+        holders.ForEach(holder => holder.Dispose());
+        await stock.Cluster.WaitUntilIdleAsync();
+
+        Assert.Equal((false, 0), (run.Task.IsCompleted, budget.Count.Running));
+        await stock.Cluster.ResumeAsync(PauseTarget.Workflow("report"));
+        await AdvanceUntilAsync(run.Task);
+        Assert.Equal(1, await run.Task);
+    }
+
     private static Task WaitUntilAsync(Func<bool> condition) =>
         Eventually.Async(() => Task.FromResult(condition()), () => "the work has not reached the expected state", Patience);
 

@@ -98,7 +98,7 @@ public sealed class StatePaletteTests : IAsyncLifetime
         Assert.Equal(0, (await _nodes.Of("anna").Show()).Cents);
         var pause = Assert.Single(JsonNode.Parse(await OutputAsync(1, "background", "list", "--json"))!["pauses"]!.AsArray())!;
         Assert.Equal(("audit", 1), ((string?)pause["reason"], (int)pause["waiting"]!));
-        Assert.Matches("ledger +paused .+ UTC +resumed +1 +pbm .+ audit", await OutputAsync(1, "background", "list"));
+        Assert.Matches("(?s)ledger +paused +resumed +1 +pbm.+UTC:.+audit", await OutputAsync(1, "background", "list"));
         await OutputAsync(1, "background", "resume", "ledger");
         await Eventually.Async(async () => (await _nodes.Of("anna").Show()).Cents == 5, () => "the message has no effect", Patience);
     }

@@ -223,8 +223,11 @@ internal sealed class SkewedLoad(PostgresTestDatabase tables, PostgresDatabase d
             await measure($"{change}", () => work.ChangeAsync("other", change, numbers, Now)); // finds the rows, and keeps the backlog
         }
 
-        // Jobs are read from one value of an index, or from the range of a queue.
-        foreach (var range in new[] { IndexRange.FromValues(PhaseIndex, [[0, 0]]), IndexRange.All(StartIndex) })
+        // These are the queries of WaitIndex: one value of an index, possibly for some keys, or a queue between other values.
+        var (value, queue) = (IndexRange.FromValues(PhaseIndex, [[0, 0]]), new IndexRange(StartIndex, [0, 0, 8, 0], [0, 1]));
+        var prefixed = new KeyQuery("job", TextRange.WithPrefix(late[..^2]), [value]) { SortIndex = PhaseIndex, AllowsIncomplete = true };
+        await measure("List jobs with a prefix", () => indexes.QueryAsync(prefixed, 20, 100_000, default));
+        foreach (var range in new[] { value, queue })
         {
             var query = new KeyQuery("job", TextRange.All, [range]) { SortIndex = range.Index, AllowsIncomplete = true };
             var last = query with { After = new(range.IsSingleValue ? [0, 0] : [0, 0, 9, 0], late) };

@@ -77,6 +77,9 @@ internal sealed class JobWork(IEnumerable<WorkflowEngine> engines, WorkflowOpera
         }
     }
 
+    public async Task<BackgroundItem?> FindAsync(string service, string key, CancellationToken cancellationToken) =>
+        CreateItem(service, key, (await store.ReadAsync(new(service, key), cancellationToken).ConfigureAwait(false)).State);
+
     public async Task<bool> TryChangeAsync(BackgroundAction action, BackgroundItem job, CancellationToken cancellationToken)
     {
         if (action == BackgroundAction.Delete)
@@ -141,9 +144,6 @@ internal sealed class JobWork(IEnumerable<WorkflowEngine> engines, WorkflowOpera
     private IOrderedEnumerable<WorkflowEngine> FindEngines(string name, bool isLimit) =>
         engines.Where(engine => isLimit || engine.Definition.Service == name)
             .OrderBy(engine => engine.Definition.Service, StringComparer.Ordinal);
-
-    private async Task<BackgroundItem?> FindAsync(string service, string key, CancellationToken cancellationToken) =>
-        CreateItem(service, key, (await store.ReadAsync(new(service, key), cancellationToken).ConfigureAwait(false)).State);
 
     private async IAsyncEnumerable<WorkEntry> ReadKeysAsync(
         string service, BackgroundState state, string[] keys, WorkPosition? after,

@@ -1,5 +1,6 @@
 using Mesh.Browser.Scenarios;
 using Mesh.Browser.Views;
+using Mesh.Tests.Support;
 using Microsoft.Playwright;
 
 using var playwright = await Playwright.CreateAsync();
@@ -8,13 +9,22 @@ switch (args)
 {
     case ["screenshots", var folder]:
         await Screenshots.TakeAsync(browser, folder);
+        await BackgroundScenario.TakeScreenshotAsync(browser, Path.Combine(folder, "background-work.png"));
+        return 0;
+    case ["background-screenshot", var path]:
+        await BackgroundScenario.TakeScreenshotAsync(browser, path);
         return 0;
     case ["run"]:
         var report = new Report();
         await AccessibilityScenario.RunAsync(browser, report);
         await SignInScenario.RunAsync(browser, report);
         await StoredStateScenario.RunAsync(browser, report);
-        await WorkflowScenario.RunAsync(browser, report);
+        await using (var work = await SampleWork.StartAsync(DashboardGateway.Tokens))
+        {
+            await WorkflowScenario.RunAsync(browser, report, work.Host);
+            await BackgroundScenario.RunAsync(browser, report, work);
+        }
+
         await LiveNodesScenario.RunAsync(browser, report);
         report.Tell();
         return report.ExitCode;
@@ -25,15 +35,29 @@ switch (args)
         return ofState.ExitCode;
     case ["workflows", var folder]:
         var ofWorkflows = new Report();
-        await WorkflowScenario.RunAsync(browser, ofWorkflows, folder);
+        await using (var work = await SampleWork.StartAsync(DashboardGateway.Tokens))
+        {
+            await WorkflowScenario.RunAsync(browser, ofWorkflows, work.Host, folder);
+        }
+
         ofWorkflows.Tell();
         return ofWorkflows.ExitCode;
+    case ["background", var folder]:
+        var ofBackground = new Report();
+        await using (var work = await SampleWork.StartAsync(DashboardGateway.Tokens))
+        {
+            await BackgroundScenario.RunAsync(browser, ofBackground, work, folder);
+        }
+
+        ofBackground.Tell();
+        return ofBackground.ExitCode;
     case ["shop", var project]:
         var ofShop = new Report();
         await LiveOrdersScenario.RunAsync(browser, ofShop, Path.GetFullPath(project));
         ofShop.Tell();
         return ofShop.ExitCode;
     default:
-        Console.Error.WriteLine("usage: run | screenshots FOLDER | state FOLDER | workflows FOLDER | shop PROJECT-FOLDER");
+        Console.Error.WriteLine(
+            "usage: run | screenshots FOLDER | background-screenshot FILE | state FOLDER | workflows FOLDER | background FOLDER | shop PROJECT-FOLDER");
         return 64;
 }

@@ -17,6 +17,9 @@ internal interface IJobWork
     /// <summary>Returns the ranges that contain the jobs of a filter. The caller checks the filter.</summary>
     IEnumerable<WorkRange> GetRanges(BackgroundFilter filter);
 
+    /// <summary>Reads one job. Returns null if the job does not exist, or has ended without a failure.</summary>
+    Task<BackgroundItem?> FindAsync(string service, string key, CancellationToken cancellationToken);
+
     /// <summary>Returns false if the job has left the state in which it was found.</summary>
     Task<bool> TryChangeAsync(BackgroundAction action, BackgroundItem job, CancellationToken cancellationToken);
 }

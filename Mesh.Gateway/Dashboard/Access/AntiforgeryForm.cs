@@ -9,11 +9,11 @@ internal static class AntiforgeryForm
     private const long MaxBytes = 16 * 1024;
 
     /// <summary>Returns the form; or null when it did not come from a page of this node, and the response has been written.</summary>
-    internal static async Task<IFormCollection?> ValidateAndReadAsync(HttpContext context)
+    internal static async Task<IFormCollection?> ValidateAndReadAsync(HttpContext context, long maxBytes = MaxBytes)
     {
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size)
         {
-            size.MaxRequestBodySize = MaxBytes;
+            size.MaxRequestBodySize = maxBytes;
         }
 
         if (!await context.RequestServices.GetRequiredService<IAntiforgery>().IsRequestValidAsync(context))

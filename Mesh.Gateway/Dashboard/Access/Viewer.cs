@@ -12,6 +12,9 @@ public sealed record Viewer(string? Name, bool MayLook, bool MayDrain)
     /// <summary>Whether the user may resume, cancel and terminate workflow instances. Like a drain, that needs a signed-in operator.</summary>
     internal bool MayManageWorkflows => MayDrain;
 
+    /// <summary>Whether the user may pause, resume, run, retry and delete background work, and change limits.</summary>
+    internal bool MayManageBackground => MayDrain;
+
     /// <summary>A user without a valid token, on a gateway that authenticates.</summary>
     internal static Viewer Unauthenticated { get; } = new(null, false, false);
 

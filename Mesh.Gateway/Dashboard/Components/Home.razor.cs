@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Mesh.Administration;
 using Mesh.Gateway.Dashboard.Access;
+using Mesh.Gateway.Dashboard.Background;
 using Mesh.Gateway.Dashboard.Hosting;
 using Mesh.Gateway.Dashboard.Views;
 using Mesh.Membership;
@@ -16,6 +17,7 @@ public sealed partial class Home : ComponentBase, IDisposable
     private readonly CancellationTokenSource _lifetime = new();
     private readonly RingMemory _memory = new();
     private ClusterSnapshot? _snapshot;
+    private WorkAlert? _work;
     private KeyAnswer? _answer;
     private PlanAnswer? _plan;
     private (PageQuery Query, ulong Digest)? _planned;
@@ -72,6 +74,9 @@ public sealed partial class Home : ComponentBase, IDisposable
     private IMeshState State { get; set; } = null!;
 
     [Inject]
+    private RecentWork Work { get; set; } = null!;
+
+    [Inject]
     private DashboardAccess Access { get; set; } = null!;
 
     [Inject]
@@ -96,7 +101,10 @@ public sealed partial class Home : ComponentBase, IDisposable
         await AuthorizeAsync();
         if (Who.MayLook)
         {
-            _snapshot = await FirstSnapshot.OfAsync(Snapshots, Clock, _lifetime.Token);
+            var counting = Work.GetAsync(_lifetime.Token);
+            var snapshot = await FirstSnapshot.OfAsync(Snapshots, Clock, _lifetime.Token);
+            await counting;
+            _snapshot = snapshot;
         }
     }
 
@@ -161,7 +169,9 @@ public sealed partial class Home : ComponentBase, IDisposable
         }
 
         _memory.Update(snapshot);
+        _work = Work.Background is null ? null : WorkAlert.Create(Work.Peek());
         Model = PageModel.Of(snapshot, Query, _memory);
+        Model = _work?.AddTo(Model) ?? Model;
         _answer = Query.Key is { } key && Model.Service.Length > 0 ? KeyAnswer.Of(State, Query.Service ?? Model.Service, key) : null;
         UpdatePlan(PageModel.ServiceOf(snapshot, Query.Service)?.Ring ?? Ring.Empty);
     }

@@ -3,9 +3,11 @@ using Mesh.Gateway.Access;
 using Mesh.Gateway.Configuration;
 using Mesh.Gateway.Connections;
 using Mesh.Gateway.Dashboard.Access;
+using Mesh.Gateway.Dashboard.Background;
 using Mesh.Gateway.Dashboard.Components;
 using Mesh.Gateway.Dashboard.StoredState;
 using Mesh.Gateway.Dashboard.Workflows;
+using Mesh.Persistence;
 using Mesh.Workflows;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Authorization;
@@ -35,6 +37,7 @@ internal static class DashboardApp
         services.AddSingleton<IServer>(server);
         services.AddSingleton<IHostLifetime, SignalFreeLifetime>();
         ShareServices(services, node);
+        AddBackgroundWork(services, node);
         services.AddSingleton<DashboardAccess>();
         services.AddSingleton<SignInLimits>();
         services.AddSingleton<CircuitGate>();
@@ -66,6 +69,25 @@ internal static class DashboardApp
         if (node.GetService<IWorkflowOperations>() is { } workflows)
         {
             services.AddSingleton(workflows);
+        }
+    }
+
+    private static void AddBackgroundWork(IServiceCollection services, IServiceProvider node)
+    {
+        var (background, store, connection) = (node.GetService<IMeshBackground>(), node.GetService<WorkStore>(), node.GetService<StoreConnection>());
+
+        // A node that waits for its store has background work, and must say that it cannot count the work.
+        services.AddSingleton(new RecentWork(
+            () => store?.IsOpen == true || connection?.WaitReason is not null ? background : null, node.GetRequiredService<TimeProvider>()));
+        services.AddSingleton<WorkRuns>();
+        if (node.GetService<BackgroundChanger>() is { } changer)
+        {
+            services.AddSingleton(changer);
+        }
+
+        if (node.GetService<IJobWork>() is { } jobs)
+        {
+            services.AddSingleton(jobs);
         }
     }
 
@@ -128,6 +150,9 @@ internal static class DashboardApp
         StatePages.Map(app);
         WorkflowPages.Map(app);
         WorkflowActions.Map(app);
+        WorkPages.Map(app);
+        ItemActions.Map(app);
+        ControlActions.Map(app);
         app.MapRazorComponents<App>().AddInteractiveServerRenderMode(pages =>
         {
             pages.ContentSecurityFrameAncestorsPolicy = null; // PageHeaders sets it

@@ -36,6 +36,7 @@ internal static class DashboardEndpoints
             app.MapMethods(SignInPages.OutPath, Sending, PassAsync),
             app.MapMethods(DrainPages.Path, Sending, PassAsync),
             app.MapMethods(WorkflowActions.Path, Sending, PassAsync),
+            .. OperatorPaths.BackgroundForms.Select(path => app.MapMethods(path, Sending, PassAsync)),
             .. OperatorPaths.All.Select(path => app.MapGet(path, PassAsync)),
             app.MapMethods($"{Asset.Folder}{{name}}", Reading, PassAsync),
             app.Map("/_blazor/{**rest}", (RequestDelegate)PassAsync), // any method, because WebSockets over HTTP/2 do not begin with GET

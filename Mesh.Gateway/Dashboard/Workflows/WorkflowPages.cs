@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Mesh.Administration;
 using Mesh.Gateway.Dashboard.Access;
 using Mesh.Workflows;
 
@@ -41,25 +42,27 @@ internal static class WorkflowPages
     private static Task ShowListAsync(HttpContext context)
     {
         var operations = context.RequestServices.GetService<IWorkflowOperations>();
+        var jobs = context.RequestServices.GetService<IJobWork>();
         var (address, services) = (InstanceListAddress.Parse(context.Request.Query), operations?.Services ?? []);
         var model = new InstanceListModel(
             address with { Service = address.Service ?? (services is [var first, ..] ? first : null) }, services)
         {
             Limits = operations?.Limits ?? [],
         };
-        return OperatorPage.ShowAsync<InstanceListPage>(context, model.Address.Command, token => ReadListAsync(operations, model, token));
+        return OperatorPage.ShowAsync<InstanceListPage>(context, model.Address.Command, token => ReadListAsync(operations, jobs, model, token));
     }
 
     private static Task ShowInstanceAsync(HttpContext context)
     {
         var operations = context.RequestServices.GetService<IWorkflowOperations>();
+        var jobs = context.RequestServices.GetService<IJobWork>();
         var viewer = context.RequestServices.GetRequiredService<DashboardAccess>().Of(context.User);
         var model = new InstanceModel(InstanceAddress.Parse(context.Request.Query), viewer.MayManageWorkflows);
-        return OperatorPage.ShowAsync<InstancePage>(context, model.Address.Command, token => ReadInstanceAsync(operations, model, token));
+        return OperatorPage.ShowAsync<InstancePage>(context, model.Address.Command, token => ReadInstanceAsync(operations, jobs, model, token));
     }
 
     private static async Task<(object, PageError?)> ReadListAsync(
-        IWorkflowOperations? operations, InstanceListModel model, CancellationToken cancellationToken)
+        IWorkflowOperations? operations, IJobWork? jobs, InstanceListModel model, CancellationToken cancellationToken)
     {
         var address = model.Address;
         if (operations is null || address.Service is not { } service)
@@ -75,7 +78,7 @@ internal static class WorkflowPages
             if (address.Phase == InstanceListAddress.Retrying)
             {
                 var retrying = await operations.ListRetryingAsync(service, address.Prefix, PageSize, address.After, cancellationToken);
-                return (model with { Instances = retrying }, null);
+                return (model with { Instances = retrying, Jobs = await FindJobsAsync(jobs, service, retrying, cancellationToken) }, null);
             }
 
             if (address.Phase is not null && model.Phase is null)
@@ -85,7 +88,7 @@ internal static class WorkflowPages
             }
 
             var page = await operations.ListAsync(service, model.Phase, address.Prefix, PageSize, address.After, cancellationToken);
-            return (model with { Instances = page }, null);
+            return (model with { Instances = page, Jobs = await FindJobsAsync(jobs, service, page, cancellationToken) }, null);
         }
         catch (MeshException exception)
         {
@@ -93,8 +96,24 @@ internal static class WorkflowPages
         }
     }
 
+    /// <summary>Reads one job after the other, so that a page takes only one connection to the store.</summary>
+    private static async Task<Dictionary<string, BackgroundItem?>> FindJobsAsync(
+        IJobWork? jobs, string service, MeshQueryPage<WorkflowInfo> page, CancellationToken cancellationToken)
+    {
+        var found = new Dictionary<string, BackgroundItem?>();
+        foreach (var (key, info) in page.Items)
+        {
+            if (jobs is not null && info.Phase == WorkflowPhase.Running)
+            {
+                found[key] = await jobs.FindAsync(service, key, cancellationToken);
+            }
+        }
+
+        return found;
+    }
+
     private static async Task<(object, PageError?)> ReadInstanceAsync(
-        IWorkflowOperations? operations, InstanceModel model, CancellationToken cancellationToken)
+        IWorkflowOperations? operations, IJobWork? jobs, InstanceModel model, CancellationToken cancellationToken)
     {
         var (service, key) = model.Address;
         if (operations is null || model.Address.Error is not null)
@@ -116,6 +135,11 @@ internal static class WorkflowPages
             }
 
             model = model with { Status = status };
+            if (jobs is not null && status.Phase == WorkflowPhase.Running)
+            {
+                model = model with { Job = await jobs.FindAsync(service, key, cancellationToken) };
+            }
+
             var events = await operations.GetHistoryAsync(service, key, after, PageSize, cancellationToken);
 
             // A page of large values is shorter than its limit, so its length does not show whether it is the last page.
@@ -140,12 +164,18 @@ internal sealed record InstanceListModel(InstanceListAddress Address, IReadOnlyL
     public IReadOnlyList<(WorkflowPhase Phase, long Count)>? Counts { get; init; }
 
     public MeshQueryPage<WorkflowInfo>? Instances { get; init; }
+
+    /// <summary>The finer states of the instances in the phase Running, by key.</summary>
+    public Dictionary<string, BackgroundItem?> Jobs { get; init; } = [];
 }
 
 /// <summary>What the page of one instance shows. The parts that could not be read are null.</summary>
 internal sealed record InstanceModel(InstanceAddress Address, bool MayManage)
 {
     public WorkflowStatus<JsonElement?>? Status { get; init; }
+
+    /// <summary>The finer state of an instance in the phase Running.</summary>
+    public BackgroundItem? Job { get; init; }
 
     public IReadOnlyList<WorkflowEvent>? History { get; init; }
 

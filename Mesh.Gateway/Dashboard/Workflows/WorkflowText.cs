@@ -35,6 +35,19 @@ internal static class WorkflowText
         _ => ("tone-ended", "■"),
     };
 
+    /// <summary>Returns the name, the CSS class and the symbol of an instance. The phase Running says little, so a job's state replaces it.</summary>
+    public static (string Name, string Tone, string Sign) GetLook(WorkflowPhase phase, BackgroundItem? job)
+    {
+        if (phase == WorkflowPhase.Running && job is not null)
+        {
+            var look = WorkLook.Get(job.State);
+            return ($"{job.State}", look.Tone, look.Sign);
+        }
+
+        var (tone, sign) = GetLook(phase);
+        return (phase == WorkflowPhase.Running ? "In progress" : $"{phase}", tone, sign);
+    }
+
     public static string FormatTime(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture) ?? "";
 
     public static string FormatCount(long count) => count.ToString("#,0", CultureInfo.InvariantCulture);

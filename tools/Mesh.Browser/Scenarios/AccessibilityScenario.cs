@@ -134,7 +134,7 @@ internal static class AccessibilityScenario
         return "";
     }
 
-    private static async Task<int> TabToAsync(IPage page, string condition)
+    internal static async Task<int> TabToAsync(IPage page, string condition)
     {
         for (var stops = 1; stops <= 40; stops++)
         {

@@ -18,9 +18,8 @@ internal static class WorkflowScenario
     ];
 
     /// <summary>Runs the checks, and saves a screenshot of each page if a folder is given.</summary>
-    internal static async Task RunAsync(IBrowser browser, Report report, string? screenshotFolder = null)
+    internal static async Task RunAsync(IBrowser browser, Report report, StoredStateHost host, string? screenshotFolder = null)
     {
-        await using var host = await SampleWorkflow.StartHostAsync(DashboardGateway.Tokens);
         await SeedAsync(host);
         foreach (var (look, dark, width) in new[] { ("light", false, 1440), ("dark", true, 1440), ("narrow", false, 360) })
         {
@@ -63,7 +62,7 @@ internal static class WorkflowScenario
         await page.Locator("#instances").WaitForAsync();
     }
 
-    private static async Task CheckPageAsync(IPage page, int width, string? screenshot)
+    internal static async Task CheckPageAsync(IPage page, int width, string? screenshot)
     {
         if (screenshot is not null)
         {

@@ -1,0 +1,57 @@
+using Mesh.Gateway.Dashboard.Access;
+
+namespace Mesh.Gateway.Dashboard.Background;
+
+/// <summary>Pauses and resumes work, and changes and resets limits. Audits each change before it is made.</summary>
+internal static class ControlActions
+{
+    internal static void Map(IEndpointRouteBuilder app) => app.MapPost(OperatorPaths.BackgroundControl, AnswerAsync);
+
+    private static async Task AnswerAsync(HttpContext context)
+    {
+        if (await WorkForms.ReadAsync(context) is not { } form)
+        {
+            return;
+        }
+
+        var services = context.RequestServices;
+        var (address, addressError) = WorkAddress.Parse(context.Request.Query);
+        var (request, invalid) = address is null ? (null, addressError) : ControlRequest.Parse(address, form);
+        if (request is null || services.GetRequiredService<RecentWork>().Background is not { } background)
+        {
+            await WorkForms.ShowErrorAsync(context, invalid ?? WorkPageErrors.NoStore);
+            return;
+        }
+
+        if (await WorkForms.BeginAuditAsync(context, request.Command) is not { } audited)
+        {
+            return;
+        }
+
+        var by = services.GetRequiredService<DashboardAccess>().Of(context.User).Name;
+        (BackgroundChange? Change, PageError? Error) result;
+        try
+        {
+            // A closed tab does not cancel the change, so that the audit log gets its outcome.
+            result = await WorkPageErrors.CatchAsync(
+                token => request.RunAsync(background, by, token), services.GetRequiredService<TimeProvider>(), CancellationToken.None);
+        }
+        catch (Exception exception)
+        {
+            audited.End("failed", exception.GetType().Name);
+            throw;
+        }
+
+        if (result.Error is { } error)
+        {
+            var isInDoubt = error.Code == "timeout";
+            audited.End(isInDoubt ? "unfinished" : "failed", error.Code);
+            await WorkForms.ShowErrorAsync(context, isInDoubt ? error with { Message = $"{error.Message} The change may still be stored." } : error);
+            return;
+        }
+
+        audited.End("done", null);
+        var notice = WorkNotice.ForChange(request.Describe(result.Change!), result.Change!);
+        WorkForms.Redirect(context, WorkAddress.OverviewUrl, services.GetRequiredService<WorkRuns>().Keep(notice));
+    }
+}

@@ -1,0 +1,141 @@
+using Mesh.Gateway.Dashboard.Access;
+using Mesh.Primitives;
+using Mesh.Workflows;
+using Microsoft.AspNetCore.Components;
+
+namespace Mesh.Gateway.Dashboard.Background;
+
+/// <summary>The pages that show background work: the counts, a list, and the pauses and settings of one row.</summary>
+internal static class WorkPages
+{
+    private const int PageSize = 50;
+
+    internal static void Map(IEndpointRouteBuilder app)
+    {
+        app.MapGet(OperatorPaths.Background, ShowOverviewAsync);
+        app.MapGet(OperatorPaths.BackgroundList, ShowListAsync);
+        app.MapGet(OperatorPaths.BackgroundSettings, ShowSettingsAsync);
+    }
+
+    /// <summary>A viewer gets the shared counts, without the texts that operators and the store have written.</summary>
+    private static async Task ShowOverviewAsync(HttpContext context)
+    {
+        var (recent, model) = (context.RequestServices.GetRequiredService<RecentWork>(), new WorkOverviewModel(GetViewer(context)));
+        if (model.Viewer.MayReadStoredData)
+        {
+            await OperatorPage.ShowAsync<WorkOverviewPage>(context, "background status", ReadAsync);
+            return;
+        }
+
+        var overview = (await recent.GetAsync(context.RequestAborted))?.Overview;
+        var notCounted = new PageError(
+            StatusCodes.Status503ServiceUnavailable, "not-counted", "The work has not been counted. Reload the page, or sign in as an operator to see why.");
+        var error = recent.Background is null ? WorkPageErrors.NoStore : notCounted;
+        await OperatorPage.RenderAsync<WorkOverviewPage>(
+            context, overview is null ? error : null, new() { ["Model"] = model with { Overview = overview } });
+
+        async Task<(object, PageError?)> ReadAsync(CancellationToken cancellationToken)
+        {
+            var sample = await recent.CountAsync(cancellationToken);
+            var (changes, failure) = sample.Error is null
+                ? await CatchAsync(context, (background, token) => background.ListLimitChangesAsync(token))
+                : (null, sample.Error);
+            return (model with { Overview = sample.Overview, LimitChanges = changes ?? [] }, failure);
+        }
+    }
+
+    private static Task ShowListAsync(HttpContext context) => ShowRowAsync<WorkListPage>(
+        context,
+        address => $"background show {address.Name} {EnumNames.Of(address.State)}{address.Options} --details",
+        async address =>
+        {
+            var counting = context.RequestServices.GetRequiredService<RecentWork>().GetAsync(context.RequestAborted);
+            var (page, error) = await CatchAsync(context, (background, token) => background.ListAsync(address.Filter, PageSize, address.After, token));
+            var model = new WorkListModel(address, GetViewer(context)) { Page = page };
+            if (page is { Items.Count: > 0 } && address is { State: BackgroundState.Failed or BackgroundState.Retrying, Group: null, After: null })
+            {
+                (var errors, error) = await CatchAsync(context, (background, token) => background.GroupErrorsAsync(address.Filter, token));
+                model = model with { Errors = errors };
+            }
+
+            var summary = (await counting)?.Overview?.Summaries.FirstOrDefault(row => row.Kind == address.Kind.Value && row.Name == address.Name);
+            return (model with { Summary = summary }, error);
+        });
+
+    private static Task ShowSettingsAsync(HttpContext context) => ShowRowAsync<WorkSettingsPage>(
+        context,
+        _ => "background list",
+        async address =>
+        {
+            var (model, target) = (new WorkSettingsModel(address, GetViewer(context)), address.Kind.CreateTarget(address.Name));
+            var (pauses, error) = await CatchAsync(context, (background, token) => background.ListPausesAsync(token));
+            model = model with { Pauses = pauses?.Where(pause => (pause.Target.Kind, pause.Target.Name) == (target.Kind, target.Name)).ToList() };
+            if (error is not null || !address.Kind.IsLimit)
+            {
+                return (model, error);
+            }
+
+            (var changes, error) = await CatchAsync(context, (background, token) => background.ListLimitChangesAsync(token));
+            model = model with { Change = changes?.FirstOrDefault(change => change.Limit == address.Name) };
+            if (error is null && context.RequestServices.GetService<IWorkflowOperations>() is { } operations)
+            {
+                (var status, error) = await CatchAsync(context, (_, token) => operations.GetLimitAsync(address.Name, 1, token));
+                model = model with { Settings = status?.Settings };
+            }
+
+            return (model, error);
+        });
+
+    private static Task ShowRowAsync<TPage>(
+        HttpContext context, Func<WorkAddress, string> getCommand, Func<WorkAddress, Task<(object Model, PageError? Error)>> read)
+        where TPage : IComponent
+    {
+        var (address, error) = WorkAddress.Parse(context.Request.Query);
+        return address is null
+            ? WorkForms.ShowErrorAsync(context, error!)
+            : OperatorPage.ShowAsync<TPage>(context, getCommand(address), _ => read(address));
+    }
+
+    private static async Task<(T? Value, PageError? Error)> CatchAsync<T>(HttpContext context, Func<IMeshBackground, CancellationToken, Task<T>> read)
+        where T : class
+    {
+        if (context.RequestServices.GetRequiredService<RecentWork>().Background is not { } background)
+        {
+            return (null, WorkPageErrors.NoStore);
+        }
+
+        var clock = context.RequestServices.GetRequiredService<TimeProvider>();
+        return await WorkPageErrors.CatchAsync(token => read(background, token), clock, context.RequestAborted);
+    }
+
+    private static Viewer GetViewer(HttpContext context) => context.RequestServices.GetRequiredService<DashboardAccess>().Of(context.User);
+}
+
+/// <summary>What the page "Background work" shows. The overview is null if it could not be read.</summary>
+internal sealed record WorkOverviewModel(Viewer Viewer)
+{
+    public BackgroundOverview? Overview { get; init; }
+
+    public IReadOnlyList<LimitChange> LimitChanges { get; init; } = [];
+}
+
+/// <summary>What the page of a list shows. The parts that were not read are null.</summary>
+internal sealed record WorkListModel(WorkAddress Address, Viewer Viewer)
+{
+    public BackgroundSummary? Summary { get; init; }
+
+    public BackgroundPage? Page { get; init; }
+
+    public BackgroundErrors? Errors { get; init; }
+}
+
+/// <summary>What the page for the pauses and settings of a row shows. The parts that were not read are null.</summary>
+internal sealed record WorkSettingsModel(WorkAddress Address, Viewer Viewer)
+{
+    public IReadOnlyList<BackgroundPause>? Pauses { get; init; }
+
+    /// <summary>The settings that a limit has now, in words.</summary>
+    public string? Settings { get; init; }
+
+    public LimitChange? Change { get; init; }
+}

@@ -1,0 +1,271 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Mesh.Tests.Support;
+using static Mesh.BackgroundState;
+
+namespace Mesh.Tests.Dashboard;
+
+/// <summary>The pages for background work, on a real node whose gateway is under a prefix. Each test has its own keys.</summary>
+public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassFixture<BackgroundPageTests.Node>
+{
+    private const string Mail = "kind=service&name=send-mail";
+    private const string Jobs = "kind=workflow&name=ship-order";
+    private const string Limit = "kind=limit&name=carrier";
+
+    private SampleWork Work => node.Work;
+
+    [Fact]
+    public async Task FirstPage_WithFailedWork_LeadsToItsCauseAsText()
+    {
+        await Work.ParkAsync(SampleWork.Hostile, $"first/{SampleWork.Hostile}");
+        await GetAsync("background"); // shares a new count
+
+        var first = await GetAsync("./");
+        var list = await GetAsync($"background/list?{Mail}&state=failed&prefix=first/");
+
+        Assert.Matches("<h1[^>]*>Some background work has failed", first.Html);
+        Assert.Contains($"background/list?{Mail}&state=failed", WebUtility.HtmlDecode(first.Html), StringComparison.Ordinal);
+        Mentions.All(list.Text, $"first/{SampleWork.Hostile}", $"IOException: {SampleWork.Hostile}", "The request was not accepted.", "recipient");
+        Assert.DoesNotContain("<img", list.Html, StringComparison.Ordinal);
+        Assert.Contains(("ops", "background show send-mail failed --prefix first/ --details", "done"), ReadAudit());
+    }
+
+    [Fact]
+    public async Task Pages_ForAViewer_ShowOnlyNamesAndCounts()
+    {
+        await Work.ParkAsync(SampleWork.Hostile, "viewer");
+        await PostAsync($"background/control?{Limit}", ("verb", "pause"), ("for", "1h"), ("partition", "secret"), ("reason", SampleWork.Hostile));
+        var own = await GetAsync("background");
+
+        var (first, overview) = (await HtmlPage.GetAsync(node.Reader, "./"), await HtmlPage.GetAsync(node.Reader, "background"));
+
+        Mentions.All(own.Text, "By ops", SampleWork.Hostile);
+        Assert.DoesNotContain("<img", own.Html, StringComparison.Ordinal);
+        Mentions.All(first.Text, "has failed, and some is paused", "send-mail", "partly paused");
+        Mentions.All(overview.Text, "send-mail", "Partition paused");
+        Assert.DoesNotMatch("secret|By ops|background/(list|control|settings)", first.Html + overview.Html);
+        foreach (var url in new[] { $"background/list?{Mail}", $"background/settings?{Limit}" })
+        {
+            Assert.Equal("forbidden", (await HtmlPage.GetAsync(node.Reader, url)).ErrorCode);
+            Assert.Contains(("reader", $"GET /{url}", "refused"), ReadAudit());
+        }
+
+        Mentions.All((await PostAsync($"background/control?{Limit}", ("verb", "resume"), ("partition", "secret"))).Text, "Resumed the partition 'secret'");
+    }
+
+    [Theory]
+    [InlineData($"background/action?{Mail}&prefix=guarded")]
+    [InlineData($"background/control?{Mail}")]
+    [InlineData("background/stop")]
+    public async Task Change_ByAViewerOrWithoutTheFormToken_IsRefused(string url)
+    {
+        var key = $"guarded-{url.Length}";
+        await Work.ParkAsync("down", key);
+        (string, string)[] fields = [("do", "delete all"), ("confirmed", "yes"), ("verb", "pause"), ("for", "1h")];
+
+        Assert.Equal("forbidden", (await PostAsync(node.Reader, url, formToken: null, fields)).ErrorCode);
+        Assert.Equal(HttpStatusCode.BadRequest, (await PostAsync(node.Operator, url, "expired", fields)).Status);
+
+        Assert.Contains(("reader", $"POST /{url}", "refused"), ReadAudit());
+        Assert.Contains(key, await Work.ListKeysAsync("send-mail", Failed));
+        Assert.DoesNotContain(await Work.Background.ListPausesAsync(), pause => pause.Target.Name == "send-mail");
+    }
+
+    [Fact]
+    public async Task List_WithManyItems_IsPagedGroupedAndFiltered()
+    {
+        await Work.ParkAsync("timeout after 30 s", SampleWork.CreateKeys("list/", 100, 51));
+        await Work.ParkAsync("unknown recipient", "list/other");
+
+        var first = await GetAsync($"background/list?{Mail}&prefix=list/");
+        var second = await GetAsync(first.FindLink("Next page")!);
+        var group = await GetAsync(first.FindLink("IOException: unknown recipient")!);
+
+        Assert.Equal((50, 2), (first.GetRows("items").Length, second.GetRows("items").Length));
+        Mentions.All(first.Text, "51 IOException: timeout after # s");
+        Assert.StartsWith("list/other", Assert.Single(group.GetRows("items")), StringComparison.Ordinal);
+        Assert.Single((await GetAsync($"background/list?{Mail}&prefix=list/&error=UNKNOWN+rec")).GetRows("items"));
+        Assert.DoesNotContain(ReadAudit(), entry => entry.Command!.Contains("unknown rec", StringComparison.OrdinalIgnoreCase));
+    }
+
+    [Fact]
+    public async Task Delete_OneSelectedOrAll_ChangesOnlyThoseAfterAConfirmation()
+    {
+        const string Url = $"background/action?{Jobs}&state=failed&prefix=delete/";
+        await Work.StartJobsAsync(Failed, "delete/a b%20", "delete/b", "delete/c", "delete/d", "kept");
+        var one = ("do", $"delete item {Uri.EscapeDataString("job:delete/a b%20")}");
+
+        Mentions.All((await PostAsync(Url, one)).Text, "Delete 1 failed item of ship-order?", "cannot undo");
+        Mentions.All((await PostAsync(Url, ("do", "delete all"))).Text, "Delete 4 failed items of ship-order?");
+        Assert.Equal(4, (await Work.ListKeysAsync("ship-order", Failed, "delete/")).Length);
+
+        Mentions.All((await ConfirmAsync(Url, one)).Text, "Deleted 1 failed item");
+        await ConfirmAsync(Url, ("do", "delete selected"), ("id", "job:delete/b"), ("id", "job:delete/d"));
+        Assert.Equal(["delete/c"], await Work.ListKeysAsync("ship-order", Failed, "delete/"));
+        await ConfirmAsync(Url, ("do", "delete all"));
+
+        Assert.Empty(await Work.ListKeysAsync("ship-order", Failed, "delete/"));
+        Assert.Contains("kept", await Work.ListKeysAsync("ship-order", Failed));
+        Assert.Equal(["begun", "done"], ListOutcomes("background delete ship-order failed --prefix delete/"));
+    }
+
+    [Fact]
+    public async Task RetryAndRunNow_AfterARepair_RunTheWork()
+    {
+        await Work.ParkAsync("down", "again/mail");
+        await Work.StartJobsAsync(Retrying, "again/job");
+        Work.Repair("again/");
+
+        Mentions.All((await GetAsync($"background/list?{Jobs}&state=retrying&prefix=again/")).Text, "Next try", "1 failed", "print-label");
+        await ConfirmAsync($"background/action?{Mail}&prefix=again/", ("do", "retry all"));
+        await ConfirmAsync($"background/action?{Jobs}&state=retrying&prefix=again/", ("do", "run-now all"));
+
+        await Work.WaitUntilDoneAsync("again/mail", "again/job");
+    }
+
+    [Fact]
+    public async Task Action_ThatTakesLong_ReleasesItsRequestAndCanBeStopped()
+    {
+        const string Command = "background retry send-mail --prefix slow/ --rate 1";
+        await Work.ParkAsync("down", SampleWork.CreateKeys("slow/", 0, 200));
+
+        var progress = await PostAsync($"background/action?{Mail}&prefix=slow/", ("do", "retry all"), ("confirmed", "yes"), ("rate", "1"));
+        Mentions.All(progress.Text, "In progress: retry");
+        await PostAsync("background/stop", ("run", Regex.Match(progress.Html, "name=\"run\" value=\"(\\w+)\"").Groups[1].Value));
+
+        Mentions.All((await WaitForResultAsync(progress)).Text, "The action was stopped.");
+        Assert.Equal(["begun", "unfinished"], ListOutcomes(Command));
+    }
+
+    [Fact]
+    public async Task PauseAndResume_OfAService_AreStoredAndAudited()
+    {
+        const string Url = "background/control?kind=service&name=webhooks";
+
+        var paused = await PostAsync(Url, ("verb", "pause"), ("for", "until-resumed"), ("reason", "maintenance"));
+        var pause = Assert.Single(await Work.Background.ListPausesAsync(), known => known.Target.Name == "webhooks");
+        await PostAsync(Url, ("verb", "resume"));
+
+        Mentions.All(paused.Text, "Paused 'webhooks' until further notice.");
+        Assert.Equal(("ops", "maintenance", null), (pause.By, pause.Reason, pause.Until));
+        Assert.DoesNotContain(await Work.Background.ListPausesAsync(), known => known.Target.Name == "webhooks");
+        Assert.Equal(["begun", "done"], ListOutcomes("background pause webhooks --reason maintenance"));
+        Assert.Equal(["begun", "done"], ListOutcomes("background resume webhooks"));
+    }
+
+    [Fact]
+    public async Task Limit_ChangedAndReset_ShowsItsSize()
+    {
+        await PostAsync($"background/control?{Limit}", ("verb", "change"), ("concurrency", "7"), ("rate", "100"), ("period", "1m"));
+        Mentions.All((await GetAsync($"background/settings?{Limit}")).Text, "To 7 at a time, 100 in 60 s, by ops");
+        await PostAsync($"background/control?{Limit}", ("verb", "reset"));
+
+        Assert.Empty(await Work.Background.ListLimitChangesAsync());
+        Assert.Equal(["begun", "done"], ListOutcomes("background limit carrier --concurrency 7 --rate 100/1m"));
+    }
+
+    [Fact]
+    public async Task WorkflowList_WithJobsInProgress_ShowsTheirStates()
+    {
+        await Work.StartJobsAsync(Scheduled, "state/later");
+        await Work.StartJobsAsync(Retrying, "state/again");
+        await Work.StartJobsAsync(Running, "state/now");
+
+        var page = await GetAsync("workflows?service=ship-order&prefix=state/");
+
+        Assert.Matches(@"(?s)state/now\s+◐ Running.*state/again\s+▲ Retrying.*state/later\s+◇ Scheduled", page.Text);
+        Mentions.All((await GetAsync($"background/list?{Limit}&state=running")).Text, "state/now", "Node node1", "Started");
+    }
+
+    [Theory]
+    [InlineData("background/list", 400, "invalid-query")]
+    [InlineData("background/list?kind=queue&name=send-mail", 400, "invalid-query")]
+    [InlineData("background/list?kind=service&name=%00", 400, "invalid-query")]
+    [InlineData("background/list?kind=service&name=nothing", 404, "unknown-name")]
+    [InlineData($"background/list?{Mail}&state=5", 400, "invalid-query")]
+    [InlineData($"background/list?{Mail}&prefix=%00", 400, "invalid-query")]
+    [InlineData($"background/list?{Mail}&after=nonsense", 400, "bad-arguments")]
+    [InlineData("background/settings?kind=limit&name=nothing", 404, "unknown-limit")]
+    public async Task Page_WithAMistake_ExplainsIt(string url, int status, string code)
+    {
+        var page = await GetAsync(url);
+
+        Assert.Equal((status, code), ((int)page.Status, page.ErrorCode));
+    }
+
+    [Theory]
+    [InlineData($"action?{Mail}", "do=delete selected&confirmed=yes")]
+    [InlineData($"action?{Mail}", "do=delete&confirmed=yes")]
+    [InlineData($"action?{Mail}", "do=run-now all")]
+    [InlineData($"action?{Mail}", "do=retry all&rate=0")]
+    [InlineData($"control?{Mail}", "verb=pause")]
+    [InlineData($"control?{Mail}", "verb=pause&for=366d")]
+    [InlineData($"control?{Mail}", "verb=pause&for=1h&partition=a")]
+    [InlineData($"control?{Mail}", "verb=reset")]
+    [InlineData($"control?{Limit}", "verb=change")]
+    [InlineData($"control?{Limit}", "verb=change&concurrency=0")]
+    [InlineData($"control?{Limit}", "verb=change&concurrency=many")]
+    [InlineData($"control?{Limit}", "verb=change&rate=5&period=soon")]
+    public async Task Form_WithAMistake_IsRejected(string url, string fields)
+    {
+        var page = await PostAsync($"background/{url}", [.. fields.Split('&').Select(field => (field.Split('=')[0], field.Split('=')[1]))]);
+
+        Assert.Equal((HttpStatusCode.BadRequest, "invalid-query"), (page.Status, page.ErrorCode));
+    }
+
+    /// <summary>Submits a form, and follows its redirect.</summary>
+    private static async Task<HtmlPage> PostAsync(HttpClient browser, string url, string? formToken, (string Name, string Value)[] fields)
+    {
+        formToken ??= DashboardGateway.TokenIn((await HtmlPage.GetAsync(browser, "background/list")).Html);
+        using var form = new FormUrlEncodedContent(
+            fields.Select(field => KeyValuePair.Create(field.Name, field.Value)).Append(new("__RequestVerificationToken", formToken)));
+        using var response = await browser.PostAsync(url, form);
+        return response.StatusCode == HttpStatusCode.SeeOther
+            ? await HtmlPage.GetAsync(browser, response.Headers.Location!.OriginalString)
+            : new(response.StatusCode, await response.Content.ReadAsStringAsync(), IsNoStore: true);
+    }
+
+    private Task<HtmlPage> PostAsync(string url, params (string Name, string Value)[] fields) => PostAsync(node.Operator, url, formToken: null, fields);
+
+    private async Task<HtmlPage> ConfirmAsync(string url, params (string Name, string Value)[] fields) =>
+        await WaitForResultAsync(await PostAsync(url, [.. fields, ("confirmed", "yes")]));
+
+    private async Task<HtmlPage> WaitForResultAsync(HtmlPage page)
+    {
+        await Eventually.Async(
+            async () => page.FindLink("Refresh") is not { } url || (page = await GetAsync(url)).FindLink("Refresh") is null, () => page.Text, Patience);
+        return page;
+    }
+
+    private Task<HtmlPage> GetAsync(string url) => HtmlPage.GetAsync(node.Operator, url);
+
+    private string[] ListOutcomes(string command) => [.. ReadAudit().Where(entry => entry.Command == command).Select(entry => entry.Outcome ?? "")];
+
+    private (string? Token, string? Command, string? Outcome)[] ReadAudit() => [.. File.ReadLines(Work.Host.AuditFile)
+        .Select(line => JsonSerializer.Deserialize<Mesh.Administration.AuditEntry>(line, JsonSerializerOptions.Web)!)
+        .Select(entry => (entry.Token, entry.Command, entry.Outcome))];
+
+    /// <summary>The node, and two users who have signed in.</summary>
+    public sealed class Node : IAsyncLifetime
+    {
+        internal SampleWork Work { get; private set; } = null!;
+
+        internal HttpClient Operator { get; private set; } = null!;
+
+        internal HttpClient Reader { get; private set; } = null!;
+
+        public async Task InitializeAsync()
+        {
+            Work = await SampleWork.StartAsync(DashboardGateway.Tokens);
+            (Operator, Reader) = (Work.Host.CreateBrowser(), Work.Host.CreateBrowser());
+            await StatePageTests.Node.SignInAsync(Operator, DashboardGateway.Operator);
+            await StatePageTests.Node.SignInAsync(Reader, DashboardGateway.Reader);
+
+            // Without a first snapshot, the first page has no content.
+            await Eventually.Async(async () => (await HtmlPage.GetAsync(Operator, "./")).FindLink("Background work") is not null, () => "no link", Patience);
+        }
+
+        public async Task DisposeAsync() => await Work.DisposeAsync();
+    }
+}

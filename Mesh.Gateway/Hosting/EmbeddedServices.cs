@@ -4,6 +4,7 @@ using Mesh.Administration;
 using Mesh.Broadcasting;
 using Mesh.Configuration;
 using Mesh.Gateway.Configuration;
+using Mesh.Gateway.Dashboard.Background;
 using Mesh.Gateway.Dashboard.Hosting;
 using Mesh.Gateway.Forwarding;
 using Mesh.Invoking;
@@ -48,6 +49,7 @@ internal static class EmbeddedServices
         services.AddSingleton(host.GetRequiredService<IMeterFactory>());
         services.AddSingleton(host.GetRequiredService<TokenStore>());
         services.AddSingleton(new StateBrowser(host));
+        services.AddSingleton(new WorkServices(host));
 
         // Headers keep their bytes only if they are written as the application's server has read them.
         services.AddSingleton(provider =>

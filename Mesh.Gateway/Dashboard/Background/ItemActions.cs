@@ -54,7 +54,7 @@ internal static class ItemActions
         }
 
         var services = context.RequestServices;
-        var changer = services.GetRequiredService<BackgroundChanger>();
+        var changer = services.GetRequiredService<WorkServices>().Changer;
         var pacer = request.Rate is { } rate ? new CommandPacer(rate, services.GetRequiredService<TimeProvider>()) : null;
         var run = services.GetRequiredService<WorkRuns>().TryStart(
             request.Action, request.Filter, token => changer.RunAsync(request.Action, request.Filter, pacer, onlyCounts: false, token), audited);

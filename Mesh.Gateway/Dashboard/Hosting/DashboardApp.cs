@@ -7,7 +7,6 @@ using Mesh.Gateway.Dashboard.Background;
 using Mesh.Gateway.Dashboard.Components;
 using Mesh.Gateway.Dashboard.StoredState;
 using Mesh.Gateway.Dashboard.Workflows;
-using Mesh.Persistence;
 using Mesh.Workflows;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Authorization;
@@ -74,18 +73,11 @@ internal static class DashboardApp
 
     private static void AddBackgroundWork(IServiceCollection services, IServiceProvider node)
     {
-        var (background, store, connection) = (node.GetService<IMeshBackground>(), node.GetService<WorkStore>(), node.GetService<StoreConnection>());
-
-        // A node that waits for its store has background work, and must say that it cannot count the work.
-        services.AddSingleton(new RecentWork(
-            () => store?.IsOpen == true || connection?.WaitReason is not null ? background : null, node.GetRequiredService<TimeProvider>()));
+        var work = node.GetRequiredService<WorkServices>();
+        services.AddSingleton(work);
+        services.AddSingleton(new RecentWork(work.FindBackground, node.GetRequiredService<TimeProvider>()));
         services.AddSingleton<WorkRuns>();
-        if (node.GetService<BackgroundChanger>() is { } changer)
-        {
-            services.AddSingleton(changer);
-        }
-
-        if (node.GetService<IJobWork>() is { } jobs)
+        if (work.Jobs is { } jobs)
         {
             services.AddSingleton(jobs);
         }

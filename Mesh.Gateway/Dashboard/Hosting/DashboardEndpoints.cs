@@ -1,6 +1,7 @@
 using Mesh.Administration;
 using Mesh.Gateway.Configuration;
 using Mesh.Gateway.Dashboard.Access;
+using Mesh.Gateway.Dashboard.Background;
 using Mesh.Gateway.Dashboard.Workflows;
 using Mesh.Gateway.Http;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -20,6 +21,7 @@ internal static class DashboardEndpoints
     {
         services.AddSingleton<DashboardHost>();
         services.TryAddSingleton<StateBrowser>(); // an embedded gateway already has that of its application
+        services.TryAddSingleton<WorkServices>();
     }
 
     internal static void MapMeshDashboard(this WebApplication app)

@@ -1,0 +1,27 @@
+using Mesh.Administration;
+using Mesh.Persistence;
+
+namespace Mesh.Gateway.Dashboard.Background;
+
+/// <summary>Resolves the node's services for background work on use, so that the gateway's containers neither start nor dispose them.</summary>
+internal sealed class WorkServices(IServiceProvider node)
+{
+    /// <summary>Null if the node has no workflow.</summary>
+    public IJobWork? Jobs => node.GetService<IJobWork>();
+
+    public BackgroundChanger Changer => node.GetRequiredService<BackgroundChanger>();
+
+    /// <summary>Returns null if the node has no store. A node that waits for its store has one, and must say that it cannot count.</summary>
+    public IMeshBackground? FindBackground()
+    {
+        try
+        {
+            var hasStore = node.GetService<WorkStore>()?.IsOpen == true || node.GetService<StoreConnection>()?.WaitReason is not null;
+            return hasStore ? node.GetService<IMeshBackground>() : null;
+        }
+        catch (ObjectDisposedException) // a page can outlive its node
+        {
+            return null;
+        }
+    }
+}

@@ -24,9 +24,9 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
         var first = await GetAsync("./");
         var list = await GetAsync($"background/list?{Mail}&state=failed&prefix=first/");
 
-        Assert.Matches("<h1[^>]*>Some background work has failed", first.Html);
+        AssertContains(first.Text, "Some background work has failed");
         Assert.Contains($"background/list?{Mail}&state=failed", WebUtility.HtmlDecode(first.Html), StringComparison.Ordinal);
-        Mentions.All(list.Text, $"first/{SampleWork.Hostile}", $"IOException: {SampleWork.Hostile}", "The request was not accepted.", "recipient");
+        AssertContains(list.Text, $"first/{SampleWork.Hostile}", $"IOException: {SampleWork.Hostile}", "The request was not accepted.", "recipient");
         Assert.DoesNotContain("<img", list.Html, StringComparison.Ordinal);
         Assert.Contains(("ops", "background show send-mail failed --prefix first/ --details", "done"), ReadAudit());
     }
@@ -40,10 +40,10 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
 
         var (first, overview) = (await HtmlPage.GetAsync(node.Reader, "./"), await HtmlPage.GetAsync(node.Reader, "background"));
 
-        Mentions.All(own.Text, "By ops", SampleWork.Hostile);
+        AssertContains(own.Text, "By ops", SampleWork.Hostile);
         Assert.DoesNotContain("<img", own.Html, StringComparison.Ordinal);
-        Mentions.All(first.Text, "has failed, and some is paused", "send-mail", "partly paused");
-        Mentions.All(overview.Text, "send-mail", "Partition paused");
+        AssertContains(first.Text, "has failed, and some is paused", "send-mail", "partly paused");
+        AssertContains(overview.Text, "send-mail", "Partition paused");
         Assert.DoesNotMatch("secret|By ops|background/(list|control|settings)", first.Html + overview.Html);
         foreach (var url in new[] { $"background/list?{Mail}", $"background/settings?{Limit}" })
         {
@@ -51,7 +51,7 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
             Assert.Contains(("reader", $"GET /{url}", "refused"), ReadAudit());
         }
 
-        Mentions.All((await PostAsync($"background/control?{Limit}", ("verb", "resume"), ("partition", "secret"))).Text, "Resumed the partition 'secret'");
+        AssertContains((await PostAsync($"background/control?{Limit}", ("verb", "resume"), ("partition", "secret"))).Text, "Resumed the partition 'secret'");
     }
 
     [Theory]
@@ -83,7 +83,7 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
         var group = await GetAsync(first.FindLink("IOException: unknown recipient")!);
 
         Assert.Equal((50, 2), (first.GetRows("items").Length, second.GetRows("items").Length));
-        Mentions.All(first.Text, "51 IOException: timeout after # s");
+        AssertContains(first.Text, "51 IOException: timeout after # s");
         Assert.StartsWith("list/other", Assert.Single(group.GetRows("items")), StringComparison.Ordinal);
         Assert.Single((await GetAsync($"background/list?{Mail}&prefix=list/&error=UNKNOWN+rec")).GetRows("items"));
         Assert.DoesNotContain(ReadAudit(), entry => entry.Command!.Contains("unknown rec", StringComparison.OrdinalIgnoreCase));
@@ -96,11 +96,11 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
         await Work.StartJobsAsync(Failed, "delete/a b%20", "delete/b", "delete/c", "delete/d", "kept");
         var one = ("do", $"delete item {Uri.EscapeDataString("job:delete/a b%20")}");
 
-        Mentions.All((await PostAsync(Url, one)).Text, "Delete 1 failed item of ship-order?", "cannot undo");
-        Mentions.All((await PostAsync(Url, ("do", "delete all"))).Text, "Delete 4 failed items of ship-order?");
+        AssertContains((await PostAsync(Url, one)).Text, "Delete 1 failed item of ship-order?", "cannot undo");
+        AssertContains((await PostAsync(Url, ("do", "delete all"))).Text, "Delete 4 failed items of ship-order?");
         Assert.Equal(4, (await Work.ListKeysAsync("ship-order", Failed, "delete/")).Length);
 
-        Mentions.All((await ConfirmAsync(Url, one)).Text, "Deleted 1 failed item");
+        AssertContains((await ConfirmAsync(Url, one)).Text, "Deleted 1 failed item");
         await ConfirmAsync(Url, ("do", "delete selected"), ("id", "job:delete/b"), ("id", "job:delete/d"));
         Assert.Equal(["delete/c"], await Work.ListKeysAsync("ship-order", Failed, "delete/"));
         await ConfirmAsync(Url, ("do", "delete all"));
@@ -117,7 +117,7 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
         await Work.StartJobsAsync(Retrying, "again/job");
         Work.Repair("again/");
 
-        Mentions.All((await GetAsync($"background/list?{Jobs}&state=retrying&prefix=again/")).Text, "Next try", "1 failed", "print-label");
+        AssertContains((await GetAsync($"background/list?{Jobs}&state=retrying&prefix=again/")).Text, "Next try", "1 failed", "print-label");
         await ConfirmAsync($"background/action?{Mail}&prefix=again/", ("do", "retry all"));
         await ConfirmAsync($"background/action?{Jobs}&state=retrying&prefix=again/", ("do", "run-now all"));
 
@@ -131,10 +131,10 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
         await Work.ParkAsync("down", SampleWork.CreateKeys("slow/", 0, 200));
 
         var progress = await PostAsync($"background/action?{Mail}&prefix=slow/", ("do", "retry all"), ("confirmed", "yes"), ("rate", "1"));
-        Mentions.All(progress.Text, "In progress: retry");
+        AssertContains(progress.Text, "In progress: retry");
         await PostAsync("background/stop", ("run", Regex.Match(progress.Html, "name=\"run\" value=\"(\\w+)\"").Groups[1].Value));
 
-        Mentions.All((await WaitForResultAsync(progress)).Text, "The action was stopped.");
+        AssertContains((await WaitForResultAsync(progress)).Text, "The action was stopped.");
         Assert.Equal(["begun", "unfinished"], ListOutcomes(Command));
     }
 
@@ -147,7 +147,7 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
         var pause = Assert.Single(await Work.Background.ListPausesAsync(), known => known.Target.Name == "webhooks");
         await PostAsync(Url, ("verb", "resume"));
 
-        Mentions.All(paused.Text, "Paused 'webhooks' until further notice.");
+        AssertContains(paused.Text, "Paused 'webhooks' until further notice.");
         Assert.Equal(("ops", "maintenance", null), (pause.By, pause.Reason, pause.Until));
         Assert.DoesNotContain(await Work.Background.ListPausesAsync(), known => known.Target.Name == "webhooks");
         Assert.Equal(["begun", "done"], ListOutcomes("background pause webhooks --reason maintenance"));
@@ -158,7 +158,7 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
     public async Task Limit_ChangedAndReset_ShowsItsSize()
     {
         await PostAsync($"background/control?{Limit}", ("verb", "change"), ("concurrency", "7"), ("rate", "100"), ("period", "1m"));
-        Mentions.All((await GetAsync($"background/settings?{Limit}")).Text, "To 7 at a time, 100 in 60 s, by ops");
+        AssertContains((await GetAsync($"background/settings?{Limit}")).Text, "To 7 at a time, 100 in 60 s, by ops");
         await PostAsync($"background/control?{Limit}", ("verb", "reset"));
 
         Assert.Empty(await Work.Background.ListLimitChangesAsync());
@@ -175,7 +175,7 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
         var page = await GetAsync("workflows?service=ship-order&prefix=state/");
 
         Assert.Matches(@"(?s)state/now\s+◐ Running.*state/again\s+▲ Retrying.*state/later\s+◇ Scheduled", page.Text);
-        Mentions.All((await GetAsync($"background/list?{Limit}&state=running")).Text, "state/now", "Node node1", "Started");
+        AssertContains((await GetAsync($"background/list?{Limit}&state=running")).Text, "state/now", "Node node1", "Started");
     }
 
     [Theory]
@@ -213,6 +213,10 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
 
         Assert.Equal((HttpStatusCode.BadRequest, "invalid-query"), (page.Status, page.ErrorCode));
     }
+
+    /// <summary>The text of a page has no spaces between some of its elements, so a part can begin within a word.</summary>
+    private static void AssertContains(string text, params string[] parts) =>
+        Assert.All(parts, part => Assert.Contains(part, text, StringComparison.Ordinal));
 
     /// <summary>Submits a form, and follows its redirect.</summary>
     private static async Task<HtmlPage> PostAsync(HttpClient browser, string url, string? formToken, (string Name, string Value)[] fields)

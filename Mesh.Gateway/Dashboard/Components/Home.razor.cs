@@ -101,10 +101,13 @@ public sealed partial class Home : ComponentBase, IDisposable
         await AuthorizeAsync();
         if (Who.MayLook)
         {
-            var counting = Work.GetAsync(_lifetime.Token);
-            var snapshot = await FirstSnapshot.OfAsync(Snapshots, Clock, _lifetime.Token);
-            await counting;
-            _snapshot = snapshot;
+            // A live page would be empty while it waits. It gets the count with a later snapshot.
+            if (!RendererInfo.IsInteractive)
+            {
+                await Work.GetAsync(_lifetime.Token);
+            }
+
+            _snapshot = await FirstSnapshot.OfAsync(Snapshots, Clock, _lifetime.Token);
         }
     }
 

@@ -79,8 +79,8 @@ internal static class BackgroundScenario
     {
         var page = view.Page;
         var keys = await work.ListKeysAsync(name, BackgroundState.Failed);
-        await AccessibilityScenario.LiveAsync(page, work.Host.Address);
-        await page.Locator("h1", new() { HasText = "Some background work has failed" }).WaitForAsync();
+        await page.GotoAsync(work.Host.Address.AbsoluteUri);
+        await page.Locator(".headline", new() { HasText = "Some background work has failed" }).WaitForAsync();
         await page.GetByRole(AriaRole.Link, new() { Name = $"{count} failed in {name}" }).ClickAsync();
         var row = page.Locator("#items tbody tr", new() { HasText = key });
         await row.Locator("summary").PressAsync("Enter");

@@ -104,7 +104,7 @@ public sealed class BackgroundPageFailureTests
 
         internal static CountedBackground Create(Func<Task<BackgroundOverview>> getOverview)
         {
-            var proxy = (CountedBackground)Create(typeof(IMeshBackground), typeof(CountedBackground));
+            var proxy = (CountedBackground)Create<IMeshBackground, CountedBackground>();
             proxy._getOverview = getOverview;
             return proxy;
         }

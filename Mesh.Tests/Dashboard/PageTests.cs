@@ -2,6 +2,7 @@ using Bunit;
 using Mesh.Administration;
 using Mesh.Gateway.Access;
 using Mesh.Gateway.Dashboard.Access;
+using Mesh.Gateway.Dashboard.Background;
 using Mesh.Gateway.Dashboard.Components;
 using Mesh.Tests.Support;
 using Microsoft.AspNetCore.Components;
@@ -24,6 +25,7 @@ public sealed class PageTests : BunitContext
         var clock = new FakeTimeProvider(SampleSnapshots.Noon);
         var tokens = new TokenStore([]);
         Services.AddSingleton<TimeProvider>(clock);
+        Services.AddSingleton(new RecentWork(() => null, clock));
         Services.AddSingleton<IClusterSnapshotSource>(_source);
         Services.AddSingleton<IMeshState>(new SampleState(() => _source.Latest));
         Services.AddSingleton(new DashboardAccess(new GatewayAccess(TestGateway.Options(), tokens), tokens, clock));

@@ -102,7 +102,7 @@ public sealed partial class Home : ComponentBase, IDisposable
         if (Who.MayLook)
         {
             // A live page would be empty while it waits. It gets the count with a later snapshot.
-            if (!RendererInfo.IsInteractive)
+            if (Work.Background is not null && !RendererInfo.IsInteractive)
             {
                 await Work.GetAsync(_lifetime.Token);
             }

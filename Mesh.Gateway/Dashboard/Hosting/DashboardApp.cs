@@ -3,6 +3,7 @@ using Mesh.Gateway.Access;
 using Mesh.Gateway.Configuration;
 using Mesh.Gateway.Connections;
 using Mesh.Gateway.Dashboard.Access;
+using Mesh.Gateway.Dashboard.Background;
 using Mesh.Gateway.Dashboard.Components;
 using Mesh.Gateway.Dashboard.StoredState;
 using Mesh.Gateway.Dashboard.Workflows;
@@ -35,6 +36,7 @@ internal static class DashboardApp
         services.AddSingleton<IServer>(server);
         services.AddSingleton<IHostLifetime, SignalFreeLifetime>();
         ShareServices(services, node);
+        AddBackgroundWork(services, node);
         services.AddSingleton<DashboardAccess>();
         services.AddSingleton<SignInLimits>();
         services.AddSingleton<CircuitGate>();
@@ -66,6 +68,18 @@ internal static class DashboardApp
         if (node.GetService<IWorkflowOperations>() is { } workflows)
         {
             services.AddSingleton(workflows);
+        }
+    }
+
+    private static void AddBackgroundWork(IServiceCollection services, IServiceProvider node)
+    {
+        var work = node.GetRequiredService<WorkServices>();
+        services.AddSingleton(work);
+        services.AddSingleton(new RecentWork(work.FindBackground, node.GetRequiredService<TimeProvider>()));
+        services.AddSingleton<WorkRuns>();
+        if (work.Jobs is { } jobs)
+        {
+            services.AddSingleton(jobs);
         }
     }
 
@@ -128,6 +142,9 @@ internal static class DashboardApp
         StatePages.Map(app);
         WorkflowPages.Map(app);
         WorkflowActions.Map(app);
+        WorkPages.Map(app);
+        ItemActions.Map(app);
+        ControlActions.Map(app);
         app.MapRazorComponents<App>().AddInteractiveServerRenderMode(pages =>
         {
             pages.ContentSecurityFrameAncestorsPolicy = null; // PageHeaders sets it

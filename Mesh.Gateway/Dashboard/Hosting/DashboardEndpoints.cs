@@ -1,6 +1,7 @@
 using Mesh.Administration;
 using Mesh.Gateway.Configuration;
 using Mesh.Gateway.Dashboard.Access;
+using Mesh.Gateway.Dashboard.Background;
 using Mesh.Gateway.Dashboard.Workflows;
 using Mesh.Gateway.Http;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -20,6 +21,7 @@ internal static class DashboardEndpoints
     {
         services.AddSingleton<DashboardHost>();
         services.TryAddSingleton<StateBrowser>(); // an embedded gateway already has that of its application
+        services.TryAddSingleton<WorkServices>();
     }
 
     internal static void MapMeshDashboard(this WebApplication app)
@@ -36,6 +38,7 @@ internal static class DashboardEndpoints
             app.MapMethods(SignInPages.OutPath, Sending, PassAsync),
             app.MapMethods(DrainPages.Path, Sending, PassAsync),
             app.MapMethods(WorkflowActions.Path, Sending, PassAsync),
+            .. OperatorPaths.BackgroundForms.Select(path => app.MapMethods(path, Sending, PassAsync)),
             .. OperatorPaths.All.Select(path => app.MapGet(path, PassAsync)),
             app.MapMethods($"{Asset.Folder}{{name}}", Reading, PassAsync),
             app.Map("/_blazor/{**rest}", (RequestDelegate)PassAsync), // any method, because WebSockets over HTTP/2 do not begin with GET

@@ -58,7 +58,7 @@ public sealed class FailedMessageTests(ITestOutputHelper output) : ParcelTest(ou
         var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Depot.Run = run => Depot.Runs.Count == 1 ? throw new IOException("no carrier") : release.Task.WaitAsync(ignoresToken ? default : run.Token);
         await SendAsync("p1");
-        await AdvanceUntilAsync(TimeSpan.FromSeconds(1), () => Depot.Runs.Count == 2);
+        await BeginLastAttemptAsync();
 
         Clock.Advance((6 * Hour) + TimeSpan.FromSeconds(ignoresToken ? 120 : 0));
         await Cluster.WaitUntilIdleAsync();
@@ -173,10 +173,12 @@ public sealed class FailedMessageTests(ITestOutputHelper output) : ParcelTest(ou
         Depot.Handle = _ => Task.FromResult((crashes = Assert.Single(GetMessages()).Tried.UnknownEnds) > 0);
         await StartWithMessageAsync(new(Failures: 0, UnknownEnds: 3));
 
-        await AdvanceUntilAsync(TimeSpan.FromSeconds(5), () => GetMessages().Length == 0);
+        await AdvanceUntilAsync(TimeSpan.FromSeconds(5), () => !Depot.Failures.IsEmpty);
+        await Cluster.WaitUntilIdleAsync();
 
         Assert.Equal((FailedMessageCause.Crashed, 3, 4), (Failed.Cause, Failed.Attempts, crashes));
         Assert.Single(Depot.Runs);
+        Assert.Empty(GetMessages());
     }
 
     [Theory]
@@ -202,7 +204,7 @@ public sealed class FailedMessageTests(ITestOutputHelper output) : ParcelTest(ou
             throw new IOException("no carrier");
         };
         await SendAsync("p1");
-        await AdvanceUntilAsync(TimeSpan.FromSeconds(1), () => Depot.Runs.Count == 2);
+        await BeginLastAttemptAsync();
         await Cluster.PauseAsync(PauseTarget.Service("parcels"));
         paused.SetResult();
         await WaitUntilAsync(() => GetMessages().Single().Tried == new MessageTries(Failures: 2, UnknownEnds: 0));
@@ -238,6 +240,13 @@ public sealed class FailedMessageTests(ITestOutputHelper output) : ParcelTest(ou
     {
         await SendAsync(parcels);
         await AdvanceAsync(Hour);
+    }
+
+    private async Task BeginLastAttemptAsync()
+    {
+        await Cluster.WaitUntilIdleAsync();
+        Clock.Advance(TimeSpan.FromSeconds(1));
+        await WaitUntilAsync(() => Depot.Runs.Count == 2);
     }
 
     /// <summary>Stores a due message with the attempts that crashed processes would have left.</summary>

@@ -69,7 +69,6 @@ public sealed class MessageOptionsTests(ITestOutputHelper output) : ParcelTest(o
         for (var hour = 0; hour < 5; hour++)
         {
             Clock.Advance(Hour);
-            await Cluster.Pass(TimeSpan.FromSeconds(1));
         }
 
         var running = Assert.Single(await ListAsync(BackgroundState.Running));
@@ -85,10 +84,9 @@ public sealed class MessageOptionsTests(ITestOutputHelper output) : ParcelTest(o
     public async Task TimeoutSeconds_OfAnotherMethod_DoesNotApply()
     {
         await StartAsync<StoredParcels>();
-        Depot.Run = run => Task.Delay(Timeout.InfiniteTimeSpan, run.Token);
+        Depot.Run = run => Depot.Runs.Count == 1 ? Task.Delay(Timeout.InfiniteTimeSpan, run.Token) : Task.CompletedTask;
         await Cluster.SendAsync(messages => messages.To<IParcels>("a").Send(parcels => parcels.Track("p1", CancellationToken.None)));
         await WaitUntilAsync(() => !Depot.Runs.IsEmpty);
-        Depot.Run = _ => throw new IOException("no carrier");
 
         Clock.Advance(TimeSpan.FromSeconds(20));
 

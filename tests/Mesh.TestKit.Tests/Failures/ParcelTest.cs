@@ -30,7 +30,7 @@ public interface IParcels
 [MeshService("carrier")]
 public interface ICarrier
 {
-    Task Book();
+    Task Book(TimeSpan delay);
 
     Task Relay();
 
@@ -140,9 +140,9 @@ public sealed class StatelessParcels(Depot depot, IMesh mesh, IMeshOperation ope
 
 public sealed class Carrier(IMesh mesh, IState<Ledger> state) : ICarrier
 {
-    public Task Book() => throw MeshException.RetryLater(TimeSpan.FromHours(5), "The carrier is busy.");
+    public Task Book(TimeSpan delay) => throw MeshException.RetryLater(delay, "The carrier is busy.");
 
-    public Task Relay() => mesh.Get<ICarrier>("other").Book();
+    public Task Relay() => mesh.Get<ICarrier>("other").Book(TimeSpan.FromHours(5));
 
     [ForwardRefusals]
     public Task Forward() => Relay();
@@ -221,11 +221,15 @@ public abstract class ParcelTest(ITestOutputHelper output) : IAsyncLifetime
         await Cluster.WaitUntilIdleAsync();
     }
 
-    protected Task AdvanceUntilAsync(TimeSpan step, Func<bool> condition) => WaitUntilAsync(() =>
-    {
-        Clock.Advance(condition() ? TimeSpan.Zero : step);
-        return condition();
-    });
+    protected Task AdvanceUntilAsync(TimeSpan step, Func<bool> condition) => Eventually.Async(
+        async () =>
+        {
+            await Cluster.Settle();
+            Clock.Advance(condition() ? TimeSpan.Zero : step);
+            return condition();
+        },
+        () => "the condition is not true",
+        Timeout);
 
     protected async Task<IReadOnlyList<BackgroundItem>> ListAsync(BackgroundState state) =>
         (await Cluster.Background.ListAsync(new() { Name = "parcels", State = state })).Items;

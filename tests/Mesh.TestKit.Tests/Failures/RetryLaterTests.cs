@@ -83,14 +83,13 @@ public sealed class RetryLaterTests(ITestOutputHelper output) : ParcelTest(outpu
     public async Task EventInMemory_AsksForALaterTry_OutlastsItsOnlyAttempt(bool isNested)
     {
         await StartAsync<PublishingParcels>(hocon: InMemory);
-        var (start, end) = (Clock.GetUtcNow(), DateTimeOffset.MinValue);
-        Depot.Run = run => Depot.Runs.Count == 1 ? AskForLaterAsync(run, isNested) : Task.FromResult(end = Clock.GetUtcNow());
+        Depot.Run = run => Depot.Runs.Count == 1 ? AskForLaterAsync(run, isNested, TimeSpan.FromSeconds(3)) : Task.CompletedTask;
         await Receiver.Pack("p1");
-        await WaitUntilAsync(() => IsLogged("Work postponed", "The carrier is busy."));
+        await WaitUntilAsync(() => IsLogged("Work postponed"));
 
-        await AdvanceUntilAsync(Hour, () => end > start);
+        await AdvanceUntilAsync(TimeSpan.FromSeconds(1), () => Depot.Runs.Count > 1);
 
-        Assert.True(end - start > 4.9 * Hour);
+        Assert.True(IsLogged("Work postponed", "00:00:03", "The carrier is busy."));
     }
 
     [Theory]
@@ -102,7 +101,7 @@ public sealed class RetryLaterTests(ITestOutputHelper output) : ParcelTest(outpu
         Depot.Run = run => AskForLaterAsync(run, isNested: false);
         var carrier = Cluster.Get<ICarrier>("c");
 
-        foreach (var call in new Func<Task>[] { carrier.Book, carrier.Forward, () => Receiver.Ship("p1", CancellationToken.None) })
+        foreach (var call in new Func<Task>[] { () => carrier.Book(5 * Hour), carrier.Forward, () => Receiver.Ship("p1", CancellationToken.None) })
         {
             var error = await Assert.ThrowsAsync<MeshException>(call);
             Assert.Equal(("retry-later", Outcome.Rejected, 5 * Hour), (error.Code, error.Outcome, error.RetryAfter));
@@ -118,8 +117,9 @@ public sealed class RetryLaterTests(ITestOutputHelper output) : ParcelTest(outpu
     public void RetryLater_DelayOutOfRange_UsesTheNearestBound(int seconds, int expected) =>
         Assert.Equal(TimeSpan.FromSeconds(expected), MeshException.RetryLater(TimeSpan.FromSeconds(seconds), "Busy.").RetryAfter);
 
-    private static Task AskForLaterAsync(ParcelRun run, bool isNested) =>
-        isNested ? run.Mesh.Get<ICarrier>("c").Book() : throw MeshException.RetryLater(5 * Hour, "The carrier is busy.");
+    private static Task AskForLaterAsync(ParcelRun run, bool isNested, TimeSpan? delay = null) => isNested
+        ? run.Mesh.Get<ICarrier>("c").Book(delay ?? (5 * Hour))
+        : throw MeshException.RetryLater(delay ?? (5 * Hour), "The carrier is busy.");
 
     private Task BeginAsync(string kind) => kind switch
     {

@@ -134,6 +134,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
         try
         {
             await cluster._nodes.StartAllAsync(nodes).ConfigureAwait(false);
+            await TestSchedules.DeclareAsync(cluster.Nodes.Select(node => node.Services), cluster._options.Timeout).ConfigureAwait(false);
             return cluster;
         }
         catch
@@ -260,7 +261,8 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// <param name="name">The name of the node to restart, or null to add a new node.</param>
     /// <returns>The started node.</returns>
     /// <exception cref="ArgumentException">The node with that name is still running, or has never existed.</exception>
-    public Task<MeshTestNode> StartNode(string? name = null) => _nodes.StartAsync(name);
+    public Task<MeshTestNode> StartNode(string? name = null) =>
+        _options.RunSchedules ? DeclareSchedulesAsync(_nodes.StartAsync(name)) : _nodes.StartAsync(name);
 
     /// <summary>
     /// Simulates a network partition between two nodes. The task completes when both nodes have detected the partition. To let the cluster
@@ -297,6 +299,21 @@ public sealed class MeshTestCluster : IAsyncDisposable
     [Obsolete("Use Reconnect. This method repairs the network, and does not add a node.", DiagnosticId = FormerNames.DiagnosticId)]
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Task Join(string name, string? other = null) => Reconnect(name, other);
+
+    /// <summary>
+    /// Starts one run of a schedule, like <see cref="IMeshBackground.TriggerAsync"/>. Returns the key of the run, without waiting for the run.
+    /// </summary>
+    /// <param name="schedule">The name in <c>AddSchedule</c>.</param>
+    /// <param name="dueTime">The due time that the run sees, which must not be in the future; null for the time of the test's clock.</param>
+    /// <exception cref="MeshException">No node has the schedule, or its last run has not ended and it allows no overlap.</exception>
+    public Task<string> TriggerAsync(string schedule, DateTimeOffset? dueTime = null)
+    {
+        ArgumentNullException.ThrowIfNull(schedule);
+
+        // Unless schedules run by themselves, only a node that has the schedule can declare it.
+        var declaring = Nodes.FirstOrDefault(node => node.Runtime.Options.Schedules.ContainsKey(schedule));
+        return (declaring?.Services.GetRequiredService<IMeshBackground>() ?? Background).TriggerAsync(schedule, dueTime);
+    }
 
     /// <summary>Pauses background work, like <see cref="IMeshBackground.PauseAsync"/>. The task completes when all nodes know the pause.</summary>
     /// <remarks><see cref="Settle"/> and <see cref="WaitUntilIdleAsync"/> do not wait for paused work. A reset ends all pauses.</remarks>
@@ -403,6 +420,13 @@ public sealed class MeshTestCluster : IAsyncDisposable
     {
         await _nodes.StopAllAsync().ConfigureAwait(false);
         _waits.Dispose();
+    }
+
+    private async Task<MeshTestNode> DeclareSchedulesAsync(Task<MeshTestNode> start)
+    {
+        var node = await start.ConfigureAwait(false);
+        await TestSchedules.DeclareAsync([node.Services], _options.Timeout).ConfigureAwait(false);
+        return node;
     }
 
     /// <summary>Stops the nodes of a cluster that has failed to start.</summary>

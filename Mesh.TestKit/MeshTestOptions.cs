@@ -27,6 +27,12 @@ public sealed class MeshTestOptions
     /// </summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>
+    /// Whether schedules start their runs when the test's clock reaches an occurrence. By default, only
+    /// <see cref="MeshTestCluster.TriggerAsync"/> starts a run, so that a test that moves its clock by days starts no unrelated jobs.
+    /// </summary>
+    public bool RunSchedules { get; init; }
+
     /// <summary>The clock that measures <see cref="Timeout"/> while a node starts. Only the test kit's own tests replace it.</summary>
     internal TimeProvider StartClock { get; init; } = TimeProvider.System;
 

@@ -63,7 +63,7 @@ internal sealed class NodeFactory(
     private MeshTestNode Create(string name, int number, bool hasServices)
     {
         ThrownText.IsWhole = true;
-        var mesh = new MeshBuilder();
+        var mesh = new MeshBuilder { RunsSchedules = options.RunSchedules };
         configure(mesh);
         var life = new NodeLife();
         var parts = new NodeParts

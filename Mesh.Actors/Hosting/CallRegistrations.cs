@@ -65,6 +65,12 @@ internal sealed class CallRegistrations
                 $"The context name \"{name}\" of {TypeNames.Of(typeof(T))} is invalid. Set MeshContextOptions.Name to {NameSyntax.Description}.");
         }
 
+        if (name == ScheduledRuns.ContextName)
+        {
+            throw new ArgumentException(
+                $"The context name \"{name}\" of {TypeNames.Of(typeof(T))} is reserved for Mesh. Set another MeshContextOptions.Name.");
+        }
+
         if (_contexts.Find(known => known.Name == name || known.Type == typeof(T)) is { } existing)
         {
             throw new ArgumentException(
@@ -81,6 +87,8 @@ internal sealed class CallRegistrations
         where !context.IsBuiltIn
         from error in new JsonTypeCheck(json, context.Type.Assembly).FaultsOf(context.Type, "the value")
         select $"The context type {TypeNames.Of(context.Type)} is invalid: {error}";
+
+    public ContextTypes CreateContextTypes(JsonSerializerOptions json) => new([.. _contexts.Select(context => context.CreateType(json))]);
 
     public void AddTo(IServiceCollection services, JsonSerializerOptions json)
     {
@@ -123,6 +131,8 @@ internal sealed class CallRegistrations
 
         public bool IsBuiltIn => type == typeof(MeshUser) || type == typeof(SchemeUsers);
 
+        public abstract ContextType CreateType(JsonSerializerOptions json);
+
         /// <summary>Registers the type's <see cref="IMeshContext{T}"/>.</summary>
         public abstract ContextType AddTo(IServiceCollection services, JsonSerializerOptions json);
     }
@@ -130,10 +140,12 @@ internal sealed class CallRegistrations
     private sealed class ContextRegistration<T>(string name, bool identifiesCaller) : ContextRegistration(typeof(T), name)
         where T : class
     {
+        // The format of Mesh's own values must not depend on the application's options.
+        public override ContextType<T> CreateType(JsonSerializerOptions json) => new(Name, identifiesCaller, IsBuiltIn ? ContractJson.Options : json);
+
         public override ContextType AddTo(IServiceCollection services, JsonSerializerOptions json)
         {
-            // The format of Mesh's own values must not depend on the application's options.
-            var type = new ContextType<T>(Name, identifiesCaller, IsBuiltIn ? ContractJson.Options : json);
+            var type = CreateType(json);
             services.AddSingleton<IMeshContext<T>>(new MeshContext<T>(type));
             return type;
         }

@@ -105,7 +105,7 @@ public static class MeshHosting
         }
 
         var options = (read! with { State = builder.State ?? read.State, Json = builder.Json })
-            .WithServices(builder.Services).WithTopics(builder.Typed).WithTransientTopics(builder).WithStore();
+            .WithServices(builder.Services).WithTopics(builder.Typed).WithTransientTopics(builder).WithSchedules(builder).WithStore();
 
         ImmutableArray<string> unfit =
         [
@@ -113,6 +113,7 @@ public static class MeshHosting
             .. options.ValidateStores(builder.Typed),
             .. options.ValidateTopics(builder.Typed),
             .. options.ValidateTransientTopics(),
+            .. options.ValidateSchedules(),
             .. ReplicaHosting.ValidateServices(options, builder.HasSeedsOfTest, safeguards),
         ];
         if (!unfit.IsEmpty)
@@ -226,6 +227,7 @@ public static class MeshHosting
         services.AddTypedServices(builder.Typed, options, builder.Features);
         services.AddStatefulKeys(builder.Postgres);
         services.AddNodeSending(builder);
+        services.AddSchedules(options, builder.RunsSchedules);
         services.AddListeners();
         services.AddTransientTopics(options);
         services.AddHostedService<LeaveOnStop>();

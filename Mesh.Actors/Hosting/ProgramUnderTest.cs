@@ -64,6 +64,7 @@ internal static class ProgramUnderTest
     public static IServiceCollection AddMesh(IServiceCollection services, Deployment deployment, MeshBuilder mesh, RunningProgram program)
     {
         mesh.HasSeedsOfTest = ClusterOptionsReader.IsReplica(new SettingsReader(deployment.Hocon, Config.Empty));
+        mesh.RunsSchedules = false; // otherwise the result of a test would depend on the time of day
         var ports = new HeldPorts();
         var port = ports.HoldFree(IPAddress.Loopback).ToString(CultureInfo.InvariantCulture);
         var hocon = ConfigurationFactory.ParseString(Alone.Replace("PORT", port, StringComparison.Ordinal)).WithFallback(deployment.Hocon);

@@ -5,6 +5,7 @@ using Mesh.Invoking;
 using Mesh.KeyHandlers;
 using Mesh.MailDelivery;
 using Mesh.Persistence;
+using Mesh.Schedules;
 using Mesh.Services;
 using Mesh.Storage;
 using Microsoft.Extensions.DependencyInjection;
@@ -108,6 +109,7 @@ internal sealed class ServiceStartup(
                     StartKeptKeySweeps();
                     StartEmptyKeySweep();
                     provider.GetRequiredService<VersionWatch>().Start();
+                    provider.GetRequiredService<ScheduleDeclarer>().Start(() => runtime.State.Readiness.IsReady);
                     runtime.HasServices = true;
                     mesh.Tell(MeshActor.FindCluster.Instance, ActorRefs.NoSender);
                 }

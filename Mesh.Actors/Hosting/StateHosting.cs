@@ -7,6 +7,7 @@ using Mesh.MailDelivery;
 using Mesh.Membership;
 using Mesh.Persistence;
 using Mesh.Primitives;
+using Mesh.Schedules;
 using Mesh.Storage;
 using Mesh.Storage.Sqlite;
 using Mesh.TypedServices;
@@ -71,9 +72,11 @@ internal static class StateHosting
                     + "set mesh.state.postgres in MeshTestOptions.Hocon.");
         }
 
+        var need = service.Type == typeof(ScheduleService)
+            ? "AddSchedule needs a state store. "
+            : $"{TypeNames.Of(service.Type)} uses IStateMap, IMessages, IReminders or IKeyActivation, which need a state store. ";
         return service.NeedsStore && !definition.IsDurable
-            ? $"{TypeNames.Of(service.Type)} uses IStateMap, IMessages, IReminders or IKeyActivation, which need a state store. "
-                + (inMemory ?? $"Set {StoreSettings.Postgres}. If all nodes run on one machine, you can set mesh.state.store = sqlite.")
+            ? need + (inMemory ?? $"Set {StoreSettings.Postgres}. If all nodes run on one machine, you can set mesh.state.store = sqlite.")
             : null;
     }
 

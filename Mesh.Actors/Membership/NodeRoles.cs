@@ -105,11 +105,14 @@ public static class NodeRoles
     /// </summary>
     internal const string ConcurrentStartsPrefix = "mesh-concurrent-starts:";
 
+    /// <summary>The prefix of the role for a schedule: see <see cref="ScheduleRoles"/>.</summary>
+    internal const string SchedulePrefix = "mesh-schedule:";
+
     private static readonly ImmutableArray<string> Prefixes =
     [
         StatePrefix, EventsPrefix, AllEventsPrefix, TransientTopicPrefix, ClusterNamePrefix, ApplicationPrefix, ClassPrefix,
         ServicePrefix, KeyedPrefix, StrictPrefix, TypedPrefix, DurablePrefix, MailPrefix, StorePrefix, TablesPrefix, ReadLeasePrefix,
-        WeightPrefix, DataPortPrefix, ConcurrentStartsPrefix,
+        WeightPrefix, DataPortPrefix, ConcurrentStartsPrefix, SchedulePrefix,
     ];
 
     /// <summary>Returns whether a role is reserved for Mesh.</summary>

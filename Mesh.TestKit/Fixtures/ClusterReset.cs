@@ -73,6 +73,7 @@ internal static class ClusterReset
         }
 
         Array.ForEach(nodes, node => node.RewindListeners());
+        await TestSchedules.DeclareAsync(services, deadline).ConfigureAwait(false);
         if (hasMessages)
         {
             await deadline.WaitUntilNoneAsync(FindSeededWorkAsync).ConfigureAwait(false);

@@ -6,6 +6,7 @@ using Mesh.Invoking;
 using Mesh.MailDelivery;
 using Mesh.Persistence;
 using Mesh.Querying;
+using Mesh.Schedules;
 using Mesh.Services;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -89,6 +90,7 @@ internal sealed class NodeReset(IServiceProvider services)
         services.GetRequiredService<MailboxLimits>().Clear();
         services.GetRequiredService<FailingReminders>().Clear();
         services.GetRequiredService<PauseWatcher>().Clear();
+        services.GetRequiredService<ScheduleReports>().ClearAlarms(_ => true);
         if (!Runtime.Options.TransientTopics.IsEmpty)
         {
             services.GetRequiredService<TransientFeeds>().DropEvents();

@@ -21,6 +21,9 @@ public interface IWorkflowContext
     /// <summary>The time of the latest event that the method has seen. It is the same in each replay, and never decreases.</summary>
     DateTimeOffset Now { get; }
 
+    /// <summary>The time for which a schedule has started this instance, even if it started late; null if no schedule has started it.</summary>
+    DateTimeOffset? DueTime => null;
+
     /// <summary>Runs code with side effects, retries it if it throws, and records its result.</summary>
     /// <remarks>
     /// <para>

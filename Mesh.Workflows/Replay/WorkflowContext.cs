@@ -1,4 +1,5 @@
 using Mesh.Capabilities;
+using Mesh.Contracts;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
@@ -19,6 +20,8 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
     public string Key => execution.Key;
 
     public DateTimeOffset Now => execution.Now;
+
+    public DateTimeOffset? DueTime => ScheduledRuns.FindDueTime(execution.Context, Definition.Service, Key);
 
     private WorkflowDefinition Definition => execution.Definition;
 

@@ -17,5 +17,7 @@ internal static class BackgroundPalette
         PauseCommands.Resume,
         PauseCommands.Limit,
         PauseListCommand.Definition,
+        ScheduleCommands.List,
+        ScheduleCommands.Trigger,
     ]);
 }

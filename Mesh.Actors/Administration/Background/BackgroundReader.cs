@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Mesh.Contracts;
 using Mesh.Workflows;
 
 namespace Mesh.Administration;
@@ -23,7 +24,8 @@ internal sealed class BackgroundReader(
     {
         var jobs = findJobs();
         var workflows = jobs?.Workflows ?? [];
-        var services = state.View.Members.SelectMany(member => member.StoredServices).Where(name => name != LimitStatus.Service)
+        var services = state.View.Members.SelectMany(member => member.StoredServices)
+            .Where(name => name is not (LimitStatus.Service or ScheduledRuns.Service))
             .Union(await store.RunAsync(tables => tables.ListServicesAsync()).ConfigureAwait(false))
             .Except(workflows)
             .Order(StringComparer.Ordinal);
@@ -221,7 +223,7 @@ internal sealed class BackgroundReader(
             .Where(name => (name.Kind == BackgroundSummaryKind.Limit) == filter.IsLimit)
             .Select(name => name.Name)
             .ToList();
-        if (!known.Contains(filter.Name) && (filter.IsLimit || filter.Name != LimitStatus.Service))
+        if (!known.Contains(filter.Name) && (filter.IsLimit || filter.Name is not (LimitStatus.Service or ScheduledRuns.Service)))
         {
             var what = filter.IsLimit ? "limit" : "service or workflow with background work";
             throw WorkErrors.CreateUnknownName(

@@ -98,4 +98,20 @@ public interface IMeshBackground
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="MeshException">The store is unavailable.</exception>
     Task<IReadOnlyList<LimitChange>> ListLimitChangesAsync(CancellationToken cancellationToken = default);
+
+    /// <summary>Lists the schedules of all nodes, by name.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="MeshException">The store or the owner of a schedule is unavailable.</exception>
+    Task<IReadOnlyList<BackgroundSchedule>> ListSchedulesAsync(CancellationToken cancellationToken = default);
+
+    /// <summary>Starts one run of a schedule, even if the schedule is paused. Returns the key of the run when its message is stored.</summary>
+    /// <remarks>Each call starts another run, with the key <c>NAME/DUE-TIME/manual-ID</c>. The next occurrence does not change.</remarks>
+    /// <param name="schedule">The name in <c>AddSchedule</c>.</param>
+    /// <param name="dueTime">The due time that the run sees, which must not be in the future; null for the current time.</param>
+    /// <param name="cancellationToken">Cancels the wait. The run may still start.</param>
+    /// <exception cref="MeshException">
+    /// The last run has not ended and the schedule allows no overlap (the code <c>still-running</c>), no node has the schedule, the due
+    /// time is in the future, or the store is unavailable.
+    /// </exception>
+    Task<string> TriggerAsync(string schedule, DateTimeOffset? dueTime = null, CancellationToken cancellationToken = default);
 }

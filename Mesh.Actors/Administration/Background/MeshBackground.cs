@@ -3,8 +3,8 @@ using Mesh.Telemetry;
 namespace Mesh.Administration;
 
 /// <summary>Checks the arguments of <see cref="IMeshBackground"/>, and passes each call to the component that does the work.</summary>
-internal sealed class MeshBackground(PauseControl pauses, BackgroundReader reader, BackgroundChanger changer, NodeContext node)
-    : IMeshBackground
+internal sealed class MeshBackground(
+    PauseControl pauses, BackgroundReader reader, BackgroundChanger changer, ScheduleControl schedules, NodeContext node) : IMeshBackground
 {
     public Task<BackgroundOverview> GetOverviewAsync(CancellationToken cancellationToken = default) =>
         reader.GetOverviewAsync(cancellationToken);
@@ -75,4 +75,13 @@ internal sealed class MeshBackground(PauseControl pauses, BackgroundReader reade
 
     public async Task<IReadOnlyList<LimitChange>> ListLimitChangesAsync(CancellationToken cancellationToken = default) =>
         (await pauses.ReadAsync(cancellationToken).ConfigureAwait(false)).Limits;
+
+    public Task<IReadOnlyList<BackgroundSchedule>> ListSchedulesAsync(CancellationToken cancellationToken = default) =>
+        schedules.ListAsync(cancellationToken);
+
+    public Task<string> TriggerAsync(string schedule, DateTimeOffset? dueTime = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(schedule);
+        return schedules.TriggerAsync(schedule, dueTime, cancellationToken);
+    }
 }

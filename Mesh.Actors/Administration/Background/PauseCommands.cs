@@ -14,6 +14,7 @@ internal static class PauseCommands
         StoreAccess.Service("the name of a service or a workflow") with { Mandatory = false },
         ArgumentDefinition.Switch("limit", "the name of a limit, instead of a service", null, "--limit"),
         ArgumentDefinition.Switch("partition", "one partition of that limit, such as a tenant", null, "--partition"),
+        ArgumentDefinition.Switch("schedule", "the name of a schedule, instead of a service", null, "--schedule"),
     ];
 
     private static readonly ArgumentDefinition ReasonArgument =
@@ -21,7 +22,7 @@ internal static class PauseCommands
 
     public static CommandDefinition Pause { get; } = new(
         "pause",
-        "Stops the background work of a service, a workflow or a limit from beginning.",
+        "Stops the background work of a service, a workflow, a limit or a schedule from beginning.",
         [
             .. TargetArguments,
             ArgumentDefinition.Switch("for", "the duration, such as 30m (default: until the work is resumed)", null, "--for"),
@@ -52,7 +53,7 @@ internal static class PauseCommands
             target, ParseDuration(context.Arguments.Value("for")), context.Arguments.Value("reason"), context.Client, CancellationToken.None);
         var end = change.Pause?.EndText;
         var headline = change.IsChanged ? $"Paused {target} until {end}." : $"Nothing was changed: {target} is already paused until {end}.";
-        yield return Describe(change, headline, $"Still running: {change.Running}.");
+        yield return Describe(change, headline, target.Kind == PauseTargetKind.Schedule ? null : $"Still running: {change.Running}.");
     }
 
     private static async IAsyncEnumerable<Output> ResumeAsync(CommandContext context)
@@ -87,12 +88,14 @@ internal static class PauseCommands
         context.Services.GetService<IMeshBackground>() ?? throw new CommandFailedException("This node has no background work.");
 
     private static PauseTarget ParseTarget(CommandArguments arguments) => CreateTarget(() =>
-        (arguments.Value("service"), arguments.Value("limit"), arguments.Value("partition")) switch
+        (arguments.Value("service"), arguments.Value("limit"), arguments.Value("partition"), arguments.Value("schedule")) switch
         {
-            ({ } service, null, null) => PauseTarget.Service(service),
-            (null, { } limit, null) => PauseTarget.Limit(limit),
-            (null, { } limit, { } partition) => PauseTarget.LimitPartition(limit, partition),
-            _ => throw new CommandFailedException("Give either the name of a service or a workflow, or --limit with an optional --partition."),
+            ({ } service, null, null, null) => PauseTarget.Service(service),
+            (null, { } limit, null, null) => PauseTarget.Limit(limit),
+            (null, { } limit, { } partition, null) => PauseTarget.LimitPartition(limit, partition),
+            (null, null, null, { } schedule) => PauseTarget.Schedule(schedule),
+            _ => throw new CommandFailedException(
+                "Give either the name of a service or a workflow, --limit with an optional --partition, or --schedule."),
         });
 
     private static PauseTarget CreateTarget(Func<PauseTarget> create)

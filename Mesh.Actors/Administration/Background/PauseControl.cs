@@ -43,8 +43,10 @@ internal sealed class PauseControl(StoreConnection connection, NodeContext node,
         var timed = answers.SelectMany(answer => answer.WorkflowsWithTimeout).Distinct().Order(StringComparer.Ordinal);
         return change with
         {
-            Warnings = [.. timed.Where(workflow => target.Kind == PauseTargetKind.Limit || workflow == target.Name).Select(WarnOfTimeout)],
+            Warnings = [.. timed.Where(IsHeld).Select(WarnOfTimeout)],
         };
+
+        bool IsHeld(string workflow) => target.Kind == PauseTargetKind.Limit || target == PauseTarget.Workflow(workflow);
     }
 
     public async Task<BackgroundChange> ResumeAsync(PauseTarget target, string? by, CancellationToken cancellationToken)
@@ -99,7 +101,7 @@ internal sealed class PauseControl(StoreConnection connection, NodeContext node,
         code,
         $"Cannot {action}: {why.TrimEnd('.')}.",
         Outcome.Rejected,
-        code is "unknown-service" or "unknown-limit" or "not-pausable" ? Reason.UnknownService : Reason.StoreUnavailable,
+        code is "unknown-service" or "unknown-limit" or "unknown-schedule" or "not-pausable" ? Reason.UnknownService : Reason.StoreUnavailable,
         cause);
 
     private string GetAuthor(string? by) => Shorten(by) ?? $"code on {node.Name}";
@@ -152,7 +154,12 @@ internal sealed class PauseControl(StoreConnection connection, NodeContext node,
             Pause = update.Table.Pauses.FirstOrDefault(pause => pause.Target == target),
             ConfirmedNodes = [.. nodes.Where(answer => answer.Value is not null).Select(answer => answer.Node)],
             UnconfirmedNodes = [.. nodes.Where(answer => answer.Value is null).Select(answer => answer.Node)],
-            Running = answers.Sum(answer => (target.Kind == PauseTargetKind.Limit ? answer.Limits : answer.Services).GetValueOrDefault(target.Name)),
+            Running = answers.Sum(answer => target.Kind switch
+            {
+                PauseTargetKind.Service => answer.Services.GetValueOrDefault(target.Name),
+                PauseTargetKind.Limit => answer.Limits.GetValueOrDefault(target.Name),
+                _ => 0, // the runs of a schedule are the work of their service
+            }),
         };
         return (change, answers, update.Table);
     }

@@ -20,6 +20,7 @@ internal static class PauseListCommand
         ["service"] = pause.Target.Kind == PauseTargetKind.Service ? pause.Target.Name : null,
         ["limit"] = pause.Target.Kind == PauseTargetKind.Limit ? pause.Target.Name : null,
         ["partition"] = pause.Target.Partition,
+        ["schedule"] = pause.Target.Kind == PauseTargetKind.Schedule ? pause.Target.Name : null,
         ["since"] = UtcText.Iso(pause.Since),
         ["until"] = pause.Until is { } until ? UtcText.Iso(until) : null,
         ["by"] = pause.By,
@@ -50,6 +51,11 @@ internal static class PauseListCommand
     /// <summary>Counts the work that waits for a target. Returns null if this node cannot count it, which must not hide the pause.</summary>
     private static async Task<long?> TryCountAsync(CommandContext context, PauseTarget target, Lazy<Task<IReadOnlyList<Backlog>>>? mail)
     {
+        if (target.Kind == PauseTargetKind.Schedule) // its occurrences are skipped, and do not wait
+        {
+            return null;
+        }
+
         var workflows = context.Services.GetService<IWorkflowOperations>();
         try
         {
@@ -107,6 +113,7 @@ internal static class PauseListCommand
         pause.Target switch
         {
             { Kind: PauseTargetKind.Service } service => service.Name,
+            { Kind: PauseTargetKind.Schedule } schedule => $"schedule {schedule.Name}",
             { Partition: null } limit => $"limit {limit.Name}",
             var part => $"limit {part.Name}, partition {part.Partition}",
         },

@@ -4,6 +4,7 @@ using Mesh.Invoking;
 using Mesh.MailDelivery;
 using Mesh.Persistence;
 using Mesh.Querying;
+using Mesh.Schedules;
 using Mesh.Transport;
 using Mesh.Upstreams;
 using Microsoft.Extensions.Hosting;
@@ -28,6 +29,7 @@ internal sealed class MeshInstruments : IHostedService
         ConnectionBudget budget,
         StoreBacklog backlog,
         WorkMeter work,
+        ScheduleReports schedules,
         TypedServiceSet typedServices,
         QueryDispatcher queries,
         UpstreamRegistry upstreams)
@@ -38,6 +40,7 @@ internal sealed class MeshInstruments : IHostedService
         TopicMeter.Create(meters.Create(MeshMeters.Services), topics);
         BackgroundMeter.Create(meters.Create(MeshMeters.Services), suspects, budget, delays);
         work.Create(meters.Create(MeshMeters.Services));
+        schedules.CreateMetrics(meters.Create(MeshMeters.Services));
         LiveMeter.Create(meters.Create(MeshMeters.Services), typedServices);
         QueryMeter.Create(meters.Create(MeshMeters.Services), queries);
         LinkMeter.Create(meters.Create(MeshMeters.Links), node.Plane);

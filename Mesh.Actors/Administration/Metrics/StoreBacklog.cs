@@ -70,7 +70,7 @@ internal sealed class StoreBacklog(NodeContext node, StoreConnection connection,
             var open = connection.Store;
             var counts = await open.Jobs.RunAsync(StoreJobs.BacklogCount, () => open.Archive.CountAsync(node.Clock.GetUtcNow()))
                 .ConfigureAwait(false);
-            _last = new(counts, now);
+            _last = new(RemovedSchedules.Hide(counts, view()), now);
         }
         catch (Exception exception) when (exception is DatabaseException or InvalidOperationException)
         {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using Mesh.Inspection;
+using Mesh.MailDelivery;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.Workflows;
@@ -20,7 +21,9 @@ internal static class StateBacklogCommand
     private static async IAsyncEnumerable<Output> RunAsync(CommandContext context)
     {
         var archive = StoreAccess.GetStore(context).Archive;
-        var services = await archive.CountAsync(context.Services.GetRequiredService<NodeContext>().RequestClock.GetUtcNow());
+        var services = RemovedSchedules.Hide(
+            await archive.CountAsync(context.Services.GetRequiredService<NodeContext>().RequestClock.GetUtcNow()),
+            context.Services.GetRequiredService<IMeshState>().View);
         var workflows = new Dictionary<string, WorkflowBacklog>();
         var errors = new List<string>(); // they must not hide the other counts
         if (context.Services.GetService<IWorkflowBacklogs>() is { } backlogs)

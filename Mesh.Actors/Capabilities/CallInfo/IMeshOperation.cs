@@ -38,6 +38,8 @@ public interface IMeshOperation
     /// <summary>What has caused the method to run.</summary>
     MeshCallKind Kind { get; }
 
-    /// <summary>The time for which a reminder or a timer's tick was due, even if it runs late or is retried; otherwise null.</summary>
+    /// <summary>
+    /// The time for which a reminder, a timer's tick or the job of a schedule was due, even if it runs late or is retried; otherwise null.
+    /// </summary>
     DateTimeOffset? DueTime { get; }
 }

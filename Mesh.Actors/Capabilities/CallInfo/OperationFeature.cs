@@ -44,6 +44,7 @@ internal sealed class OperationFeature : IKeyFeature
 
         public MeshCallKind Kind => call.Kind;
 
-        public DateTimeOffset? DueTime => call.DueTime;
+        public DateTimeOffset? DueTime =>
+            call.Kind == MeshCallKind.Message ? ScheduledRuns.FindDueTime(call.Context, service, call.Key) ?? call.DueTime : call.DueTime;
     }
 }

@@ -24,6 +24,9 @@ internal readonly struct MethodContext(in Request request, CallChanges? changes,
     /// <inheritdoc cref="Request.CallerIdentity"/>
     public Guid CallerIdentity => _metadata?.Context?.Identity ?? Guid.Empty;
 
+    /// <summary>The request context; null for none.</summary>
+    public RequestContext? Context => _metadata?.Context;
+
     public MeshCallKind Kind => _kind.ToCallKind(isStream);
 
     /// <summary>The time for which a reminder or a tick was due; otherwise null.</summary>

@@ -148,6 +148,7 @@ public static class AkkaConfig
                 .Select(service => $"{NodeRoles.StatePrefix}{service.Name}:{StateVersion.Compute(service.State!, options.Json)}"),
             .. options.Subscriptions.Select(subscription => subscription.ToRole()),
             .. options.TransientTopics.Select(topic => NodeRoles.TransientTopicPrefix + topic),
+            .. options.Schedules.Select(schedule => ScheduleRoles.Create(schedule.Key, schedule.Value.Hash)),
             .. options.StoreId is { } store ? [NodeRoles.StorePrefix + store] : Array.Empty<string>(),
             .. durable.Length == 0
                 ? Array.Empty<string>()

@@ -6,6 +6,7 @@ using Mesh.Broadcasting;
 using Mesh.Hosting;
 using Mesh.MailDelivery;
 using Mesh.Persistence;
+using Mesh.Schedules;
 using Mesh.Transport;
 using Mesh.TypedServices;
 using Mesh.Upstreams;
@@ -88,6 +89,10 @@ public sealed record MeshOptions(
 
     /// <summary>The names of the topics that this node has declared transient.</summary>
     internal ImmutableArray<string> TransientTopics { get; init; } = [];
+
+    /// <summary>The schedules that the node's code has added, by name.</summary>
+    internal ImmutableSortedDictionary<string, ScheduleDefinition> Schedules { get; init; } =
+        ImmutableSortedDictionary<string, ScheduleDefinition>.Empty;
 
     /// <summary>Whether stored reminders wait until a start without this.</summary>
     internal bool HoldsReminders { get; init; }

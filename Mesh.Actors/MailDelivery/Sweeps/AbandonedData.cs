@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Mesh.Broadcasting;
 using Mesh.Capabilities;
+using Mesh.Contracts;
 using Mesh.Membership;
 using Mesh.Persistence;
 using Mesh.Storage;
@@ -35,6 +36,7 @@ internal sealed class AbandonedData(StoreConnection connection, SubscriberDirect
     private HashSet<string> _alarmedServices = [];
     private HashSet<Subscription> _subscriptions = [];
     private HashSet<Subscription> _loggedSubscriptions = [];
+    private bool _hasRemovedSchedules;
 
     /// <summary>Compares the store with the cluster.</summary>
     /// <exception cref="DatabaseException">The store did not answer.</exception>
@@ -48,9 +50,16 @@ internal sealed class AbandonedData(StoreConnection connection, SubscriberDirect
 
         // The keys of topics outlive the last service that uses events. Only their subscriptions and waiting events matter.
         var offered = getView().Members.SelectMany(member => member.Services);
-        ReportServices(
-            [.. withKeys.Where(service => service is not (TopicKey.Service or PauseRow.Service)).Union(withWork).Except(offered)], withWork);
+        HashSet<string> abandoned =
+            [.. withKeys.Where(service => service is not (TopicKey.Service or PauseRow.Service)).Union(withWork).Except(offered)];
+        var (hadRemovedSchedules, hasRemovedSchedules) = (_hasRemovedSchedules, abandoned.Remove(ScheduledRuns.Service));
+        _hasRemovedSchedules = hasRemovedSchedules;
+        ReportServices(abandoned, withWork);
         ReportSubscriptions([.. subscriptions.Where(IsUnused)]);
+        if (hadRemovedSchedules && hasRemovedSchedules)
+        {
+            await RemovedSchedules.DeleteOverdueAsync(connection.Store, node).ConfigureAwait(false);
+        }
     }
 
     private static async Task<List<string>> FindServicesAsync(IStateArchive archive)

@@ -58,6 +58,7 @@ internal static class PauseRow
             { Service: { } service } => PauseTarget.Service(service),
             { Limit: { } limit, Partition: { } partition } => PauseTarget.LimitPartition(limit, partition),
             { Limit: { } limit } => PauseTarget.Limit(limit),
+            { Schedule: { } schedule } => PauseTarget.Schedule(schedule),
             _ => throw new JsonException(),
         };
         return new() { Target = target, Since = entry.Since, Until = entry.Until, By = entry.By, Reason = entry.Reason };
@@ -72,6 +73,7 @@ internal static class PauseRow
         Service = pause.Target.Kind == PauseTargetKind.Service ? pause.Target.Name : null,
         Limit = pause.Target.Kind == PauseTargetKind.Limit ? pause.Target.Name : null,
         Partition = pause.Target.Partition,
+        Schedule = pause.Target.Kind == PauseTargetKind.Schedule ? pause.Target.Name : null,
     };
 
     private static LimitEntry ToStored(LimitChange change) => new(change.Limit, change.Size, change.Since, change.By, change.Reason);
@@ -93,6 +95,8 @@ internal static class PauseRow
         public string? Limit { get; init; }
 
         public string? Partition { get; init; }
+
+        public string? Schedule { get; init; }
     }
 
     private sealed record LimitEntry(string Limit, LimitSize? Size, DateTimeOffset Since, string By = "", string? Reason = null);

@@ -1,5 +1,6 @@
 using Akka.Cluster;
 using Mesh.Broadcasting;
+using Mesh.Contracts;
 using Mesh.Membership;
 using Mesh.Telemetry;
 using Mesh.Workflows;
@@ -20,12 +21,17 @@ internal static class PauseRules
     /// <param name="store">The ID of the store that the pause would be written to.</param>
     public static (string Code, string Why)? FindObstacle(PauseTarget target, IEnumerable<MeshMember> members, string? store)
     {
-        if (target is { Kind: PauseTargetKind.Service, Name: LimitStatus.Service or TopicKey.Service })
+        if (target is { Kind: PauseTargetKind.Service, Name: LimitStatus.Service or TopicKey.Service or ScheduledRuns.Service })
         {
-            return ("not-pausable", "this service is a part of Mesh. Pause a limit or a subscribing service instead");
+            return ("not-pausable", "this service is a part of Mesh. Pause a limit, a schedule or a subscribing service instead");
         }
 
         var offering = FindOffering(target, members);
+        if (IsUnknownSchedule(target, offering))
+        {
+            return ("unknown-schedule", "no node has this schedule. To list the schedules, run \"pbm background schedules\"");
+        }
+
         if (offering.Length == 0)
         {
             return target.Kind == PauseTargetKind.Limit
@@ -53,15 +59,23 @@ internal static class PauseRules
             select (Kind: IgnoredAlarm, Subject: target.Name, Text: $"A pause or a change is ignored: {target} runs as usual, because {why}.");
         var forgotten =
             from pause in table.Pauses
-            where pause.Until is null && now - pause.Since >= ForgottenAfter
+            where pause.Until is null && now - pause.Since >= ForgottenAfter && !IsUnknownSchedule(pause.Target, members)
             select (Kind: ForgottenAlarm, Subject: pause.Target.Name, Text:
                 $"Background work is paused without an end: {pause.By} paused {pause.Target} at {UtcText.DateAndMinute(pause.Since)}. "
                 + "To see all pauses, run \"pbm background list\". To end a pause, run \"pbm background resume\".");
         return ignored.Concat(forgotten).DistinctBy(alarm => (alarm.Kind, alarm.Subject));
     }
 
-    /// <summary>The key of a limit can be on any node that has a limit.</summary>
-    private static string GetService(PauseTarget target) => target.Kind == PauseTargetKind.Limit ? LimitStatus.Service : target.Name;
+    /// <summary>The key of a limit can be on any node that has a limit. The same holds for schedules.</summary>
+    private static string GetService(PauseTarget target) => target.Kind switch
+    {
+        PauseTargetKind.Limit => LimitStatus.Service,
+        PauseTargetKind.Schedule => ScheduledRuns.Service,
+        _ => target.Name,
+    };
+
+    private static bool IsUnknownSchedule(PauseTarget target, IEnumerable<MeshMember> members) =>
+        target.Kind == PauseTargetKind.Schedule && !ScheduleRoles.HasName(members, target.Name);
 
     private static MeshMember[] FindOffering(PauseTarget target, IEnumerable<MeshMember> members) =>
     [

@@ -10,6 +10,9 @@ public enum PauseTargetKind
 
     /// <summary>The steps that use a limit, or one partition of a limit.</summary>
     Limit,
+
+    /// <summary>The occurrences of a schedule.</summary>
+    Schedule,
 }
 
 /// <summary>Names the background work that a pause applies to.</summary>
@@ -30,13 +33,13 @@ public sealed record PauseTarget
         (Kind, Name, Partition) = (kind, name, partition);
     }
 
-    /// <summary>Whether <see cref="Name"/> belongs to a service or to a limit.</summary>
+    /// <summary>Whether <see cref="Name"/> belongs to a service, a limit or a schedule.</summary>
     public PauseTargetKind Kind { get; }
 
-    /// <summary>The name of the service, workflow or limit.</summary>
+    /// <summary>The name of the service, workflow, limit or schedule.</summary>
     public string Name { get; }
 
-    /// <summary>The partition of the limit; null for a whole limit and for a service.</summary>
+    /// <summary>The partition of the limit; null for every other target.</summary>
     public string? Partition { get; }
 
     /// <summary>Returns the target for the messages, events and reminders of a service.</summary>
@@ -67,10 +70,16 @@ public sealed record PauseTarget
                 $"The partition has {partition.Length} characters; the maximum is {MaxPartitionLength}.", nameof(partition));
     }
 
+    /// <summary>Returns the target for the occurrences of a schedule. They are skipped during the pause, and do not run afterward.</summary>
+    /// <param name="name">The name in <c>AddSchedule</c>.</param>
+    /// <exception cref="ArgumentException">The name is invalid.</exception>
+    public static PauseTarget Schedule(string name) => new(PauseTargetKind.Schedule, name, partition: null);
+
     /// <summary>Returns the form that logs and errors use, such as <c>the limit 'carrier'</c>.</summary>
     public override string ToString() => (Kind, Partition) switch
     {
         (PauseTargetKind.Service, _) => $"'{Name}'",
+        (PauseTargetKind.Schedule, _) => $"the schedule '{Name}'",
         (_, null) => $"the limit '{Name}'",
         _ => $"the partition '{Partition}' of the limit '{Name}'",
     };

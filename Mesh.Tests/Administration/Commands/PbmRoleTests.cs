@@ -79,6 +79,7 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
     [InlineData("resume echo")]
     [InlineData("limit carrier --concurrency 2")]
     [InlineData("list")]
+    [InlineData("trigger nightly")]
     [InlineData("show echo failed")]
     [InlineData("errors echo")]
     [InlineData("run-now echo retrying")]
@@ -194,7 +195,7 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
         Assert.Equal(
             [
                 "background delete", "background errors", "background limit", "background list", "background pause", "background resume",
-                "background retry", "background run-now", "background show",
+                "background retry", "background run-now", "background show", "background trigger",
                 "cluster down", "cluster down-unreachable", "cluster join", "cluster leave", "log level", "mesh call", "mesh drain",
                 "mesh listen", "mesh route", "mesh voters",
                 "state backlog", "state drop",

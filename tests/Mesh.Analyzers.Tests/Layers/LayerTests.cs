@@ -5,7 +5,7 @@ namespace Mesh.Tests.Layers;
 public sealed class LayerTests
 {
     private static readonly string[] TypedServiceLayers =
-        ["Broadcasting", "Capabilities", "Invoking", "Persistence", "MailDelivery", "Querying", "KeyHandlers"];
+        ["Broadcasting", "Capabilities", "Invoking", "Persistence", "MailDelivery", "Querying", "KeyHandlers", "Schedules"];
 
     /// <summary>The layers from the lowest up, as <c>docs/internals/architecture.md</c> describes them.</summary>
     private static readonly string[] Layers =

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Text;
 using Mesh.Persistence;
+using Mesh.Schedules;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -180,6 +181,7 @@ public sealed class MetricsTableTests : IAsyncLifetime
         await _nodes[0].Services.GetRequiredService<IMesh>()
             .SendAsync(messages => messages.To<Inspection.IBell>("sent").Send(bell => bell.Ring("ding")));
         _nodes[0].Services.GetRequiredService<StoreHealth>().Commits.AddShared("vault", calls: 2); // real sharing depends on timing
+        _nodes[0].Services.GetRequiredService<ScheduleReports>().Count("nightly", OccurrenceOutcome.Started, 1);
         _nodes[0].Runtime.Node.Alarms.Raise("test", "node1", "for the count of alarms");
         GC.Collect();
         try

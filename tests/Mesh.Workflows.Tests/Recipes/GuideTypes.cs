@@ -84,7 +84,6 @@ public sealed class StockService(IState<Stock> state) : IStock
 }
 // end recipe
 
-// recipe: docs/guides/workflows.md
 [MeshService("restock")]
 public interface IRestock
 {
@@ -111,7 +110,6 @@ public sealed class RestockService(
         return default;
     }
 }
-// end recipe
 
 // recipe: docs/guides/workflow-steps.md
 [MeshService("import")]
@@ -317,7 +315,6 @@ public sealed class ReservationService(IState<Reservation> state, IReminders<IRe
 }
 // end recipe
 
-// recipe: docs/guides/reminders.md
 [MeshService("daily-report")]
 public interface IDailyReport
 {
@@ -348,9 +345,7 @@ public sealed class DailyReportService(
         await sender.SendAsync(until: operation.DueTime ?? clock.GetUtcNow(), idempotencyKey: operation.Id!, cancellation);
     }
 }
-// end recipe
 
-// recipe: docs/guides/reminders.md
 public sealed class StartReports(IMesh mesh, IMeshState node, TimeProvider clock, ILogger<StartReports> log) : BackgroundService
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -371,4 +366,3 @@ public sealed class StartReports(IMesh mesh, IMeshState node, TimeProvider clock
         }
     }
 }
-// end recipe

@@ -1,0 +1,81 @@
+using Mesh.Membership;
+using Mesh.Schedules;
+using Mesh.Telemetry;
+
+namespace Mesh.Administration;
+
+/// <summary>Lists and triggers the schedules of the whole cluster, on any node. Thread-safe.</summary>
+internal sealed class ScheduleControl(NodeSchedules schedules, ScheduleClient client)
+{
+    private const int Concurrency = 4;
+
+    private DateTimeOffset Now => schedules.Node.RequestClock.GetUtcNow();
+
+    public async Task<IReadOnlyList<BackgroundSchedule>> ListAsync(CancellationToken cancellationToken)
+    {
+        var found = new List<BackgroundSchedule?>();
+        foreach (var names in ScheduleRoles.ListNames(schedules.GetView().Members).Chunk(Concurrency))
+        {
+            found.AddRange(await Task.WhenAll(names.Select(name => FindAsync(name, cancellationToken))).ConfigureAwait(false));
+        }
+
+        return [.. found.OfType<BackgroundSchedule>()];
+    }
+
+    public async Task<string> TriggerAsync(string name, DateTimeOffset? dueTime, CancellationToken cancellationToken)
+    {
+        var (names, now) = (ScheduleRoles.ListNames(schedules.GetView().Members), Now);
+        if (!names.Contains(name))
+        {
+            throw WorkErrors.CreateUnknownName(
+                $"There is no schedule named '{name}'. The schedules are: {string.Join(", ", names.DefaultIfEmpty("none"))}.");
+        }
+
+        if (dueTime > now)
+        {
+            throw WorkErrors.CreateInvalid(
+                $"Cannot trigger the schedule '{name}' for {UtcText.Iso(dueTime.Value)}, which is in the future. Give a past time, or none.");
+        }
+
+        try
+        {
+            if (schedules.Definitions.TryGetValue(name, out var own)) // the node may have just started, or a test has turned schedules off
+            {
+                await client.DeclareAsync(name, own, cancellationToken).ConfigureAwait(false);
+            }
+
+            return await client.TriggerAsync(name, new(Guid.NewGuid().ToString("N"), (dueTime ?? now).ToUniversalTime()), cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (MeshException exception) when (exception.Outcome == Outcome.Refused) // a refusal would fail a calling step for good
+        {
+            throw new MeshException(
+                exception.Code, $"Cannot trigger the schedule '{name}'. {exception.Message}", Outcome.Rejected, Reason.Unprocessable, exception);
+        }
+    }
+
+    /// <summary>Returns null for the moment in which only other nodes have a new schedule, and have not declared it yet.</summary>
+    private async Task<BackgroundSchedule?> FindAsync(string name, CancellationToken cancellationToken)
+    {
+        var (state, isRunning) = await client.GetStatusAsync(name, cancellationToken).ConfigureAwait(false);
+        if ((state.Definition ?? schedules.Definitions.GetValueOrDefault(name)) is not { } definition)
+        {
+            return null;
+        }
+
+        return new()
+        {
+            Name = name,
+            Service = definition.Service,
+            Method = definition.Method,
+            Expression = definition.Cron,
+            TimeZone = definition.TimeZone,
+            NextDueTime = state.NextDueTime?.ToUniversalTime(),
+            LastRunKey = state.LastRun?.Key,
+            LastDueTime = state.LastRun?.DueTime.ToUniversalTime(),
+            IsRunning = isRunning,
+            SkipCount = state.SkipCount,
+            Pause = schedules.Pauses.Table.Find(PauseTarget.Schedule(name), Now),
+        };
+    }
+}

@@ -1,0 +1,41 @@
+using System.Globalization;
+using System.Text.Json;
+
+namespace Mesh.Contracts;
+
+/// <summary>The key and the request context of a run that a schedule starts.</summary>
+/// <remarks>
+/// Both are stored formats. The context value is <c>["SERVICE/KEY","DUE-TIME"]</c>. It names the run, because everything that the run calls
+/// or sends inherits the context. It does not identify the caller, so nodes that do not know it pass it on.
+/// </remarks>
+internal static class ScheduledRuns
+{
+    /// <summary>The built-in service that has a key for each schedule.</summary>
+    public const string Service = "mesh-schedules";
+
+    public const string ContextName = "mesh-due-time";
+
+    /// <summary>Returns the key of an occurrence, or of the manual run that has an ID.</summary>
+    public static string CreateKey(string schedule, DateTimeOffset dueTime, string? manualId = null) =>
+        string.Create(CultureInfo.InvariantCulture, $"{schedule}/{dueTime.UtcDateTime:s}Z{(manualId is null ? "" : "/manual-")}{manualId}");
+
+    /// <exception cref="ArgumentException">The context would be too large.</exception>
+    public static RequestContext AddDueTime(RequestContext? context, string service, string key, DateTimeOffset dueTime)
+    {
+        string[] value = [$"{service}/{key}", dueTime.ToUniversalTime().ToString("O", CultureInfo.InvariantCulture)];
+        return RequestContext.Add(context, new(ContextName, identifiesCaller: false, JsonSerializer.SerializeToUtf8Bytes(value)));
+    }
+
+    /// <summary>Returns the due time of a run; null unless a schedule has started this key of this service.</summary>
+    public static DateTimeOffset? FindDueTime(RequestContext? context, string service, string? key)
+    {
+        if (context?.Find(ContextName) is not { } value)
+        {
+            return null;
+        }
+
+        var json = JsonElement.Parse(value.Json);
+        var isThisRun = json.ValueKind == JsonValueKind.Array && json.GetArrayLength() >= 2 && json[0].ToString() == $"{service}/{key}";
+        return isThisRun && DateTimeOffset.TryParse(json[1].ToString(), CultureInfo.InvariantCulture, out var dueTime) ? dueTime : null;
+    }
+}

@@ -1,0 +1,37 @@
+using Microsoft.Extensions.Logging;
+
+namespace Mesh.MailDelivery;
+
+/// <summary>Log events about schedules: 2900 to 2919 of <c>docs/reference/log-events.md</c>.</summary>
+internal static partial class ScheduleLog
+{
+    [LoggerMessage(2900, LogLevel.Information, "Schedule stored: '{Schedule}' calls {Service}.{Method} at \"{Expression}\" in {TimeZone}.")]
+    public static partial void ScheduleStored(
+        this ILogger log, string schedule, string service, string method, string expression, string timeZone);
+
+    [LoggerMessage(2901, LogLevel.Information, "Schedule deleted: no node has had '{Schedule}' for a day after its due time.")]
+    public static partial void ScheduleDeleted(this ILogger log, string schedule);
+
+    [LoggerMessage(
+        2902,
+        LogLevel.Warning,
+        "Occurrence skipped: the schedule '{Schedule}' was due at {DueTime:u}, but its last run, the key '{Key}' of {Service}, has not "
+        + "ended. Shorten or repair the run, or set AllowOverlap.")]
+    public static partial void ScheduleOverlapped(this ILogger log, string schedule, DateTimeOffset dueTime, string service, string key);
+
+    [LoggerMessage(2903, LogLevel.Information, "Occurrence skipped: the schedule '{Schedule}' was due at {DueTime:u}, but is paused.")]
+    public static partial void SchedulePaused(this ILogger log, string schedule, DateTimeOffset dueTime);
+
+    [LoggerMessage(
+        2904,
+        LogLevel.Warning,
+        "Occurrences missed: the schedule '{Schedule}' has skipped {Count} that became due while its occurrence of {DueTime:u} was late. "
+        + "Trigger those that must still run.")]
+    public static partial void ScheduleMissed(this ILogger log, string schedule, int count, DateTimeOffset dueTime);
+
+    [LoggerMessage(2905, LogLevel.Information, "Schedule triggered: '{Schedule}' has started the key '{Key}' of {Service}.")]
+    public static partial void ScheduleTriggered(this ILogger log, string schedule, string service, string key);
+
+    [LoggerMessage(2906, LogLevel.Warning, "Failed to declare the schedule '{Schedule}'. The node keeps trying. Cause: {Why}")]
+    public static partial void ScheduleNotDeclared(this ILogger log, string schedule, string why);
+}

@@ -1,0 +1,56 @@
+using Mesh.Contracts;
+using Mesh.Membership;
+using Mesh.Persistence;
+using Mesh.Storage;
+using Mesh.Telemetry;
+
+namespace Mesh.MailDelivery;
+
+/// <summary>
+/// Handles the keys of schedules after a deployment has removed the last schedule. No node offers their service then, so the keys cannot
+/// delete themselves.
+/// </summary>
+internal static class RemovedSchedules
+{
+    /// <summary>How long a due occurrence waits for a node that has its schedule.</summary>
+    public static readonly TimeSpan KeepFor = TimeSpan.FromDays(1);
+
+    private const int MaxKeys = 1_000;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
+
+    /// <summary>Removes the reminders of removed schedules from counts, because those reminders are not late work.</summary>
+    public static IReadOnlyList<Backlog> Hide(IReadOnlyList<Backlog> counts, MeshView view) =>
+        view.Services.ContainsKey(ScheduledRuns.Service) ? counts : [.. counts.Where(count => count.Service != ScheduledRuns.Service)];
+
+    /// <summary>Deletes the keys whose occurrence has waited too long, so that a schedule that returns does not run at once.</summary>
+    public static async Task DeleteOverdueAsync(StateStore store, NodeContext node)
+    {
+        var limit = node.RequestClock.GetUtcNow() - KeepFor;
+        var keys = await store.Archive.ListKeysAsync(new(ScheduledRuns.Service, ""), 1).ConfigureAwait(false);
+        for (var count = 0; count < MaxKeys && keys is [{ Key.Service: ScheduledRuns.Service } item]; count++)
+        {
+            if (item.Stored.Wake <= limit && await TryDeleteAsync(store, node, item).ConfigureAwait(false))
+            {
+                node.Log.ScheduleDeleted(item.Key.Key);
+            }
+
+            // One key at a time, because a page would continue with the large states of other services.
+            keys = await store.Archive.ListKeysAsync(new(ScheduledRuns.Service, item.Key.Key + '!'), 1).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Returns false if a node has changed the key meanwhile.</summary>
+    private static async Task<bool> TryDeleteAsync(StateStore store, NodeContext node, KeyItem item)
+    {
+        using var deadline = new StoreDeadline(node.RequestClock, Timeout, CancellationToken.None);
+        var (claim, stored) = await store.ClaimAsync(item.Key, deadline.OrStopped).ConfigureAwait(false);
+        if (stored.Version != item.Stored.Version)
+        {
+            return false;
+        }
+
+        var result = await store.CommitAsync(new() { Before = new(item.Key, claim, stored.Version) }, deadline.OrStopped).ConfigureAwait(false);
+        return result.Outcome == CommitOutcome.Committed;
+    }
+}

@@ -1,0 +1,33 @@
+using Akka.Cluster;
+using Mesh.Configuration;
+
+namespace Mesh.Membership;
+
+/// <summary>Writes and reads the roles with which nodes announce their schedules: <c>mesh-schedule:NAME:HASH</c>. Pure.</summary>
+/// <remarks>A member counts until it exits or is downed, so a node that drains or is unreachable keeps its definitions in force.</remarks>
+internal static class ScheduleRoles
+{
+    public static string Create(string name, string hash) => $"{NodeRoles.SchedulePrefix}{name}:{hash}";
+
+    /// <summary>Returns the sorted names of the schedules that any member has.</summary>
+    public static string[] ListNames(IEnumerable<MeshMember> members) =>
+        [.. GetAll(members).Select(role => role.Split(':')[1]).Distinct().Order(StringComparer.Ordinal)];
+
+    /// <summary>Returns whether a member has a schedule, with any definition.</summary>
+    public static bool HasName(IEnumerable<MeshMember> members, string name)
+    {
+        var prefix = Create(name, hash: "");
+        return GetAll(members).Any(role => role.StartsWith(prefix, StringComparison.Ordinal));
+    }
+
+    /// <summary>Returns whether a member has one definition of a schedule.</summary>
+    public static bool HasDefinition(IEnumerable<MeshMember> members, string name, string hash) =>
+        GetAll(members).Contains(Create(name, hash));
+
+    /// <summary>Returns whether the schedules of a member count.</summary>
+    public static bool Counts(MeshMember member) => member.Status is not (MemberStatus.Down or MemberStatus.Exiting or MemberStatus.Removed);
+
+    private static IEnumerable<string> GetAll(IEnumerable<MeshMember> members) => members.Where(Counts)
+        .SelectMany(member => member.Roles)
+        .Where(role => role.StartsWith(NodeRoles.SchedulePrefix, StringComparison.Ordinal));
+}

@@ -1,0 +1,18 @@
+using Mesh.Membership;
+using Mesh.Persistence;
+using Mesh.Telemetry;
+
+namespace Mesh.Schedules;
+
+/// <summary>The schedules that the code of a node has added, and what the keys of schedules need of that node.</summary>
+/// <param name="Definitions">The definitions, by name.</param>
+/// <param name="RunByThemselves">False in a test in which only a trigger starts a run.</param>
+/// <param name="Node">The node's log and clocks.</param>
+/// <param name="Pauses">The pauses that the node knows.</param>
+/// <param name="GetView">Returns the members of the cluster.</param>
+internal sealed record NodeSchedules(
+    IReadOnlyDictionary<string, ScheduleDefinition> Definitions,
+    bool RunByThemselves,
+    NodeContext Node,
+    PauseGate Pauses,
+    Func<MeshView> GetView);

@@ -1,0 +1,148 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Mesh.Contracts;
+using Mesh.Invoking;
+using Mesh.MailDelivery;
+using Mesh.Membership;
+using Mesh.TypedServices;
+
+namespace Mesh.Schedules;
+
+/// <summary>The typed service whose keys are the schedules. One commit sends a run's message and stores the next occurrence.</summary>
+internal sealed class ScheduleService(
+    MeshKey key, IState<ScheduleState> state, ScheduleCommit commit, NodeSchedules schedules, RunProbe probe, ScheduleReports reports)
+    : IScheduleSystem
+{
+    private readonly DateTimeOffset _now = schedules.Node.RequestClock.GetUtcNow();
+
+    private string Name => key.Value;
+
+    /// <summary>Reads the service, which has only system methods. The application's filters therefore see only the runs.</summary>
+    public static (ServiceClass? Class, ImmutableArray<string> Errors) Read(JsonSerializerOptions json)
+    {
+        var (service, errors) = ServiceClass.Read(ScheduleCommit.Features, typeof(IScheduleSystem), typeof(ScheduleService), json);
+        var empty = new ServiceContract(ScheduledRuns.Service, typeof(IScheduleSystem), [], json);
+        return (service is null ? null : service with { Contract = empty.WithSystemMethods(service.Contract), IsTrusted = true }, errors);
+    }
+
+    public ValueTask<string> DeclareAsync(string value)
+    {
+        var (before, declared) = (state.Value, JsonSerializer.Deserialize<ScheduleDefinition>(value)!);
+        var after = ScheduleRules.Declare(before, Name, declared, schedules.GetView().Members, _now);
+        if (after != before)
+        {
+            state.Value = after;
+        }
+
+        if (after.Definition != before.Definition)
+        {
+            commit.OnCommitted(() => schedules.Node.Log.ScheduleStored(Name, declared.Service, declared.Method, declared.Cron, declared.TimeZone));
+        }
+
+        if (schedules.RunByThemselves && after.NextDueTime is { } next)
+        {
+            commit.WakeAt(next);
+        }
+
+        reports.UpdateAlarm(Name, after); // the key may have moved to this node
+        return new(after.Definition?.Hash ?? "");
+    }
+
+    public async ValueTask WakeAsync(CancellationToken cancellationToken)
+    {
+        if (!schedules.RunByThemselves || state.Value is not { Definition: { } definition, NextDueTime: { } due })
+        {
+            return;
+        }
+
+        var members = schedules.GetView().Members;
+        if (due > _now)
+        {
+            commit.WakeAt(due);
+        }
+        else if (ScheduleRoles.HasDefinition(members, Name, definition.Hash))
+        {
+            await RunOccurrenceAsync(due, cancellationToken).ConfigureAwait(false);
+        }
+        else
+        {
+            KeepOccurrence(isDeclared: ScheduleRoles.HasName(members, Name));
+        }
+    }
+
+    public async ValueTask<string> TriggerAsync(string value, CancellationToken cancellationToken)
+    {
+        if (state.Value.Definition is null)
+        {
+            throw MeshException.Refused("not-declared", "Its nodes have not stored it yet. Try again when they are ready.");
+        }
+
+        if (await OverlapsAsync(cancellationToken).ConfigureAwait(false))
+        {
+            throw MeshException.Refused(
+                "still-running",
+                $"Its last run has not ended. See \"pbm mesh explain {state.Value.LastRun!.Service} {state.Value.LastRun.Key}\".");
+        }
+
+        var manual = JsonSerializer.Deserialize<ManualRun>(value)!;
+        var after = state.Value = Start(manual.DueTime, manual.Id);
+        commit.OnCommitted(() => reports.OnTriggered(Name, after));
+        return after.LastRun!.Key;
+    }
+
+    public async ValueTask<string> StatusAsync(CancellationToken cancellationToken)
+    {
+        var current = schedules.RunByThemselves ? state.Value : state.Value with { NextDueTime = null };
+        var isRunning = await probe.IsRunningAsync(current.LastRun, cancellationToken).ConfigureAwait(false);
+        return JsonSerializer.Serialize(new ScheduleStatus(current, isRunning));
+    }
+
+    private async Task RunOccurrenceAsync(DateTimeOffset due, CancellationToken cancellationToken)
+    {
+        var outcome = await ChooseOutcomeAsync(cancellationToken).ConfigureAwait(false);
+        var handled = outcome == OccurrenceOutcome.Started ? Start(due, manualId: null) : ScheduleRules.Skip(state.Value, due, outcome);
+        var (after, missed) = ScheduleRules.Advance(handled, due, _now);
+        state.Value = after;
+        if (after.NextDueTime is { } next)
+        {
+            commit.WakeAt(next);
+        }
+
+        commit.OnCommitted(() => reports.OnOccurrence(Name, after, due, outcome, missed));
+    }
+
+    private async Task<OccurrenceOutcome> ChooseOutcomeAsync(CancellationToken cancellationToken)
+    {
+        if (schedules.Pauses.Table.Find(PauseTarget.Schedule(Name), _now) is not null)
+        {
+            return OccurrenceOutcome.Paused;
+        }
+
+        return await OverlapsAsync(cancellationToken).ConfigureAwait(false) ? OccurrenceOutcome.Overlap : OccurrenceOutcome.Started;
+    }
+
+    private async Task<bool> OverlapsAsync(CancellationToken cancellationToken) =>
+        !state.Value.Definition!.AllowsOverlap && await probe.IsRunningAsync(state.Value.LastRun, cancellationToken).ConfigureAwait(false);
+
+    private ScheduleState Start(DateTimeOffset dueTime, string? manualId)
+    {
+        var after = ScheduleRules.Start(state.Value, Name, dueTime, manualId);
+        commit.Send(after.Definition!.CreateMessage(after.LastRun!.Key, dueTime));
+        return after;
+    }
+
+    /// <summary>Holds a due occurrence that no member defines. Its nodes may be restarting, or may be about to declare a new definition.</summary>
+    private void KeepOccurrence(bool isDeclared)
+    {
+        DateTimeOffset? since = isDeclared ? null : state.Value.UndeclaredSince ?? _now;
+        if (_now - since >= RemovedSchedules.KeepFor)
+        {
+            state.Clear();
+            commit.OnCommitted(() => schedules.Node.Log.ScheduleDeleted(Name));
+            return;
+        }
+
+        state.Value = state.Value with { UndeclaredSince = since };
+        commit.WakeAt(_now + ScheduleRules.RecheckInterval);
+    }
+}

@@ -219,7 +219,7 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
         Assert.All(parts, part => Assert.Contains(part, text, StringComparison.Ordinal));
 
     /// <summary>Submits a form, and follows its redirect.</summary>
-    private static async Task<HtmlPage> PostAsync(HttpClient browser, string url, string? formToken, (string Name, string Value)[] fields)
+    internal static async Task<HtmlPage> PostAsync(HttpClient browser, string url, string? formToken, (string Name, string Value)[] fields)
     {
         formToken ??= DashboardGateway.TokenIn((await HtmlPage.GetAsync(browser, "background/list")).Html);
         using var form = new FormUrlEncodedContent(

@@ -2,7 +2,7 @@ using Mesh.Gateway.Dashboard.Access;
 
 namespace Mesh.Gateway.Dashboard.Background;
 
-/// <summary>Pauses and resumes work, and changes and resets limits. Audits each change before it is made.</summary>
+/// <summary>Pauses and resumes work, changes and resets limits, and triggers schedules. Audits each change before it is made.</summary>
 internal static class ControlActions
 {
     internal static void Map(IEndpointRouteBuilder app) => app.MapPost(OperatorPaths.BackgroundControl, AnswerAsync);
@@ -15,8 +15,7 @@ internal static class ControlActions
         }
 
         var services = context.RequestServices;
-        var (address, addressError) = WorkAddress.Parse(context.Request.Query);
-        var (request, invalid) = address is null ? (null, addressError) : ControlRequest.Parse(address, form);
+        var (request, invalid) = ControlRequest.Parse(context.Request.Query, form);
         if (request is null || services.GetRequiredService<RecentWork>().Background is not { } background)
         {
             await WorkForms.ShowErrorAsync(context, invalid ?? WorkPageErrors.NoStore);

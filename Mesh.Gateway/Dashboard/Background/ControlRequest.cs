@@ -5,7 +5,7 @@ using Mesh.Primitives;
 
 namespace Mesh.Gateway.Dashboard.Background;
 
-/// <summary>A pause, a resume, or a change of a limit, as an operator has requested it.</summary>
+/// <summary>A pause, a resume, a change of a limit or a trigger, as an operator has requested it.</summary>
 /// <param name="Command">The corresponding <c>pbm</c> command, for the audit log.</param>
 /// <param name="RunAsync">Makes the change in the name of an operator.</param>
 /// <param name="Describe">Returns the first sentence of the result.</param>
@@ -16,18 +16,37 @@ internal sealed record ControlRequest(
     public const string Resume = "resume";
     public const string Change = "change";
     public const string Reset = "reset";
+    public const string Trigger = "trigger";
 
     /// <summary>The duration of a pause without an end.</summary>
     public const string UntilResumed = "until-resumed";
 
-    public static (ControlRequest? Request, PageError? Error) Parse(WorkAddress address, IFormCollection form)
+    /// <summary>A schedule has no items, so it is no <see cref="WorkKind"/>.</summary>
+    private const string ScheduleKind = "schedule";
+
+    public static string GetScheduleUrl(string name) =>
+        OperatorPaths.CreateUrl(OperatorPaths.BackgroundControl, ("kind", ScheduleKind), ("name", name));
+
+    public static (ControlRequest? Request, PageError? Error) Parse(IQueryCollection query, IFormCollection form)
     {
         try
         {
+            if (query["kind"] == ScheduleKind)
+            {
+                return (ParseForSchedule(PauseTarget.Schedule($"{query["name"]}"), form), null);
+            }
+
+            var (address, error) = WorkAddress.Parse(query);
+            if (address is null)
+            {
+                return (null, error);
+            }
+
+            // In a resume, the empty partition differs from no partition, so the field's presence counts.
             return ($"{form["verb"]}" switch
             {
-                Pause => ParsePause(address, form),
-                Resume => ParseResume(address, form),
+                Pause => ParsePause(CreateTarget(address, $"{form["partition"]}" is { Length: > 0 } partition ? partition : null), form),
+                Resume => CreateResume(CreateTarget(address, form["partition"] is [{ } encoded] ? Uri.UnescapeDataString(encoded) : null)),
                 Change when address.Kind.IsLimit => ParseChange(address.Name, form),
                 Reset when address.Kind.IsLimit => CreateReset(address.Name),
                 _ => throw new FormatException("The action must be pause or resume, or change or reset for a limit."),
@@ -39,10 +58,26 @@ internal sealed record ControlRequest(
         }
     }
 
-    private static ControlRequest ParsePause(WorkAddress address, IFormCollection form)
+    private static ControlRequest ParseForSchedule(PauseTarget schedule, IFormCollection form) => $"{form["verb"]}" switch
     {
-        var partition = $"{form["partition"]}";
-        var (target, reason, text) = (CreateTarget(address, partition.Length > 0 ? partition : null), Find(form, "reason"), $"{form["for"]}");
+        Pause => ParsePause(schedule, form),
+        Resume => CreateResume(schedule),
+        Trigger => CreateTrigger(schedule.Name),
+        _ => throw new FormatException("The action for a schedule must be pause, resume or trigger."),
+    };
+
+    private static ControlRequest CreateTrigger(string schedule) => new(
+        $"background trigger {schedule}",
+        async (background, _, token) =>
+        {
+            await background.TriggerAsync(schedule, dueTime: null, token);
+            return new() { IsChanged = true };
+        },
+        _ => $"Triggered the schedule '{schedule}'.");
+
+    private static ControlRequest ParsePause(PauseTarget target, IFormCollection form)
+    {
+        var (reason, text) = (Find(form, "reason"), $"{form["for"]}");
         var duration = Quantity.Duration(text);
         if (text != UntilResumed && !(duration > TimeSpan.Zero && duration <= PauseControl.MaxDuration))
         {
@@ -56,15 +91,10 @@ internal sealed record ControlRequest(
                 + (change.Pause is { } pause ? $" {WorkNotice.DescribeEnd(pause)}." : "."));
     }
 
-    /// <summary>The empty partition differs from no partition, so the field's presence counts.</summary>
-    private static ControlRequest ParseResume(WorkAddress address, IFormCollection form)
-    {
-        var target = CreateTarget(address, form["partition"] is [{ } encoded] ? Uri.UnescapeDataString(encoded) : null);
-        return new(
-            $"background resume {FormatTarget(target)}",
-            (background, by, token) => background.ResumeAsync(target, by, token),
-            change => change.IsChanged ? $"Resumed {target}." : $"Nothing was changed: {target} is not paused.");
-    }
+    private static ControlRequest CreateResume(PauseTarget target) => new(
+        $"background resume {FormatTarget(target)}",
+        (background, by, token) => background.ResumeAsync(target, by, token),
+        change => change.IsChanged ? $"Resumed {target}." : $"Nothing was changed: {target} is not paused.");
 
     private static ControlRequest ParseChange(string limit, IFormCollection form)
     {
@@ -117,8 +147,12 @@ internal sealed record ControlRequest(
 
     private static string? Find(IFormCollection form, string field) => $"{form[field]}".Trim() is { Length: > 0 } text ? text : null;
 
-    private static string FormatTarget(PauseTarget target) =>
-        target.Kind == PauseTargetKind.Limit ? $"--limit {target.Name}{FormatOption("partition", target.Partition)}" : target.Name;
+    private static string FormatTarget(PauseTarget target) => target.Kind switch
+    {
+        PauseTargetKind.Limit => $"--limit {target.Name}{FormatOption("partition", target.Partition)}",
+        PauseTargetKind.Schedule => $"--schedule {target.Name}",
+        _ => target.Name,
+    };
 
     private static string FormatOption(string name, object? value) => value is null ? "" : $" --{name} {value}";
 }

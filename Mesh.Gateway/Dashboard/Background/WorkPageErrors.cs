@@ -38,8 +38,8 @@ internal static class WorkPageErrors
     {
         var status = exception switch
         {
-            { Code: "unknown-name" or "unknown-service" or "unknown-limit" } => StatusCodes.Status404NotFound,
-            { Code: "not-pausable" } => StatusCodes.Status409Conflict,
+            { Code: "unknown-name" or "unknown-service" or "unknown-limit" or "unknown-schedule" } => StatusCodes.Status404NotFound,
+            { Code: "not-pausable" or "still-running" } => StatusCodes.Status409Conflict,
             { Code: "bad-arguments" or "invalid-query" or "invalid-key" } => StatusCodes.Status400BadRequest,
             _ => StatusCodes.Status503ServiceUnavailable,
         };

@@ -40,7 +40,15 @@ internal static class WorkPages
             var (changes, failure) = sample.Error is null
                 ? await CatchAsync(context, (background, token) => background.ListLimitChangesAsync(token))
                 : (null, sample.Error);
-            return (model with { Overview = sample.Overview, LimitChanges = changes ?? [] }, failure);
+            var read = model with { Overview = sample.Overview, LimitChanges = changes ?? [] };
+            if (failure is not null)
+            {
+                return (read, failure);
+            }
+
+            // The owner of a schedule can be unavailable, which must not hide the counts.
+            var (schedules, scheduleError) = await CatchAsync(context, (background, token) => background.ListSchedulesAsync(token));
+            return (read with { Schedules = schedules ?? [], ScheduleError = scheduleError }, null);
         }
     }
 
@@ -117,6 +125,11 @@ internal sealed record WorkOverviewModel(Viewer Viewer)
     public BackgroundOverview? Overview { get; init; }
 
     public IReadOnlyList<LimitChange> LimitChanges { get; init; } = [];
+
+    /// <summary>Empty for a viewer, whose requests must not cause a call for each schedule.</summary>
+    public IReadOnlyList<BackgroundSchedule> Schedules { get; init; } = [];
+
+    public PageError? ScheduleError { get; init; }
 }
 
 /// <summary>What the page of a list shows. The parts that were not read are null.</summary>

@@ -1,0 +1,51 @@
+using System.Net;
+using System.Text.Json;
+using Mesh.Administration;
+using Mesh.Tests.Support;
+
+namespace Mesh.Tests.Dashboard;
+
+/// <summary>The table of schedules on the page "Background work".</summary>
+public sealed class SchedulePageTests
+{
+    private const string Url = "background/control?kind=schedule&name=yearly";
+
+    [Fact]
+    public async Task Schedule_OnThePage_IsPausedAndTriggeredOnlyByAnOperator()
+    {
+        // No node offers the target, so a run stays queued.
+        await using var host = await StoredStateHost.StartAsync(
+            DashboardGateway.Tokens,
+            _ => { },
+            mesh => mesh.AddSchedule<ISampleWebhooks>("yearly", "7 7 7 29 2 *", "Europe/Berlin", hooks => hooks.Post("report")));
+        var (ops, reader) = (host.CreateBrowser(), host.CreateBrowser());
+        await StatePageTests.Node.SignInAsync(ops, DashboardGateway.Operator);
+        await StatePageTests.Node.SignInAsync(reader, DashboardGateway.Reader);
+
+        var refused = await PostAsync(reader, ("verb", "trigger"));
+        var triggered = await PostAsync(ops, ("verb", "trigger"));
+        var overlapping = await PostAsync(ops, ("verb", "trigger"));
+        var paused = await PostAsync(ops, ("verb", "pause"), ("for", "until-resumed"), ("reason", "audit"));
+        var resumed = await PostAsync(ops, ("verb", "resume"));
+
+        Assert.Equal("forbidden", refused.ErrorCode);
+        Mentions.All(triggered.Text, "Triggered the schedule 'yearly'", "webhooks.post", "7 7 7 29 2 *", "Europe/Berlin", "06:07:07", "Not ended");
+        Assert.Equal((HttpStatusCode.Conflict, "still-running"), (overlapping.Status, overlapping.ErrorCode));
+        Mentions.All(paused.Text, "Paused the schedule 'yearly'", "UTC: audit", "Resume");
+        Mentions.All(resumed.Text, "Resumed the schedule 'yearly'");
+        Assert.Equal(HttpStatusCode.BadRequest, (await PostAsync(ops, ("verb", "reset"))).Status);
+        var audit = File.ReadLines(host.AuditFile)
+            .Select(line => JsonSerializer.Deserialize<AuditEntry>(line, JsonSerializerOptions.Web)!)
+            .Where(entry => entry.Command?.Contains("yearly", StringComparison.Ordinal) == true && entry.Outcome != "begun")
+            .Select(entry => $"{entry.Token}: {entry.Command}: {entry.Outcome}");
+        Assert.Equal(
+            [
+                $"reader: POST /{Url}: refused", "ops: background trigger yearly: done", "ops: background trigger yearly: failed",
+                "ops: background pause --schedule yearly --reason audit: done", "ops: background resume --schedule yearly: done",
+            ],
+            audit);
+    }
+
+    private static Task<HtmlPage> PostAsync(HttpClient browser, params (string Name, string Value)[] fields) =>
+        BackgroundPageTests.PostAsync(browser, Url, formToken: null, fields);
+}

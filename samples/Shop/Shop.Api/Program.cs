@@ -19,6 +19,8 @@ builder.AddMesh(mesh => mesh
     .UsePostgresCluster(database)
     .UseDbContext<ShopDb>() // lets services write tables in their commit
     .AddService<IStock, StockService>()
+    .AddService<ICatalogJobs, CatalogJobs>()
+    .AddSchedule<ICatalogJobs>("sold-out-report", "0 6 * * *", "UTC", jobs => jobs.ReportSoldOut())
     .AddWorkflow<IOrder, OrderWorkflow>(order => order.KeepFor = TimeSpan.FromDays(365))
     .AddService<IEventForwarder, EventForwarder>(forwarder =>
     {
@@ -41,5 +43,6 @@ await using (var scope = app.Services.CreateAsyncScope())
 app.UseMeshProblemDetails();
 app.MapMesh("/mesh"); // health checks, metrics and the dashboard
 app.MapCatalog();
+app.MapPrices();
 app.MapOrders();
 app.Run();

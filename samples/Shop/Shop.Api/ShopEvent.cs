@@ -9,6 +9,7 @@ namespace Shop;
 [JsonDerivedType(typeof(ProductAdded), "product-added")]
 [JsonDerivedType(typeof(PriceChanged), "price-changed")]
 [JsonDerivedType(typeof(StockChanged), "stock-changed")]
+[JsonDerivedType(typeof(SoldOut), "sold-out")]
 [JsonDerivedType(typeof(OrderChanged), "order-changed")]
 public abstract record ShopEvent;
 
@@ -17,5 +18,7 @@ public sealed record ProductAdded(string Sku, string Name, decimal Price) : Shop
 public sealed record PriceChanged(string Sku, decimal Price) : ShopEvent;
 
 public sealed record StockChanged(string Sku, int Available) : ShopEvent;
+
+public sealed record SoldOut(string Sku) : ShopEvent;
 
 public sealed record OrderChanged(string OrderId, OrderStatus Status) : ShopEvent;

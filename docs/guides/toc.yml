@@ -20,6 +20,8 @@
   href: live-objects.md
 - name: Events (publish/subscribe)
   href: events.md
+- name: Background jobs
+  href: background-jobs.md
 - name: Workflows
   href: workflows.md
 - name: Views and requests
@@ -28,8 +30,8 @@
   href: workflow-control.md
 - name: Long steps, limits and filters
   href: workflow-steps.md
-- name: Background jobs
-  href: background-jobs.md
+- name: Workflow jobs
+  href: workflow-jobs.md
 - name: Change a workflow
   href: workflow-changes.md
 - name: Message brokers

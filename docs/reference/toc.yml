@@ -26,7 +26,7 @@
     href: transactions.md
   - name: Rules for workflow code
     href: workflow-code.md
-  - name: Why a step or a job waits
+  - name: Why a step waits
     href: workflow-steps.md
   - name: What a restart, a retry or a cancellation affects
     href: workflow-control.md

@@ -31,7 +31,8 @@ public sealed class Shipping(ICarrier carrier) : IWorkflowDefinition<Order>
     public async Task RunAsync(IWorkflowContext context, Order order, CancellationToken cancellationToken)
     {
         await context.SleepUntilAsync("wait", order.ShipAt, cancellationToken);   // survives crashes and deployments
-        await context.StepAsync("ship", step => carrier.ShipAsync(order, step.Id), cancellationToken);   // retried if it fails
+        var retries = new StepOptions { MaxAttempts = StepOptions.UnlimitedAttempts };
+        await context.StepAsync("ship", step => carrier.ShipAsync(order, step.Id), retries, cancellationToken);
     }
 }
 

@@ -2,6 +2,10 @@
   href: architecture.md
 - name: Fault tests
   href: faults.md
+- name: Private members and compiler patterns
+  href: private-members.md
+- name: Temporal's samples
+  href: temporal-samples.md
 - name: HTTP proxy conformance
   href: http-cases.md
 - name: Benchmarks

@@ -2,6 +2,8 @@
   href: architecture.md
 - name: Fault tests
   href: faults.md
+- name: Actors of a node
+  href: actors.md
 - name: Private members and compiler patterns
   href: private-members.md
 - name: Temporal's samples

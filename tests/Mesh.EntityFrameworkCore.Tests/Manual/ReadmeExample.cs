@@ -31,7 +31,7 @@ public sealed class Shipping(ICarrier carrier) : IWorkflowDefinition<Order>
     public async Task RunAsync(IWorkflowContext context, Order order, CancellationToken cancellationToken)
     {
         await context.SleepUntilAsync("wait", order.ShipAt, cancellationToken);   // survives crashes and deployments
-        var retries = new StepOptions { MaxAttempts = StepOptions.UnlimitedAttempts };
+        var retries = new StepOptions { MaxAttempts = StepOptions.UnlimitedAttempts, MaxRetryDelay = TimeSpan.FromDays(1) };
         await context.StepAsync("ship", step => carrier.ShipAsync(order, step.Id), retries, cancellationToken);
     }
 }

@@ -2,7 +2,9 @@ using System.Runtime.CompilerServices;
 using Mesh;
 
 // Assemblies that were compiled against earlier releases look for these types here.
+#pragma warning disable RS0026 // IMailbox gives the reason for its overloads.
 [assembly: TypeForwardedTo(typeof(IMailbox<>))]
+#pragma warning restore RS0026
 [assembly: TypeForwardedTo(typeof(IMesh))]
 [assembly: TypeForwardedTo(typeof(IMessages))]
 [assembly: TypeForwardedTo(typeof(MeshEvent<>))]

@@ -67,6 +67,23 @@ public sealed class AccessPathTests(SecuredApp app)
         ["durable publish"] = FilteredOnly(
             "Send.Publish opened from ", user => user.SendDurablyAsync(messages => messages.Publish(user.Key, new Opened(1)))),
 
+        ["job"] = Checked(
+            "Send.Message errand from ", user => user.SendErrandAsync(jobs => jobs.Enqueue<IErrand>(errand => errand.Run())), "IMessages.Enqueue"),
+        ["job after a delay"] = Checked(
+            "Send.Message errand from ",
+            user => user.SendErrandAsync(jobs => jobs.EnqueueAfter<IErrand>(TimeSpan.FromDays(1), errand => errand.Run())),
+            "IMessages.EnqueueAfter"),
+        ["job at a time"] = Checked(
+            "Send.Message errand from ",
+            user => user.SendErrandAsync(jobs => jobs.EnqueueAt<IErrand>(TimeProvider.System.GetUtcNow().AddDays(1), errand => errand.Run())),
+            "IMessages.EnqueueAt"),
+
+        // Only the receiver knows the call that is canceled, so it applies [Authorize] after the send. DelayedAccessTests covers that.
+        ["job cancellation"] = FilteredOnly(
+            "Send.Message errand from ",
+            user => user.SendErrandAsync(jobs => jobs.CancelJob<IErrand>($"mesh-job-{Guid.NewGuid():N}")),
+            "IMessages.CancelJob"),
+
         ["workflow start"] = Checked("Request job/start", user => user.Job.StartAsync("x").AsTask(), "IWorkflow.StartAsync"),
         ["workflow start with [Authorize] on RunAsync"] = Checked(
             "Request payout/start", user => user.Mesh.Get<IPayout>(user.Key).StartAsync("x").AsTask()),
@@ -305,6 +322,12 @@ public sealed class AccessPathTests(SecuredApp app)
         {
             await Mesh.SendAsync(write);
             await WaitForWriteAsync();
+        }
+
+        public Task SendErrandAsync(Action<IOutgoingMessages> write)
+        {
+            App.Probes["errand"] = App.Probes[Key];
+            return Mesh.SendAsync(write).AsTask();
         }
 
         public Task SendToJobAsync(Func<IJob, ValueTask> call) =>

@@ -58,6 +58,7 @@ public sealed class SecuredApp : IAsyncLifetime, IDisposable
             .AddTransientTopic<Typing>()
             .AddService<IPolicies, PoliciesService>()
             .AddService<IVault, VaultService>()
+            .AddService<IErrand, ErrandService>()
             .AddWorkflow<IJob, JobWorkflow>()
             .AddWorkflow<ICounter, CounterWorkflow>()
             .AddWorkflow<IPayout, PayoutWorkflow>()

@@ -27,6 +27,12 @@ public interface IVault
     ValueTask Trigger(string how);
 }
 
+[MeshService("errand")]
+public interface IErrand
+{
+    ValueTask Run();
+}
+
 [MeshService("job")]
 public interface IJob : IWorkflow<string, string>
 {
@@ -59,6 +65,12 @@ public sealed record Typing(string User);
 public sealed record Vault
 {
     public int Writes { get; init; }
+}
+
+[Authorize(Roles = "admin")]
+internal sealed class ErrandService : IErrand
+{
+    public ValueTask Run() => default;
 }
 
 [Authorize(Roles = "admin")]

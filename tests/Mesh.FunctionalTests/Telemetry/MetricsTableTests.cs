@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Text;
+using Mesh.MailDelivery;
 using Mesh.Persistence;
 using Mesh.Schedules;
 using Mesh.Tests.Support;
@@ -182,6 +183,7 @@ public sealed class MetricsTableTests : IAsyncLifetime
             .SendAsync(messages => messages.To<Inspection.IBell>("sent").Send(bell => bell.Ring("ding")));
         _nodes[0].Services.GetRequiredService<StoreHealth>().Commits.AddShared("vault", calls: 2); // real sharing depends on timing
         _nodes[0].Services.GetRequiredService<ScheduleReports>().Count("nightly", OccurrenceOutcome.Started, 1);
+        _nodes[0].Services.GetRequiredService<DelayCounts>().Add("vault", DelayOutcome.Scheduled);
         _nodes[0].Runtime.Node.Alarms.Raise("test", "node1", "for the count of alarms");
         GC.Collect();
         try

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Mesh.Administration;
 using Mesh.Configuration;
 using Mesh.Contracts;
+using Mesh.Persistence;
 using Mesh.Schedules;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -46,7 +47,8 @@ internal static class ScheduleHosting
         services.AddSingleton(provider =>
         {
             var runtime = provider.GetRequiredService<MeshRuntime>();
-            return new NodeSchedules(options.Schedules, runByThemselves, runtime.Node, runtime.Pauses, () => runtime.State.View);
+            var sharing = provider.GetRequiredService<StoreConnection>().Sharing;
+            return new NodeSchedules(options.Schedules, runByThemselves, runtime.Node, runtime.Pauses, sharing, () => runtime.State.View);
         });
         services.AddSingleton<RunProbe>();
         services.AddSingleton<ScheduleReports>();

@@ -34,4 +34,25 @@ internal static partial class ScheduleLog
 
     [LoggerMessage(2906, LogLevel.Warning, "Failed to declare the schedule '{Schedule}'. The node keeps trying. Cause: {Why}")]
     public static partial void ScheduleNotDeclared(this ILogger log, string schedule, string why);
+
+    [LoggerMessage(
+        2907,
+        LogLevel.Warning,
+        "Occurrence waiting: the schedule '{Schedule}' is due, but no node has its stored definition. Unless you have removed the schedule, "
+        + "start a node that has it. Mesh deletes the occurrence after a day.")]
+    public static partial void ScheduleWaiting(this ILogger log, string schedule);
+
+    [LoggerMessage(
+        2908,
+        LogLevel.Warning,
+        "Occurrences missed: the schedule '{Schedule}' has skipped {Count} from {DueTime:u} on, because its expression or time zone was "
+        + "changed while they waited. Trigger those that must still run.")]
+    public static partial void ScheduleDropped(this ILogger log, string schedule, int count, DateTimeOffset dueTime);
+
+    [LoggerMessage(
+        2909,
+        LogLevel.Warning,
+        "Schedule corrected: the next occurrence of '{Schedule}' was stored as {StoredTime:u}, and is now {DueTime:u}. Check the clocks of "
+        + "the nodes.")]
+    public static partial void ScheduleCorrected(this ILogger log, string schedule, DateTimeOffset storedTime, DateTimeOffset dueTime);
 }

@@ -1,3 +1,4 @@
+using Mesh.Contracts;
 using Mesh.Membership;
 using Mesh.Persistence;
 using Mesh.Telemetry;
@@ -9,10 +10,16 @@ namespace Mesh.Schedules;
 /// <param name="RunByThemselves">False in a test in which only a trigger starts a run.</param>
 /// <param name="Node">The node's log and clocks.</param>
 /// <param name="Pauses">The pauses that the node knows.</param>
+/// <param name="Sharing">Tells whether other clusters use the store.</param>
 /// <param name="GetView">Returns the members of the cluster.</param>
 internal sealed record NodeSchedules(
     IReadOnlyDictionary<string, ScheduleDefinition> Definitions,
     bool RunByThemselves,
     NodeContext Node,
     PauseGate Pauses,
-    Func<MeshView> GetView);
+    StoreSharing Sharing,
+    Func<MeshView> GetView)
+{
+    /// <summary>Whether another cluster on the same store runs the schedules. Only that cluster may store their definitions.</summary>
+    public bool IsOnStandby => Sharing.Status.StandbyServices.Contains(ScheduledRuns.Service);
+}

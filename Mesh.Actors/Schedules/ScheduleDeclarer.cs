@@ -20,6 +20,9 @@ internal sealed class ScheduleDeclarer(NodeSchedules schedules, ScheduleClient c
     /// <summary>Whether the node declares its schedules without a trigger.</summary>
     public bool IsActive => schedules is { RunByThemselves: true, Definitions.Count: > 0 };
 
+    /// <inheritdoc cref="NodeSchedules.IsOnStandby"/>
+    public bool IsOnStandby => schedules.IsOnStandby;
+
     public void Start(Func<bool> isReady)
     {
         if (IsActive)
@@ -55,7 +58,11 @@ internal sealed class ScheduleDeclarer(NodeSchedules schedules, ScheduleClient c
             // A member that changes its status can take keys over, and the new owner learns its alarms from the declaration.
             NodeIdentity[] members = [.. view.Members.Where(ScheduleRoles.Counts).Select(member => member.Identity), .. GetOwners(view)];
             var isDue = !members.SequenceEqual(declaredFor) || clock.Monotonic() >= repeatAt;
-            if (isDue && isReady() && !schedules.Node.IsResetting && await TryDeclareAllAsync(_stop.Token).ConfigureAwait(false))
+            if (schedules.IsOnStandby)
+            {
+                repeatAt = TimeSpan.Zero; // declare as soon as this cluster runs the schedules
+            }
+            else if (isDue && isReady() && !schedules.Node.IsResetting && await TryDeclareAllAsync(_stop.Token).ConfigureAwait(false))
             {
                 (declaredFor, repeatAt) = (members, clock.Monotonic() + RepeatInterval);
             }

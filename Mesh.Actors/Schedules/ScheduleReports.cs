@@ -11,7 +11,8 @@ namespace Mesh.Schedules;
 /// <summary>The log, the metric and the alarms of the schedules whose keys this node owns. Thread-safe.</summary>
 internal sealed class ScheduleReports(NodeContext node)
 {
-    private const string AlarmKind = "schedule-skipping";
+    private const string SkippingAlarm = "schedule-skipping";
+    private const string AheadAlarm = "schedule-ahead";
 
     private readonly ConcurrentDictionary<(string Name, OccurrenceOutcome Outcome), long> _counts = new();
 
@@ -56,19 +57,41 @@ internal sealed class ScheduleReports(NodeContext node)
         UpdateAlarm(name, after);
     }
 
+    /// <summary>Reports the due occurrences that a changed expression has dropped.</summary>
+    public void OnDropped(string name, DateTimeOffset dueTime, int count)
+    {
+        Count(name, OccurrenceOutcome.Missed, count);
+        node.Log.ScheduleDropped(name, count, dueTime);
+    }
+
     public void UpdateAlarm(string name, ScheduleState state)
     {
-        if (!ScheduleRules.KeepsSkipping(state))
+        if (ScheduleRules.KeepsSkipping(state))
         {
-            node.Alarms.Clear(AlarmKind, name);
-            return;
+            node.Alarms.Raise(
+                SkippingAlarm,
+                name,
+                $"A schedule keeps skipping: '{name}' has started nothing since {UtcText.DateAndMinute(state.LastRun!.StartedAt)}, because its "
+                + $"last run has not ended. To see why, run \"pbm mesh explain {state.LastRun.Service} {state.LastRun.Key}\".");
+        }
+        else
+        {
+            node.Alarms.Clear(SkippingAlarm, name);
         }
 
-        node.Alarms.Raise(
-            AlarmKind,
-            name,
-            $"A schedule keeps skipping: '{name}' has started nothing since {UtcText.DateAndMinute(state.FirstOverlap!.Value)}, because its "
-            + $"last run has not ended. To see why, run \"pbm mesh explain {state.LastRun!.Service} {state.LastRun.Key}\".");
+        if (ScheduleRules.IsAhead(state, node.RequestClock.GetUtcNow()))
+        {
+            node.Alarms.Raise(
+                AheadAlarm,
+                name,
+                $"A schedule is ahead of the clock: '{name}' has already handled {UtcText.DateAndMinute(state.LastOccurrence!.Value)}, and "
+                + "starts nothing until then. Correct the clocks of the nodes. To start again from the present, run "
+                + $"\"pbm state drop {ScheduledRuns.Service} {name} --yes\".");
+        }
+        else
+        {
+            node.Alarms.Clear(AheadAlarm, name);
+        }
     }
 
     /// <summary>Ends the alarms of schedules that were removed, or whose keys have moved to other nodes.</summary>
@@ -79,9 +102,9 @@ internal sealed class ScheduleReports(NodeContext node)
 
     public void ClearAlarms(Func<string, bool> isCleared)
     {
-        foreach (var alarm in node.Alarms.All.Where(alarm => alarm.Kind == AlarmKind && isCleared(alarm.Subject)))
+        foreach (var alarm in node.Alarms.All.Where(alarm => alarm.Kind is SkippingAlarm or AheadAlarm && isCleared(alarm.Subject)))
         {
-            node.Alarms.Clear(AlarmKind, alarm.Subject);
+            node.Alarms.Clear(alarm.Kind, alarm.Subject);
         }
     }
 }

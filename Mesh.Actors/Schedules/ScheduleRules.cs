@@ -1,5 +1,5 @@
+using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.Membership;
 
 namespace Mesh.Schedules;
 
@@ -14,64 +14,113 @@ internal static class ScheduleRules
 
     private static readonly TimeSpan AlarmAfter = TimeSpan.FromMinutes(10);
 
+    /// <summary>A stored time that is further ahead than this comes from a wrong clock, and not from a difference between nodes.</summary>
+    private static readonly TimeSpan ClockTolerance = TimeSpan.FromMinutes(10);
+
     /// <summary>
     /// Applies a node's definition. The stored definition stays while any member has it, so it does not flip during a rolling upgrade.
     /// </summary>
-    public static ScheduleState Declare(
-        ScheduleState state, string name, ScheduleDefinition declared, IReadOnlyCollection<MeshMember> members, DateTimeOffset now)
+    /// <param name="state">The stored state.</param>
+    /// <param name="declared">The node's definition.</param>
+    /// <param name="isInUse">Returns whether a member has the definition with a hash.</param>
+    /// <param name="now">The current time.</param>
+    public static ScheduleState Declare(ScheduleState state, ScheduleDefinition declared, Func<string, bool> isInUse, DateTimeOffset now)
     {
         var stored = state.Definition;
-        if (stored is not null && ScheduleRoles.HasDefinition(members, name, stored.Hash))
+        if (stored is not null && isInUse(stored.Hash))
         {
             return state with { UndeclaredSince = null };
         }
 
-        if (!ScheduleRoles.HasDefinition(members, name, declared.Hash)) // the declaring node has left, or is not known here yet
+        if (!isInUse(declared.Hash)) // the declaring node has left, or is not known here yet
         {
             return state;
         }
 
-        // With the same times, the next occurrence stays. A deployment therefore cannot skip an occurrence that has just become due.
+        // A deployment must not skip an occurrence that has just become due, and that both definitions have.
+        var (cron, changed) = (declared.ParseCron(), state with { Definition = declared, UndeclaredSince = null });
+        var due = state.NextDueTime <= now ? state.NextDueTime : null;
         var hasSameTimes = (stored?.Cron, stored?.TimeZone) == (declared.Cron, declared.TimeZone);
-        return state with
+        if (hasSameTimes || (due is not null && cron.GetNext(due.Value.AddSeconds(-1)) == due))
         {
-            Definition = declared,
-            NextDueTime = hasSameTimes ? state.NextDueTime : declared.ParseCron().GetNext(Max(now, state.LastRun?.DueTime ?? now)),
-            UndeclaredSince = null,
-        };
+            return changed;
+        }
+
+        var missed = stored is null || due is null ? 0 : CountDropped(stored, due.Value, now);
+        return changed with { NextDueTime = cron.GetNext(Max(now, state.LastOccurrence ?? now)), SkipCount = state.SkipCount + missed };
+    }
+
+    /// <summary>Brings back a next occurrence that a clock in the future has stored. No occurrence is handled twice.</summary>
+    public static ScheduleState CorrectNextTime(ScheduleState state, DateTimeOffset now)
+    {
+        if (state.Definition?.ParseCron() is not { } cron)
+        {
+            return state;
+        }
+
+        var last = state.LastOccurrence ?? now;
+        var isTooLate = state.NextDueTime > cron.GetNext(Max(now + ClockTolerance, last));
+        return isTooLate ? state with { NextDueTime = cron.GetNext(Max(now, last)) } : state;
     }
 
     /// <summary>Records a run, which is an occurrence unless it has the ID of a manual run.</summary>
-    public static ScheduleState Start(ScheduleState state, string name, DateTimeOffset dueTime, string? manualId = null) => state with
-    {
-        LastRun = new(state.Definition!.Service, ScheduledRuns.CreateKey(name, dueTime, manualId), state.Definition.IsWorkflow, dueTime),
-        FirstOverlap = null,
-        LastOverlap = null,
-    };
+    public static ScheduleState Start(ScheduleState state, string name, DateTimeOffset dueTime, string? manualId, DateTimeOffset now) =>
+        state with
+        {
+            LastRun = new(state.Definition!.Service, ScheduledRuns.CreateKey(name, dueTime, manualId), state.Definition.IsWorkflow, dueTime, now),
+            LastOverlap = null,
+        };
 
     /// <summary>Records an occurrence that starts no run.</summary>
     public static ScheduleState Skip(ScheduleState state, DateTimeOffset dueTime, OccurrenceOutcome outcome) => state with
     {
         SkipCount = state.SkipCount + 1,
-        FirstOverlap = outcome == OccurrenceOutcome.Overlap ? state.FirstOverlap ?? dueTime : null,
         LastOverlap = outcome == OccurrenceOutcome.Overlap ? dueTime : null,
     };
 
-    /// <summary>Moves to the first occurrence in the future, and counts the occurrences before it as skipped.</summary>
-    public static (ScheduleState State, int Missed) Advance(ScheduleState state, DateTimeOffset dueTime, DateTimeOffset now)
+    /// <summary>Moves to the first occurrence after <paramref name="until"/>, and counts the occurrences before it as skipped.</summary>
+    public static (ScheduleState State, int Missed) Advance(ScheduleState state, DateTimeOffset dueTime, DateTimeOffset until)
     {
         var cron = state.Definition!.ParseCron();
-        var missed = 0;
-        for (var next = cron.GetNext(dueTime); next <= now && missed < MaxCountedMisses; next = cron.GetNext(next.Value))
+        var missed = CountBetween(cron, dueTime, until);
+        var after = state with
         {
-            missed++;
-        }
-
-        return (state with { NextDueTime = cron.GetNext(Max(now, dueTime)), SkipCount = state.SkipCount + missed, UndeclaredSince = null }, missed);
+            NextDueTime = cron.GetNext(Max(until, dueTime)),
+            LastOccurrence = dueTime,
+            SkipCount = state.SkipCount + missed,
+            UndeclaredSince = null,
+        };
+        return (after, missed);
     }
 
-    /// <summary>Returns whether one run has prevented at least two occurrences in a row, over a time that needs an alarm.</summary>
-    public static bool KeepsSkipping(ScheduleState state) => state.LastOverlap - state.FirstOverlap >= AlarmAfter;
+    /// <summary>Returns whether the last occurrence was skipped for a run that was old enough to need an alarm.</summary>
+    public static bool KeepsSkipping(ScheduleState state) => state.LastOverlap - state.LastRun?.StartedAt >= AlarmAfter;
+
+    /// <summary>Returns whether the schedule has handled an occurrence that is still in the future, and so waits until then.</summary>
+    public static bool IsAhead(ScheduleState state, DateTimeOffset now) => state.LastOccurrence > now + ClockTolerance;
+
+    private static int CountDropped(ScheduleDefinition replaced, DateTimeOffset dueTime, DateTimeOffset now)
+    {
+        try
+        {
+            return 1 + CountBetween(replaced.ParseCron(), dueTime, now);
+        }
+        catch (FormatException) // this machine does not know the old time zone, which must not prevent its replacement
+        {
+            return 1;
+        }
+    }
+
+    private static int CountBetween(CronSchedule cron, DateTimeOffset after, DateTimeOffset until)
+    {
+        var count = 0;
+        for (var next = cron.GetNext(after); next <= until && count < MaxCountedMisses; next = cron.GetNext(next.Value))
+        {
+            count++;
+        }
+
+        return count;
+    }
 
     private static DateTimeOffset Max(DateTimeOffset first, DateTimeOffset second) => first > second ? first : second;
 }

@@ -28,7 +28,14 @@ internal sealed class ScheduleService(
     public ValueTask<string> DeclareAsync(string value)
     {
         var (before, declared) = (state.Value, JsonSerializer.Deserialize<ScheduleDefinition>(value)!);
-        var after = ScheduleRules.Declare(before, Name, declared, schedules.GetView().Members, _now);
+        if (schedules.IsOnStandby)
+        {
+            return new(before.Definition?.Hash ?? "");
+        }
+
+        var members = schedules.GetView().Members;
+        var defined = ScheduleRules.Declare(before, declared, hash => ScheduleRoles.HasDefinition(members, Name, hash), _now);
+        var after = ScheduleRules.CorrectNextTime(defined, _now);
         if (after != before)
         {
             state.Value = after;
@@ -37,6 +44,16 @@ internal sealed class ScheduleService(
         if (after.Definition != before.Definition)
         {
             commit.OnCommitted(() => schedules.Node.Log.ScheduleStored(Name, declared.Service, declared.Method, declared.Cron, declared.TimeZone));
+        }
+
+        if (after.SkipCount > before.SkipCount)
+        {
+            commit.OnCommitted(() => reports.OnDropped(Name, before.NextDueTime!.Value, (int)(after.SkipCount - before.SkipCount)));
+        }
+
+        if (after.NextDueTime < defined.NextDueTime)
+        {
+            commit.OnCommitted(() => schedules.Node.Log.ScheduleCorrected(Name, defined.NextDueTime!.Value, after.NextDueTime!.Value));
         }
 
         if (schedules.RunByThemselves && after.NextDueTime is { } next)
@@ -99,9 +116,15 @@ internal sealed class ScheduleService(
 
     private async Task RunOccurrenceAsync(DateTimeOffset due, CancellationToken cancellationToken)
     {
-        var outcome = await ChooseOutcomeAsync(cancellationToken).ConfigureAwait(false);
+        // A pause applies if it is in force now, or was in force at the due time.
+        var pause = schedules.Pauses.Stored.Find(PauseTarget.Schedule(Name), due) is { } found && (found.IsInForce(_now) || found.Since <= due)
+            ? found
+            : null;
+        var outcome = pause is null ? await ChooseOutcomeAsync(cancellationToken).ConfigureAwait(false) : OccurrenceOutcome.Paused;
         var handled = outcome == OccurrenceOutcome.Started ? Start(due, manualId: null) : ScheduleRules.Skip(state.Value, due, outcome);
-        var (after, missed) = ScheduleRules.Advance(handled, due, _now);
+
+        // If the pause has ended, the first occurrence after it still runs late.
+        var (after, missed) = ScheduleRules.Advance(handled, due, pause?.Until is { } end && end <= _now ? end.AddTicks(-1) : _now);
         state.Value = after;
         if (after.NextDueTime is { } next)
         {
@@ -111,22 +134,15 @@ internal sealed class ScheduleService(
         commit.OnCommitted(() => reports.OnOccurrence(Name, after, due, outcome, missed));
     }
 
-    private async Task<OccurrenceOutcome> ChooseOutcomeAsync(CancellationToken cancellationToken)
-    {
-        if (schedules.Pauses.Table.Find(PauseTarget.Schedule(Name), _now) is not null)
-        {
-            return OccurrenceOutcome.Paused;
-        }
-
-        return await OverlapsAsync(cancellationToken).ConfigureAwait(false) ? OccurrenceOutcome.Overlap : OccurrenceOutcome.Started;
-    }
+    private async Task<OccurrenceOutcome> ChooseOutcomeAsync(CancellationToken cancellationToken) =>
+        await OverlapsAsync(cancellationToken).ConfigureAwait(false) ? OccurrenceOutcome.Overlap : OccurrenceOutcome.Started;
 
     private async Task<bool> OverlapsAsync(CancellationToken cancellationToken) =>
         !state.Value.Definition!.AllowsOverlap && await probe.IsRunningAsync(state.Value.LastRun, cancellationToken).ConfigureAwait(false);
 
     private ScheduleState Start(DateTimeOffset dueTime, string? manualId)
     {
-        var after = ScheduleRules.Start(state.Value, Name, dueTime, manualId);
+        var after = ScheduleRules.Start(state.Value, Name, dueTime, manualId, _now);
         commit.Send(after.Definition!.CreateMessage(after.LastRun!.Key, dueTime));
         return after;
     }
@@ -140,6 +156,11 @@ internal sealed class ScheduleService(
             state.Clear();
             commit.OnCommitted(() => schedules.Node.Log.ScheduleDeleted(Name));
             return;
+        }
+
+        if (state.Value.UndeclaredSince is null)
+        {
+            commit.OnCommitted(() => schedules.Node.ThrottledLog.Of(Name).ScheduleWaiting(Name));
         }
 
         state.Value = state.Value with { UndeclaredSince = since };

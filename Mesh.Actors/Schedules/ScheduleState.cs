@@ -18,11 +18,11 @@ internal sealed record ScheduleState
     [JsonPropertyName("skipCount")]
     public long SkipCount { get; init; }
 
-    /// <summary>The due time of the first of the latest occurrences that the last run has prevented; null if there is none.</summary>
-    [JsonPropertyName("firstOverlap")]
-    public DateTimeOffset? FirstOverlap { get; init; }
+    /// <summary>The due time of the last occurrence that was started or skipped. A manual run does not change it.</summary>
+    [JsonPropertyName("lastOccurrence")]
+    public DateTimeOffset? LastOccurrence { get; init; }
 
-    /// <summary>The due time of the last of those occurrences.</summary>
+    /// <summary>The due time of the last occurrence, if the last run has prevented it; otherwise null.</summary>
     [JsonPropertyName("lastOverlap")]
     public DateTimeOffset? LastOverlap { get; init; }
 
@@ -36,7 +36,8 @@ internal sealed record ScheduleRun(
     [property: JsonPropertyName("service")] string Service,
     [property: JsonPropertyName("key")] string Key,
     [property: JsonPropertyName("isWorkflow")] bool IsWorkflow,
-    [property: JsonPropertyName("dueTime")] DateTimeOffset DueTime);
+    [property: JsonPropertyName("dueTime")] DateTimeOffset DueTime,
+    [property: JsonPropertyName("startedAt")] DateTimeOffset StartedAt);
 
 /// <summary>What has happened to an occurrence.</summary>
 internal enum OccurrenceOutcome
@@ -48,6 +49,6 @@ internal enum OccurrenceOutcome
 
     Paused,
 
-    /// <summary>The occurrence became due while an earlier occurrence was still waiting, as during an outage.</summary>
+    /// <summary>The occurrence became due while an earlier occurrence was waiting, or was waiting when its expression was replaced.</summary>
     Missed,
 }

@@ -17,7 +17,9 @@ internal static class TestSchedules
             await deadline.WaitUntilNoneAsync(FindUndeclaredAsync).ConfigureAwait(false);
 
             async Task<string[]> FindUndeclaredAsync() =>
-                await declarer.TryDeclareAllAsync(deadline.Token).ConfigureAwait(false) ? [] : ["the declaration of the schedules"];
+                declarer.IsOnStandby || await declarer.TryDeclareAllAsync(deadline.Token).ConfigureAwait(false)
+                    ? []
+                    : ["the declaration of the schedules"];
         }
     }
 }

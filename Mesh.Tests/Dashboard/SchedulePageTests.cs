@@ -1,11 +1,12 @@
 using System.Net;
+using System.Text;
 using System.Text.Json;
 using Mesh.Administration;
 using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Dashboard;
 
-/// <summary>The table of schedules on the page "Background work".</summary>
+/// <summary>Schedules in the dashboard and in the HTTP API.</summary>
 public sealed class SchedulePageTests
 {
     private const string Url = "background/control?kind=schedule&name=yearly";
@@ -26,12 +27,16 @@ public sealed class SchedulePageTests
         var triggered = await PostAsync(ops, ("verb", "trigger"));
         var overlapping = await PostAsync(ops, ("verb", "trigger"));
         var paused = await PostAsync(ops, ("verb", "pause"), ("for", "until-resumed"), ("reason", "audit"));
+        var first = "";
+        await Eventually.Async( // the first page waits only briefly for the next count
+            async () => (first = (await HtmlPage.GetAsync(reader, "./")).Text).Contains("yearly", StringComparison.Ordinal), () => first, Patience);
         var resumed = await PostAsync(ops, ("verb", "resume"));
 
         Assert.Equal("forbidden", refused.ErrorCode);
         Mentions.All(triggered.Text, "Triggered the schedule 'yearly'", "webhooks.post", "7 7 7 29 2 *", "Europe/Berlin", "06:07:07", "Not ended");
         Assert.Equal((HttpStatusCode.Conflict, "still-running"), (overlapping.Status, overlapping.ErrorCode));
         Mentions.All(paused.Text, "Paused the schedule 'yearly'", "UTC: audit", "Resume");
+        Assert.Contains("Some background work is paused", first, StringComparison.Ordinal);
         Mentions.All(resumed.Text, "Resumed the schedule 'yearly'");
         Assert.Equal(HttpStatusCode.BadRequest, (await PostAsync(ops, ("verb", "reset"))).Status);
         var audit = File.ReadLines(host.AuditFile)
@@ -44,6 +49,23 @@ public sealed class SchedulePageTests
                 "ops: background pause --schedule yearly --reason audit: done", "ops: background resume --schedule yearly: done",
             ],
             audit);
+    }
+
+    [Fact]
+    public async Task ServiceOfSchedules_OverHttp_IsNotReachable()
+    {
+        await using var host = await StoredStateHost.StartAsync(
+            addServices: mesh => mesh.AddSchedule<ISampleWebhooks>("yearly", "7 7 7 29 2 *", "UTC", hooks => hooks.Post("report")));
+        var browser = host.CreateBrowser();
+
+        foreach (var method in new[] { "$declare", "$wake", "$trigger", "$status", "trigger" })
+        {
+            using var arguments = new StringContent("""{"value":"{}"}""", Encoding.UTF8, "application/json");
+            using var answer = await browser.PostAsync($"v1/services/mesh-schedules/yearly/{method}", arguments);
+            Assert.Equal(HttpStatusCode.NotFound, answer.StatusCode);
+        }
+
+        Assert.DoesNotContain("mesh-schedules", await browser.GetStringAsync("openapi/v1.json"), StringComparison.Ordinal);
     }
 
     private static Task<HtmlPage> PostAsync(HttpClient browser, params (string Name, string Value)[] fields) =>

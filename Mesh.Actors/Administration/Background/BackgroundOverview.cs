@@ -8,6 +8,9 @@ public sealed record BackgroundOverview
 
     /// <summary>Gets a sentence for each part that is missing, such as the running work of a node that did not answer.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>The sorted names of the schedules that a member has, and that are paused.</summary>
+    internal IReadOnlyList<string> PausedSchedules { get; init; } = [];
 }
 
 /// <summary>Represents the background work of one service, workflow or limit.</summary>

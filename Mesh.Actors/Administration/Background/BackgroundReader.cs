@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Mesh.Contracts;
+using Mesh.Membership;
 using Mesh.Workflows;
 
 namespace Mesh.Administration;
@@ -64,7 +65,9 @@ internal sealed class BackgroundReader(
             $"The jobs of {workflow.Name} are missing, because {state.NodeName} does not have that workflow. Use {workflow.Node}."));
         var summaries = names.Zip(
             counts, (name, own) => own.ToSummary(name.Name, name.Kind) with { Pauses = FindPauses(name.Name, name.Kind) });
-        return new() { Summaries = [.. summaries], Warnings = warnings };
+        var pausedSchedules = ScheduleRoles.ListNames(state.View.Members)
+            .Where(name => store.Pauses.Find(PauseTarget.Schedule(name), store.Now) is not null);
+        return new() { Summaries = [.. summaries], Warnings = warnings, PausedSchedules = [.. pausedSchedules] };
     }
 
     public async Task<BackgroundPage> ListAsync(

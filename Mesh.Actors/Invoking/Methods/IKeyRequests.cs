@@ -10,7 +10,7 @@ internal interface IKeyRequests
     /// <summary>The service class; null for a <see cref="KeyedActor"/> and a topic, which take nothing but state.</summary>
     ServiceClass? Class { get; }
 
-    /// <summary>Whether only Mesh's own code runs, which cannot crash the process. Then no message is a suspect.</summary>
+    /// <summary>Whether only Mesh's own code runs, which cannot crash the process. Then no message or reminder is a suspect.</summary>
     bool IsTrusted => Class is { IsTrusted: true };
 
     /// <summary>Whether its methods have no effect before their commit, so that their calls share commits by default.</summary>

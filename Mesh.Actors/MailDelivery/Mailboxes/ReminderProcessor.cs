@@ -74,7 +74,8 @@ internal sealed class ReminderProcessor<TState>(
         }
 
         // Failures are checked when an attempt fails.
-        var step = crashes.ChooseStep(context.Key.Service, failures: 0, reminder.UnknownEnds, GetRetries(reminder));
+        var unknownEnds = context.Service.IsTrusted ? 0 : reminder.UnknownEnds;
+        var step = crashes.ChooseStep(context.Key.Service, failures: 0, unknownEnds, GetRetries(reminder));
         if (step == MailStep.Park)
         {
             return await ParkAsync(loaded, name, reminder).ConfigureAwait(false);

@@ -31,12 +31,12 @@ internal sealed class AbandonedData(StoreConnection connection, SubscriberDirect
     /// </summary>
     private const int KeysPerTopic = 100;
 
+    private readonly RemovedSchedules _removedSchedules = new(connection, node);
     private HashSet<string> _services = [];
     private HashSet<string> _loggedServices = [];
     private HashSet<string> _alarmedServices = [];
     private HashSet<Subscription> _subscriptions = [];
     private HashSet<Subscription> _loggedSubscriptions = [];
-    private bool _hasRemovedSchedules;
 
     /// <summary>Compares the store with the cluster.</summary>
     /// <exception cref="DatabaseException">The store did not answer.</exception>
@@ -52,14 +52,10 @@ internal sealed class AbandonedData(StoreConnection connection, SubscriberDirect
         var offered = getView().Members.SelectMany(member => member.Services);
         HashSet<string> abandoned =
             [.. withKeys.Where(service => service is not (TopicKey.Service or PauseRow.Service)).Union(withWork).Except(offered)];
-        var (hadRemovedSchedules, hasRemovedSchedules) = (_hasRemovedSchedules, abandoned.Remove(ScheduledRuns.Service));
-        _hasRemovedSchedules = hasRemovedSchedules;
+        var hasRemovedSchedules = abandoned.Remove(ScheduledRuns.Service);
         ReportServices(abandoned, withWork);
         ReportSubscriptions([.. subscriptions.Where(IsUnused)]);
-        if (hadRemovedSchedules && hasRemovedSchedules)
-        {
-            await RemovedSchedules.DeleteOverdueAsync(connection.Store, node).ConfigureAwait(false);
-        }
+        await _removedSchedules.CheckAsync(hasRemovedSchedules).ConfigureAwait(false);
     }
 
     private static async Task<List<string>> FindServicesAsync(IStateArchive archive)

@@ -1,6 +1,7 @@
 using Mesh.Contracts;
 using Mesh.Membership;
 using Mesh.Persistence;
+using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
@@ -8,9 +9,9 @@ namespace Mesh.MailDelivery;
 
 /// <summary>
 /// Handles the keys of schedules after a deployment has removed the last schedule. No node offers their service then, so the keys cannot
-/// delete themselves.
+/// delete themselves. Mesh cannot tell this from an outage of all nodes that have schedules. Not thread-safe.
 /// </summary>
-internal static class RemovedSchedules
+internal sealed class RemovedSchedules(StoreConnection connection, NodeContext node)
 {
     /// <summary>How long a due occurrence waits for a node that has its schedule.</summary>
     public static readonly TimeSpan KeepFor = TimeSpan.FromDays(1);
@@ -19,29 +20,55 @@ internal static class RemovedSchedules
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
+    /// <summary>When this node first found each due occurrence without a node, by the schedule's name and the version of its key.</summary>
+    private Dictionary<(string Name, long Version), TimeSpan> _waitingSince = [];
+
     /// <summary>Removes the reminders of removed schedules from counts, because those reminders are not late work.</summary>
     public static IReadOnlyList<Backlog> Hide(IReadOnlyList<Backlog> counts, MeshView view) =>
         view.Services.ContainsKey(ScheduledRuns.Service) ? counts : [.. counts.Where(count => count.Service != ScheduledRuns.Service)];
 
-    /// <summary>Deletes the keys whose occurrence has waited too long, so that a schedule that returns does not run at once.</summary>
-    public static async Task DeleteOverdueAsync(StateStore store, NodeContext node)
+    /// <summary>
+    /// Reports the occurrences that begin to wait. Deletes the keys whose occurrence has waited too long, so that a schedule that returns
+    /// does not run at once.
+    /// </summary>
+    /// <param name="areRemoved">Whether the store has keys of schedules, and no member offers their service.</param>
+    public async Task CheckAsync(bool areRemoved)
     {
-        var limit = node.RequestClock.GetUtcNow() - KeepFor;
+        if (!areRemoved)
+        {
+            _waitingSince.Clear();
+            return;
+        }
+
+        var (store, now, waiting) = (connection.Store, node.RequestClock.Monotonic(), new Dictionary<(string Name, long Version), TimeSpan>());
         var keys = await store.Archive.ListKeysAsync(new(ScheduledRuns.Service, ""), 1).ConfigureAwait(false);
         for (var count = 0; count < MaxKeys && keys is [{ Key.Service: ScheduledRuns.Service } item]; count++)
         {
-            if (item.Stored.Wake <= limit && await TryDeleteAsync(store, node, item).ConfigureAwait(false))
+            if (item.Stored.Wake <= node.RequestClock.GetUtcNow())
             {
-                node.Log.ScheduleDeleted(item.Key.Key);
+                var occurrence = (item.Key.Key, item.Stored.Version);
+                if (!_waitingSince.TryGetValue(occurrence, out var since))
+                {
+                    since = now;
+                    node.Log.ScheduleWaiting(item.Key.Key);
+                }
+
+                waiting[occurrence] = since;
+                if (now - since >= KeepFor && await TryDeleteAsync(store, item).ConfigureAwait(false))
+                {
+                    node.Log.ScheduleDeleted(item.Key.Key);
+                }
             }
 
             // One key at a time, because a page would continue with the large states of other services.
             keys = await store.Archive.ListKeysAsync(new(ScheduledRuns.Service, item.Key.Key + '!'), 1).ConfigureAwait(false);
         }
+
+        _waitingSince = waiting;
     }
 
     /// <summary>Returns false if a node has changed the key meanwhile.</summary>
-    private static async Task<bool> TryDeleteAsync(StateStore store, NodeContext node, KeyItem item)
+    private async Task<bool> TryDeleteAsync(StateStore store, KeyItem item)
     {
         using var deadline = new StoreDeadline(node.RequestClock, Timeout, CancellationToken.None);
         var (claim, stored) = await store.ClaimAsync(item.Key, deadline.OrStopped).ConfigureAwait(false);

@@ -24,7 +24,6 @@ internal sealed class PauseWatcher : IDisposable
     private readonly Func<MeshView> _getView;
     private readonly ITimer _endTimer;
     private (string Kind, string Subject, string Text)[] _alarms = [];
-    private PauseTable _stored = PauseTable.Empty; // includes the pauses that have ended
     private byte[]? _state;
     private long _lastRead;
     private long _appliedRead;
@@ -114,7 +113,7 @@ internal sealed class PauseWatcher : IDisposable
             if (!state.AsSpan().SequenceEqual(_state))
             {
                 var table = PauseRow.Parse(state);
-                (_state, _stored) = (state, table ?? _stored);
+                (_state, Gate.Stored) = (state, table ?? Gate.Stored);
                 if (table is null)
                 {
                     _node.Log.PausesUnreadable($"the state of {PauseRow.Key} is invalid. The next pause or resume replaces that state");
@@ -136,7 +135,7 @@ internal sealed class PauseWatcher : IDisposable
     private void Publish()
     {
         var now = _node.RequestClock.GetUtcNow();
-        var (before, after) = (Gate.Table, _stored.WithoutEnded(now));
+        var (before, after) = (Gate.Table, Gate.Stored.WithoutEnded(now));
         if (before != after)
         {
             Gate.Update(after, LogChanges(before, after));

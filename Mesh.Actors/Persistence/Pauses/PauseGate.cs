@@ -7,6 +7,7 @@ namespace Mesh.Persistence;
 internal sealed class PauseGate(TimeProvider clock)
 {
     private volatile PauseTable _table = PauseTable.Empty;
+    private volatile PauseTable _stored = PauseTable.Empty;
 
     /// <summary>Raised with the targets that were paused or resumed, and with the limits that were changed. A handler must not block.</summary>
     public event Action<IReadOnlyCollection<PauseTarget>>? Changed;
@@ -15,6 +16,9 @@ internal sealed class PauseGate(TimeProvider clock)
     public IReadOnlySet<string> Workflows { get; init; } = FrozenSet<string>.Empty;
 
     public PauseTable Table => _table;
+
+    /// <summary>The table in the store. It keeps a pause whose time has ended until the next change of any pause or limit.</summary>
+    public PauseTable Stored { get => _stored; set => _stored = value; }
 
     /// <summary>Returns whether the messages, events and reminders of a service must not begin.</summary>
     public bool HoldsMail(string service) => HoldsService(service) && !Workflows.Contains(service);

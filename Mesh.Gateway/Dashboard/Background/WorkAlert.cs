@@ -11,7 +11,12 @@ internal sealed record WorkAlert
     /// <summary>The failed, retrying and paused rows, worst first.</summary>
     public ImmutableArray<(WorkAddress Address, BackgroundSummary Summary)> Rows { get; private init; } = [];
 
-    /// <summary>The number of such rows that are not shown.</summary>
+    /// <summary>The names of the paused schedules, which follow the other rows.</summary>
+    public ImmutableArray<string> PausedSchedules { get; private init; } = [];
+
+    public bool HasRows => !Rows.IsEmpty || !PausedSchedules.IsEmpty;
+
+    /// <summary>The number of rows and paused schedules that are not shown.</summary>
     public int MoreRows { get; private init; }
 
     /// <summary>The sentence for the headline; null if the work needs no attention.</summary>
@@ -38,7 +43,7 @@ internal sealed record WorkAlert
             .OrderByDescending(row => (Failed(row.Summary), row.Summary.Pauses.Count, Retrying(row.Summary)))
             .ToList();
         var hasFailed = rows.Exists(row => Failed(row.Summary) > 0);
-        var isPaused = rows.Exists(row => row.Summary.Pauses.Count > 0);
+        var isPaused = rows.Exists(row => row.Summary.Pauses.Count > 0) || overview.PausedSchedules.Count > 0;
         var isUnknown = overview.Summaries.Any(row => row.Counts[BackgroundState.Failed] is { IsCapped: true, Value: 0 });
         var (sentence, tone) = (hasFailed, isPaused) switch
         {
@@ -51,7 +56,8 @@ internal sealed record WorkAlert
         return new()
         {
             Rows = [.. rows.Take(MaxRows)],
-            MoreRows = Math.Max(0, rows.Count - MaxRows),
+            PausedSchedules = [.. overview.PausedSchedules.Take(MaxRows - rows.Count)],
+            MoreRows = Math.Max(0, rows.Count + overview.PausedSchedules.Count - MaxRows),
             Sentence = sentence,
             Tone = tone,
             Remark = overview.Warnings.Count > 0 ? "The counts of background work are incomplete. The page Background work says why." : null,

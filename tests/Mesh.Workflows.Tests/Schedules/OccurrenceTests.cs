@@ -89,13 +89,15 @@ public sealed class OccurrenceTests(ITestOutputHelper output) : ScheduleTest(out
     {
         await StartAsync(Audit());
 
-        await AdvanceAsync(1, times: 3);
+        await AdvanceAsync(1, times: 2);
+        await Eventually.Async(() => Alarms is ["schedule-skipping"], () => "the first skip has raised no alarm", Timeout);
+        await AdvanceAsync(1);
 
         Assert.Equal(["books 01T01:00"], Runs);
         Assert.Equal(2, (await GetScheduleAsync()).SkipCount);
         await WaitForLogAsync("Occurrence skipped: the schedule 'audit'");
-        await Eventually.Async(() => Alarms is ["schedule-skipping"], () => string.Join(' ', Alarms), Timeout);
-        Assert.Equal(["missed 0", "overlap 2", "paused 0", "started 1"], ReadOccurrences());
+        await Eventually.Async(
+            () => ReadOccurrences() is ["missed 0", "overlap 2", "paused 0", "started 1"], () => string.Join(", ", ReadOccurrences()), Timeout);
 
         await Cluster.Get<IAudit>("audit/2030-01-01T01:00:00Z").Approve(new("anna"));
         await Cluster.WaitUntilIdleAsync();
@@ -163,6 +165,32 @@ public sealed class OccurrenceTests(ITestOutputHelper output) : ScheduleTest(out
     }
 
     [Fact]
+    public async Task Pause_ThatEndsDuringAnOutage_SkipsOnlyItsOwnOccurrences()
+    {
+        await StartAsync(Sweep(Hourly));
+        await Cluster.PauseAsync(PauseTarget.Schedule("sweep"), TimeSpan.FromHours(1));
+
+        await RestartAsync(Sweep(Hourly), hours: 2);
+
+        Assert.Equal(["hall 01T02:00"], Runs);
+        Assert.Equal(1, (await GetScheduleAsync()).SkipCount);
+    }
+
+    [Fact]
+    public async Task IncomingFilter_OfTheApplication_SeesOnlyTheRunsWithTheirContext()
+    {
+        await StartAsync(mesh => AddChores(mesh)
+            .AddFilter<BranchFilter>()
+            .AddSchedule<IChores>("oslo", Hourly, "UTC", chores => chores.Sweep("hall"), options => options.WithContext(new Branch("oslo")))
+            .AddSchedule<IChores>("nowhere", Hourly, "UTC", chores => chores.Sweep("attic")));
+
+        await AdvanceAsync(1);
+
+        Assert.Equal(["oslo/hall 01T01:00"], Runs);
+        Assert.Equal("nowhere/2030-01-01T01:00:00Z", Assert.Single(await Cluster.GetFailedWorkAsync()).Key);
+    }
+
+    [Fact]
     public async Task Reset_WithRunningSchedules_DeclaresThemAgain()
     {
         await StartAsync(Sweep(Hourly));
@@ -192,5 +220,11 @@ public sealed class OccurrenceTests(ITestOutputHelper output) : ScheduleTest(out
         listener.Start();
         listener.RecordObservableInstruments();
         return [.. found.Order(StringComparer.Ordinal)];
+    }
+
+    public sealed class BranchFilter(IMeshContext<Branch> branch) : IMeshFilter
+    {
+        public ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next) =>
+            branch.TryGetValue(out _) ? next(call) : throw MeshException.Forbidden("The call has no branch.");
     }
 }

@@ -16,4 +16,13 @@ public interface IMeshSendFilter : IMeshFilter
     /// </remarks>
     /// <param name="send">The operation.</param>
     void OnSend(MeshSend send);
+
+    /// <summary>Returns the text with which the key of a new job begins, such as the tenant's name and a slash.</summary>
+    /// <remarks>
+    /// Runs inside <c>Enqueue</c>, <c>EnqueueAfter</c> and <c>EnqueueAt</c>, before <see cref="OnSend"/>, and only in the process that
+    /// sends. The key is the job's ID, so <see cref="OnSend"/> sees the prefix when the job is enqueued and when it is canceled.
+    /// </remarks>
+    /// <param name="send">The job, whose key has no prefix yet.</param>
+    /// <returns>The prefix, or null for none. If several filters return a prefix, the first is used.</returns>
+    string? GetJobKeyPrefix(MeshSend send) => null;
 }

@@ -52,6 +52,12 @@ public abstract class MeshCall
     /// </summary>
     public bool IsWorkflowCall { get; private protected init; }
 
+    /// <summary>
+    /// Whether the service's <c>IFailedMessageHandler</c> runs instead of the method. The call has the name and the arguments of the method
+    /// that has failed, and no result. A normal return does not mean that the method has succeeded.
+    /// </summary>
+    public bool IsFailureHandler { get; private protected init; }
+
     /// <summary>The token that is canceled when the caller stops waiting.</summary>
     public CancellationToken CancellationToken { get; private protected init; }
 

@@ -11,6 +11,21 @@ internal readonly record struct SendCheck(IMeshSendFilter[]? Filters, string Sen
     /// <inheritdoc cref="FilterChain.Json"/>
     public JsonSerializerOptions? Json { get; init; }
 
+    /// <summary>Returns the first prefix that a filter chooses for a job's key; null for none. Throws what a filter throws.</summary>
+    public string? FindJobKeyPrefix(string service, string key, string method)
+    {
+        var send = new MeshSend(MeshSendKind.Message, service, key) { Method = method, SenderService = SenderService, SenderKey = SenderKey };
+        try
+        {
+            return Filters?.Select(filter => filter.GetJobKeyPrefix(send)).FirstOrDefault(prefix => prefix is not null);
+        }
+        catch (MeshException refusal) when (Json is not null)
+        {
+            refusal.UseJson(Json);
+            throw;
+        }
+    }
+
     /// <summary>Throws what a filter throws.</summary>
     public void Run(MeshSendKind kind, string service, string key, string? method = null)
     {

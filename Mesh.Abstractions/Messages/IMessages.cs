@@ -47,8 +47,8 @@ public interface IMessages
     /// receives its own token. A job that leaves no state is forgotten when it has run.
     /// </para>
     /// <para>
-    /// A send that repeats a <see cref="SendOptions.MessageId"/> gets the same IDs, and its jobs are dropped as duplicates. Mesh compares
-    /// the service, the method, and the job's position among the send's jobs of that method, but not the arguments.
+    /// A send that repeats a <see cref="SendOptions.MessageId"/> gets the same IDs for equal jobs, which are dropped as duplicates. Mesh
+    /// compares the service, the method, the arguments and the caller's identity, so do not pass the current time or a new GUID.
     /// </para>
     /// </remarks>
     /// <typeparam name="T">The contract of the service, which can be stateless or stateful.</typeparam>
@@ -153,7 +153,9 @@ public interface IMailbox<out T>
     /// </para>
     /// <para>
     /// A key holds at most 100 delayed messages, with 256 KiB in total. A further message fails at the receiver, and is retried and parked.
-    /// Delayed messages keep their key from expiring. <c>DeleteKey</c> cancels them, but the deletion of a workflow instance does not.
+    /// With strict order, that message is parked at once, and does not block the mailbox.
+    /// Delayed messages keep their key from expiring. <c>DeleteKey</c> cancels those that have reached the key, but the deletion of a
+    /// workflow instance does not. To also cancel a message that is still in the mailbox, call <see cref="CancelMessage"/>.
     /// </para>
     /// </remarks>
     /// <param name="delay">The delay, from zero to 3,650 days. It counts from this call, and not from the commit.</param>

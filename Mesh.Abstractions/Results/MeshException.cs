@@ -131,8 +131,8 @@ public class MeshException : Exception
     /// <remarks>
     /// <para>
     /// A message, an event, a reminder or a step runs again after the delay. The try uses no attempt during the first 24 hours after the
-    /// message was sent, the reminder was due or the step began. Afterward, each try counts as a failure. With strict order, and for events
-    /// without a store, the later messages of the key wait too.
+    /// work first asked. Afterward, each try counts as a failure, and waits at least the usual retry delay. With strict order, and for
+    /// events without a store, the later messages of the key wait too.
     /// </para>
     /// <para>
     /// A call is not retried. Its caller gets the code <c>retry-later</c> and <see cref="RetryAfter"/>, or HTTP status 429. The outcome is

@@ -9,15 +9,18 @@ internal static class RetryLaterRules
     public static readonly TimeSpan MinDelay = TimeSpan.FromSeconds(1);
     public static readonly TimeSpan MaxDelay = TimeSpan.FromDays(30);
 
-    private const string DetailPrefix = Code + ": ";
-
     /// <summary>Afterward, each try counts as a failure, so that no work is postponed forever without an error.</summary>
-    private static readonly TimeSpan FreeTime = TimeSpan.FromHours(24);
+    public static readonly TimeSpan FreeTime = TimeSpan.FromHours(24);
+
+    private const string DetailPrefix = Code + ": ";
 
     public static TimeSpan Clamp(TimeSpan delay) => TimeSpan.FromTicks(Math.Clamp(delay.Ticks, MinDelay.Ticks, MaxDelay.Ticks));
 
-    /// <summary>Returns whether work of an age can be postponed without using an attempt. An unknown age counts as too old.</summary>
-    public static bool IsFree(TimeSpan? age) => age < FreeTime;
+    /// <summary>Returns whether work can be postponed without using an attempt, given the time since its first postponement.</summary>
+    public static bool IsFree(TimeSpan postponedFor) => postponedFor < FreeTime;
+
+    /// <summary>Returns the delay after a try that counts. A short delay that the work has named must not use up the attempts early.</summary>
+    public static TimeSpan GetCountedDelay(TimeSpan? named, TimeSpan backoff) => named > backoff ? named.Value : backoff;
 
     public static string ToDetail(MeshException exception) => DetailPrefix + exception.Message;
 

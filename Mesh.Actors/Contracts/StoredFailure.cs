@@ -27,6 +27,18 @@ internal sealed record StoredFailure(string Summary)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Step { get; init; }
 
+    /// <summary>When the work first asked for a later try, without another failure since; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? PostponedSince { get; init; }
+
+    /// <summary>Whether the attempt has exceeded its time limit.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasTimedOut { get; init; }
+
+    /// <summary>Whether no failure handler may see the work, for example because its sender has no access.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SkipsHandler { get; init; }
+
     [JsonIgnore]
     public int Bytes => Encoding.UTF8.GetByteCount(Summary) + Encoding.UTF8.GetByteCount(Details ?? "");
 
@@ -40,7 +52,9 @@ internal sealed record StoredFailure(string Summary)
     public StoredFailure WithHandlerFailure(StoredFailure handler) => this with
     {
         Details = $"{Shorten(Details ?? Summary, MaxDetailsBytes / 2)}\n"
-            + Shorten($"The failure handler has failed too: {handler.Details ?? handler.Summary}", (MaxDetailsBytes / 2) - 1),
+            + Shorten(
+                $"The failure handler {(handler.SkipsHandler ? "could not run" : "has failed too")}: {handler.Details ?? handler.Summary}",
+                (MaxDetailsBytes / 2) - 1),
         At = handler.At,
     };
 

@@ -5,7 +5,7 @@ namespace Mesh.Primitives;
 
 /// <summary>Shortens the delay before a retry, so that work that has failed together is not retried together. Pure.</summary>
 /// <remarks>
-/// A delay never grows, so the configured delays remain upper bounds. The amount follows from names that the application chooses. The
+/// A configured delay never grows, so it remains an upper bound. The amount follows from names that the application chooses. The
 /// random ID of a message would give another amount in each run of a test, and would reorder the failed messages of one key.
 /// </remarks>
 /// <param name="Percent">The largest part of a delay that is removed.</param>
@@ -30,4 +30,8 @@ internal readonly record struct RetryJitter(int Percent)
         var maxMilliseconds = (ulong)delay.TotalMilliseconds * (ulong)Percent / 100;
         return delay - TimeSpan.FromMilliseconds((long)(hash % (maxMilliseconds + 1)));
     }
+
+    /// <summary>Lengthens a delay that work has named, because that work must not run earlier.</summary>
+    public TimeSpan Lengthen(TimeSpan delay, string service, string key, string name) =>
+        delay + (delay - Shorten(delay, service, key, name, failures: 0));
 }

@@ -98,7 +98,7 @@ internal sealed class TrackedMessages
         var canBeRolledBack = _latest is not null || MeshExecutionStrategy.Find(context)?.Session is { Transactions.HasSavepoints: true };
         var added = new TrackedMessage(rows, row, pending) { SentIn = _latest, CanBeRolledBack = canBeRolledBack };
         _messages.Add(added);
-        _lostWithState = HasLostMessagesOfState ? Array.FindAll(_lostWithState, lost => !lost.HasSameTarget(added)) : [];
+        _lostWithState = HasLostMessagesOfState ? GetStillLost(added) : [];
         RemoveReplaced([added]); // an interceptor sends after the outbox has seen the start of the save
     }
 
@@ -230,6 +230,13 @@ internal sealed class TrackedMessages
         (_latest, _attempt, _lostWithState) = (null, null, []);
     }
 
+    /// <summary>A message stands for all lost messages to its receiver and method. A job stands for only one equal job.</summary>
+    private TrackedMessage[] GetStillLost(TrackedMessage added)
+    {
+        var equal = Array.Find(_lostWithState, added.IsSameSend);
+        return Array.FindAll(_lostWithState, lost => added.Pending.IsJob ? lost != equal : !lost.HasSameTarget(added));
+    }
+
     private void RollBackEnded() => RollBack(
         _messages.Where(message => message.SentIn is { IsCommitted: false } sentIn
             && (sentIn.Identity is Transaction ? sentIn.HasEnded : sentIn != _latest)),
@@ -270,7 +277,7 @@ internal sealed class TrackedMessages
         }
 
         _repeated.Remove(earlier);
-        if (_hasFurtherChanges)
+        if (_hasFurtherChanges || (message.Pending.IsJob && !mustBeSame)) // a job has no receiver that tells what it is for
         {
             Log(message, SendLog.SentAfterFailedSave);
         }

@@ -318,12 +318,15 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
         }
 
         var origin = new StepOrigin(key, before.Id, execution.Workflow, execution.Context, execution.Trace);
+        var postponedSince = open.LastError?.Failure?.PostponedSince
+            ?? (open.LastError?.Code == RetryLaterRules.Code ? open.StartedAt : facts.Now); // a brief error lacks the time
         var begun = Leases.Begin(open with { IsVoid = operation.CanCatchUp, RunsAlone = worker.IsAlone }, facts.CreateId(), facts.Now);
         _attempts.Add(new(begun.Attempt!, open.Name, open.Failures + 1, begun.Runs, operation.Step, origin)
         {
             Checkpoint = open.Checkpoint,
             Worker = worker,
-            MayBePostponed = RetryLaterRules.IsFree(facts.Now - open.StartedAt),
+            PostponedSince = postponedSince,
+            MayBePostponed = RetryLaterRules.IsFree(facts.Now - postponedSince),
             ContendedSlot = open.Slot is { IsContended: true } ? open.Slot : null,
         });
         return begun;

@@ -27,8 +27,11 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
     /// <summary>The attempt's slot of a limit, if other steps wait for that slot.</summary>
     public SlotTicket? ContendedSlot { get; init; }
 
-    /// <summary>Whether <see cref="MeshException.RetryLater"/> uses no attempt, because the step is young enough.</summary>
+    /// <summary>Whether <see cref="MeshException.RetryLater"/> uses no attempt, because the step has not asked for too long.</summary>
     public bool MayBePostponed { get; init; }
+
+    /// <summary>The <see cref="StoredFailure.PostponedSince"/> if this attempt asks for a later try.</summary>
+    public DateTimeOffset? PostponedSince { get; init; }
 
     /// <summary>See <see cref="StepContext.Id"/>. Other systems store this ID, so its derivation must never change.</summary>
     public string StepId => new Guid(XxHash128.Hash(Encoding.UTF8.GetBytes($"{Origin.InstanceId}/{Name}")), bigEndian: true).ToString();
@@ -78,9 +81,8 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
         }
         catch (MeshException later) when (later.RetryLaterDelay is { } delay)
         {
-            report = MayBePostponed
-                ? CreatePostponed(definition, node, later, delay)
-                : CreateFailure(definition, node, "asked for a later try after more than 24 hours", later) with { RetryAfter = delay };
+            var named = RetryLaterRules.Clamp(node.Jitter.Lengthen(delay, definition.Service, Origin.Key, Name));
+            report = MayBePostponed ? CreatePostponed(definition, node, later, named) : CreateCounted(definition, node, later, named);
         }
         catch (Exception exception)
         {
@@ -152,10 +154,22 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
         var error = StoredError.Create(RetryLaterRules.Code, $"The step '{Name}' has asked for a later try.", later);
         return new(Id, StepEnding.Retrying)
         {
-            Error = error with { Failure = StoredFailure.Create(reason, exception: null) },
+            Error = error with { Failure = StoredFailure.Create(reason, exception: null) with { PostponedSince = PostponedSince } },
             RetryAfter = delay,
             IsPostponed = true,
         };
+    }
+
+    private StepReport CreateCounted(WorkflowDefinition definition, NodeContext node, MeshException later, TimeSpan delay)
+    {
+        var report = CreateFailure(definition, node, "asked for a later try after more than 24 hours", later);
+        return report is { Ending: StepEnding.Retrying, Error: { Failure: { } failure } error }
+            ? report with
+            {
+                Error = error with { Failure = failure with { PostponedSince = PostponedSince } },
+                RetryAfter = RetryLaterRules.GetCountedDelay(delay, report.RetryAfter),
+            }
+            : report;
     }
 
     private StepReport CreateFailure(WorkflowDefinition definition, NodeContext node, string what, Exception exception)

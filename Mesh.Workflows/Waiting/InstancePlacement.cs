@@ -12,6 +12,9 @@ internal interface IInstancePlacement
     /// <summary>Whether a node of the workflow does not read the queues, as in releases up to 1.5.</summary>
     bool HasOlderNodes { get; }
 
+    /// <summary>Whether every node of the workflow can read an instance that has waiters. Releases up to 1.6 cannot.</summary>
+    bool MayStoreWaiters { get; }
+
     bool Owns(string key);
 }
 
@@ -23,6 +26,8 @@ internal sealed class InstancePlacement(
         connection.IsOpen && !holdsReminders && connection.Sharing.RunsMail(service) ? Offered?.RingVersion : null;
 
     public bool HasOlderNodes => Offered?.Members.Any(static member => !member.ReadsWorkflowQueues) == true;
+
+    public bool MayStoreWaiters => Offered?.Members.All(static member => member.HonorsPauses) != false; // both are new in release 1.7
 
     private ServiceView? Offered => getView().Services.GetValueOrDefault(service);
 

@@ -348,7 +348,13 @@ internal sealed class StateStore : IAsyncDisposable
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task<IReadOnlyList<MessageName>> ListMailAsync(
         DurableKey key, IReadOnlyList<string> methods, int limit, CancellationToken cancellationToken) =>
-        _reads.RunAsync(() => _database.ListMailAsync(key, methods, limit), cancellationToken);
+        ListMailAsync(key, methods, limit, before: long.MaxValue, cancellationToken);
+
+    /// <inheritdoc cref="IStateDatabase.ListMailAsync"/>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
+    public Task<IReadOnlyList<MessageName>> ListMailAsync(
+        DurableKey key, IReadOnlyList<string> methods, int limit, long before, CancellationToken cancellationToken) =>
+        _reads.RunAsync(() => _database.ListMailAsync(key, methods, limit, before), cancellationToken);
 
     /// <inheritdoc cref="IStateDatabase.FindMailAsync"/>
     /// <param name="service">The service.</param>

@@ -221,6 +221,7 @@ public abstract class MailboxContract : StoreTest
         MessageName[] starts = [messages[0].Name, messages[1].Name, messages[3].Name];
         Assert.Equal(starts, await Store.ListMailAsync(Key("ben"), ["start", "$on:a"], 10, default));
         Assert.Equal(starts.Take(2), await Store.ListMailAsync(Key("ben"), ["start", "$on:a"], 2, default));
+        Assert.Equal(starts.Take(1), await Store.ListMailAsync(Key("ben"), ["start", "$on:a"], 10, before: starts[1].Seq, default));
         Assert.Empty(await Store.ListMailAsync(Key("nobody"), ["start"], 10, default));
     }
 

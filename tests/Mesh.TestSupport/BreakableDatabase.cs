@@ -113,10 +113,10 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
         return WaitingMail ?? await database.CountMailAsync(key, limit);
     }
 
-    public async Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit)
+    public async Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, long before)
     {
         await Before();
-        return await database.ListMailAsync(key, methods, limit);
+        return await database.ListMailAsync(key, methods, limit, before);
     }
 
     public async Task<MailFound> FindMailAsync(string service, string from)

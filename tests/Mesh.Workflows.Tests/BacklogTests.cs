@@ -430,6 +430,8 @@ public sealed class BacklogTests(ITestOutputHelper output) : WorkflowTest(output
     {
         public long? Version => 1;
 
+        public bool MayStoreWaiters => !HasOlderNodes;
+
         public bool HasOlderNodes => true;
 
         public bool Owns(string key) => false;

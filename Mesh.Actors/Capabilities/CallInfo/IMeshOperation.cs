@@ -39,7 +39,8 @@ public interface IMeshOperation
     MeshCallKind Kind { get; }
 
     /// <summary>
-    /// The time for which a reminder, a timer's tick or the job of a schedule was due, even if it runs late or is retried; otherwise null.
+    /// The time for which a reminder, a timer's tick, a delayed message or the job of a schedule was due, even if it runs late or is retried;
+    /// otherwise null.
     /// </summary>
     DateTimeOffset? DueTime { get; }
 }

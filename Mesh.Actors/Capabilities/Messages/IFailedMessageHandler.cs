@@ -9,7 +9,7 @@ namespace Mesh;
 /// </para>
 /// <para>
 /// The handler runs in a new service object, with the context and the timeout of the message, and with its own
-/// <c>IMeshOperation.Id</c>. The incoming filters run around the handler, and see the call of the failed method without a result.
+/// <c>IMeshOperation.Id</c>. The incoming filters run around the handler, and see <see cref="MeshCall.IsFailureHandler"/>.
 /// </para>
 /// </remarks>
 public interface IFailedMessageHandler
@@ -23,7 +23,8 @@ public interface IFailedMessageHandler
     /// </returns>
     /// <remarks>
     /// The handler has one attempt. If it throws any exception, or its changes cannot be saved, the message is parked with both errors.
-    /// After a crash or an outage of the store, the handler can run again, and repeats its side effects.
+    /// The handler can still run more than once, and then repeats its side effects: after a crash, an outage of the store, a move of the key,
+    /// or a full mailbox of a key that it sends to. Its changes are committed only once.
     /// </remarks>
     ValueTask<bool> TryHandleAsync(FailedMessage failed, CancellationToken cancellationToken);
 }
@@ -31,11 +32,14 @@ public interface IFailedMessageHandler
 /// <summary>Specifies why a message has failed for good.</summary>
 public enum FailedMessageCause
 {
-    /// <summary>The message has used all attempts. The last attempt threw, timed out, or could not save its changes.</summary>
+    /// <summary>The message has used all attempts. The last attempt threw, or could not save its changes.</summary>
     Failed,
 
     /// <summary>Several processes have ended while they ran the message, so the message may be what crashes them.</summary>
     Crashed,
+
+    /// <summary>The message has used all attempts, and the last attempt timed out. Its side effects may have happened, or may still happen.</summary>
+    TimedOut,
 }
 
 /// <summary>Represents a message that has failed for good. For a unit test, use <c>FakeFailedMessage</c> of the test kit.</summary>

@@ -17,21 +17,25 @@ internal static class JobKeys
     private const string Prefix = "mesh-job-";
     private const int IdBytes = 16;
 
+    private static readonly int Length = Prefix.Length + (2 * IdBytes);
+
     /// <summary>Chooses new keys. They begin with the time, so that the store adds them at the end of its indexes.</summary>
     public static ChooseJobKey Unique { get; } = static (_, _, _) => $"{Prefix}{Guid.CreateVersion7():N}";
 
+    /// <summary>Returns whether Mesh has chosen a key. A send filter may have put its own prefix in front.</summary>
     public static bool IsJobKey(string key) =>
-        key.Length == Prefix.Length + (2 * IdBytes) && key.StartsWith(Prefix, StringComparison.Ordinal);
+        key.Length >= Length && key.AsSpan(key.Length - Length).StartsWith(Prefix, StringComparison.Ordinal);
 
-    /// <summary>Chooses the keys for one send with a message ID. The arguments do not count, because the inbox ignores them too.</summary>
+    /// <summary>Chooses the keys for one send with a message ID. Only an equal job gets the same key in a later send.</summary>
     public static ChooseJobKey FromMessageId(string messageId)
     {
-        Dictionary<(string Service, string Method), int>? counts = null; // most sends have no job
-        return (service, call, _) =>
+        Dictionary<(string Service, string Call), int>? counts = null; // most sends have no job
+        return (service, call, context) =>
         {
             counts ??= [];
-            var position = counts[(service, call.Method)] = counts.GetValueOrDefault((service, call.Method)) + 1;
-            return Derive(FormattableString.Invariant($"{service}\0{call.Method}\0{position}\0{messageId}"));
+            var hash = Convert.ToHexStringLower(HashCall(call.Method, call.Arguments, context));
+            var position = counts[(service, hash)] = counts.GetValueOrDefault((service, hash)) + 1;
+            return Derive(FormattableString.Invariant($"{service}\0{hash}\0{position}\0{messageId}"));
         };
     }
 

@@ -82,7 +82,7 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
                 nameof(jobId));
         }
 
-        Cancel(new(GetContract<T>().Name, jobId), Deferral.JobName);
+        Cancel(GetMailbox<T>(service: null, jobId).Receiver, Deferral.JobName);
     }
 
     /// <inheritdoc/>
@@ -154,7 +154,20 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
     {
         var service = GetContract<T>().Name;
         var recorded = RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json) with { IsJob = true };
-        return (new(service, ChooseJobKey(service, recorded, RequestContext.Merge(AmbientContext.Current, Context))), recorded);
+        var context = RequestContext.Merge(AmbientContext.Current, Context);
+        var key = ChooseJobKey(service, recorded, context);
+        if (Settings.GetSendFilters() is not { Length: > 0 } filters)
+        {
+            return (new(service, key), recorded);
+        }
+
+        string? prefix = null;
+        var check = new SendCheck(filters, Sender?.Service ?? "", Sender?.Key ?? "") { Json = Settings.Json };
+        AmbientContext.Run(context, () => { prefix = check.FindJobKeyPrefix(service, key, recorded.Method); });
+        var to = new DurableKey(service, prefix + key);
+        return (RequestKey.FaultOf(to.Key) ?? to.Validate()) is { } error
+            ? throw new InvalidOperationException($"Cannot enqueue a job, because GetJobKeyPrefix of a filter makes its key invalid: {error}")
+            : (to, recorded);
     }
 
     private void Send<T>(DurableKey to, Func<T, ValueTask> call)
@@ -200,6 +213,8 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
     private sealed class Mailbox<T>(MessageRecorder recorder, DurableKey to) : IMailbox<T>
         where T : class
     {
+        public DurableKey Receiver => to;
+
         public void Send(Func<T, ValueTask> call) => recorder.Send(to, call);
 
         public void SendAfter(TimeSpan delay, Func<T, ValueTask> call, string? name) =>

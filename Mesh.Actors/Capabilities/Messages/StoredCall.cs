@@ -44,6 +44,9 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
     /// <summary>Null unless the call is a delayed message, or the cancellation of a delayed message.</summary>
     public Deferral? Deferral { get; init; }
 
+    /// <summary>The time for which a delayed message was due, after it has returned to the mailbox; otherwise null.</summary>
+    public DateTimeOffset? DueTime { get; init; }
+
     /// <summary>Returns each name under which a call of a method can be stored.</summary>
     public static string[] GetStoredNames(string method) => [method, Prefix + method, Prefix + AskPrefix + method];
 
@@ -82,6 +85,7 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
                 Schedule = FindMember(members, "schedule"),
                 ReplyTo = asks && FindMember(members, "replyTo") is { } address ? ReplyAddress.Parse(address) : null,
                 Checks = members.TryGetProperty("checks", out var checks) ? PassedChecks.Parse(checks) : null,
+                DueTime = members.TryGetProperty("due", out var due) && due.TryGetDateTimeOffset(out var dueTime) ? dueTime : null,
             };
             if (Deferral.IsStoredMethod(method))
             {
@@ -104,7 +108,7 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
     /// <summary>Returns the method name and the arguments as they are stored.</summary>
     public (string Method, byte[] Arguments) ToStored()
     {
-        if (Context is null && Schedule is null && ReplyTo is null && Checks is null && Deferral is null)
+        if (Context is null && Schedule is null && ReplyTo is null && Checks is null && Deferral is null && DueTime is null)
         {
             return (Method, Arguments);
         }
@@ -117,6 +121,7 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
         WriteMember("\"replyTo\":"u8, ReplyTo?.ToJson());
         WriteMember("\"checks\":"u8, Checks?.ToJson());
         WriteMember("\"defer\":"u8, Deferral?.ToJson());
+        WriteMember("\"due\":"u8, DueTime is { } due ? JsonSerializer.SerializeToUtf8Bytes(due) : null);
         stored.Write(Arguments.Length > "{}".Length ? "},"u8 : "}"u8);
         stored.Write(Arguments.AsSpan(1));
         return (Prefix + (ReplyTo is null ? "" : AskPrefix) + (Deferral?.StoredMethod ?? Method), stored.WrittenSpan.ToArray());

@@ -29,7 +29,7 @@ internal sealed class IncomingCall : MeshCall
         (Filters, _instances, _method, _request, _methodToken) = (filters, instances, method, request, methodToken);
         (Service, Key, IsExternal, CancellationToken) = (request.Service, request.Key ?? "", request.IsExternal, cancellationToken);
         (Kind, IsWorkflowCall) = (request.Kind.ToCallKind(call.Method.IsStream), request.AwaitsAnswer);
-        _called = call.Method;
+        (_called, IsFailureHandler) = (call.Method, request.Metadata is FailureMetadata);
         IsOperator = OperatorContext.IsIn(request.Context); // the request's context is not current yet
     }
 
@@ -40,8 +40,6 @@ internal sealed class IncomingCall : MeshCall
 
     /// <summary>Null without state, or if the filters have not continued the call.</summary>
     public CallChanges? Changes { get; set; }
-
-    public bool RunsFailureHandler => _request.Metadata is FailureMetadata;
 
     /// <summary>
     /// Whether the method has returned, or the failure handler has returned true. Otherwise the changes must be discarded, even if a filter

@@ -147,10 +147,10 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
             try
             {
                 await incoming.RunAsync().ConfigureAwait(false);
-                var result = !incoming.RunsFailureHandler && call.Method.ResultType is { } type
+                var result = !incoming.IsFailureHandler && call.Method.ResultType is { } type
                     ? method.Call!.SerializeResult(incoming.GetCheckedResult(type, incoming.HasSucceeded), call.Format)
                     : default;
-                outcome = incoming.RunsFailureHandler
+                outcome = incoming.IsFailureHandler
                     ? MethodOutcome.FromHandler(incoming.HasSucceeded) with { Exception = incoming.Cause }
                     : new(result) { DiscardsChanges = !incoming.HasSucceeded, Exception = incoming.Cause };
             }

@@ -46,9 +46,9 @@ internal static class DelayRules
 
     /// <summary>Returns the message to run. Its ID has the due time, so that it runs before a later reminder after an outage.</summary>
     public static OutgoingMessage ToMessage(DurableKey key, StoredReminder reminder, StoredCall call, DateTimeOffset now) =>
-        (call with { Deferral = null }).ToMessage(key) with { SentAt = reminder.Due < now ? reminder.Due : now };
+        (call with { Deferral = null, DueTime = call.Deferral?.Due }).ToMessage(key) with { SentAt = reminder.Due < now ? reminder.Due : now };
 
-    /// <summary>Returns whether a cancellation or a replacement may have been committed before a due time.</summary>
+    /// <summary>Returns whether a replacement may have been committed before a due time.</summary>
     public static bool IsInTime(MessageName change, DateTimeOffset due, DateTimeOffset now) =>
         !(MessageIds.GetUnixMilliseconds(change.Id, now) > due.ToUnixTimeMilliseconds());
 

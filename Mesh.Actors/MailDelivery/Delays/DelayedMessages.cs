@@ -9,7 +9,7 @@ namespace Mesh.MailDelivery;
 /// <remarks>
 /// The messages that set or cancel a name take effect in the order in which they were stored, even if some of them are postponed or parked.
 /// Two rules ensure this. A message removes the earlier messages of its name from the mailbox. A due message waits while the mailbox has a
-/// message of its name that was sent in time.
+/// cancellation of its name, or a replacement that was sent in time.
 /// </remarks>
 internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCounts counts)
 {
@@ -101,7 +101,7 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
             var reminder = DelayRules.ToReminder(message, due, now);
             if (DelayRules.FindLimitError(others, reminder) is { } error)
             {
-                return new(error);
+                return new(error) { LacksSpace = true };
             }
 
             changes.Reminders = others.Set(name, reminder);
@@ -125,10 +125,11 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
 
         using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
         var (mail, now) = (new NamedMail(context.Store, context.Key, deferral.Name, deadline), context.Clock.GetUtcNow());
-        var inTime = (await mail.ListAsync().ConfigureAwait(false)).Where(change => DelayRules.IsInTime(change, due, now));
-        await foreach (var (message, _) in mail.ReadAsync(inTime).ConfigureAwait(false))
+        var changes = await mail.ListAsync().ConfigureAwait(false);
+        await foreach (var (message, call) in mail.ReadAsync(changes).ConfigureAwait(false))
         {
-            if (!message.Tried.IsForbidden) // a sender without access must not hold the message back
+            // A sender without access must not hold the message back.
+            if (!message.Tried.IsForbidden && (call.Deferral!.IsCancellation || DelayRules.IsInTime(message.Name, due, now)))
             {
                 return message.Seq;
             }

@@ -12,12 +12,12 @@ internal readonly struct NamedMail(StateStore store, DurableKey key, string name
     public async Task<IEnumerable<MessageName>> ListAsync(long before = long.MaxValue)
     {
         var methods = Deferral.GetStoredNames(name);
-        for (var limit = 16; ; limit *= 4)
+        for (var limit = 256; ; limit *= 4)
         {
-            var found = await store.ListMailAsync(key, methods, limit, deadline.OrStopped).ConfigureAwait(false);
-            if (found.Count < limit || found[^1].Seq >= before)
+            var found = await store.ListMailAsync(key, methods, limit, before, deadline.OrStopped).ConfigureAwait(false);
+            if (found.Count < limit)
             {
-                return found.Where(message => message.Seq < before);
+                return found;
             }
         }
     }

@@ -3,6 +3,7 @@ using Mesh.Capabilities;
 using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Persistence;
+using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
@@ -12,9 +13,6 @@ namespace Mesh.MailDelivery;
 /// <summary>Turns a stored message into a call of its method.</summary>
 internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersions versions, DelayedMessages delayed, NodeContext node)
 {
-    /// <summary>The inbox keeps derived IDs for at least an hour, which outlasts any shorter delay.</summary>
-    private static readonly TimeSpan MinDelayToRenew = TimeSpan.FromMinutes(30);
-
     /// <summary>Calls a message's method, or the failure handler if the message has a final failure. Returns null if the message is done.</summary>
     public async Task<DeliveryFailure?> RunAsync<TState>(
         DurableKeyContext<TState> context, StoredMessage message, KeyChanges<TState> changes, RunningTurn turn, bool isRetry,
@@ -54,7 +52,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         changes.IsRunningOneWayMessage = stored.ReplyTo is null;
         changes.RunningMessage = message.Name;
         var id = BackgroundCallIds.CreateForMessage(context.Store, message, isForHandler: final is not null);
-        var call = new BackgroundCall(RequestKind.Message, id, stored) { Options = options, Final = final };
+        var call = new BackgroundCall(RequestKind.Message, id, stored, stored.DueTime) { Options = options, Final = final };
         var answer = changes.RunningAnswer = final is null && stored.ReplyTo is { } replyTo ? new(replyTo) : null;
         var outbox = ((IKeyOutbox)changes).Settings;
         var statelessCall = context.Service.Class is { IsStateless: true } ? RunningCall.Own : null;
@@ -75,10 +73,12 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         changes.RunningAnswer = null;
         context.EndBackgroundMethod();
         var renewals = statelessCall?.TakeRenewals();
-        if (renewals is not null && failure?.RetryAfter is { } delay && delay >= MinDelayToRenew)
+        if (renewals is not null && failure?.RetryAfter is { } delay)
         {
+            // Later tries may be postponed before they reach these sends, so one renewal covers all tries that use no attempt.
+            var time = RetryLaterRules.FreeTime + (delay * (100 + RetryJitter.MaxPercent) / 100);
             using var deadline = context.CreateDeadline(BackgroundTimeouts.Commit);
-            await Task.WhenAll(renewals.Select(renew => renew(delay, deadline.Token))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(renewals.Select(renew => renew(time, deadline.Token))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         if (failure is null && final is not null)

@@ -164,14 +164,20 @@ internal sealed class ReminderProcessor<TState>(
     {
         var now = context.Clock.GetUtcNow();
         var retries = GetRetries(started);
-        var failed = MailRules.FailAttempt(started, now, retries) with { Error = failure.ToStored(now) };
-        if (failure.RetryAfter is { } later && RetryLaterRules.IsFree(now - started.Due))
+        var (key, error) = (context.Key, failure.ToStored(now));
+        var failed = MailRules.FailAttempt(started, now, retries) with { Error = error };
+        TimeSpan? named = failure.RetryAfter is { } asked ? RetryLaterRules.Clamp(Jitter.Lengthen(asked, key.Service, key.Key, name)) : null;
+        var since = started.Error?.PostponedSince ?? now;
+        var kept = MailRules.LimitError(
+            failed with { Error = error with { PostponedSince = named is null ? null : since } }, current.Reminders.Remove(name));
+
+        // A reminder that has no space for its error cannot remember its first postponement.
+        if (named is { } later && RetryLaterRules.IsFree(now - (kept.Error is null ? started.Due : since)))
         {
-            var key = context.Key;
             Counts.AddPostponed(key.Service);
             context.Log.Of($"{key.Service} {StoredCall.GetMethod(started.Method)} postponed")
                 .WorkPostponed(key.Service, key.Key, name, later, failure.Detail);
-            var postponed = MailRules.LimitError(failed with { Tries = failed.Tries - 1, Next = now + later }, current.Reminders.Remove(name));
+            var postponed = kept with { Tries = failed.Tries - 1, Next = now + later };
             return (await ReplaceAsync(current, name, postponed).ConfigureAwait(false)).Result;
         }
 
@@ -181,10 +187,9 @@ internal sealed class ReminderProcessor<TState>(
             return ended;
         }
 
-        failed = MailRules.LimitError(failed, current.Reminders.Remove(name));
-        var delay = failure.RetryAfter ?? Jitter.Shorten(failed.NextAttemptAt - now, context.Key.Service, context.Key.Key, name, failed.Tries);
+        var delay = RetryLaterRules.GetCountedDelay(named, Jitter.Shorten(failed.NextAttemptAt - now, key.Service, key.Key, name, failed.Tries));
         LogFailure(name, started, failure, delay);
-        return (await ReplaceAsync(current, name, failed with { Next = now + delay }).ConfigureAwait(false)).Result;
+        return (await ReplaceAsync(current, name, kept with { Next = now + delay }).ConfigureAwait(false)).Result;
     }
 
     /// <summary>Replaces a reminder with its next occurrence, if it has one, and then calls its method, which may change it again.</summary>

@@ -84,7 +84,10 @@ internal sealed class RunningTurn(
             return new(
                 $"the method was cancelled after {timeout.TotalSeconds} s, and its changes were discarded. If the method needs more time, "
                 + $"raise {setting}.",
-                Exception: exception);
+                Exception: exception)
+            {
+                HasTimedOut = true,
+            };
         }
         catch (MeshException later) when (later.RetryLaterDelay is { } delay)
         {
@@ -149,7 +152,7 @@ internal sealed class RunningTurn(
 /// <param name="Kind"><see cref="RequestKind.Message"/> or <see cref="RequestKind.Reminder"/>.</param>
 /// <param name="Id">The request id, from <see cref="BackgroundCallIds"/>.</param>
 /// <param name="Stored">The method, its arguments and its context.</param>
-/// <param name="DueTime">The time for which a reminder was due; null for a message.</param>
+/// <param name="DueTime">The time for which a reminder or a delayed message was due; otherwise null.</param>
 internal readonly record struct BackgroundCall(RequestKind Kind, string Id, StoredCall Stored, DateTimeOffset? DueTime = null)
 {
     /// <summary>The options of the called method; null if it has none.</summary>

@@ -72,6 +72,7 @@ internal sealed class StoredMailbox(
     /// <summary>Returns the final failure of a message whose next step is the service's failure handler; null for any other message.</summary>
     public FinalFailure? FindFinalFailure(StoredMessage message, MessageTries tries) =>
         HasHandler(message) && FailureRules.IsHandlerDue(tries, GetRetries(message), CrashLimit)
+            && MessageError.Find(message.Body) is not { SkipsHandler: true } // a reminder whose access was denied
             ? FailureRules.Describe(message, tries, GetRetries(message), clock.GetUtcNow())
             : null;
 
@@ -110,11 +111,20 @@ internal sealed class StoredMailbox(
 
         var now = clock.GetUtcNow();
         var method = StoredCall.GetMethod(message.Method);
-        if (failure.RetryAfter is { } later && RetryLaterRules.IsFree(MessageIds.GetAge(message.Id, now)))
+        if (failure.LacksSpace && HasStrictOrder) // these attempts exempt the message from the order
+        {
+            log.Of($"{key.Service} {method}").MessageParked(null, key.Service, method, key.Key, message.Seq, before.All + 1, failure.Detail);
+            await ReturnAsync(message.Name, MessageTries.Forbidden, due: null, AddError(message, failure)).ConfigureAwait(false);
+            return null;
+        }
+
+        TimeSpan? named = failure.RetryAfter is { } asked ? RetryLaterRules.Clamp(Jitter.Lengthen(asked, key.Service, key.Key, name: "")) : null;
+        DateTimeOffset? postponedSince = named is null ? null : MessageError.Find(message.Body)?.PostponedSince ?? now;
+        if (named is { } later && postponedSince is { } since && RetryLaterRules.IsFree(now - since))
         {
             Counts.AddPostponed(key.Service);
             log.Of($"{key.Service} {method} postponed").WorkPostponed(key.Service, key.Key, method, later, failure.Detail);
-            await ReturnAsync(message.Name, before with { UnknownEnds = 0 }, now + later, AddError(message, failure)).ConfigureAwait(false);
+            await ReturnAsync(message.Name, before with { UnknownEnds = 0 }, now + later, AddError(message, failure, since)).ConfigureAwait(false);
             return null;
         }
 
@@ -124,7 +134,7 @@ internal sealed class StoredMailbox(
             : MailRules.GetRetry(before.Failures, failure.NeedsOtherVersion, GetRetries(message));
         DateTimeOffset? retryAt = delay is null
             ? null
-            : now + (failure.RetryAfter ?? Jitter.Shorten(delay.Value, key.Service, key.Key, name: "", failures));
+            : now + RetryLaterRules.GetCountedDelay(named, Jitter.Shorten(delay.Value, key.Service, key.Key, name: "", failures));
         var methodLog = log.Of($"{key.Service} {method} {ApplicationErrors.GetKind(failure.Exception)}");
         var isForHandler = retryAt is null && !hasNotRun && !failure.SkipsHandler && HasHandler(message);
         if (isForHandler)
@@ -147,7 +157,8 @@ internal sealed class StoredMailbox(
 
         var keepsPosition = retryAt is not null && failure.HasLostTransaction && failures <= MailRules.LostTransactionsInOrder;
         var due = keepsPosition || isForHandler ? MailRules.GetImmediateDueTime(now) : retryAt;
-        await ReturnAsync(message.Name, new(failures, UnknownEnds: 0), due, AddError(message, failure)).ConfigureAwait(false);
+        var body = AddError(message, failure, retryAt is null ? null : postponedSince); // an operator's retry begins a new period
+        await ReturnAsync(message.Name, new(failures, UnknownEnds: 0), due, body).ConfigureAwait(false);
         return keepsPosition ? retryAt - now : null;
     }
 
@@ -250,17 +261,17 @@ internal sealed class StoredMailbox(
             return ReturnAsync(message.Name, before, now + MailRules.VersionPause);
         }
 
-        methodLog.MessageParked(
-            failure.Exception, key.Service, method, key.Key, message.Seq, before.All, $"its failure handler has failed: {failure.Detail}");
+        var reason = $"its failure handler {(failure.SkipsHandler ? "could not run" : "has failed")}: {failure.Detail}";
+        methodLog.MessageParked(failure.Exception, key.Service, method, key.Key, message.Seq, before.All, reason);
         var body = MessageError.Set(message.Body, final.Error.WithHandlerFailure(failure.ToStored(now)));
         return ReturnAsync(message.Name, new(before.All, UnknownEnds: 0), due: null, body);
     }
 
     /// <summary>Returns the body with the failure. A message that is parked without another attempt keeps the error that it has.</summary>
-    private byte[]? AddError(StoredMessage message, DeliveryFailure failure) =>
+    private byte[]? AddError(StoredMessage message, DeliveryFailure failure, DateTimeOffset? postponedSince = null) =>
         failure == DeliveryFailure.NoAttemptsLeft && MessageError.Find(message.Body) is not null
             ? null
-            : MessageError.Set(message.Body, failure.ToStored(clock.GetUtcNow()));
+            : MessageError.Set(message.Body, failure.ToStored(clock.GetUtcNow()) with { PostponedSince = postponedSince });
 
     private async Task<IReadOnlyList<StoredMessage>> TakeInOrderAsync(StoreDeadline deadline)
     {

@@ -21,7 +21,10 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
 
     /// <summary>The failure of a call whose method has not returned.</summary>
     public static DeliveryFailure Abandoned { get; } = new(
-        "the method was abandoned, because it kept running after its timeout (background-timeout or TimeoutSeconds). Make the method observe its cancellation token.");
+        "the method was abandoned, because it kept running after its timeout (background-timeout or TimeoutSeconds). Make the method observe its cancellation token.")
+    {
+        HasTimedOut = true,
+    };
 
     public static DeliveryFailure UnreadableCall { get; } =
         new("its stored context or schedule (the argument $mesh) is invalid. Export the key, correct the value, and import the key.")
@@ -38,13 +41,20 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
     /// <summary>Whether no failure handler may see the message: its sender has no access, or the key or the call cannot be read.</summary>
     public bool SkipsHandler { get; init; }
 
+    /// <inheritdoc cref="StoredFailure.HasTimedOut"/>
+    public bool HasTimedOut { get; init; }
+
+    /// <summary>Whether the key has no space for a delayed message. Only later messages can free space, so they must not wait.</summary>
+    public bool LacksSpace { get; init; }
+
     /// <summary>The delay of <see cref="MeshException.RetryLater"/>; null for any other failure.</summary>
     public TimeSpan? RetryAfter { get; private init; }
 
     public static DeliveryFailure FromRetryLater(string reason, TimeSpan delay) =>
         new(StoredFailure.DescribeRetryLater(reason)) { RetryAfter = delay };
 
-    public StoredFailure ToStored(DateTimeOffset now) => StoredFailure.Create(Detail, Exception) with { At = now };
+    public StoredFailure ToStored(DateTimeOffset now) =>
+        StoredFailure.Create(Detail, Exception) with { At = now, HasTimedOut = HasTimedOut, SkipsHandler = SkipsHandler || IsForbidden };
 
     public static DeliveryFailure FromCommit(in CommitResult result) =>
         new(result.Detail ?? "the store refused the method's changes.", Exception: result.MethodFailure)

@@ -16,17 +16,23 @@ internal static class FailureRules
         retries.IsExhausted(tries.Failures) ? tries.UnknownEnds < crashLimit : tries.UnknownEnds == crashLimit;
 
     /// <summary>Describes a message for which <see cref="IsHandlerDue"/> is true.</summary>
-    public static FinalFailure Describe(StoredMessage message, MessageTries tries, MailRetries retries, DateTimeOffset now) =>
-        retries.IsExhausted(tries.Failures)
-            ? new(FailedMessageCause.Failed, tries.Failures, MessageError.Find(message.Body) ?? DeliveryFailure.NoAttemptsLeft.ToStored(now))
-            : new(FailedMessageCause.Crashed, tries.All, DeliveryFailure.CrashedProcesses.ToStored(now));
+    public static FinalFailure Describe(StoredMessage message, MessageTries tries, MailRetries retries, DateTimeOffset now)
+    {
+        if (!retries.IsExhausted(tries.Failures))
+        {
+            return new(FailedMessageCause.Crashed, tries.All, DeliveryFailure.CrashedProcesses.ToStored(now));
+        }
+
+        var error = MessageError.Find(message.Body) ?? DeliveryFailure.NoAttemptsLeft.ToStored(now);
+        return new(error.HasTimedOut ? FailedMessageCause.TimedOut : FailedMessageCause.Failed, tries.Failures, error);
+    }
 }
 
 /// <summary>Why a message is not retried.</summary>
 internal sealed record FinalFailure(FailedMessageCause Cause, int Attempts, StoredFailure Error)
 {
     /// <summary>The failure with which the message is parked if the handler returns false.</summary>
-    public DeliveryFailure Unhandled => Cause == FailedMessageCause.Failed ? DeliveryFailure.NoAttemptsLeft : DeliveryFailure.CrashedProcesses;
+    public DeliveryFailure Unhandled => Cause == FailedMessageCause.Crashed ? DeliveryFailure.CrashedProcesses : DeliveryFailure.NoAttemptsLeft;
 
     /// <summary>Returns the answer for a workflow that waits. Callers can see the answer, so it has only the type of the error.</summary>
     public OutgoingMessage CreateAnswer(ReplyAddress address, string service, string method)

@@ -46,7 +46,8 @@ internal sealed class InboxSender(ExternalMessages external, ScopeSender scopes,
             scopes.ThrowIfCannotJoin(transaction);
         }
 
-        var deriving = options.MessageId is null && RunningCall.Own is { Message: not null } own ? own : null;
+        // The rows of a scope commit in each attempt, so its messages must not be dropped as repeated.
+        var deriving = transaction is null && options.MessageId is null && RunningCall.Own is { Message: not null } own ? own : null;
         var recorded = external.Record(write, context, sender: null, GetJobKeys(options.MessageId, deriving?.Message));
         if (recorded.Count == 0)
         {
@@ -54,7 +55,8 @@ internal sealed class InboxSender(ExternalMessages external, ScopeSender scopes,
         }
 
         var (items, result) = transaction is null
-            ? await CommitAsync(recorded, options, cancellationToken).ConfigureAwait(false)
+            ? await CommitAsync(recorded, options, deriving, cancellationToken).ConfigureAwait(false)
+            : scopes.IsStoreInMemory ? await HoldAsync(transaction, recorded, options, cancellationToken).ConfigureAwait(false)
             : await JoinAsync(transaction, recorded, options, cancellationToken).ConfigureAwait(false);
         if (options.MessageId is null && FindRetriedWork() is { } retried)
         {
@@ -78,7 +80,7 @@ internal sealed class InboxSender(ExternalMessages external, ScopeSender scopes,
 
     /// <summary>Stores the messages in a transaction of the store.</summary>
     private async ValueTask<(InboxItem[] Items, SendResult Result)> CommitAsync(
-        List<PendingMessage> recorded, SendOptions options, CancellationToken cancellationToken)
+        List<PendingMessage> recorded, SendOptions options, RunningCall? deriving, CancellationToken cancellationToken)
     {
         OutgoingMessage[] messages = [.. recorded.Select(pending => pending.Message)];
         if (OpenTransactions.Exist)
@@ -86,7 +88,7 @@ internal sealed class InboxSender(ExternalMessages external, ScopeSender scopes,
             external.GetLog(messages[0]).SentOutsideTransaction(recorded[0].Call.Method, messages[0].To.Service);
         }
 
-        var items = CreateItems(recorded, options.MessageId);
+        var items = CreateItems(recorded, options.MessageId, deriving);
         var open = await external.Store.GetAsync(cancellationToken).ConfigureAwait(false);
         var deadlineAt = clock.Monotonic() + (options.Deadline ?? DefaultDeadline);
         SendResult? result = null;
@@ -107,7 +109,7 @@ internal sealed class InboxSender(ExternalMessages external, ScopeSender scopes,
             throw ToException(result);
         }
 
-        if (options.MessageId is null && RunningCall.Own is { Message: not null, Renewals: { Count: < MaxRenewals } renewals })
+        if (deriving is { Renewals: { Count: < MaxRenewals } renewals })
         {
             renewals.Enqueue((time, token) => open.SendAsync([.. items.Select(item => item with { Retention = item.Retention + time })], token));
         }
@@ -130,7 +132,8 @@ internal sealed class InboxSender(ExternalMessages external, ScopeSender scopes,
         try
         {
             var (items, result) = await scopes
-                .SendAsync(transaction, recorded, named => CreateItems(named, options.MessageId), deadline.OrStopped).ConfigureAwait(false);
+                .SendAsync(transaction, recorded, named => CreateItems(named, options.MessageId, deriving: null), deadline.OrStopped)
+                .ConfigureAwait(false);
             transaction.TransactionCompleted += (_, completed) =>
             {
                 if (completed.Transaction?.TransactionInformation.Status == TransactionStatus.Committed)
@@ -145,6 +148,34 @@ internal sealed class InboxSender(ExternalMessages external, ScopeSender scopes,
         {
             throw SenderStore.Rejected(Reason.StoreUnavailable, "the deadline has passed. Repeat the whole TransactionScope.");
         }
+    }
+
+    /// <summary>Stores the messages when the transaction has committed, because the store of a test cannot join a transaction.</summary>
+    private async ValueTask<(InboxItem[] Items, SendResult Result)> HoldAsync(
+        Transaction transaction, List<PendingMessage> recorded, SendOptions options, CancellationToken cancellationToken)
+    {
+        var open = await external.Store.GetAsync(cancellationToken).ConfigureAwait(false);
+        await external.AdmitAsync(open, recorded, mayHoldConnection: false).ConfigureAwait(false);
+        var items = CreateItems(recorded, options.MessageId, deriving: null);
+        transaction.TransactionCompleted += (_, completed) =>
+        {
+            if (completed.Transaction?.TransactionInformation.Status != TransactionStatus.Committed)
+            {
+                return;
+            }
+
+            // The wait lets a test see the messages as soon as it has disposed of the scope.
+            using var deadline = new StoreDeadline(clock, options.Deadline ?? DefaultDeadline, CancellationToken.None);
+            var result = open.SendAsync(items, deadline.OrStopped).GetAwaiter().GetResult();
+            Count(items, result);
+            if (result.Outcome != CommitOutcome.Committed)
+            {
+                throw ToException(result);
+            }
+
+            external.Store.Notify(recorded.ConvertAll(pending => pending.Message));
+        };
+        return (items, new(CommitOutcome.Committed) { Stored = items });
     }
 
     private static ChooseJobKey GetJobKeys(string? messageId, CallingRequest? running)
@@ -204,12 +235,12 @@ internal sealed class InboxSender(ExternalMessages external, ScopeSender scopes,
         return InboxItem.CreateId(to, ParsedRequestId.Parse(running.NextId(to.Service, to.Key, content)).CallName);
     }
 
-    private InboxItem[] CreateItems(List<PendingMessage> recorded, string? messageId)
+    private InboxItem[] CreateItems(List<PendingMessage> recorded, string? messageId, RunningCall? deriving)
     {
-        if (messageId is null && RunningCall.Own is { Message: { } running } call)
+        if (deriving is { Message: { } running })
         {
             // A derived ID must outlast only the automatic retries, and each duplicate renews it. Otherwise the inbox would fill up.
-            var keptFor = RandomIdRetention + call.RetryWindow;
+            var keptFor = RandomIdRetention + deriving.RetryWindow;
             return [.. recorded.Select(pending => new InboxItem(DeriveId(running, pending), keptFor, [pending.Message]))];
         }
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Transactions;
 using Mesh.Persistence;
 using Mesh.Storage;
+using Mesh.Storage.Memory;
 using Mesh.Storage.Postgres;
 using Npgsql;
 
@@ -19,12 +20,15 @@ internal sealed class ScopeSender(MeshOutbox outbox, Func<NpgsqlDataSource?> fin
 {
     private readonly ConcurrentDictionary<Transaction, bool> _sending = new();
 
+    /// <summary>Whether the store is the test kit's, which needs no data source.</summary>
+    public bool IsStoreInMemory => outbox.Messages.Store.Provider is MemoryStoreProvider;
+
     private NpgsqlDataSource Source => field ??= FindValidSource();
 
     /// <exception cref="InvalidOperationException">A send cannot join the transaction.</exception>
     public void ThrowIfCannotJoin(Transaction transaction)
     {
-        _ = Source;
+        _ = IsStoreInMemory ? null : Source;
         if (transaction.TransactionInformation.Status != TransactionStatus.Active)
         {
             throw Refuse("its transaction has ended, because it has timed out or an inner scope was not completed. Begin a new scope");

@@ -220,7 +220,8 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
                 SetFailing(message.To, isFailing: true);
                 var retries = GetRetries(message.To.Service, message.Method);
                 var reason = result.Detail ?? $"{result.Reason}";
-                pause = later ?? node.Jitter.Shorten(retries.GetDelay(tries), message.To.Service, message.To.Key, name: "", tries + 1);
+                pause = RetryLaterRules.GetCountedDelay(
+                    later, node.Jitter.Shorten(retries.GetDelay(tries), message.To.Service, message.To.Key, name: "", tries + 1));
                 if (retries.IsExhausted(++tries))
                 {
                     LogDropped(message, tries, reason);

@@ -97,8 +97,8 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
 
     public Task<int> CountMailAsync(DurableKey key, int limit) => RunAsync(database => database.CountMailAsync(key, limit));
 
-    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit) =>
-        RunAsync(database => database.ListMailAsync(key, methods, limit));
+    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, long before) =>
+        RunAsync(database => database.ListMailAsync(key, methods, limit, before));
 
     public Task<MailFound> FindMailAsync(string service, string from) => RunAsync(database => database.FindMailAsync(service, from));
 

@@ -159,7 +159,8 @@ internal interface IStateDatabase : IAsyncDisposable
     Task<int> CountMailAsync(DurableKey key, int limit);
 
     /// <summary>Returns a key's oldest messages that call one of the given methods, including postponed and parked messages.</summary>
-    Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit);
+    /// <remarks>Only messages whose numbers are below <paramref name="before"/> are read.</remarks>
+    Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, long before);
 
     /// <summary>
     /// Finds the keys of a service that have messages that are neither postponed nor parked. Returns at most 1,000 keys in order, starting

@@ -127,8 +127,8 @@ internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateData
     public Task<int> CountMailAsync(DurableKey key, int limit) => RunAsync(tables => (tables, tables.CountMail(key, limit)));
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit) =>
-        RunAsync(tables => (tables, tables.ListMail(key, methods, limit)));
+    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, long before) =>
+        RunAsync(tables => (tables, tables.ListMail(key, methods, limit, before)));
 
     /// <inheritdoc/>
     public Task<MailFound> FindMailAsync(string service, string from) => RunAsync(tables => (tables, tables.FindMail(service, from)));

@@ -162,8 +162,11 @@ internal sealed partial record MemoryTables
     public int CountMail(DurableKey key, int max) => Math.Min(GetMailbox(key).Count, max);
 
     /// <inheritdoc cref="IStateDatabase.ListMailAsync"/>
-    public IReadOnlyList<MessageName> ListMail(DurableKey key, IReadOnlyList<string> methods, int limit) =>
-        [.. GetMailbox(key).Where(mail => methods.Contains(mail.Message.Method)).Select(mail => mail.Message.Name).Take(limit)];
+    public IReadOnlyList<MessageName> ListMail(DurableKey key, IReadOnlyList<string> methods, int limit, long before) =>
+    [
+        .. GetMailbox(key).Where(mail => mail.Message.Seq < before && methods.Contains(mail.Message.Method))
+            .Select(mail => mail.Message.Name).Take(limit),
+    ];
 
     /// <inheritdoc cref="IStateDatabase.FindMailAsync"/>
     public MailFound FindMail(string service, string from) => MailFound.Of(

@@ -200,8 +200,8 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     public Task<int> CountMailAsync(DurableKey key, int limit) => _mailboxes.CountMailAsync(key, limit);
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit) =>
-        _mailboxes.ListMailAsync(key, methods, limit);
+    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, long before) =>
+        _mailboxes.ListMailAsync(key, methods, limit, before);
 
     /// <inheritdoc/>
     public Task<MailFound> FindMailAsync(string service, string from) => _mailboxes.FindMailAsync(service, from);

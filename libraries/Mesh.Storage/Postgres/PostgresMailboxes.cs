@@ -88,9 +88,9 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
         """;
 
     private const string ListMail = """
-        select seq, id from mesh_message where service = $1 and key = $2 and not parked and method = any ($3)
+        select seq, id from mesh_message where service = $1 and key = $2 and not parked and seq < $5 and method = any ($3)
         union all
-        select seq, id from mesh_message where service = $1 and key = $2 and parked and method = any ($3)
+        select seq, id from mesh_message where service = $1 and key = $2 and parked and seq < $5 and method = any ($3)
         order by seq limit $4
         """;
 
@@ -191,7 +191,7 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
         async rows => await rows.ReadAsync().ConfigureAwait(false) ? (int)rows.GetInt64(0) : 0);
 
     /// <inheritdoc cref="IStateDatabase.ListMailAsync"/>
-    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit) =>
+    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, long before) =>
         connections.RunAsync<IReadOnlyList<MessageName>>(
             ListMail,
             parameters =>
@@ -200,6 +200,7 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
                 Add(parameters, key.Key);
                 CommitArrays.Add(parameters, NpgsqlDbType.Text, methods, method => method);
                 parameters.Add(new NpgsqlParameter<long> { TypedValue = limit });
+                parameters.Add(new NpgsqlParameter<long> { TypedValue = before });
             },
             async rows =>
             {

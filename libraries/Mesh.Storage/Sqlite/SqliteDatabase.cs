@@ -113,8 +113,8 @@ internal sealed class SqliteDatabase : IStateDatabase
     public Task<int> CountMailAsync(DurableKey key, int limit) => _reader!.RunAsync(session => SqliteMailboxes.Count(session, key, limit));
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit) =>
-        _reader!.RunAsync(session => SqliteMailboxes.List(session, key, methods, limit));
+    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, long before) =>
+        _reader!.RunAsync(session => SqliteMailboxes.List(session, key, methods, limit, before));
 
     /// <inheritdoc/>
     public Task<MailFound> FindMailAsync(string service, string from) =>

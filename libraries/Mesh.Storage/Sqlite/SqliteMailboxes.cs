@@ -75,16 +75,19 @@ internal static class SqliteMailboxes
         key.Service, key.Key, limit);
 
     /// <inheritdoc cref="IStateDatabase.ListMailAsync"/>
-    public static IReadOnlyList<MessageName> List(SqliteSession session, DurableKey key, IReadOnlyList<string> methods, int limit) =>
+    public static IReadOnlyList<MessageName> List(
+        SqliteSession session, DurableKey key, IReadOnlyList<string> methods, int limit, long before) =>
         session.All(
             """
-            select seq, id from mesh_message where service = $0 and key = $1 and not parked and method in (select value from json_each($2))
+            select seq, id from mesh_message where service = $0 and key = $1 and not parked and seq < $4
+               and method in (select value from json_each($2))
             union all
-            select seq, id from mesh_message where service = $0 and key = $1 and parked and method in (select value from json_each($2))
+            select seq, id from mesh_message where service = $0 and key = $1 and parked and seq < $4
+               and method in (select value from json_each($2))
             order by seq limit $3
             """,
             row => new MessageName(row.GetInt64(0), SqliteStatements.Bytes(row, 1) is { } id ? new Guid(id, bigEndian: true) : null),
-            key.Service, key.Key, JsonSerializer.Serialize(methods), limit);
+            key.Service, key.Key, JsonSerializer.Serialize(methods), limit, before);
 
     /// <summary>Goes from key to key in the index, however many messages each of them has.</summary>
     public static MailFound FindMail(SqliteSession session, string service, string from)

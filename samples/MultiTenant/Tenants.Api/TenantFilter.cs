@@ -29,6 +29,10 @@ public sealed class TenantFilter(IMeshContext<Caller> caller) : IMeshSendFilter
         }
     }
 
+    // A job's ID is its key, so OnSend also keeps other tenants from canceling the job.
+    public string? GetJobKeyPrefix(MeshSend send) => send.SenderKey.Split('/') is [var tenant, _, ..] ? $"{tenant}/"
+        : send.IsOperator || caller.Value.HasAllTenants ? null : caller.Value.GetKey("");
+
     private void ThrowIfForeign(string key)
     {
         if (!caller.Value.Owns(key))

@@ -29,6 +29,26 @@ public sealed class OutboxJobTests(SharedPostgres postgres) : IClassFixture<Shar
         await Eventually.Async(async () => await app.QueryAsync(CountRows) == 0, () => "a job has left a row", Patience);
     }
 
+    [PostgresFact]
+    public async Task Enqueue_AnotherJobAfterARollback_KeepsBothJobs()
+    {
+        await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+        var db = app.CreateContext();
+        db.Orders.Add(new() { Id = 1, CustomerName = "anna" });
+        string first;
+        await using (await db.Database.BeginTransactionAsync())
+        {
+            first = db.Messages().Enqueue<IJournal>(journal => journal.Add("customer"));
+            await db.SaveChangesAsync(acceptAllChangesOnSuccess: false);
+        }
+
+        var second = db.Messages().Enqueue<IJournal>(journal => journal.Add("admin"));
+        await db.SaveChangesAsync();
+
+        await app.ExpectAsync(first, "customer");
+        await app.ExpectAsync(second, "admin");
+    }
+
     [PostgresTheory]
     [InlineData(false)]
     [InlineData(true)]

@@ -47,14 +47,15 @@ public sealed class JobTests
     {
         await using var cluster = await StartAsync();
 
-        var (first, repeated, other) = (await SendAsync("a", 1), await SendAsync("a", 2), await SendAsync("b", 3));
+        var (first, repeated, other) = (await SendAsync("a", 1), await SendAsync("a", 1), await SendAsync("b", 3));
+        await SendAsync("a", 2); // other arguments make other jobs
         await GetMesh(cluster).SendAsync(
             messages => messages.Enqueue<IChores>(async chores => await chores.Count(4)), new() { MessageId = "a" });
         await cluster.WaitUntilIdleAsync();
 
         Assert.Equal(first, repeated);
         Assert.Equal(4, first.Union(other).Count());
-        Assert.Equal([1, 1, 3, 3, 4], _runs.Select(run => run.Number).Order());
+        Assert.Equal([1, 1, 2, 2, 3, 3, 4], _runs.Select(run => run.Number).Order());
 
         async Task<string[]> SendAsync(string messageId, int number)
         {

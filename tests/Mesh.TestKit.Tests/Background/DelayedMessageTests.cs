@@ -26,6 +26,8 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
     public interface IErrands
     {
         Task Run(string job);
+
+        Task RecordDueTime();
     }
 
     [MeshService("planner")]
@@ -156,6 +158,60 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
 
         Assert.Equal(0, _cluster.Database.Tables.CountMail(Key, 10));
         Assert.Equal("", await PassAsync(2 * Hour));
+    }
+
+    [Fact]
+    public async Task SendAfter_KeyIsFullUnderStrictOrder_ParksTheMessageWithoutBlocking()
+    {
+        await StartDelaysAsync(jobs => jobs.MessageOrder = MessageOrder.Strict);
+        var large = new string('x', 60 * 1024);
+
+        await SendAsync(mailbox => Enumerable.Range(0, 5).ToList().ForEach(_ => mailbox.SendAfter(Hour, jobs => jobs.Run(large))));
+        await SendAsync(mailbox => mailbox.Send(jobs => jobs.Run("next")));
+
+        Assert.Equal("next", await PassAsync(TimeSpan.Zero));
+        Mentions.All(Assert.Single(await ListAsync(BackgroundState.Failed)).Error!.Summary, "5 delayed messages");
+    }
+
+    [Fact]
+    public async Task CancelMessage_IsSentAfterTheDueTimeButStillWaits_Wins()
+    {
+        await StartDelaysAsync();
+        await DelayAsync("canceled");
+        await _cluster.PauseAsync(Jobs);
+        Clock.Advance(2 * Hour);
+        await SendAsync(mailbox => mailbox.CancelMessage("canceled"));
+
+        await _cluster.ResumeAsync(Jobs);
+
+        Assert.Equal("", await PassAsync(Hour));
+    }
+
+    [Fact]
+    public async Task DeleteKey_DelayedMessagesAreStillInTheMailbox_KeepsThoseThatAreNotCanceled()
+    {
+        await StartDelaysAsync();
+        await _cluster.PauseAsync(Jobs);
+        await DelayAsync("kept");
+        await DelayAsync("canceled");
+
+        await _cluster.Get<IJobs>("a").Delete(thenSchedule: "much later");
+        await SendAsync(mailbox => mailbox.CancelMessage("canceled"));
+        await _cluster.ResumeAsync(Jobs);
+
+        Assert.Equal("kept", await PassAsync(Hour));
+    }
+
+    [Fact]
+    public async Task DueTime_JobRunsLate_IsTheTimeThatTheSenderNamed()
+    {
+        await StartDelaysAsync();
+        var due = Clock.GetUtcNow() + Hour;
+        await _cluster.SendAsync(messages => messages.EnqueueAt<IErrands>(due, errands => errands.RecordDueTime()));
+
+        await PassAsync(2 * Hour);
+
+        Assert.Equal($"{due:O}", Assert.Single(Work.Started));
     }
 
     [Fact]
@@ -373,8 +429,10 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         return listener;
     }
 
-    private sealed class Errands(JobWork work) : IErrands
+    private sealed class Errands(JobWork work, IMeshOperation operation) : IErrands
     {
+        public Task RecordDueTime() => Run($"{operation.DueTime:O}");
+
         public Task Run(string job)
         {
             work.Started.Enqueue(job);

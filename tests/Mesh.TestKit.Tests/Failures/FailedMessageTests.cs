@@ -33,6 +33,7 @@ public sealed class FailedMessageTests(ITestOutputHelper output) : ParcelTest(ou
             (nameof(IParcels.Ship), """{"parcel":"p1"}""", 2, "IOException: no carrier", FailedMessageCause.Failed),
             (Failed.Method, Failed.Arguments, Failed.Attempts, Failed.Error, Failed.Cause));
         Assert.Empty(GetMessages());
+        Assert.Equal(hasFilter ? "False False False True" : "", string.Join(' ', Depot.FilteredHandlers));
         Assert.Equal(isStateless ? "" : "handled", await Receiver.ReadNotes());
         await WaitUntilAsync(() => IsLogged("Failed message handled"));
         Assert.Equal(1, Cluster.Nodes[0].Services.GetRequiredService<NodeContext>().Retries.GetHandled("parcels"));
@@ -65,7 +66,7 @@ public sealed class FailedMessageTests(ITestOutputHelper output) : ParcelTest(ou
         release.SetResult();
 
         Assert.Contains(error, Failed.Error, StringComparison.Ordinal);
-        Assert.Equal("handled", await Receiver.ReadNotes());
+        Assert.Equal((FailedMessageCause.TimedOut, "handled"), (Failed.Cause, await Receiver.ReadNotes()));
     }
 
     [Theory]
@@ -98,16 +99,36 @@ public sealed class FailedMessageTests(ITestOutputHelper output) : ParcelTest(ou
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Handler_MethodDeniesAccess_DoesNotRun(bool isUnauthenticated)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    public async Task Handler_MethodDeniesAccess_DoesNotRun(bool isUnauthenticated, bool isReminder)
     {
         await StartAsync<HandledParcels>();
         Depot.Run = _ => throw (isUnauthenticated ? MeshException.Unauthenticated("Sign in.") : MeshException.Forbidden("No access."));
 
-        await FailAsync("p1");
+        await (isReminder ? Receiver.Remind("p1") : SendAsync("p1").AsTask());
+        await AdvanceAsync(Hour);
 
         Assert.Single(await ListAsync(BackgroundState.Failed));
+        Assert.Empty(Depot.Failures);
+    }
+
+    [Fact]
+    public async Task Handler_FilterDeniesOnlyTheHandler_IsReportedAsNotRun()
+    {
+        await StartAsync<HandledParcels>(hasFilter: true);
+        Depot.Run = _ =>
+        {
+            Depot.FilterError = Depot.Runs.Count == 2 ? MeshException.Unauthenticated("Sign in.") : null;
+            throw new IOException("no carrier");
+        };
+
+        await FailAsync("p1");
+
+        var parked = Assert.Single(await ListAsync(BackgroundState.Failed));
+        Assert.Contains("The failure handler could not run", parked.Error!.Details, StringComparison.Ordinal);
         Assert.Empty(Depot.Failures);
     }
 

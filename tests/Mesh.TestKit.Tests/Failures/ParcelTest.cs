@@ -63,6 +63,9 @@ public sealed class Depot
 
     public Func<ParcelRun, Task<bool>> Handle { get; set; } = _ => Task.FromResult(true);
 
+    /// <summary>For each message that the filter has seen, whether the failure handler was called.</summary>
+    public ConcurrentQueue<bool> FilteredHandlers { get; } = new();
+
     /// <summary>Null lets every call pass.</summary>
     public Exception? FilterError { get; set; }
 }
@@ -152,8 +155,16 @@ public sealed class Carrier(IMesh mesh, IState<Ledger> state) : ICarrier
 
 public sealed class DepotFilter(Depot depot) : IMeshFilter
 {
-    public ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next) =>
-        call.Kind == MeshCallKind.Message && depot.FilterError is { } error ? throw error : next(call);
+    public ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next)
+    {
+        if (call.Kind != MeshCallKind.Message)
+        {
+            return next(call);
+        }
+
+        depot.FilteredHandlers.Enqueue(call.IsFailureHandler);
+        return depot.FilterError is { } error ? throw error : next(call);
+    }
 }
 
 /// <summary>A cluster with the services <c>parcels</c> and <c>carrier</c>.</summary>

@@ -1,3 +1,4 @@
+using System.Transactions;
 using Mesh.Configuration;
 using Xunit.Abstractions;
 
@@ -47,6 +48,65 @@ public sealed class RetryLaterTests(ITestOutputHelper output) : ParcelTest(outpu
     }
 
     [Theory]
+    [InlineData("message")]
+    [InlineData("reminder")]
+    public async Task Work_FirstAsksAfterDays_UsesNoAttemptForADay(string kind)
+    {
+        await StartAsync<StoredParcels>();
+        Depot.Run = _ => throw MeshException.RetryLater(TimeSpan.FromSeconds(1), "Busy.");
+        await Cluster.PauseAsync(PauseTarget.Service("parcels"));
+        await BeginAsync(kind);
+        Clock.Advance(72 * Hour);
+        await Cluster.ResumeAsync(PauseTarget.Service("parcels"));
+        await Cluster.WaitUntilIdleAsync();
+        Assert.Equal(0, Assert.Single(await ListAsync(BackgroundState.Retrying)).FailedAttempts);
+
+        await AdvanceAsync(24 * Hour);
+
+        Assert.Equal(1, Assert.Single(await ListAsync(BackgroundState.Retrying)).FailedAttempts);
+    }
+
+    [Fact]
+    public async Task Message_UsesAttemptsWithAShortDelay_WaitsForTheBackoff()
+    {
+        await StartAsync<StoredParcels>();
+        Depot.Run = _ => throw MeshException.RetryLater(TimeSpan.FromSeconds(1), "Busy.");
+        await Cluster.SendAsync(messages => messages.To<IParcels>("a").Send(parcels => parcels.Track("p1", CancellationToken.None)));
+
+        await AdvanceAsync(24 * Hour);
+        await AdvanceAsync(TimeSpan.FromSeconds(1));
+
+        var item = Assert.Single(await ListAsync(BackgroundState.Retrying));
+        Assert.Equal((2, Clock.GetUtcNow().AddSeconds(2)), (item.FailedAttempts, item.DueAt));
+    }
+
+    [Fact]
+    public async Task StatelessMessage_EnqueuesInAScopeInEachTry_RunsEachJob()
+    {
+        await StartAsync<Parcels>();
+        Depot.Run = async run =>
+        {
+            if (run.Parcel == "job")
+            {
+                return;
+            }
+
+            using (var scope = new TransactionScope(TransactionScopeAsyncFlowOption.Enabled))
+            {
+                await run.Mesh.EnqueueAsync<IParcels>(parcels => parcels.Track("job", CancellationToken.None), run.Token);
+                scope.Complete();
+            }
+
+            throw MeshException.RetryLater(Hour / 2, "Busy.");
+        };
+
+        await SendAsync("p1");
+        await AdvanceAsync(Hour / 2);
+
+        Assert.Equal(2, Depot.Runs.Count(run => run.Parcel == "job"));
+    }
+
+    [Theory]
     [InlineData(MessageOrder.Relaxed, "second first")]
     [InlineData(MessageOrder.Strict, "first second")]
     public async Task Message_IsPostponed_BlocksOnlyAStrictMailbox(MessageOrder order, string notes)
@@ -60,20 +120,22 @@ public sealed class RetryLaterTests(ITestOutputHelper output) : ParcelTest(outpu
         Assert.Equal(notes, await Receiver.ReadNotes());
     }
 
-    [Fact]
-    public async Task StatelessMessage_IsPostponedForDays_KeepsTheIdsOfItsSends()
+    [Theory]
+    [InlineData(0.1)]
+    [InlineData(100)]
+    public async Task StatelessMessage_IsPostponed_KeepsTheIdsOfItsSendsForADayLonger(double hours)
     {
         await StartAsync<Parcels>();
         Depot.Run = async run =>
         {
             await run.Mesh.SendAsync(messages => messages.To<ICarrier>("c").Send(carrier => carrier.Count()));
-            throw MeshException.RetryLater(100 * Hour, "Busy.");
+            throw MeshException.RetryLater(hours * Hour, "Busy.");
         };
 
         await SendAsync("p1");
         await Cluster.WaitUntilIdleAsync();
 
-        Assert.True(Cluster.Database.Tables.Inbox.Values.Max(row => row.Expires) > Clock.GetUtcNow() + (100 * Hour));
+        Assert.True(Cluster.Database.Tables.Inbox.Values.Max(row => row.Expires) > Clock.GetUtcNow() + ((24 + hours) * Hour));
         Assert.Equal(2, await Cluster.Get<ICarrier>("c").Count());
     }
 

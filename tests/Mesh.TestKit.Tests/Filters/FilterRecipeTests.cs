@@ -70,6 +70,33 @@ public sealed class FilterRecipeTests
     }
 
     [Fact]
+    public async Task TenantFilter_JobsOfTwoTenants_RunAndAreCanceledOnlyByTheirTenant()
+    {
+        await using var cluster = await StartAsync(mesh => mesh.AddContext<Caller>().AddFilter<TenantFilter>());
+        var (acme, globex) = (cluster.WithContext(new Caller("acme")), cluster.WithContext(new Caller("globex")));
+        var (kept, canceled) = (await EnqueueAsync(acme), await EnqueueAsync(globex));
+
+        Assert.Equal("unauthenticated", await TryAsync(async () => await EnqueueAsync(GetMesh(cluster))));
+        Assert.Equal("forbidden", await TryAsync(() => globex.SendAsync(messages => messages.CancelJob<IWallet>(kept))));
+        await globex.SendAsync(messages => messages.CancelJob<IWallet>(canceled));
+        await cluster.WaitUntilIdleAsync();
+        _clock.Advance(TimeSpan.FromHours(1));
+        await cluster.WaitUntilIdleAsync();
+
+        Assert.Equal((5, 0), (await acme.Get<IWallet>(kept).Add(0), await globex.Get<IWallet>(canceled).Add(0)));
+        Assert.NotEqual(kept.Split('/')[1], canceled.Split('/')[1]);
+
+        static async Task<string> EnqueueAsync(IMesh mesh)
+        {
+            var id = "";
+            await mesh.SendAsync(
+                messages => id = messages.EnqueueAfter<IWallet>(TimeSpan.FromHours(1), async wallet => await wallet.Add(5)),
+                new() { MessageId = "invoice-17" });
+            return id;
+        }
+    }
+
+    [Fact]
     public async Task ValidationFilter_CallOrStreamThrows_Refuses()
     {
         await using var cluster = await StartAsync(mesh => mesh.AddFilter<ValidationFilter>());
@@ -215,6 +242,10 @@ public sealed class FilterRecipeTests
                 ThrowIfForeign(send.Key);
             }
         }
+
+        // A job's ID is its key, so OnSend also keeps other tenants from canceling the job.
+        public string? GetJobKeyPrefix(MeshSend send) => send.SenderKey.Split('/') is [var tenant, _, ..] ? $"{tenant}/"
+            : send.IsOperator || caller.Value.HasAllTenants ? null : $"{caller.Value.Tenant}/";
 
         private void ThrowIfForeign(string key)
         {

@@ -138,7 +138,7 @@ public sealed class DurableSendTests : IAsyncLifetime
     [Fact]
     public async Task Send_InATransactionScope_IsRefusedUnlessTheScopeIsSuppressed()
     {
-        await StartAsync();
+        await StartAsync(Sqlite);
 
         using (new TransactionScope(TransactionScopeAsyncFlowOption.Enabled))
         {
@@ -149,6 +149,26 @@ public sealed class DurableSendTests : IAsyncLifetime
         }
 
         Assert.Equal("sent", await ShowAsync("a"));
+    }
+
+    [Theory]
+    [InlineData(true, "before sent")]
+    [InlineData(false, "before")]
+    public async Task Send_InATransactionScopeInMemory_IsStoredAtTheCommit(bool completes, string expected)
+    {
+        await StartAsync();
+        await AddAsync("a", "before", id: null);
+
+        using (var scope = new TransactionScope(TransactionScopeAsyncFlowOption.Enabled))
+        {
+            await AddAsync("a", "sent", id: null);
+            if (completes)
+            {
+                scope.Complete();
+            }
+        }
+
+        Assert.Equal(expected, await ShowAsync("a"));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Text;
 using Akka.Actor;
 using Akka.Cluster;
@@ -73,6 +74,21 @@ public sealed class PausePartTests
         Assert.Contains(mixed[1].Name, alarm.Text, StringComparison.Ordinal);
         Assert.Null(PauseRules.FindObstacle(target, unrelated, "db"));
         Assert.Empty(PauseRules.FindAlarms(table, unrelated, Now));
+    }
+
+    [Fact]
+    public void MayStoreWaiters_WithANodeOfRelease16_IsFalse()
+    {
+        var current = CreateMember(1, "job", NodeRoles.Pauses);
+
+        Assert.Equal((true, false), (MayStoreWaiters(current), MayStoreWaiters(current, CreateMember(2, "job"))));
+
+        static bool MayStoreWaiters(params MeshMember[] members)
+        {
+            ServiceView[] services = [new("job", Ring: null!, RingVersion: 1, [.. members])];
+            var view = MeshView.Empty with { Services = services.ToFrozenDictionary(service => service.Name) };
+            return new InstancePlacement("job", "node1", connection: null!, holdsReminders: false, () => view).MayStoreWaiters;
+        }
     }
 
     [Fact]

@@ -101,8 +101,8 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
 
     public Task<int> CountMailAsync(DurableKey key, int limit) => inner.CountMailAsync(key, limit);
 
-    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit) =>
-        inner.ListMailAsync(key, methods, limit);
+    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, long before) =>
+        inner.ListMailAsync(key, methods, limit, before);
 
     public Task<MailFound> FindMailAsync(string service, string from) => inner.FindMailAsync(service, from);
 

@@ -58,6 +58,7 @@ internal sealed class LimitService(
 
         if (!slots.Holders.ContainsKey(waiter.Ticket.EntryKey))
         {
+            await RecordWorkflowAsync(slots, waiter.Service).ConfigureAwait(false);
             slots.AddWaiter(waiters, waiter with { Settings = null });
         }
 
@@ -158,6 +159,28 @@ internal sealed class LimitService(
         + (_pauses.FindChange(name.Value) is null ? "" : " (changed)")
         + (_pauses.HoldsLimit(name.Value, _now) ? " (paused)" : "");
 
+    /// <summary>Keeps <see cref="LimitState.Workflows"/> complete. Called before a waiter is added.</summary>
+    private async ValueTask RecordWorkflowAsync(LimitSlots slots, string workflow)
+    {
+        var known = state.Value.Workflows;
+        if (known == workflow)
+        {
+            return;
+        }
+
+        if (await slots.Waiters.FindFirstAsync(waiters, "").ConfigureAwait(false) is null)
+        {
+            state.Value = state.Value with { Workflows = workflow };
+        }
+        else if (known?.Split(' ').Contains(workflow) == false)
+        {
+            state.Value = state.Value with { Workflows = $"{known} {workflow}" };
+        }
+    }
+
+    private bool AreAllWaitersPaused(SlotClaim next) => _pauses.HoldsService(next.Service, _now)
+        && state.Value.Workflows?.Split(' ').All(workflow => _pauses.HoldsService(workflow, _now)) == true;
+
     /// <summary>Grants all slots that are free, and sets the reminder.</summary>
     private async ValueTask GrantAsync(LimitSlots slots)
     {
@@ -201,6 +224,11 @@ internal sealed class LimitService(
             if (await slots.FindNextAsync(waiters, state.Value.LastPartition, maxPerPartition).ConfigureAwait(false) is not { } waiter)
             {
                 break;
+            }
+
+            if (AreAllWaitersPaused(waiter))
+            {
+                return _now + FirstCheck; // nobody needs the queue, so the waiters stay in it. The end of a pause wakes the limit
             }
 
             var window = rate is null ? RateWindow.Empty : state.Value.Rate.MoveTo(_now, rate);

@@ -21,6 +21,13 @@ internal sealed record LimitState
     [JsonPropertyName("settings")]
     public RawJson? Settings { get; init; }
 
+    /// <summary>
+    /// The workflows that have asked since the queue was last empty, separated by spaces. Null if they are unknown, because releases
+    /// before 1.7 drop them.
+    /// </summary>
+    [JsonPropertyName("workflows")]
+    public string? Workflows { get; init; }
+
     /// <summary>The application's options must not change how times are stored.</summary>
     internal sealed class RateConverter : JsonConverter<RateWindow>
     {

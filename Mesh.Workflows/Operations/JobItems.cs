@@ -32,6 +32,7 @@ internal static class JobItems
                 _ => open?.QueuedAt ?? open?.StartedAt,
             },
             DueAt = state is BackgroundState.Scheduled or BackgroundState.Retrying or BackgroundState.Waiting ? open?.Due : null,
+            CreatedAt = instance.StartedAt,
             Limit = open?.Slot?.Limit,
             WaitsFor = state is BackgroundState.Queued or BackgroundState.Waiting ? DescribeWait(open) : null,
             Error = error is null ? BackgroundError.From(instance.Failures?.LastOrDefault()) : CreateError(instance, error),
@@ -43,6 +44,7 @@ internal static class JobItems
                 _ => [],
             },
             Run = instance.Id,
+            HasBegun = JobStates.HasBegun(instance),
             IsBlocked = instance.Phase == WorkflowPhase.Blocked,
             Partition = open?.Slot?.Partition,
         };

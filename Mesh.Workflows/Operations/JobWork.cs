@@ -8,6 +8,9 @@ namespace Mesh.Workflows;
 /// <inheritdoc/>
 internal sealed class JobWork(IEnumerable<WorkflowEngine> engines, WorkflowOperations operations, WorkStore store) : IJobWork
 {
+    /// <summary>The number of waiting jobs that a count reads, to find out whether release 1.6 has indexed some of them.</summary>
+    private const int SampleSize = 50;
+
     private static readonly (BackgroundState State, InstanceRange Range)[] Ranges =
     [
         (BackgroundState.Scheduled, new(WaitPlace.Sleeping)),
@@ -50,6 +53,12 @@ internal sealed class JobWork(IEnumerable<WorkflowEngine> engines, WorkflowOpera
                 counts.Add(state, await index.CountAsync(range, WorkCounts.Max, cancellationToken).ConfigureAwait(false));
             }
 
+            if (!isLimit && await HasOutdatedPlacesAsync(engine, cancellationToken).ConfigureAwait(false))
+            {
+                counts.Warning = $"Some scheduled or retrying jobs of {name} are counted as waiting until they next change, because a "
+                    + "release before Mesh 1.7.0 has stored them. Run now and delete still find those jobs.";
+            }
+
             var limited = await index.ListOldestOfLimitsAsync(cancellationToken).ConfigureAwait(false);
             counts.AddWait(limited.Where(step => !isLimit || step.Slot!.Limit == name).Min(step => (DateTimeOffset?)step.StartedAt));
             if (!isLimit && await index.FindFirstAsync(WaitPlace.Worker, after: null, cancellationToken).ConfigureAwait(false) is { } first)
@@ -73,6 +82,11 @@ internal sealed class JobWork(IEnumerable<WorkflowEngine> engines, WorkflowOpera
             foreach (var (_, range) in FindRanges(filter.Name, filter.IsLimit).Where(range => range.State == filter.State))
             {
                 yield return (after, size, token) => ReadAsync(engine, range, filter.Keys, after, size, token);
+            }
+
+            if (filter is { IsExhaustive: true, IsLimit: false, State: BackgroundState.Scheduled or BackgroundState.Retrying })
+            {
+                yield return (after, size, token) => ReadAsync(engine, new(WaitPlace.Scheduled), filter.Keys, after, size, token);
             }
         }
     }
@@ -121,6 +135,14 @@ internal sealed class JobWork(IEnumerable<WorkflowEngine> engines, WorkflowOpera
 
     private static BackgroundItem? CreateItem(string service, string key, byte[]? state) =>
         state is not null && WaitIndex.ParseState(state) is { } instance ? JobItems.Create(service, key, instance) : null;
+
+    private static async Task<bool> HasOutdatedPlacesAsync(WorkflowEngine engine, CancellationToken cancellationToken)
+    {
+        var sample = await engine.Host.Index.ScanAsync(new(WaitPlace.Scheduled), TextRange.All, after: null, SampleSize, cancellationToken)
+            .ConfigureAwait(false);
+        return sample.Keys.Any(found =>
+            WaitIndex.ParseState(found.State) is { } instance && WaitPlace.Find(instance) is WaitPlace.Sleeping or WaitPlace.Retrying);
+    }
 
     /// <summary>An instance that release 1.6 has changed last is listed where the index has it, but shows its real state.</summary>
     private static async IAsyncEnumerable<WorkEntry> ReadAsync(

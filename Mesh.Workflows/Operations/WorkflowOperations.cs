@@ -116,7 +116,8 @@ internal sealed class WorkflowOperations(
     /// <summary>Deletes a job, which is terminated first if it has not ended. Returns false if the job has left its state.</summary>
     public async Task<bool> DiscardAsync(BackgroundItem job, CancellationToken cancellationToken)
     {
-        var found = new { run = job.Run, state = $"{job.State}" };
+        var isNew = job is { State: BackgroundState.Queued, HasBegun: false };
+        var found = new { run = job.Run, state = isNew ? JobStates.NotBegun : $"{job.State}" };
         if (!await CallAsync<bool>(job.Service, job.Key, "$discard", found, isReadOnly: false, cancellationToken).ConfigureAwait(false))
         {
             return false;

@@ -104,6 +104,8 @@ public abstract class WorkContract : StoreTest
 
         Assert.Equal([new(KeyWake.KeptActive, "d"), new DuePlace(Noon, "b")], first.Select(row => row.Place));
         Assert.Equal(["\"c\"", "\"a\""], rest.Select(row => Text(row.Reminders)));
+        Assert.Equal(1, await Work.CountWakesAsync(Service, new(Noon, "c"), Noon, 10));
+        Assert.Equal(2, await Work.CountWakesAsync(Service, new(KeyWake.Earliest, ""), Noon.AddYears(100), 2));
     }
 
     private async Task AssertPagesAsync(StoredMessage[] expected, Func<MessagePages, MessagePlace?, Task<IReadOnlyList<MessagePlace>>> list)

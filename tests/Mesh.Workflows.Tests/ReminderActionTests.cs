@@ -20,7 +20,9 @@ public sealed class ReminderActionTests(ITestOutputHelper output) : BackgroundWo
         await Cluster.Get<IPost>("a").RemindDaily("daily");
         await Task.WhenAll(Enumerable.Range(0, 40).Select(number => Cluster.Get<IPost>($"{number}").Remind("once").AsTask()));
 
-        Mentions.All(await RunAsync("run-now", ("service", "post"), ("state", "scheduled")), "Released 42 scheduled items");
+        (string, string)[] all = [("service", "post"), ("state", "scheduled")];
+        Mentions.All(await RunAsync("run-now", all), "would run 42 scheduled items", "--yes");
+        Mentions.All(await RunAsync("run-now", [.. all, ("yes", "true")]), "Released 42 scheduled items");
         await Cluster.WaitUntilIdleAsync();
 
         Assert.Equal(["daily", .. Enumerable.Repeat("once", 40)], Office.Delivered.Order(StringComparer.Ordinal));

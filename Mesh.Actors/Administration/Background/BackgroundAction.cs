@@ -22,6 +22,9 @@ public sealed record BackgroundActionResult
     /// <summary>Gets the number of items that matched the filter and accepted the action.</summary>
     public long Matched { get; init; }
 
+    /// <summary>Gets the number of further items that were kept, because <see cref="BackgroundFilter.IncludesBegun"/> is not set.</summary>
+    public long Kept { get; init; }
+
     /// <summary>Gets the number of items that were changed.</summary>
     public long Changed { get; init; }
 

@@ -47,18 +47,25 @@ internal sealed class BackgroundChanger(
         ThrowIfNotApplicable(action, filter);
         var (selected, read) = (new Dictionary<(string, string), BackgroundItem>(), 0);
         var result = new BackgroundActionResult();
-        var entries = reader.ScanAsync(filter, after: null, BackgroundReader.ScanPageSize, warnings: [], cancellationToken);
+        var entries = reader.ScanAsync(
+            filter with { IsExhaustive = true }, after: null, BackgroundReader.ScanPageSize, warnings: [], cancellationToken);
         await foreach (var (item, _) in entries.ConfigureAwait(false))
         {
             if (item?.State == filter.State && item.Actions.Contains(action))
             {
-                if (selected.Count == MaxSelected)
+                if (filter.Keeps(item))
+                {
+                    result = result with { Kept = result.Kept + 1 };
+                }
+                else if (selected.Count == MaxSelected)
                 {
                     result = result with { HasMore = true };
                     break;
                 }
-
-                selected[(item.Service, item.Id)] = item with { Arguments = null, Error = null };
+                else
+                {
+                    selected[(item.Service, item.Id)] = item with { Arguments = null, Error = null };
+                }
             }
 
             if (++read % BackgroundReader.ScanPageSize == 0)

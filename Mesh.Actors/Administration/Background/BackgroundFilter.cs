@@ -35,10 +35,32 @@ public sealed record BackgroundFilter
     /// <summary>Gets the only IDs, of which there can be 1,000. Null means all items, and an empty list means no item.</summary>
     public IReadOnlyList<string>? Ids { get; init; }
 
+    /// <summary>Gets a text that <see cref="BackgroundItem.Arguments"/> must contain, with the same case. Null means all items.</summary>
+    public string? ArgumentText { get; init; }
+
+    /// <summary>Gets the only partition. It selects jobs that wait for a limit, or have its slot and wait for a worker.</summary>
+    public string? Partition { get; init; }
+
+    /// <summary>Gets the earliest <see cref="BackgroundItem.CreatedAt"/>. An item without that time does not match.</summary>
+    public DateTimeOffset? CreatedFrom { get; init; }
+
+    /// <summary>Gets the time before which <see cref="BackgroundItem.CreatedAt"/> must be. An item without that time does not match.</summary>
+    public DateTimeOffset? CreatedBefore { get; init; }
+
+    /// <summary>
+    /// Gets a value that indicates whether a deletion of queued work includes jobs that have completed a step or another operation, and
+    /// the signals to jobs. By default, such items are deleted only if <see cref="Ids"/> names them.
+    /// </summary>
+    public bool IncludesBegun { get; init; }
+
+    /// <summary>Whether to also search where release 1.6 has indexed jobs. An action must miss no job, and a list must be quick.</summary>
+    internal bool IsExhaustive { get; init; }
+
     internal TextRange Keys => Key is null ? TextRange.WithPrefix(KeyPrefix ?? "") : TextRange.Only(Key);
 
     /// <summary>Whether the filter selects by more than the state, so that a list may read more items than it returns.</summary>
-    internal bool IsNarrow => (Key ?? KeyPrefix ?? Method ?? ErrorText ?? ErrorGroup) is not null || Ids is not null;
+    internal bool IsNarrow => (Key ?? KeyPrefix ?? Method ?? ErrorText ?? ErrorGroup ?? ArgumentText ?? Partition) is not null
+        || (CreatedFrom ?? CreatedBefore) is not null || Ids is not null;
 
     internal static string GetGroup(BackgroundItem item) => item.Error?.Group ?? NoErrorGroup;
 
@@ -48,9 +70,16 @@ public sealed record BackgroundFilter
         && (Key is null || item.Key == Key)
         && (KeyPrefix is null || item.Key.StartsWith(KeyPrefix, StringComparison.Ordinal))
         && (Method is null || item.Method == Method)
+        && (ArgumentText is null || item.Arguments?.Contains(ArgumentText, StringComparison.Ordinal) == true)
+        && (Partition is null || item.Partition == Partition)
+        && (CreatedFrom is null || item.CreatedAt >= CreatedFrom)
+        && (CreatedBefore is null || item.CreatedAt < CreatedBefore)
         && (Ids is null || Ids.Contains(item.Id))
         && (ErrorGroup is null || GetGroup(item) == ErrorGroup)
         && (ErrorText is null || HasErrorText(item.Error?.Summary) || HasErrorText(item.Error?.Details));
+
+    /// <summary>Returns whether a deletion leaves a matching item. A pause makes every healthy job queued before its next step.</summary>
+    internal bool Keeps(BackgroundItem item) => State == BackgroundState.Queued && item.HasBegun && !IncludesBegun && Ids is null;
 
     private bool HasErrorText(string? text) => text?.Contains(ErrorText!, StringComparison.OrdinalIgnoreCase) == true;
 }

@@ -30,6 +30,12 @@ public sealed record BackgroundItem
     /// <summary>Gets the time since which the item has been in its state. For a queued message, that is when it was sent.</summary>
     public DateTimeOffset? Since { get; init; }
 
+    /// <summary>
+    /// Gets the time at which a message was sent, or a job was started. The value is null for reminders, for running work, and for a
+    /// message whose ID has no time.
+    /// </summary>
+    public DateTimeOffset? CreatedAt { get; init; }
+
     /// <summary>Gets the time at which scheduled or retrying work runs next, or at which a wait times out.</summary>
     public DateTimeOffset? DueAt { get; init; }
 
@@ -57,8 +63,8 @@ public sealed record BackgroundItem
     /// <summary>The stored name of a reminder. It differs from <see cref="Method"/> for a delayed message.</summary>
     internal string? ReminderName { get; init; }
 
-    /// <summary>Whether the owner of a message's key has taken the message from its mailbox.</summary>
-    internal bool IsTaken { get; init; }
+    /// <summary>Whether a job has more in its history than its start, or a message to a workflow is not a start.</summary>
+    internal bool HasBegun { get; init; }
 
     /// <summary>The ID of a job's run or of a reminder's occurrence, so that an action leaves a later one alone.</summary>
     internal string? Run { get; init; }

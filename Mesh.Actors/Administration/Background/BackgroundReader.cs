@@ -93,12 +93,12 @@ internal sealed class BackgroundReader(
         return new() { Items = items, Warnings = warnings };
     }
 
-    public async Task<BackgroundErrors> GroupErrorsAsync(BackgroundFilter filter, CancellationToken cancellationToken)
+    public async Task<BackgroundErrors> GroupErrorsAsync(BackgroundFilter filter, int maxRead, CancellationToken cancellationToken)
     {
         var (groups, read) = (new Dictionary<string, (long Count, BackgroundItem Example)>(), 0);
         await foreach (var (item, _) in ScanAsync(filter, after: null, ScanPageSize, warnings: [], cancellationToken).ConfigureAwait(false))
         {
-            if (++read > MaxRead)
+            if (++read > maxRead)
             {
                 break;
             }
@@ -112,7 +112,7 @@ internal sealed class BackgroundReader(
 
         var sorted = groups.OrderByDescending(group => group.Value.Count).ThenBy(group => group.Key, StringComparer.Ordinal)
             .Select(group => new BackgroundErrorGroup { Name = group.Key, Count = group.Value.Count, Example = group.Value.Example });
-        return new() { Groups = [.. sorted], IsCapped = read > MaxRead };
+        return new() { Groups = [.. sorted], IsCapped = read > maxRead };
     }
 
     /// <summary>Reads all rows that can match a filter. The entry of a row that does not match has no item.</summary>
@@ -138,7 +138,7 @@ internal sealed class BackgroundReader(
             await foreach (var (item, position) in entries.ConfigureAwait(false))
             {
                 var isMatch = item is not null && filter.Matches(item) && !hidden.Contains(item.Id);
-                yield return new(isMatch ? AddPause(item!) : null, position with { Range = index });
+                yield return new(isMatch ? AddPause(MarkSignal(item!)) : null, position with { Range = index });
             }
         }
 
@@ -151,6 +151,11 @@ internal sealed class BackgroundReader(
         var (target, now) = (kind == BackgroundSummaryKind.Limit ? PauseTargetKind.Limit : PauseTargetKind.Service, store.Now);
         return [.. store.Pauses.Pauses.Where(pause => pause.Target.Kind == target && pause.Target.Name == name && pause.IsInForce(now))];
     }
+
+    private BackgroundItem MarkSignal(BackgroundItem item) =>
+        item is { Kind: not BackgroundItemKind.Job, Method: not ("start" or "startWith") } && IsWorkflow(item.Service)
+            ? item with { HasBegun = true }
+            : item;
 
     /// <summary>The pause of a workflow holds only its steps, and not the messages to its jobs.</summary>
     private BackgroundItem AddPause(BackgroundItem item)
@@ -215,7 +220,8 @@ internal sealed class BackgroundReader(
     private async Task ValidateAsync(BackgroundFilter filter)
     {
         // An empty text would select everything, which is rarely what a script with an unset variable means.
-        string?[] texts = [filter.Key, filter.KeyPrefix, filter.Method, filter.ErrorText, filter.ErrorGroup];
+        string?[] texts =
+            [filter.Key, filter.KeyPrefix, filter.Method, filter.ErrorText, filter.ErrorGroup, filter.ArgumentText, filter.Partition];
         if (texts.Contains("") || filter.Ids?.Count > MaxPageSize || !Enum.IsDefined(filter.State))
         {
             throw WorkErrors.CreateInvalid(

@@ -21,7 +21,7 @@ internal sealed class MeshBackground(
     public Task<BackgroundErrors> GroupErrorsAsync(BackgroundFilter filter, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(filter);
-        return reader.GroupErrorsAsync(filter, cancellationToken);
+        return reader.GroupErrorsAsync(filter, BackgroundReader.MaxRead, cancellationToken);
     }
 
     public async Task<BackgroundCount> CountMatchesAsync(

@@ -7,7 +7,7 @@ using Mesh.Storage.Queries;
 namespace Mesh.Administration;
 
 /// <summary>Counts, lists and changes stored messages. Running messages count as queued here. Thread-safe.</summary>
-internal sealed class MessageWork(WorkStore store, IMeshState state)
+internal sealed class MessageWork(WorkStore store, IMeshState state, PauseControl pauses, RunningWorkReader running)
 {
     private delegate Task<IReadOnlyList<MessagePlace>> FindPage(MessagePages pages, MessagePlace? after);
 
@@ -59,17 +59,15 @@ internal sealed class MessageWork(WorkStore store, IMeshState state)
             _ => MessageChange.DeleteQueued,
         };
         var count = await ApplyAsync(change, messages).ConfigureAwait(false);
-
-        // The owner of a blocked mailbox has taken its first messages, and does not run them.
-        foreach (var taken in messages.Where(message => message.IsTaken && change == MessageChange.DeleteQueued).GroupBy(item => item.Key))
+        if (change != MessageChange.DeleteQueued || count == messages.Length)
         {
-            if (await FindBlockerAsync(new(service, taken.Key), cancellationToken).ConfigureAwait(false) is not null)
-            {
-                count += await ApplyAsync(MessageChange.DeleteBlocked, taken).ConfigureAwait(false);
-            }
+            return count;
         }
 
-        return count;
+        // The remaining messages may be taken, also since their selection. They cannot begin during a pause or in a blocked mailbox.
+        var idleKeys = await FindIdleKeysAsync(service, [.. messages.Select(item => item.Key)], cancellationToken).ConfigureAwait(false);
+        var idle = Array.FindAll(messages, item => idleKeys.Contains(item.Key));
+        return idle.Length == 0 ? count : count + await ApplyAsync(MessageChange.DeleteBlocked, idle).ConfigureAwait(false);
 
         Task<int> ApplyAsync(MessageChange kind, IEnumerable<BackgroundItem> items) =>
             store.RunAsync(tables => tables.ChangeAsync(service, kind, [.. items.Select(item => item.Number)], store.Now));
@@ -106,6 +104,7 @@ internal sealed class MessageWork(WorkStore store, IMeshState state)
             Arguments = Excerpts.FromValue(call.Arguments),
             FailedAttempts = message.Tried.Failures,
             Since = own == BackgroundState.Queued ? now - MessageIds.GetAge(message.Id, now) : error?.FailedAt,
+            CreatedAt = MessageIds.GetUnixMilliseconds(message.Id, now) is { } sent ? DateTimeOffset.FromUnixTimeMilliseconds(sent) : null,
             DueAt = own == BackgroundState.Retrying ? item.Due : null,
             WaitsFor = own == BackgroundState.Queued ? "its key or a worker" : null,
             Error = error,
@@ -118,8 +117,32 @@ internal sealed class MessageWork(WorkStore store, IMeshState state)
                 _ => [],
             },
             Number = message.Seq,
-            IsTaken = message.Tries < 0,
         };
+    }
+
+    /// <summary>Returns those of the keys that run no message, and cannot begin one.</summary>
+    private async Task<HashSet<string>> FindIdleKeysAsync(string service, HashSet<string> keys, CancellationToken cancellationToken)
+    {
+        if (await pauses.IsMailHeldEverywhereAsync(service, cancellationToken).ConfigureAwait(false))
+        {
+            var gaps = new List<string>();
+            var executing = await running.ListAsync(service, isLimit: false, gaps, cancellationToken).ConfigureAwait(false);
+            if (gaps.Count == 0)
+            {
+                return [.. keys.Except(executing.Select(entry => entry.Item!.Key))];
+            }
+        }
+
+        var blocked = new HashSet<string>();
+        foreach (var key in keys)
+        {
+            if (await FindBlockerAsync(new(service, key), cancellationToken).ConfigureAwait(false) is not null)
+            {
+                blocked.Add(key);
+            }
+        }
+
+        return blocked;
     }
 
     private async IAsyncEnumerable<WorkEntry> ReadAsync(

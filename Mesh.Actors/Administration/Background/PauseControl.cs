@@ -23,6 +23,12 @@ internal sealed class PauseControl(StoreConnection connection, NodeContext node,
 
     private MeshView View => services.GetRequiredService<IMeshState>().View;
 
+    /// <summary>Returns whether the messages of a service are paused, and all nodes that honor pauses have confirmed that now.</summary>
+    public async Task<bool> IsMailHeldEverywhereAsync(string service, CancellationToken cancellationToken) =>
+        connection.Pauses.HoldsMail(service)
+        && (await AskNodesAsync().WaitAsync(cancellationToken).ConfigureAwait(false)).All(answer => answer.Value is not null)
+        && connection.Pauses.HoldsMail(service);
+
     public async Task<BackgroundChange> PauseAsync(
         PauseTarget target, TimeSpan? duration, string? reason, string? by, CancellationToken cancellationToken)
     {

@@ -12,7 +12,7 @@ namespace Mesh.Administration;
 /// <remarks>An index has only the next wake time of each key, so the state of a reminder is known only after its key is read.</remarks>
 internal sealed class ReminderWork(WorkStore store, Func<MeshClient> getClient)
 {
-    /// <summary>A count reads the reminders of this many keys, which are the keys that are due first.</summary>
+    /// <summary>A count reads the reminders of this many keys, which are due first. Of further keys, it counts one reminder each.</summary>
     public const int MaxCountedKeys = 1_000;
 
     private const int MaxPageSize = 250;
@@ -22,24 +22,58 @@ internal sealed class ReminderWork(WorkStore store, Func<MeshClient> getClient)
     /// <remarks>Each instance of a workflow has a wake time, so its counts are marked as capped only if it has delayed messages.</remarks>
     public async Task CountAsync(string service, bool isWorkflow, WorkCounts counts, CancellationToken cancellationToken)
     {
-        var (now, keys, mayHaveMore) = (store.Now, 0, !isWorkflow);
-        await foreach (var row in ReadRowsAsync(service, new(KeyWake.KeptActive, ""), MaxPageSize, cancellationToken).ConfigureAwait(false))
+        var (now, mayHaveMore) = (store.Now, !isWorkflow);
+
+        // Keys that are kept active come first in the index, and must not hide the others.
+        if (!isWorkflow && await CountKeysAsync(KeyWake.KeptActive, KeyWake.BeforeEarliest).ConfigureAwait(false) is { } kept)
         {
-            if (++keys > MaxCountedKeys)
+            MarkCapped(kept);
+        }
+
+        if (await CountKeysAsync(KeyWake.Earliest, DateTimeOffset.MaxValue).ConfigureAwait(false) is not { } rest || !mayHaveMore)
+        {
+            return;
+        }
+
+        MarkCapped(rest);
+        if (!isWorkflow) // each further key of a service has at least one reminder
+        {
+            var later = rest.Due > now ? rest : new(now.AddMilliseconds(1), "");
+            counts.Add(BackgroundState.Queued, await CountWakesAsync(rest, now).ConfigureAwait(false));
+            counts.Add(BackgroundState.Scheduled, await CountWakesAsync(later, now.AddYears(100)).ConfigureAwait(false));
+        }
+
+        // Returns the first key that was not counted; null if there is none.
+        async Task<DuePlace?> CountKeysAsync(DateTimeOffset from, DateTimeOffset until)
+        {
+            var (keys, firstPage) = (0, until == KeyWake.BeforeEarliest ? 1 : MaxPageSize); // most services keep no key active
+            var rows = ReadRowsAsync(service, new(from, ""), firstPage, cancellationToken).TakeWhile(row => row.Place.Due <= until);
+            await foreach (var row in rows.ConfigureAwait(false))
             {
-                BackgroundState[] all = [BackgroundState.Scheduled, BackgroundState.Retrying, BackgroundState.Queued];
-                var capped = all.Where(own => mayHaveMore && row.Place.Due <= GetLatestWake(own, now));
-                Array.ForEach([.. capped], counts.MarkCapped);
-                return;
+                if (++keys > MaxCountedKeys)
+                {
+                    return row.Place;
+                }
+
+                foreach (var (_, reminder) in Parse(row.Reminders))
+                {
+                    var own = GetState(reminder, now);
+                    mayHaveMore = true;
+                    counts.Add(own, 1);
+                    counts.AddWait(own == BackgroundState.Queued ? reminder.Next ?? reminder.Due : null);
+                }
             }
 
-            foreach (var (_, reminder) in Parse(row.Reminders))
-            {
-                var own = GetState(reminder, now);
-                mayHaveMore = true;
-                counts.Add(own, 1);
-                counts.AddWait(own == BackgroundState.Queued ? reminder.Next ?? reminder.Due : null);
-            }
+            return null;
+        }
+
+        Task<long> CountWakesAsync(DuePlace from, DateTimeOffset until) =>
+            store.RunAsync(tables => tables.CountWakesAsync(service, from, until, WorkCounts.Max));
+
+        void MarkCapped(DuePlace uncounted)
+        {
+            BackgroundState[] all = [BackgroundState.Scheduled, BackgroundState.Retrying, BackgroundState.Queued];
+            Array.ForEach([.. all.Where(own => uncounted.Due <= GetLatestWake(own, now))], counts.MarkCapped);
         }
     }
 

@@ -20,13 +20,22 @@ internal static class WorkActionCommands
     {
         ArgumentDefinition[] state =
             action == BackgroundAction.Retry ? [] : [WorkArguments.CreateState(BackgroundChanger.GetStates(action))];
-        var option = action == BackgroundAction.Delete
-            ? ArgumentDefinition.FlagOf("yes", "confirm the deletion; without this flag, the command only counts", "-y", "--yes")
-            : ArgumentDefinition.Switch(CommandPacer.Argument, "change at most this many items per second", null, "--rate");
+        var rate = ArgumentDefinition.Switch(CommandPacer.Argument, "change at most this many items per second", null, "--rate");
+        ArgumentDefinition[] options = action switch
+        {
+            BackgroundAction.Delete =>
+            [
+                ArgumentDefinition.FlagOf("begun", "also delete queued jobs that have begun, and signals to jobs", "--include-begun"),
+                ArgumentDefinition.FlagOf("yes", "confirm the deletion; without this flag, the command only counts", "-y", "--yes"),
+            ],
+            BackgroundAction.RunNow =>
+                [rate, ArgumentDefinition.FlagOf("yes", "confirm that all scheduled work runs, if there is no filter", "-y", "--yes")],
+            _ => [rate],
+        };
         return new(
             EnumNames.Of(action),
             description,
-            [WorkArguments.Name, .. state, .. WorkArguments.Filters, option],
+            [WorkArguments.Name, .. state, .. WorkArguments.Filters, .. options],
             context => RunAsync(context, action).ExplainFailuresAsync())
         { ReportsProgress = true };
     }
@@ -37,7 +46,8 @@ internal static class WorkActionCommands
         var clock = context.Services.GetRequiredService<NodeContext>().RequestClock;
         var filter = WorkArguments.Parse(context.Arguments, hasState: action != BackgroundAction.Retry);
         var isDeletion = action == BackgroundAction.Delete;
-        var onlyCounts = isDeletion && !context.Arguments.Has("yes");
+        filter = filter with { IncludesBegun = isDeletion && context.Arguments.Has("begun") };
+        var onlyCounts = (isDeletion || filter is { State: BackgroundState.Scheduled, IsNarrow: false }) && !context.Arguments.Has("yes");
         var (progress, result) = (new CommandProgress(clock), new BackgroundActionResult());
         var run = context.Services.GetRequiredService<BackgroundChanger>()
             .RunAsync(action, filter, isDeletion ? null : CommandPacer.Parse(context.Arguments, clock), onlyCounts, context.Cancellation);
@@ -51,23 +61,28 @@ internal static class WorkActionCommands
         }
 
         var work = $"{EnumNames.Of(filter.State)} item";
+        var kept = result.Kept == 0
+            ? ""
+            : $" Jobs that have begun and signals to jobs are kept: {WorkOutput.Format(result.Kept)}. To delete them, add --include-begun.";
         if (result.Matched == 0)
         {
-            yield return new(WorkOutput.ToNode(result), [Output.LineOf($"No {work} of {filter.Name} matches and accepts this action.")]);
+            var none = $"No {work} of {filter.Name} matches and accepts this action.{kept}";
+            yield return new(WorkOutput.ToNode(result), [Output.LineOf(none)]);
             yield break;
         }
 
         if (onlyCounts)
         {
             yield return new(WorkOutput.ToNode(result), []);
-            throw new CommandFailedException(
-                $"This command would permanently delete {Count(result.Matched)}. Repeat it with --yes to confirm.");
+            var effect = isDeletion ? $"permanently delete {Count(result.Matched)}" : $"run {Count(result.Matched)} now, however distant";
+            throw new CommandFailedException($"This command would {effect}. Repeat it with --yes to confirm.{kept}");
         }
 
         var verb = action switch { BackgroundAction.RunNow => "Released", BackgroundAction.Retry => "Retried", _ => "Deleted" };
         var skipped = result.Skipped == 0 ? "" : $" Skipped {WorkOutput.Format(result.Skipped)} that had begun to run, or had changed.";
         var more = result.HasMore ? " The command stopped early. Repeat it for the remaining items." : "";
-        yield return new(WorkOutput.ToNode(result), [Output.LineOf($"{verb} {Count(result.Changed)}.{skipped}{more}")]);
+        var advice = isDeletion && result.Skipped > 0 ? " Pause the work, and repeat the command until nothing matches." : "";
+        yield return new(WorkOutput.ToNode(result), [Output.LineOf($"{verb} {Count(result.Changed)}.{skipped}{advice}{more}{kept}")]);
         if (result.Failed > 0)
         {
             var summary = $"Failed to change {Count(result.Failed)}.";

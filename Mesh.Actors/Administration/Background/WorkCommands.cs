@@ -33,11 +33,13 @@ internal static class WorkCommands
         "Groups failed or retrying work by its errors.",
         [
             WorkArguments.Name,
-            WorkArguments.CreateState([BackgroundState.Failed, BackgroundState.Retrying]) with { Mandatory = false, Default = "failed" },
+            WorkArguments.CreateState([BackgroundState.Failed, BackgroundState.Retrying, BackgroundState.Queued])
+                with { Mandatory = false, Default = "failed" },
             .. WorkArguments.Filters,
         ],
         context => Run(context, async reader =>
-            WorkOutput.Describe(await reader.GroupErrorsAsync(WorkArguments.Parse(context.Arguments), context.Cancellation))));
+            WorkOutput.Describe(
+                await reader.GroupErrorsAsync(WorkArguments.Parse(context.Arguments), BackgroundReader.MaxRead, context.Cancellation))));
 
     private static IAsyncEnumerable<Output> Run(CommandContext context, Func<BackgroundReader, Task<Output>> read)
     {

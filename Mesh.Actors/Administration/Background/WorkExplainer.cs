@@ -4,7 +4,7 @@ using Mesh.Storage;
 namespace Mesh.Administration;
 
 /// <summary>Says why the background work of one key has not happened, and which command helps. Thread-safe.</summary>
-/// <remarks>Viewers can read the result, so it has no arguments and no errors.</remarks>
+/// <remarks>Viewers can read the result, so it has no arguments, no errors, and neither the author nor the reason of a pause.</remarks>
 internal sealed class WorkExplainer(WorkStore store, BackgroundReader reader, MessageWork messages)
 {
     /// <summary>Further items in the same state are only mentioned.</summary>
@@ -47,14 +47,18 @@ internal sealed class WorkExplainer(WorkStore store, BackgroundReader reader, Me
 
     private static WorkReason Describe(BackgroundPause pause)
     {
-        var (target, reason) = (pause.Target, pause.Reason is null ? "" : $" The reason: {pause.Reason}");
+        var target = pause.Target;
         var command = (target.Kind, target.Partition) switch
         {
             (PauseTargetKind.Service, _) => $"pbm background resume {target.Name}",
             (_, null) => $"pbm background resume --limit {target.Name}",
             _ => $"pbm background resume --limit {target.Name} --partition {Quote(target.Partition)}",
         };
-        return new("paused", $"{pause.By} paused {target} at {Format(pause.Since)}, until {pause.EndText}.{reason}", command);
+        return new(
+            "paused",
+            $"An operator or the application paused {target} at {Format(pause.Since)}, until {pause.EndText}.",
+            "pbm background list",
+            command);
     }
 
     private static WorkReason Describe(BackgroundItem item, long? blocker)

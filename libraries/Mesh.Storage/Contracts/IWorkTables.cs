@@ -30,6 +30,9 @@ internal interface IWorkTables
 
     /// <summary>Reads the reminders of keys by wake time and key, starting at a place.</summary>
     Task<IReadOnlyList<ReminderRow>> ReadRemindersAsync(string service, DuePlace from, int limit);
+
+    /// <summary>Counts the keys by wake time and key, starting at a place and including a time. The count stops at the limit.</summary>
+    Task<long> CountWakesAsync(string service, DuePlace from, DateTimeOffset until, int limit);
 }
 
 /// <summary>The position of a message in a list.</summary>
@@ -66,6 +69,6 @@ internal enum MessageChange
     /// <summary>Deletes messages that are ready or due.</summary>
     DeleteQueued,
 
-    /// <summary>Deletes messages that are ready or due, even if they are taken. For a mailbox that a failed message blocks.</summary>
+    /// <summary>Deletes messages that are ready or due, even if they are taken. For a mailbox that is blocked or paused.</summary>
     DeleteBlocked,
 }

@@ -70,6 +70,9 @@ internal sealed class MemoryWorkTables(MemoryDatabase database) : IWorkTables
                 .Take(limit),
         ]);
 
+    public async Task<long> CountWakesAsync(string service, DuePlace from, DateTimeOffset until, int limit) =>
+        (await ReadRemindersAsync(service, from, limit).ConfigureAwait(false)).Count(row => row.Place.Due <= until);
+
     private static bool IsParked(Mail mail) => mail is { IsParked: true, Due: null };
 
     private static bool IsFrom(string key, string from) => TextOrder.Instance.Compare(key, from) >= 0;

@@ -84,6 +84,19 @@ internal abstract class SqlWorkTables : IWorkTables
         [service, from.Due, from.Key, (long)limit],
         row => new ReminderRow(new(ReadTime(row, 0), row.GetString(1)), row.IsDBNull(2) ? null : row.GetFieldValue<byte[]>(2)));
 
+    public async Task<long> CountWakesAsync(string service, DuePlace from, DateTimeOffset until, int limit)
+    {
+        var rows = await QueryAsync(
+            """
+            select count(*) from (
+              select 1 from mesh_state
+               where service = $1 and wake is not null and (wake, key) >= ($2, $3) and wake <= $4 order by wake, key limit $5) as few
+            """,
+            [service, from.Due, from.Key, until, (long)limit],
+            row => row.GetInt64(0)).ConfigureAwait(false);
+        return rows[0];
+    }
+
     protected abstract Task<IReadOnlyList<T>> QueryAsync<T>(string sql, object[] values, Func<DbDataReader, T> read);
 
     /// <summary>Runs a durable change once, and returns the number of changed rows.</summary>

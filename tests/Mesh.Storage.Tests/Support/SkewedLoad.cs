@@ -218,6 +218,7 @@ internal sealed class SkewedLoad(PostgresTestDatabase tables, PostgresDatabase d
         await measure("Read messages", () => work.ReadAsync(numbers));
         await measure("List reminders", () => work.ReadRemindersAsync("job", new(KeyWake.KeptActive, ""), 20));
         await measure("List reminders, late page", () => work.ReadRemindersAsync("job", new(Now.AddHours(-1), late), 20));
+        await measure("Count reminders", () => work.CountWakesAsync("job", new(KeyWake.Earliest, ""), Now.AddYears(100), 100));
         foreach (var change in Enum.GetValues<MessageChange>())
         {
             await measure($"{change}", () => work.ChangeAsync("other", change, numbers, Now)); // finds the rows, and keeps the backlog

@@ -84,6 +84,23 @@ public sealed class WorkflowPauseTests(ITestOutputHelper output) : PauseTest(out
     }
 
     [Fact]
+    public async Task PausedWorkflow_AloneInItsLimit_LeavesItsBacklogInTheQueue()
+    {
+        await StartClusterAsync(run => ShipAsync(run, run.Context.Key == "a0" ? Work : TimeSpan.Zero));
+        await StartCasesAsync("a0", "a1", "a2", "a3");
+        await Cluster.PauseAsync(CaseWorkflow);
+
+        await Cluster.RunToEnd(GetCase("a0"));
+        await Cluster.WaitUntilIdleAsync();
+
+        var limit = await Operations.GetLimitAsync(Limit, count: 0, default);
+        Assert.Equal((1, 0L, 3L), (Effects.Length, limit.HolderCount, limit.WaiterCount));
+        await Cluster.ResumeAsync(CaseWorkflow);
+        await Cluster.WaitUntilIdleAsync();
+        Assert.Equal(["a0", "a1", "a2", "a3"], Effects.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
     public async Task PausedWorkflow_WithAStepThatACrashHasEnded_RunsItOnlyAfterTheResume()
     {
         await StartClusterAsync(run => ShipAsync(run, Effects.Length == 0 ? Work : TimeSpan.Zero), nodes: 2);

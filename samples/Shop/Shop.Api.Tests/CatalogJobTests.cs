@@ -35,7 +35,7 @@ public sealed class CatalogJobTests(ShopFactory shop) : IClassFixture<ShopFactor
         Assert.Empty(shop.Broker.Events);
 
         // A factory runs in real time, so the test does not wait for tomorrow.
-        await Background.ChangeAsync(BackgroundAction.RunNow, new() { Name = "catalog-jobs", State = BackgroundState.Scheduled });
+        await Background.ChangeAsync(BackgroundAction.RunNow, new() { Name = "price-jobs", State = BackgroundState.Scheduled });
         await shop.Services.WaitForMeshIdleAsync();
 
         Assert.Equal([new PriceChanged("tea", 3m)], shop.Broker.Events);

@@ -19,8 +19,9 @@ builder.AddMesh(mesh => mesh
     .UsePostgresCluster(database)
     .UseDbContext<ShopDb>() // lets services write tables in their commit
     .AddService<IStock, StockService>()
-    .AddService<ICatalogJobs, CatalogJobs>()
-    .AddSchedule<ICatalogJobs>("sold-out-report", "0 6 * * *", "UTC", jobs => jobs.ReportSoldOut())
+    .AddService<IPriceJobs, PriceJobs>()
+    .AddService<ICatalogReports, CatalogReports>()
+    .AddSchedule<ICatalogReports>("sold-out-report", "0 6 * * *", "UTC", reports => reports.ReportSoldOut())
     .AddWorkflow<IOrder, OrderWorkflow>(order => order.KeepFor = TimeSpan.FromDays(365))
     .AddService<IEventForwarder, EventForwarder>(forwarder =>
     {

@@ -22,7 +22,7 @@ public static class PriceEndpoints
             foreach (var (sku, price) in prices)
             {
                 CheckPrice(price);
-                messages.Enqueue<ICatalogJobs>(jobs => jobs.ChangePrice(sku, price));
+                messages.Enqueue<IPriceJobs>(jobs => jobs.ChangePrice(sku, price));
             }
         });
         return Results.Accepted();
@@ -32,14 +32,14 @@ public static class PriceEndpoints
     private static async Task<string> PlanAsync(PlannedPrice plan, ShopDb db)
     {
         CheckPrice(plan.Price);
-        var id = db.Messages().EnqueueAt<ICatalogJobs>(plan.From, jobs => jobs.ChangePrice(plan.Sku, plan.Price));
+        var id = db.Messages().EnqueueAt<IPriceJobs>(plan.From, jobs => jobs.ChangePrice(plan.Sku, plan.Price));
         await db.SaveChangesAsync();
         return id;
     }
 
     private static async Task<IResult> CancelAsync(string id, IMesh mesh)
     {
-        await mesh.SendAsync(messages => messages.CancelJob<ICatalogJobs>(id));
+        await mesh.SendAsync(messages => messages.CancelJob<IPriceJobs>(id));
         return Results.NoContent();
     }
 

@@ -3,21 +3,16 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Shop.Catalog;
 
-/// <summary>The background jobs of the catalog. Each method can run more than once.</summary>
-[MeshService("catalog-jobs"), MeshInternal]
-public interface ICatalogJobs
+/// <summary>The reports that a schedule starts.</summary>
+[MeshService("catalog-reports"), MeshInternal]
+public interface ICatalogReports
 {
-    /// <summary>Changes a price. Does nothing if the product does not exist.</summary>
-    Task ChangePrice(string sku, decimal price);
-
     /// <summary>Tells the purchasing system which products are sold out.</summary>
     Task ReportSoldOut(CancellationToken cancellationToken = default);
 }
 
-public sealed class CatalogJobs(ChangePriceHandler prices, ShopDb db, IMesh mesh, IMeshOperation operation) : ICatalogJobs
+public sealed class CatalogReports(ShopDb db, IMesh mesh, IMeshOperation operation) : ICatalogReports
 {
-    public Task ChangePrice(string sku, decimal price) => prices.HandleAsync(sku, price);
-
     [MessageOptions(TimeoutSeconds = 600)]
     public async Task ReportSoldOut(CancellationToken cancellationToken)
     {

@@ -29,7 +29,7 @@ internal sealed record Deferral(
 
     private const string CancelPrefix = CancelMethod + ":";
 
-    public static readonly TimeSpan MaxDelay = ReminderSchedule.MaxPeriod;
+    public static readonly TimeSpan MaxDelay = TimeSpan.FromDays(3650);
 
     /// <summary>When the message is due; null for a cancellation.</summary>
     [JsonPropertyName("due")]
@@ -92,7 +92,7 @@ internal sealed record Deferral(
         {
             throw new ArgumentException(
                 $"Cannot delay {call.Method}: its arguments have {call.Arguments.Length} bytes as JSON. A delayed message can have at most "
-                + $"{MaxArgumentBytes} bytes and {RequestReminders.MaxArgumentDepth} levels. Store the data elsewhere, and pass its ID.",
+                + $"{MaxArgumentBytes} bytes and {StoredCall.MaxReminderDepth} levels. Store the data elsewhere, and pass its ID.",
                 nameof(call));
         }
 
@@ -119,7 +119,7 @@ internal sealed record Deferral(
     {
         try
         {
-            var reader = new Utf8JsonReader(arguments, new JsonReaderOptions { MaxDepth = RequestReminders.MaxArgumentDepth });
+            var reader = new Utf8JsonReader(arguments, new JsonReaderOptions { MaxDepth = StoredCall.MaxReminderDepth });
             reader.Read();
             reader.Skip();
             return false;

@@ -18,6 +18,9 @@ namespace Mesh.Capabilities;
 /// <param name="Arguments">The arguments as a JSON object.</param>
 internal readonly record struct StoredCall(string Method, byte[] Arguments)
 {
+    /// <summary>The maximum JSON depth of arguments in a reminder. A key's reminders can have 64 levels, and use two themselves.</summary>
+    public const int MaxReminderDepth = 62;
+
     private const string Prefix = "v2:";
     private const string AskPrefix = "ask:";
 

@@ -11,9 +11,6 @@ internal abstract class RequestReminders
     /// <summary>The maximum length of a reminder's name.</summary>
     public const int MaxNameLength = 100;
 
-    /// <summary>The maximum JSON depth of arguments. A <see cref="ReminderColumn"/> can have 64 levels, and uses two itself.</summary>
-    public const int MaxArgumentDepth = 62;
-
     /// <summary>The reminders after the request's changes.</summary>
     public abstract ReminderSet Current { get; }
 
@@ -170,13 +167,13 @@ internal abstract class RequestReminders
         {
             try
             {
-                return JsonElement.Parse(arguments, new JsonDocumentOptions { MaxDepth = MaxArgumentDepth });
+                return JsonElement.Parse(arguments, new JsonDocumentOptions { MaxDepth = StoredCall.MaxReminderDepth });
             }
             catch (JsonException exception)
             {
                 throw new ArgumentException(
-                    $"The arguments of the reminder '{name}' exceed the maximum JSON depth of {MaxArgumentDepth} levels. Keep the data in "
-                    + "the state, and pass an ID.",
+                    $"The arguments of the reminder '{name}' exceed the maximum JSON depth of {StoredCall.MaxReminderDepth} levels. "
+                    + "Keep the data in the state, and pass an ID.",
                     exception);
             }
         }

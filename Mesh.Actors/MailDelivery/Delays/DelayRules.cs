@@ -27,7 +27,7 @@ internal static class DelayRules
     {
         var sentAt = now - (MessageIds.GetAge(message.Id, now) ?? TimeSpan.Zero);
         var dueAt = (due > sentAt ? due : sentAt).ToUnixTimeMilliseconds();
-        var options = new JsonDocumentOptions { MaxDepth = RequestReminders.MaxArgumentDepth };
+        var options = new JsonDocumentOptions { MaxDepth = StoredCall.MaxReminderDepth };
         var arguments = JsonElement.Parse(MessageError.Remove(message.Body), options);
         return new(DateTimeOffset.FromUnixTimeMilliseconds(dueAt), message.Method, arguments) { Id = message.Id, SetIn = message.Seq };
     }

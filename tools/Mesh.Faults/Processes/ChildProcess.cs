@@ -7,6 +7,8 @@ internal sealed class ChildProcess : IAsyncDisposable
 {
     private readonly Process _process;
     private readonly StreamWriter _output;
+    private readonly Lock _disposal = new();
+    private bool _isDisposed;
 
     private ChildProcess(ProcessStartInfo start, string output)
     {
@@ -25,7 +27,17 @@ internal sealed class ChildProcess : IAsyncDisposable
     /// <summary>The file with its output.</summary>
     internal string Output { get; }
 
-    internal bool HasExited => _process.HasExited;
+    /// <summary>Whether the process has ended. A scenario may ask while a supervisor disposes of the process to replace it.</summary>
+    internal bool HasExited
+    {
+        get
+        {
+            lock (_disposal)
+            {
+                return _isDisposed || _process.HasExited;
+            }
+        }
+    }
 
     /// <summary>Its exit code; 128 plus the signal's number if a signal ended it.</summary>
     internal int ExitCode => _process.ExitCode;
@@ -75,6 +87,11 @@ internal sealed class ChildProcess : IAsyncDisposable
         }
 
         await _process.WaitForExitAsync().ConfigureAwait(false);
+        lock (_disposal)
+        {
+            _isDisposed = true;
+        }
+
         _process.Dispose();
         await _output.DisposeAsync().ConfigureAwait(false);
     }

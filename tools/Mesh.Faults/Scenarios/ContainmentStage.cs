@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Mesh.Faults.Processes;
 using Mesh.Faults.Services;
 using Mesh.Faults.Traffic;
 
@@ -10,6 +11,7 @@ internal sealed class ContainmentStage(ScenarioContext context, BacklogStage bac
 {
     private const int Replicas = 3;
     private const double FormSeconds = 120;
+    private const double WaitSeconds = 120;
 
     internal BacklogStage Backlog => backlog;
 
@@ -17,7 +19,10 @@ internal sealed class ContainmentStage(ScenarioContext context, BacklogStage bac
 
     internal Supervisor Supervisor => supervisor;
 
-    internal static async Task<ContainmentStage> StartAsync(ScenarioContext context)
+    /// <summary>Starts a new database and the replicas.</summary>
+    /// <param name="context">The run.</param>
+    /// <param name="switches">The variables that make the replicas offer further services.</param>
+    internal static async Task<ContainmentStage> StartAsync(ScenarioContext context, params string[] switches)
     {
         var database = await ReplicaScenarios.StartDatabaseAsync(context);
         context.IsReplicaMode = true;
@@ -26,6 +31,7 @@ internal sealed class ContainmentStage(ScenarioContext context, BacklogStage bac
             Variables = setup.Variables
                 .SetItem(BacklogServices.Variable, context.Folder)
                 .SetItem(ContainmentServices.Variable, database.ConnectionString)
+                .SetItems(switches.Select(name => KeyValuePair.Create(name, "on")))
                 .SetItem("MESH_LOG_FORMAT", "json"),
         }).WithStore(database.ConnectionString));
         await Cluster.StartAsync(cluster.Nodes);
@@ -42,13 +48,12 @@ internal sealed class ContainmentStage(ScenarioContext context, BacklogStage bac
 
     /// <summary>Repeats a call until it has a result.</summary>
     /// <exception cref="InvalidOperationException">The service has refused the call, or has not answered for three minutes.</exception>
-    internal static async Task RequireReplyAsync(RepeatingCaller caller, Call call)
+    internal static async Task<CallResult> RequireReplyAsync(RepeatingCaller caller, Call call)
     {
         var result = await caller.CallAsync(call);
-        if (!result.IsReplied)
-        {
-            throw new InvalidOperationException($"Failed to call {call.Path}: {result.Code ?? caller.FirstUnwanted}");
-        }
+        return result.IsReplied
+            ? result
+            : throw new InvalidOperationException($"Failed to call {call.Path}: {result.Code ?? caller.FirstUnwanted}");
     }
 
     /// <summary>Waits for a condition, and returns whether it became true in time.</summary>
@@ -71,6 +76,38 @@ internal sealed class ContainmentStage(ScenarioContext context, BacklogStage bac
     /// <inheritdoc cref="WaitUntilAsync(double, Func{Task{bool}})"/>
     internal Task<bool> WaitUntilAsync(double seconds, Func<bool> condition) => WaitUntilAsync(seconds, () => Task.FromResult(condition()));
 
+    /// <summary>Waits for a condition that the rest of a scenario depends on.</summary>
+    /// <exception cref="TimeoutException">The condition was false for two minutes.</exception>
+    internal async Task RequireAsync(string what, Func<Task<bool>> condition)
+    {
+        if (!await WaitUntilAsync(WaitSeconds, condition))
+        {
+            throw new TimeoutException($"Waited {WaitSeconds} s for {what}.");
+        }
+    }
+
+    /// <inheritdoc cref="RequireAsync(string, Func{Task{bool}})"/>
+    internal Task RequireAsync(string what, Func<bool> condition) => RequireAsync(what, () => Task.FromResult(condition()));
+
+    /// <summary>Kills a replica, and waits until the supervisor has started it again and it has joined.</summary>
+    internal async Task KillAndWaitAsync(FaultyNode node)
+    {
+        var startedAt = node.StartedAt;
+        Signals.TrySend(node.ProcessId, Signal.Kill);
+        await WaitForReturnAsync(node, startedAt);
+    }
+
+    /// <summary>Stops each replica gracefully, and waits for its return before it stops the next replica.</summary>
+    internal async Task DeployAsync()
+    {
+        foreach (var node in Cluster.Nodes)
+        {
+            var startedAt = node.StartedAt;
+            node.Terminate();
+            await WaitForReturnAsync(node, startedAt);
+        }
+    }
+
     /// <summary>Counts the instances of a workflow that have completed; null while the database does not answer.</summary>
     internal Task<long?> CountCompletedAsync(string service) => backlog.Database.AskAsync(BacklogStage.CountInstances(service, "Completed"));
 
@@ -85,6 +122,15 @@ internal sealed class ContainmentStage(ScenarioContext context, BacklogStage bac
             .Select(ParseEvent)
             .OfType<LogEvent>(),
     ];
+
+    private async Task WaitForReturnAsync(FaultyNode node, long startedAt)
+    {
+        await RequireAsync($"{node.Name} to start again", () => node.StartedAt != startedAt);
+        if (await Cluster.AgreeWithinAsync(FormSeconds, Cluster.Nodes) is null)
+        {
+            throw new TimeoutException($"{node.Name} did not join again: {Cluster.Seen}");
+        }
+    }
 
     private static LogEvent? ParseEvent(string line)
     {

@@ -1,4 +1,3 @@
-using Mesh.Faults.Processes;
 using Mesh.Faults.Services;
 using Mesh.Faults.Traffic;
 
@@ -9,15 +8,11 @@ internal static class PausedWorkScenarios
 {
     private const int WorkPausedEvent = 2850;
     private const int MessagesPerKey = 50;
-    private const double WaitSeconds = 120;
 
-    /// <summary>The time in which the work that was running ends, and its failures are stored.</summary>
-    private const double SettleSeconds = 3;
+    /// <summary>How long the pause continues after the deployment, so that the last replica has time to disobey it.</summary>
+    private const double LingerSeconds = 3;
 
     private const string MessageAttempts = $"select coalesce(sum(tries), 0) from mesh_message where service = '{BacklogServices.Receiver}'";
-
-    /// <summary>Work that has passed its gate may record its run a moment after the node has logged the pause.</summary>
-    private static readonly TimeSpan RecordDelay = TimeSpan.FromMilliseconds(500);
 
     private static readonly string[] Services = [BacklogServices.Receiver, BacklogServices.Job];
 
@@ -35,24 +30,24 @@ internal static class PausedWorkScenarios
 
         var sending = Task.WhenAll(
             backlog.SendMessagesAsync(size, bad: (int?)null, maxKeys: Math.Max(1, size / MessagesPerKey)), backlog.StartJobsAsync(size));
-        await RequireAsync(stage, "the work to begin", () => Services.All(service => backlog.ReadRuns(service).Count > 0));
+        await stage.RequireAsync("the work to begin", () => Services.All(service => backlog.ReadRuns(service).Count > 0));
         await File.WriteAllTextAsync(outage, "");
         await sending;
         await context.DelayAsync(1);
 
-        var pausedAt = new Dictionary<string, DateTimeOffset>();
         foreach (var service in Services)
         {
-            pausedAt[service] = await PauseAsync(context, stage, caller, service);
+            await PauseAsync(context, stage, caller, service);
         }
 
-        await context.DelayAsync(SettleSeconds);
+        var runsBefore = CountRuns();
         var attempts = await backlog.Database.AskAsync(MessageAttempts);
-        await ReplaceReplicasAsync(context, stage);
+        await stage.KillAndWaitAsync(stage.Cluster[2]);
+        await stage.DeployAsync();
         File.Delete(outage);
-        await context.DelayAsync(SettleSeconds);
+        await context.DelayAsync(LingerSeconds);
 
-        var begun = Services.Sum(service => backlog.ReadRuns(service).Count(run => run.Time > pausedAt[service] + RecordDelay));
+        var begun = CountRuns() - runsBefore;
         context.Promise("nothing begins during the pause", begun == 0, $"{begun} runs");
         var attemptsAfter = await backlog.Database.AskAsync(MessageAttempts);
         context.Promise(
@@ -65,45 +60,27 @@ internal static class PausedWorkScenarios
         await backlog.CheckMessagesAsync(size);
         await backlog.CheckInstancesAsync(BacklogServices.Job, size);
         CheckRuns(context, backlog, resumedAt);
+
+        int CountRuns() => Services.Sum(service => backlog.ReadRuns(service).Count);
     }
 
-    /// <summary>Pauses a service, and returns when the last replica logged the pause.</summary>
-    private static async Task<DateTimeOffset> PauseAsync(ScenarioContext context, ContainmentStage stage, RepeatingCaller caller, string service)
+    /// <summary>Pauses a service, and waits until the work that was running has ended.</summary>
+    private static async Task PauseAsync(ScenarioContext context, ContainmentStage stage, RepeatingCaller caller, string service)
     {
         var requestedAt = TimeProvider.System.GetUtcNow();
         await CallAsync(caller, "pause", service);
-        await RequireAsync(stage, $"all replicas to log the pause of {service}", () => FindTimes().Length >= stage.Cluster.Nodes.Length);
+        await stage.RequireAsync($"all replicas to log the pause of {service}", () => FindTimes().Length >= stage.Cluster.Nodes.Length);
         var last = FindTimes().Max();
         context.ReportFigure($"time until the pause of {service} took effect on all nodes", last - requestedAt);
-        return last;
+        await stage.RequireAsync($"the running work of {service} to end", async () =>
+            (await CallAsync(caller, "isIdle", service)).Read<bool>());
+
+        // Work that had passed its gate records its run a moment later.
+        var late = stage.Backlog.ReadRuns(service).Count(run => run.Time > last);
+        context.ReportFigure($"runs of {service} that were recorded after that time", $"{late}");
 
         DateTimeOffset[] FindTimes() =>
             [.. stage.ReadLog().Where(line => line.EventId == WorkPausedEvent && line.Mentions(service)).Select(line => line.Time)];
-    }
-
-    /// <summary>Kills one replica, and then stops each replica in turn. The supervisor starts each replica again.</summary>
-    private static async Task ReplaceReplicasAsync(ScenarioContext context, ContainmentStage stage)
-    {
-        var victim = stage.Cluster[2];
-        var startedAt = victim.StartedAt;
-        await context.KillAsync(victim);
-        await WaitForReturnAsync(stage, victim, startedAt);
-        foreach (var node in stage.Cluster.Nodes)
-        {
-            startedAt = node.StartedAt;
-            context.AllowExit(node);
-            node.Terminate();
-            await WaitForReturnAsync(stage, node, startedAt);
-        }
-    }
-
-    private static async Task WaitForReturnAsync(ContainmentStage stage, FaultyNode node, long startedAt)
-    {
-        await RequireAsync(stage, $"{node.Name} to start again", () => node.StartedAt != startedAt && node.IsRunning);
-        if (await stage.Cluster.AgreeWithinAsync(WaitSeconds, stage.Cluster.Nodes) is null)
-        {
-            throw new TimeoutException($"{node.Name} did not join again: {stage.Cluster.Seen}");
-        }
     }
 
     /// <summary>A run number that no step has recorded would be an attempt that the pause, the kill or the deployment has used.</summary>
@@ -120,14 +97,6 @@ internal static class PausedWorkScenarios
         }
     }
 
-    private static async Task RequireAsync(ContainmentStage stage, string what, Func<bool> condition)
-    {
-        if (!await stage.WaitUntilAsync(WaitSeconds, condition))
-        {
-            throw new TimeoutException($"Waited {WaitSeconds} s for {what}.");
-        }
-    }
-
-    private static Task CallAsync(RepeatingCaller caller, string method, string service) =>
+    private static Task<CallResult> CallAsync(RepeatingCaller caller, string method, string service) =>
         ContainmentStage.RequireReplyAsync(caller, new(PauseServices.Control, "any", method, new { service }));
 }

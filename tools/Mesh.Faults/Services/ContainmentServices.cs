@@ -1,6 +1,6 @@
 namespace Mesh.Faults.Services;
 
-/// <summary>Registers the services of the scenarios in which work floods, hangs, takes all connections or is paused.</summary>
+/// <summary>Registers the services of the scenarios in which work floods, hangs, takes all connections, is paused or is scheduled.</summary>
 internal static class ContainmentServices
 {
     /// <summary>The variable with the application's connection string. Without it, a node does not offer these services.</summary>
@@ -19,6 +19,7 @@ internal static class ContainmentServices
             StuckServices.AddTo(mesh);
             ReportServices.AddTo(mesh);
             PauseServices.AddTo(mesh);
+            ScheduleServices.AddTo(mesh);
         }
     }
 }

@@ -7,6 +7,9 @@ internal interface IPauseControl
     ValueTask Pause(string service);
 
     ValueTask Resume(string service);
+
+    /// <summary>Returns whether all nodes report that no work of the service runs.</summary>
+    ValueTask<bool> IsIdle(string service);
 }
 
 /// <summary>The service of the scenario in which work is paused.</summary>
@@ -22,5 +25,9 @@ internal static class PauseServices
             await background.PauseAsync(PauseTarget.Service(service), reason: "The dependency is down.");
 
         public async ValueTask Resume(string service) => await background.ResumeAsync(PauseTarget.Service(service));
+
+        public async ValueTask<bool> IsIdle(string service) =>
+            await background.GetOverviewAsync() is { Warnings.Count: 0 } overview
+            && overview.Summaries.Single(summary => summary.Name == service).Counts[BackgroundState.Running].Value == 0;
     }
 }

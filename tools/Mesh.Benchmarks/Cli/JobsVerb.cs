@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using System.Globalization;
 using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders;
 using Mesh.Benchmarks.Contenders.Postgres;
@@ -9,7 +10,7 @@ using Mesh.Benchmarks.Reports;
 
 namespace Mesh.Benchmarks.Cli;
 
-/// <summary><c>jobs</c>: workflows of one step under a concurrency limit, beside Hangfire with the same number of workers.</summary>
+/// <summary><c>jobs</c>: light jobs and workflows of one step, beside Hangfire with the same number of workers.</summary>
 internal static class JobsVerb
 {
     private const int QuickJobs = 60;
@@ -19,19 +20,23 @@ internal static class JobsVerb
 
     private static readonly Option<string> Contenders = Options.List(
         "--contenders",
-        "The contenders. The first is compared with the others.",
-        $"{MeshContender.Jobs.Name},{HangfireContender.Polling.Name}");
+        "The contenders. Each is compared with the last.",
+        $"{MeshContender.LightJobs.Name},{MeshContender.Workers.Name},{HangfireContender.Polling.Name}");
 
     private static readonly Option<string> Latency = LoopOptions.CreateLatencies("0,2");
     private static readonly Option<string> Duration = Options.List("--duration", "The milliseconds that each job takes.", "0,20");
-    private static readonly Option<int> Count = Options.Number("--jobs", "The number of jobs in each measurement.", 10_000);
-    private static readonly Option<int> WarmUp = Options.Number("--warm-up", "The number of jobs before the first round.", 10_000);
+
+    private static readonly Option<string> Count = Options.List(
+        "--jobs", "The number of jobs in each measurement: one number, or one for each contender.", "10000");
+
+    private static readonly Option<string> WarmUp = Options.List(
+        "--warm-up", "The number of jobs before the first round: one number, or one for each contender.", "10000");
+
     private static readonly Option<int> Rounds = Options.Number("--rounds", "How often each contender gets each load.", 3);
-
-    private static readonly Option<int> KeepFor = Options.Number(
-        "--keep-for", "The seconds after which Mesh deletes an ended job. Use one contender, so that its rounds follow each other.", 604_800);
-
-    private static readonly Option<bool> DeleteSingly = Options.Flag("--delete-singly", "With --keep-for: switches the bulk deletion off.");
+    private static readonly Option<int> KeepFor = Options.Number("--keep-for", "The seconds after which an ended job is deleted.", 2);
+    private static readonly Option<bool> NoDeletion = Options.Flag("--no-deletion", "Keeps ended jobs, as the default settings do.");
+    private static readonly Option<bool> DeleteSingly = Options.Flag("--delete-singly", "Switches Mesh's bulk deletion of workflows off.");
+    private static readonly Option<bool> Statements = Options.Flag("--statements", "Prints the statements and transactions for each job.");
 
     private static readonly Option<bool> HoldVacuum = Options.Flag(
         "--hold-vacuum", "Keeps a transaction open after the first round, and prints the buffers that each job reads.");
@@ -49,9 +54,14 @@ internal static class JobsVerb
             "--duration",
             text => int.TryParse(text, out var number) && number is >= 0 and <= MaxJobMilliseconds,
             $"whole numbers from 0 to {MaxJobMilliseconds:N0}"));
-        var command = new Command("jobs", "Background jobs with a concurrency limit in PostgreSQL, beside Hangfire.")
+        foreach (var option in new[] { Count, WarmUp })
         {
-            Contenders, Latency, Duration, Count, WarmUp, Rounds, KeepFor, DeleteSingly, HoldVacuum, Quick, Document,
+            option.Validators.Add(Options.All(option.Name, text => int.TryParse(text, out var number) && number > 0, "whole numbers above 0"));
+        }
+
+        var command = new Command("jobs", "Background jobs in PostgreSQL, beside Hangfire with the same number of workers.")
+        {
+            Contenders, Latency, Duration, Count, WarmUp, Rounds, KeepFor, NoDeletion, DeleteSingly, Statements, HoldVacuum, Quick, Document,
         };
         command.SetAction(async (result, cancellationToken) =>
             Report.Write(await RunAsync(result, cancellationToken), result.GetValue(Document)));
@@ -60,18 +70,23 @@ internal static class JobsVerb
 
     private static async Task<Findings> RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
-        var (count, warmUp, rounds) = result.GetValue(Quick)
-            ? (QuickJobs, 1, 1)
-            : (result.GetValue(Count), result.GetValue(WarmUp), result.GetValue(Rounds));
         IContender[] contenders = [.. result.GetValue(Contenders)!.Split(',').Distinct().Select(Contestants.Find)];
+        var (counts, warmUps, rounds) = result.GetValue(Quick)
+            ? (AssignNumbers($"{QuickJobs}", contenders), AssignNumbers("1", contenders), 1)
+            : (AssignNumbers(result.GetValue(Count)!, contenders), AssignNumbers(result.GetValue(WarmUp)!, contenders), result.GetValue(Rounds));
         var loads =
             from latency in LoopOptions.ParseNumbers(result.GetValue(Latency))
             from duration in LoopOptions.ParseNumbers(result.GetValue(Duration))
             select new JobLoad(latency, duration);
         BenchmarkServer.PlanLatencies(loads.Select(load => load.LatencyMilliseconds));
-        JobRetention.Current = result.GetResult(KeepFor) is { Implicit: false }
-            ? new(TimeSpan.FromSeconds(result.GetValue(KeepFor)), result.GetValue(DeleteSingly))
-            : null;
+        JobRetention.Current = result.GetValue(NoDeletion)
+            ? null
+            : new(TimeSpan.FromSeconds(result.GetValue(KeepFor)), result.GetValue(DeleteSingly));
+        if (result.GetValue(Statements))
+        {
+            StatementProfile.Plan();
+        }
+
         var clusters = new List<(string Name, ContenderCluster Cluster)>();
         LongTransaction? longTransaction = null;
         try
@@ -80,7 +95,7 @@ internal static class JobsVerb
             {
                 var cluster = await ContenderCluster.StartAsync(contender, nodes: 1, Plan.Timeout);
                 clusters.Add((contender.Name, cluster));
-                await MeasureAsync(contender.Name, cluster.Nodes[0], new(0, 0), warmUp, cancellationToken);
+                await MeasureAsync(contender.Name, cluster.Nodes[0], new(0, 0), warmUps[contender.Name], cancellationToken);
             }
 
             var samples = new List<JobSample>();
@@ -88,18 +103,25 @@ internal static class JobsVerb
             {
                 foreach (var (load, (name, cluster)) in loads.SelectMany(load => clusters.Select(turn => (load, turn))))
                 {
+                    var count = counts[name];
+                    var profile = result.GetValue(Statements) ? new StatementProfile() : null;
                     long? buffers = result.GetValue(HoldVacuum) ? LongTransaction.CountBuffers() : null;
                     samples.Add(await MeasureAsync(name, cluster.Nodes[0], load, count, cancellationToken));
                     if (buffers is not null)
                     {
                         Console.Error.WriteLine($"{name}, {load}: {(LongTransaction.CountBuffers() - buffers) / count:N0} buffers per job");
                     }
+
+                    if (profile is not null)
+                    {
+                        Console.Error.WriteLine(string.Join(Environment.NewLine, profile.Describe(count)));
+                    }
                 }
 
                 longTransaction ??= result.GetValue(HoldVacuum) ? new() : null;
             }
 
-            return JobsReport.Create(contenders, samples, warmUp);
+            return JobsReport.Create(contenders, samples, warmUps);
         }
         finally
         {
@@ -107,6 +129,13 @@ internal static class JobsVerb
             BenchmarkServer.SetLatency(TimeSpan.Zero);
             await Task.WhenAll(clusters.Select(turn => turn.Cluster.DisposeAsync().AsTask()));
         }
+    }
+
+    /// <summary>Returns a number for each contender's name. The last number of the list also applies to all further contenders.</summary>
+    private static Dictionary<string, int> AssignNumbers(string list, IContender[] contenders)
+    {
+        int[] numbers = [.. list.Split(',').Select(number => int.Parse(number, CultureInfo.InvariantCulture))];
+        return contenders.Index().ToDictionary(pair => pair.Item.Name, pair => numbers[Math.Min(pair.Index, numbers.Length - 1)]);
     }
 
     private static async Task<JobSample> MeasureAsync(
@@ -128,7 +157,7 @@ internal static class JobsVerb
         Console.Error.WriteLine(
             $"{name}, {load}: {count:N0} jobs, {sample.PerSecond:N0}/s, enqueued {sample.EnqueuedPerSecond:N0}/s,"
             + $" CPU {sample.NodeMicroseconds:N0} + {sample.DatabaseMicroseconds:N0} us, at most {results.MaxRunning} at a time"
-            + (results.Kept is { } kept ? $", {kept:N0} ended jobs kept" : ""));
+            + (results.Deletion is { } late ? $", the last {late.Jobs:N0} deleted in {late.Seconds:N1} s" : ""));
         return sample;
     }
 

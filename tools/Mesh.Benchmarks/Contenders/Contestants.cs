@@ -114,7 +114,7 @@ internal static class Contestants
 
     /// <summary>Job queues in PostgreSQL.</summary>
     internal static ImmutableArray<IContender> WithJobs { get; } =
-        [MeshContender.Jobs, MeshContender.Workers, HangfireContender.Polling, HangfireContender.LongPolling];
+        [MeshContender.LightJobs, MeshContender.Jobs, MeshContender.Workers, HangfireContender.Polling, HangfireContender.LongPolling];
 
     private static IEnumerable<IContender> WithMessageBacklogs =>
         [MeshContender.Messages, MeshContender.TableMessages];

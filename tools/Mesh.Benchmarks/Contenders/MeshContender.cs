@@ -266,6 +266,18 @@ internal sealed class MeshContender : IContender
         IsStored = true,
     };
 
+    /// <summary>Jobs of a stateless service.</summary>
+    internal static MeshContender LightJobs { get; } = new(
+        "mesh-enqueue",
+        $"replica mode; IMesh.EnqueueAsync sends each job to a stateless service with BackgroundLimit = {IJobNode.Workers}",
+        LightJobNode.AddServices,
+        (host, place) => new LightJobNode(host, place),
+        hasCallerOutside: false)
+    {
+        IsStored = true,
+        IsReplica = true,
+    };
+
     /// <summary>Workflows of one step under a concurrency limit.</summary>
     internal static MeshContender Jobs { get; } = new(
         "mesh-jobs",

@@ -1,6 +1,8 @@
 using Hangfire;
 using Hangfire.PostgreSql;
 using Hangfire.PostgreSql.Factories;
+using Hangfire.States;
+using Hangfire.Storage;
 using Mesh.Benchmarks.Contenders;
 using Mesh.Benchmarks.Contenders.Postgres;
 
@@ -12,6 +14,9 @@ internal sealed class HangfireContender(bool usesLongPolling) : IContender
 {
     /// <summary>The storage's minimum. Enqueuing a job also wakes a worker of the same process.</summary>
     private const int PollMilliseconds = 50;
+
+    /// <summary>The pause that the expiration manager also makes between two batches.</summary>
+    private static readonly TimeSpan ExpirationCheckInterval = TimeSpan.FromSeconds(1);
 
     internal static HangfireContender Polling { get; } = new(usesLongPolling: false);
 
@@ -47,10 +52,27 @@ internal sealed class HangfireContender(bool usesLongPolling) : IContender
             QueuePollInterval = TimeSpan.FromMilliseconds(PollMilliseconds),
             EnableLongPolling = usesLongPolling,
         };
-        return Task.FromResult<IContenderNode>(new Node(new(new NpgsqlConnectionFactory(connectionString, options), options)));
+        if (JobRetention.Current is { } retention)
+        {
+            GlobalJobFilters.Filters.Add(new ExpirationFilter(retention.KeepFor));
+            options.JobExpirationCheckInterval = ExpirationCheckInterval;
+        }
+
+        var storage = new PostgreSqlStorage(new NpgsqlConnectionFactory(connectionString, options), options);
+        return Task.FromResult<IContenderNode>(new Node(storage, StoredJobs.InHangfire(place)));
     }
 
-    private sealed class Node(PostgreSqlStorage storage) : IJobNode
+    /// <summary>Sets the expiration of each job, because the storage's own setting has a minimum of one hour.</summary>
+    private sealed class ExpirationFilter(TimeSpan keepFor) : IApplyStateFilter
+    {
+        public void OnStateApplied(ApplyStateContext context, IWriteOnlyTransaction transaction) => context.JobExpirationTimeout = keepFor;
+
+        public void OnStateUnapplied(ApplyStateContext context, IWriteOnlyTransaction transaction)
+        {
+        }
+    }
+
+    private sealed class Node(PostgreSqlStorage storage, StoredJobs stored) : IJobNode
     {
         private static readonly TimeSpan ServerStartTime = TimeSpan.FromMilliseconds(300);
 
@@ -67,6 +89,8 @@ internal sealed class HangfireContender(bool usesLongPolling) : IContender
             await Task.Delay(ServerStartTime, cancellationToken);
             return server;
         }
+
+        public Task<long> CountStoredAsync(CancellationToken cancellationToken) => stored.CountAsync(cancellationToken);
 
         /// <summary>Uses a thread of its own, because Hangfire's client is synchronous.</summary>
         public Task EnqueueAsync(IEnumerable<int> numbers, int milliseconds) => Task.Factory.StartNew(

@@ -11,8 +11,8 @@ internal interface IJobNode : IContenderNode
     /// <summary>Starts the workers for one measurement, and returns what stops them; null if idle workers cost nothing.</summary>
     Task<IDisposable?> StartWorkersAsync(CancellationToken cancellationToken) => Task.FromResult<IDisposable?>(null);
 
-    /// <summary>Counts the jobs that have ended and are still stored; null if the run does not measure deletion.</summary>
-    Task<long?> CountKeptAsync(CancellationToken cancellationToken) => Task.FromResult<long?>(null);
+    /// <summary>Counts the jobs that are not deleted yet. Only a run with a <see cref="JobRetention"/> calls this method.</summary>
+    Task<long> CountStoredAsync(CancellationToken cancellationToken) => throw new NotSupportedException($"{GetType()} does not count its jobs.");
 
     /// <summary>Enqueues jobs one after the other, each when the previous one is stored.</summary>
     Task EnqueueAsync(IEnumerable<int> numbers, int milliseconds);

@@ -2,9 +2,9 @@ using System.Text.Json;
 
 namespace Mesh.Benchmarks.Jobs;
 
-/// <summary>How long Mesh keeps the jobs that have ended. An environment variable passes this to the nodes' processes.</summary>
-/// <param name="KeepFor">The workflow's <c>KeepFor</c>, which may be below the usual minimum.</param>
-/// <param name="DeletesSingly">Whether the bulk deletion is switched off.</param>
+/// <summary>How long the contenders keep the jobs that have ended. An environment variable passes this to the nodes' processes.</summary>
+/// <param name="KeepFor">A workflow's <c>KeepFor</c> and a Hangfire job's expiration, which may be below their usual minimums.</param>
+/// <param name="DeletesSingly">Whether Mesh's bulk deletion is switched off.</param>
 internal sealed record JobRetention(TimeSpan KeepFor, bool DeletesSingly)
 {
     private const string Variable = "BENCHMARKS_JOB_RETENTION";

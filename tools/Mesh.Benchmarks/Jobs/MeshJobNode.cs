@@ -22,7 +22,7 @@ internal sealed class MeshJobNode(IHost host, ContenderPlace place) : MeshConten
 
     private readonly IMesh _mesh = host.Services.GetRequiredService<IMesh>();
     private readonly MeshClient _client = host.Services.GetRequiredService<MeshClient>();
-    private readonly IWorkflowOperations _operations = host.Services.GetRequiredService<IWorkflowOperations>();
+    private readonly StoredJobs _stored = StoredJobs.InMesh(place);
 
     /// <summary>Adds the workflow, its limit, and a service that shows when the node is ready.</summary>
     internal static void AddServices(MeshBuilder mesh) =>
@@ -32,9 +32,7 @@ internal sealed class MeshJobNode(IHost host, ContenderPlace place) : MeshConten
     internal static void AddServicesWithoutLimit(MeshBuilder mesh) => AddJob<Job>(mesh, IJobNode.Workers);
 
     /// <inheritdoc/>
-    public async Task<long?> CountKeptAsync(CancellationToken cancellationToken) => JobRetention.Current is null
-        ? null
-        : await _operations.CountAsync("job", WorkflowPhase.Completed, cancellationToken);
+    public Task<long> CountStoredAsync(CancellationToken cancellationToken) => _stored.CountAsync(cancellationToken);
 
     /// <inheritdoc/>
     public async Task EnqueueAsync(IEnumerable<int> numbers, int milliseconds)

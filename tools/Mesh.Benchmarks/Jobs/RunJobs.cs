@@ -5,6 +5,7 @@ using Mesh.Benchmarks.Processes;
 namespace Mesh.Benchmarks.Jobs;
 
 /// <summary>Enqueues jobs as fast as they are stored, and waits until each of them has run.</summary>
+/// <remarks>With a <see cref="JobRetention"/>, the command also waits until each job is deleted.</remarks>
 /// <param name="Count">The number of jobs.</param>
 /// <param name="Milliseconds">How long each job takes.</param>
 internal sealed record RunJobs(int Count, int Milliseconds) : NodeCommand
@@ -12,6 +13,7 @@ internal sealed record RunJobs(int Count, int Milliseconds) : NodeCommand
     internal const int Producers = 16;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan DeletionPollInterval = TimeSpan.FromMilliseconds(200);
 
     internal override async Task<NodeAnswer> RunAsync(IContenderNode node, CancellationToken cancellation)
     {
@@ -28,11 +30,24 @@ internal sealed record RunJobs(int Count, int Milliseconds) : NodeCommand
             await Task.Delay(PollInterval, cancellation);
         }
 
+        var ran = watch.Elapsed;
+        var deletion = JobRetention.Current is null ? null : await WaitForDeletionAsync(queue, cancellation);
+
+        // A job that is still stored could run again, so the repeats are counted last.
         var (maxRunning, repeats) = JobCounter.TakeCounts();
-        return new JobResults(enqueued.TotalSeconds, watch.Elapsed.TotalSeconds, maxRunning, repeats)
+        return new JobResults(enqueued.TotalSeconds, ran.TotalSeconds, maxRunning, repeats) { Deletion = deletion };
+    }
+
+    private static async Task<LateDeletion> WaitForDeletionAsync(IJobNode queue, CancellationToken cancellationToken)
+    {
+        var watch = Stopwatch.StartNew();
+        var jobs = await queue.CountStoredAsync(cancellationToken);
+        for (var left = jobs; left > 0; left = await queue.CountStoredAsync(cancellationToken))
         {
-            Kept = await queue.CountKeptAsync(cancellation),
-        };
+            await Task.Delay(DeletionPollInterval, cancellationToken);
+        }
+
+        return new(jobs, watch.Elapsed.TotalSeconds);
     }
 }
 
@@ -43,6 +58,11 @@ internal sealed record RunJobs(int Count, int Milliseconds) : NodeCommand
 /// <param name="Repeats">How often a job ran that had already run.</param>
 internal sealed record JobResults(double EnqueuedSeconds, double Seconds, int MaxRunning, int Repeats) : NodeAnswer
 {
-    /// <summary>See <see cref="IJobNode.CountKeptAsync"/>. If it grows with each round, the deletion falls behind.</summary>
-    public long? Kept { get; init; }
+    /// <summary>Null if the run does not measure deletion.</summary>
+    public LateDeletion? Deletion { get; init; }
 }
+
+/// <summary>The deletion that remained when the last job had run.</summary>
+/// <param name="Jobs">The jobs that were still stored.</param>
+/// <param name="Seconds">The time until those jobs were deleted.</param>
+internal sealed record LateDeletion(long Jobs, double Seconds);

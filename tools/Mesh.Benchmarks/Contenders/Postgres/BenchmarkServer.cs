@@ -21,6 +21,9 @@ internal static class BenchmarkServer
     /// <summary>The limit with which the server starts. Side by side, the pools of all contenders exceed PostgreSQL's default.</summary>
     internal static int MaxConnections { get; set; } = 300;
 
+    /// <summary>The server's <c>shared_preload_libraries</c>. Set this before the server starts.</summary>
+    internal static string Libraries { get; set; } = "";
+
     /// <summary>The id of the server's main process; null if this process has not started a server.</summary>
     internal static int? ProcessId { get; private set; }
 
@@ -44,9 +47,10 @@ internal static class BenchmarkServer
     private static async Task<string> StartAsync()
     {
         var port = FindFreePort();
+        string[] settings = [$"max_connections={MaxConnections}", $"shared_preload_libraries={Libraries}"];
 
         // The field keeps the garbage collector from closing the server's standard input, which would stop the server.
-        _server = new() { TcpPort = port, Settings = [$"max_connections={MaxConnections}"], DeletesFilesOnStop = true };
+        _server = new() { TcpPort = port, Settings = settings, DeletesFilesOnStop = true };
         await _server.CreateAsync("--locale=C.UTF-8").ConfigureAwait(false);
         await _server.StartAsync().ConfigureAwait(false);
         ProcessId = _server.ProcessId;

@@ -29,8 +29,9 @@ internal sealed record JobSample(string Contender, JobLoad Load, int Count, JobR
 
     public double EnqueuedPerSecond => Count / Results.EnqueuedSeconds;
 
-    /// <summary>Returns null if each job ran once and the limit held; otherwise a description.</summary>
-    public string? FindFault() => Results is { Repeats: 0, MaxRunning: <= IJobNode.Workers }
+    /// <summary>Returns null if each job ran once and was deleted, and the limit held; otherwise a description.</summary>
+    public string? FindFault() => Results is { Repeats: 0, MaxRunning: <= IJobNode.Workers, Deletion: null or { Undeleted: 0 } }
         ? null
-        : $"{Contender}, {Load}: {Results.Repeats:N0} runs were repeats, and up to {Results.MaxRunning} jobs ran at a time";
+        : $"{Contender}, {Load}: {Results.Repeats:N0} runs were repeats, up to {Results.MaxRunning} jobs ran at a time,"
+            + $" and {Results.Deletion?.Undeleted ?? 0:N0} jobs were not deleted in time";
 }

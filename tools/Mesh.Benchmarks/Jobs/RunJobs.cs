@@ -14,6 +14,7 @@ internal sealed record RunJobs(int Count, int Milliseconds) : NodeCommand
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan DeletionPollInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan MaxDeletionDelay = TimeSpan.FromSeconds(20);
 
     internal override async Task<NodeAnswer> RunAsync(IContenderNode node, CancellationToken cancellation)
     {
@@ -31,23 +32,27 @@ internal sealed record RunJobs(int Count, int Milliseconds) : NodeCommand
         }
 
         var ran = watch.Elapsed;
-        var deletion = JobRetention.Current is null ? null : await WaitForDeletionAsync(queue, cancellation);
+        var deletion = JobRetention.Current is { } retention
+            ? await WaitForDeletionAsync(queue, retention.KeepFor + MaxDeletionDelay, cancellation)
+            : null;
 
         // A job that is still stored could run again, so the repeats are counted last.
         var (maxRunning, repeats) = JobCounter.TakeCounts();
         return new JobResults(enqueued.TotalSeconds, ran.TotalSeconds, maxRunning, repeats) { Deletion = deletion };
     }
 
-    private static async Task<LateDeletion> WaitForDeletionAsync(IJobNode queue, CancellationToken cancellationToken)
+    private static async Task<LateDeletion> WaitForDeletionAsync(IJobNode queue, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var watch = Stopwatch.StartNew();
         var jobs = await queue.CountStoredAsync(cancellationToken);
-        for (var left = jobs; left > 0; left = await queue.CountStoredAsync(cancellationToken))
+        var left = jobs;
+        while (left > 0 && watch.Elapsed < timeout)
         {
             await Task.Delay(DeletionPollInterval, cancellationToken);
+            left = await queue.CountStoredAsync(cancellationToken);
         }
 
-        return new(jobs, watch.Elapsed.TotalSeconds);
+        return new(jobs, watch.Elapsed.TotalSeconds, left);
     }
 }
 
@@ -65,4 +70,5 @@ internal sealed record JobResults(double EnqueuedSeconds, double Seconds, int Ma
 /// <summary>The deletion that remained when the last job had run.</summary>
 /// <param name="Jobs">The jobs that were still stored.</param>
 /// <param name="Seconds">The time until those jobs were deleted.</param>
-internal sealed record LateDeletion(long Jobs, double Seconds);
+/// <param name="Undeleted">The jobs that were still stored when the wait timed out.</param>
+internal sealed record LateDeletion(long Jobs, double Seconds, long Undeleted);

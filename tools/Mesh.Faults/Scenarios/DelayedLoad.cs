@@ -5,7 +5,7 @@ using Mesh.Faults.Traffic;
 namespace Mesh.Faults.Scenarios;
 
 /// <summary>What has happened to a delayed message and to the delayed job with the same number.</summary>
-internal enum DelayedFate
+internal enum DelayedStatus
 {
     Kept,
 
@@ -17,7 +17,7 @@ internal enum DelayedFate
 }
 
 /// <summary>A delayed message, and the delayed job with the same number.</summary>
-internal sealed record DelayedItem(int Number, DateTimeOffset DueTime, DelayedFate Fate);
+internal sealed record DelayedItem(int Number, DateTimeOffset DueTime, DelayedStatus Status);
 
 /// <summary>Sends batches of delayed messages and jobs at a steady rate, and cancels half of each batch a second later.</summary>
 internal sealed class DelayedLoad(ScenarioContext context, RepeatingCaller caller)
@@ -53,10 +53,10 @@ internal sealed class DelayedLoad(ScenarioContext context, RepeatingCaller calle
 
         await context.DelayAsync(1);
         await CallAsync(batch, "cancel", new { numbers = numbers[..Half], jobIds = jobIds[..Half] });
-        var fate = TimeProvider.System.GetUtcNow() < dueTime ? DelayedFate.Canceled : DelayedFate.CanceledLate;
+        var status = TimeProvider.System.GetUtcNow() < dueTime ? DelayedStatus.Canceled : DelayedStatus.CanceledLate;
         foreach (var (index, number) in numbers.Index())
         {
-            _items.Enqueue(new(number, dueTime, index < Half ? fate : DelayedFate.Kept));
+            _items.Enqueue(new(number, dueTime, index < Half ? status : DelayedStatus.Kept));
         }
     }
 

@@ -95,14 +95,14 @@ internal sealed class ScheduleScenarios(ScenarioContext context, ContainmentStag
     private void CheckDelayed(string service, IReadOnlyList<DelayedItem> items, int[] effects)
     {
         var runs = stage.Backlog.ReadRuns(service).ToLookup(run => run.Number);
-        var byFate = items.ToLookup(item => item.Fate);
-        var (canceled, kept) = (byFate[DelayedFate.Canceled].ToList(), byFate[DelayedFate.Kept].ToList());
+        var byStatus = items.ToLookup(item => item.Status);
+        var (canceled, kept) = (byStatus[DelayedStatus.Canceled].ToList(), byStatus[DelayedStatus.Kept].ToList());
 
         var revived = canceled.Count(item => runs.Contains(item.Number));
         context.Promise(
             $"no canceled work of {service} runs",
             canceled.Count > 0 && revived == 0,
-            $"{revived} of {canceled.Count:N0}; {byFate[DelayedFate.CanceledLate].Count():N0} more were canceled late");
+            $"{revived} of {canceled.Count:N0}; {byStatus[DelayedStatus.CanceledLate].Count():N0} more were canceled late");
 
         var missing = kept.Select(item => item.Number).Except(effects).Count();
         var doubled = effects.Length - effects.Distinct().Count();

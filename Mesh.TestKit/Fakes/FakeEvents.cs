@@ -33,7 +33,7 @@ public sealed class FakeEvents : IEvents
     {
     }
 
-    private FakeEvents(string key, JsonSerializerOptions json) =>
+    internal FakeEvents(string key, JsonSerializerOptions json) =>
         (_key, _json) = (key ?? throw new ArgumentNullException(nameof(key)), json);
 
     /// <summary>The published events, in the order of publication.</summary>

@@ -33,7 +33,7 @@ public sealed class FakeMessages : IMessages
     {
     }
 
-    private FakeMessages(JsonSerializerOptions json)
+    internal FakeMessages(JsonSerializerOptions json)
     {
         var settings = new OutboxSettings(MaxBytes, static _ => null, json, GetSendFilters: static () => [], ThrottledLog.None)
         {

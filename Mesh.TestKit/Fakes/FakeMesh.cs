@@ -1,0 +1,98 @@
+using System.Text.Json;
+using Mesh.TypedServices;
+
+namespace Mesh;
+
+/// <summary>
+/// A fake <see cref="IMesh"/> for unit tests of code that calls <c>SendAsync</c> or <c>EnqueueAsync</c>. It records messages, jobs and
+/// events, and validates them as a node does. Nothing is delivered. Thread-safe.
+/// </summary>
+/// <remarks>
+/// The fake ignores request contexts, transactions and <see cref="SendOptions"/>, so it also records a duplicate, and a send that is
+/// rolled back. To test those cases, or code that calls a service, use <see cref="MeshTestCluster"/> or a <c>WebApplicationFactory</c>.
+/// </remarks>
+public sealed class FakeMesh : IMesh
+{
+    private readonly Lock _lock = new();
+    private readonly List<SentMessage> _sent = [];
+    private readonly List<PublishedEvent> _published = [];
+    private readonly JsonSerializerOptions _json;
+
+    /// <summary>Creates a fake with no messages.</summary>
+    public FakeMesh() => _json = ContractJson.Options;
+
+    /// <summary>Creates a fake for contracts that need custom JSON options.</summary>
+    /// <param name="configureJson">The delegate that your application passes to <see cref="MeshBuilder.ConfigureJson"/>.</param>
+    public FakeMesh(Action<JsonSerializerOptions> configureJson) => _json = ContractJson.With(configureJson);
+
+    /// <summary>The sent messages and jobs, in the order of sending. The list includes delayed messages and their cancellations.</summary>
+    public IReadOnlyList<SentMessage> Sent
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return [.. _sent];
+            }
+        }
+    }
+
+    /// <summary>The events that were published in <c>SendAsync</c>, in the order of publication.</summary>
+    public IReadOnlyList<PublishedEvent> Published
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return [.. _published];
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    T IMesh.Get<T>(string key) => throw new NotSupportedException(
+        "Cannot call a service through FakeMesh, which only records sends. Use MeshTestCluster, and replace the service with AddFake.");
+
+    /// <inheritdoc/>
+    IMesh IMesh.WithContext<T>(T value) => this;
+
+    /// <inheritdoc/>
+    ValueTask IMesh.SendAsync(Action<IOutgoingMessages> write, SendOptions options, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(write);
+        cancellationToken.ThrowIfCancellationRequested();
+
+        // As on a node, a lambda that throws sends nothing.
+        var (messages, events) = (new FakeMessages(_json), new FakeEvents(key: "", _json));
+        write(new Outgoing(messages, events));
+        lock (_lock)
+        {
+            _sent.AddRange(messages.Sent);
+            _published.AddRange(events.Published);
+        }
+
+        return default;
+    }
+
+    /// <summary>Returns the sent messages, one on each line, for example <c>account/ben deposit {"cents":100}</c>.</summary>
+    public override string ToString() => string.Join('\n', Sent);
+
+    private sealed class Outgoing(IMessages messages, FakeEvents events) : IOutgoingMessages
+    {
+        IMailbox<T> IMessages.To<T>(string key) => messages.To<T>(key);
+
+        IMailbox<T> IMessages.To<T>(MeshRef<T> reference) => messages.To(reference);
+
+        string IMessages.Enqueue<T>(Func<T, ValueTask> call) => messages.Enqueue(call);
+
+        string IMessages.EnqueueAfter<T>(TimeSpan delay, Func<T, ValueTask> call) => messages.EnqueueAfter(delay, call);
+
+        string IMessages.EnqueueAt<T>(DateTimeOffset dueTime, Func<T, ValueTask> call) => messages.EnqueueAt(dueTime, call);
+
+        void IMessages.CancelJob<T>(string jobId) => messages.CancelJob<T>(jobId);
+
+        void IOutgoingMessages.Publish<T>(string key, T value) => events.Publish(key, value);
+
+        IOutgoingMessages IOutgoingMessages.WithContext<T>(T value) => this;
+    }
+}

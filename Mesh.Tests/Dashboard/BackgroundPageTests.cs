@@ -86,6 +86,9 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
         AssertContains(first.Text, "51 IOException: timeout after # s");
         Assert.StartsWith("list/other", Assert.Single(group.GetRows("items")), StringComparison.Ordinal);
         Assert.Single((await GetAsync($"background/list?{Mail}&prefix=list/&error=UNKNOWN+rec")).GetRows("items"));
+        Assert.Single((await GetAsync($"background/list?{Mail}&prefix=list/other&from=2000-01-01")).GetRows("items"));
+        AssertContains((await GetAsync($"background/list?{Mail}&prefix=list/&before=2000-01-01T12:00")).Text, "No item matches.");
+        AssertContains((await GetAsync($"background/list?{Mail}&prefix=list/&method=other")).Text, "No item matches.");
         Assert.DoesNotContain(ReadAudit(), entry => entry.Command!.Contains("unknown rec", StringComparison.OrdinalIgnoreCase));
     }
 
@@ -198,6 +201,7 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
     [InlineData($"action?{Mail}", "do=delete selected&confirmed=yes")]
     [InlineData($"action?{Mail}", "do=delete&confirmed=yes")]
     [InlineData($"action?{Mail}", "do=run-now all")]
+    [InlineData($"action?{Mail}&from=noon", "do=delete all&confirmed=yes")]
     [InlineData($"action?{Mail}", "do=retry all&rate=0")]
     [InlineData($"control?{Mail}", "verb=pause")]
     [InlineData($"control?{Mail}", "verb=pause&for=366d")]

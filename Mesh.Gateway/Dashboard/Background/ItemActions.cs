@@ -24,19 +24,20 @@ internal static class ItemActions
 
         var (address, addressError) = WorkAddress.Parse(context.Request.Query);
         var (request, error) = address is null ? (null, addressError) : ItemRequest.Parse(address, form);
-        if (request is null || context.RequestServices.GetRequiredService<RecentWork>().Background is not { } background)
+        if (request is null || context.RequestServices.GetRequiredService<RecentWork>().Background is null)
         {
             await WorkForms.ShowErrorAsync(context, error ?? WorkPageErrors.NoStore);
             return;
         }
 
-        await (form["confirmed"] == "yes" ? StartAsync(context, request) : ConfirmAsync(context, background, request));
+        await (form["confirmed"] == "yes" ? StartAsync(context, request) : ConfirmAsync(context, request));
     }
 
-    private static async Task ConfirmAsync(HttpContext context, IMeshBackground background, ItemRequest request)
+    private static async Task ConfirmAsync(HttpContext context, ItemRequest request)
     {
+        var changer = context.RequestServices.GetRequiredService<WorkServices>().Changer;
         var (count, error) = await WorkPageErrors.CatchAsync(
-            token => background.CountMatchesAsync(request.Action, request.Filter, token),
+            token => changer.RunAsync(request.Action, request.Filter, pacer: null, onlyCounts: true, token).LastAsync(token).AsTask(),
             context.RequestServices.GetRequiredService<TimeProvider>(),
             context.RequestAborted);
 
@@ -102,4 +103,4 @@ internal static class ItemActions
 }
 
 /// <summary>What the confirmation shows. The count is null if the items could not be counted in time.</summary>
-internal sealed record ConfirmationModel(ItemRequest Request, BackgroundCount? Count);
+internal sealed record ConfirmationModel(ItemRequest Request, BackgroundActionResult? Count);

@@ -20,12 +20,16 @@ internal sealed record ItemRequest(WorkAddress Address, BackgroundAction Action)
     /// <summary>The maximum number of items to change in a second; null for no limit.</summary>
     public int? Rate { get; private init; }
 
-    public BackgroundFilter Filter => Address.Filter with { Ids = Ids };
+    /// <inheritdoc cref="BackgroundFilter.IncludesBegun"/>
+    public bool IncludesBegun { get; private init; }
+
+    public BackgroundFilter Filter => Address.Filter with { Ids = Ids, IncludesBegun = IncludesBegun };
 
     /// <summary>The corresponding <c>pbm</c> command, for the audit log.</summary>
     public string Command => $"background {EnumNames.Of(Action)} {Address.Name}"
         + (Action == BackgroundAction.Retry ? "" : $" {EnumNames.Of(Address.State)}")
         + Address.Options
+        + (IncludesBegun ? " --include-begun" : "")
         + (Rate is null ? "" : $" --rate {Rate}")
         + string.Concat((Ids ?? []).Select(id => $" --id {id}"));
 
@@ -67,7 +71,8 @@ internal sealed record ItemRequest(WorkAddress Address, BackgroundAction Action)
             return Fail($"The number of items per second must be from 1 to {MaxRate}, or empty.");
         }
 
-        return (new(address with { After = null }, action) { Ids = ids, Rate = rate > 0 ? rate : null }, null);
+        var includesBegun = action == BackgroundAction.Delete && form["begun"] == "yes";
+        return (new(address with { After = null }, action) { Ids = ids, Rate = rate > 0 ? rate : null, IncludesBegun = includesBegun }, null);
 
         static (ItemRequest?, PageError?) Fail(string message) => (null, WorkPageErrors.CreateInvalid(message));
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Mesh.Administration;
 using Mesh.Gateway.Dashboard.Access;
 using Mesh.Gateway.Dashboard.Views;
 using Mesh.Identity;
@@ -19,10 +20,22 @@ internal sealed record WorkAddress(WorkKind Kind, string Name)
 
     public string? Group { get; init; }
 
+    public string? Method { get; init; }
+
+    public string? ArgumentText { get; init; }
+
+    public string? Partition { get; init; }
+
+    /// <summary>The valid text of <see cref="BackgroundFilter.CreatedFrom"/>.</summary>
+    public string? From { get; init; }
+
+    /// <summary>The valid text of <see cref="BackgroundFilter.CreatedBefore"/>.</summary>
+    public string? Before { get; init; }
+
     /// <summary>The continuation token of the previous page.</summary>
     public string? After { get; init; }
 
-    public bool IsFiltered => (Prefix ?? ErrorText ?? Group) is not null;
+    public bool IsFiltered => Filter.IsNarrow;
 
     public string ListUrl => CreateListUrl(OperatorPaths.BackgroundList);
 
@@ -32,12 +45,29 @@ internal sealed record WorkAddress(WorkKind Kind, string Name)
 
     public string ControlUrl => OperatorPaths.CreateUrl(OperatorPaths.BackgroundControl, ("kind", Kind.Name), ("name", Name));
 
-    public BackgroundFilter Filter =>
-        new() { Name = Name, IsLimit = Kind.IsLimit, State = State, KeyPrefix = Prefix, ErrorText = ErrorText, ErrorGroup = Group };
+    public BackgroundFilter Filter => new()
+    {
+        Name = Name,
+        IsLimit = Kind.IsLimit,
+        State = State,
+        KeyPrefix = Prefix,
+        ErrorText = ErrorText,
+        ErrorGroup = Group,
+        Method = Method,
+        ArgumentText = ArgumentText,
+        Partition = Partition,
+        CreatedFrom = WorkArguments.TryParseTime(From ?? ""),
+        CreatedBefore = WorkArguments.TryParseTime(Before ?? ""),
+    };
 
     /// <summary>The filter's options in <c>pbm</c>, for the audit log. As in <c>pbm</c>, the log gets only the length of an error text.</summary>
     public string Options => (Kind.IsLimit ? " --limit" : "")
         + (Prefix is null ? "" : $" --prefix {Prefix}")
+        + (Method is null ? "" : $" --method {Method}")
+        + (Partition is null ? "" : $" --partition {Partition}")
+        + (From is null ? "" : $" --from {From}")
+        + (Before is null ? "" : $" --before {Before}")
+        + (ArgumentText is null ? "" : string.Create(CultureInfo.InvariantCulture, $" --argument ({ArgumentText.Length} characters)"))
         + (ErrorText is null ? "" : string.Create(CultureInfo.InvariantCulture, $" --error ({ErrorText.Length} characters)"))
         + (Group is null ? "" : string.Create(CultureInfo.InvariantCulture, $" --group ({Group.Length} characters)"));
 
@@ -61,23 +91,36 @@ internal sealed record WorkAddress(WorkKind Kind, string Name)
             return (null, WorkPageErrors.CreateInvalid("The key prefix must not contain a null character."));
         }
 
+        if (IsInvalidTime("from") || IsInvalidTime("before"))
+        {
+            return (null, WorkPageErrors.CreateInvalid("A time must have the form 2027-01-31T14:30."));
+        }
+
         var address = new WorkAddress(kind, name)
         {
             State = state,
             Prefix = Find("prefix"),
             ErrorText = Find("error"),
             Group = Find("group"),
+            Method = Find("method"),
+            ArgumentText = Find("argument"),
+            Partition = Find("partition"),
+            From = Find("from"),
+            Before = Find("before"),
             After = Find("after"),
         };
         return (address, null);
 
         // A form also sends its empty fields.
         string? Find(string field) => query[field] is [{ Length: > 0 } value, ..] ? value : null;
+
+        bool IsInvalidTime(string field) => Find(field) is { } text && WorkArguments.TryParseTime(text) is null;
     }
 
     /// <summary>Returns the unfiltered list of a state.</summary>
     public string GetListUrl(BackgroundState state) => new WorkAddress(Kind, Name) { State = state }.ListUrl;
 
     private string CreateListUrl(string path) => OperatorPaths.CreateUrl(
-        path, ("kind", Kind.Name), ("name", Name), ("state", EnumNames.Of(State)), ("prefix", Prefix), ("error", ErrorText), ("group", Group), ("after", After));
+        path, ("kind", Kind.Name), ("name", Name), ("state", EnumNames.Of(State)), ("prefix", Prefix), ("error", ErrorText), ("group", Group),
+        ("method", Method), ("argument", ArgumentText), ("partition", Partition), ("from", From), ("before", Before), ("after", After));
 }

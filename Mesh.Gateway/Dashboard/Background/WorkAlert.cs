@@ -60,7 +60,13 @@ internal sealed record WorkAlert
             MoreRows = Math.Max(0, rows.Count + overview.PausedSchedules.Count - MaxRows),
             Sentence = sentence,
             Tone = tone,
-            Remark = overview.Warnings.Count > 0 ? "The counts of background work are incomplete. The page Background work says why." : null,
+            Remark = overview switch
+            {
+                { Warnings.Count: > 0 } => "The counts of background work are incomplete. The page Background work says why.",
+                _ when overview.Summaries.Any(row => row.Counts[BackgroundState.Retrying] is { IsCapped: true, Value: 0 }) =>
+                    "A service has too many reminders to check them all for retries.",
+                _ => null,
+            },
         };
 
         static long Failed(BackgroundSummary row) => row.Counts[BackgroundState.Failed].Value;

@@ -8,6 +8,9 @@ namespace Mesh.Gateway.Dashboard.Background;
 /// <summary>The pages that show background work: the counts, a list, and the pauses and settings of one row.</summary>
 internal static class WorkPages
 {
+    /// <summary>Each item has its whole error, so the page groups fewer items than <c>pbm</c> does.</summary>
+    public const int MaxGrouped = 1_000;
+
     private const int PageSize = 50;
 
     internal static void Map(IEndpointRouteBuilder app)
@@ -62,8 +65,9 @@ internal static class WorkPages
             var model = new WorkListModel(address, GetViewer(context)) { Page = page };
             if (page is { Items.Count: > 0 } && address is { State: BackgroundState.Failed or BackgroundState.Retrying, Group: null, After: null })
             {
-                (var errors, error) = await CatchAsync(context, (background, token) => background.GroupErrorsAsync(address.Filter, token));
-                model = model with { Errors = errors };
+                var reader = context.RequestServices.GetRequiredService<WorkServices>().Reader;
+                var (errors, failure) = await CatchAsync(context, (_, token) => reader.GroupErrorsAsync(address.Filter, MaxGrouped, token));
+                model = model with { Errors = errors, GroupingFailure = failure?.Message };
             }
 
             var summary = (await counting)?.Overview?.Summaries.FirstOrDefault(row => row.Kind == address.Kind.Value && row.Name == address.Name);
@@ -140,6 +144,9 @@ internal sealed record WorkListModel(WorkAddress Address, Viewer Viewer)
     public BackgroundPage? Page { get; init; }
 
     public BackgroundErrors? Errors { get; init; }
+
+    /// <summary>Why the errors could not be grouped; null if nothing has failed.</summary>
+    public string? GroupingFailure { get; init; }
 }
 
 /// <summary>What the page for the pauses and settings of a row shows. The parts that were not read are null.</summary>

@@ -9,6 +9,8 @@ internal sealed class WorkServices(IServiceProvider node)
     /// <summary>Null if the node has no workflow.</summary>
     public IJobWork? Jobs => node.GetService<IJobWork>();
 
+    public BackgroundReader Reader => node.GetRequiredService<BackgroundReader>();
+
     public BackgroundChanger Changer => node.GetRequiredService<BackgroundChanger>();
 
     /// <summary>Returns null if the node has no store. A node that waits for its store has one, and must say that it cannot count.</summary>

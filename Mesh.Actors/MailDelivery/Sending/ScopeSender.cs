@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Transactions;
-using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Storage.Memory;
 using Mesh.Storage.Postgres;

@@ -1,9 +1,9 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Mesh.Capabilities;
+using Mesh.Contracts;
 using Mesh.Invoking;
 using Mesh.MailDelivery;
-using Mesh.Contracts;
 using Mesh.Storage;
 
 namespace Mesh.Administration;

@@ -52,7 +52,8 @@ public sealed class CatalogJobTests(ShopFactory shop) : IClassFixture<ShopFactor
 
     private async Task<string> PlanAsync(decimal price)
     {
-        using var response = await _client.PostAsJsonAsync("/planned-prices", new PlannedPrice("tea", price, DateTimeOffset.UtcNow.AddDays(1)));
+        var tomorrow = TimeProvider.System.GetUtcNow().AddDays(1);
+        using var response = await _client.PostAsJsonAsync("/planned-prices", new PlannedPrice("tea", price, tomorrow));
         return await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync();
     }
 }

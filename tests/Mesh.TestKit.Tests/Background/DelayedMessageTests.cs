@@ -348,12 +348,11 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
     public void Fake_DelayedMessagesAndJobs_RecordsTheirTimesAndNames()
     {
         var fake = new FakeMessages();
-        IMessages messages = fake;
 
-        messages.To<IJobs>("a").SendAfter(Hour, jobs => jobs.Run("x"), "name");
-        messages.To<IJobs>("a").CancelMessage("name");
-        var id = messages.EnqueueAt<IErrands>(DateTimeOffset.UnixEpoch, errands => errands.Run("y"));
-        messages.CancelJob<IErrands>(id);
+        fake.To<IJobs>("a").SendAfter(Hour, jobs => jobs.Run("x"), "name");
+        fake.To<IJobs>("a").CancelMessage("name");
+        var id = ((IMessages)fake).EnqueueAt<IErrands>(DateTimeOffset.UnixEpoch, errands => errands.Run("y"));
+        ((IMessages)fake).CancelJob<IErrands>(id);
 
         Assert.Equal(
             [

@@ -1,4 +1,3 @@
-using Mesh.Configuration;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Failures;

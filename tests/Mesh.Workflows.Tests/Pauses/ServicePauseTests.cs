@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Mesh.Persistence;
+using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 
@@ -167,11 +168,10 @@ public sealed class ServicePauseTests(ITestOutputHelper output) : PauseTest(outp
         await Cluster.ResumeAsync(Courier);
 
         Cluster.Database.Tables = backup;
-        await Cluster.Pass(TimeSpan.FromSeconds(2));
-        Assert.True(node.Pauses.HoldsMail("courier"));
+        await PollUntilAsync(() => node.Pauses.HoldsMail("courier"), "the node has not read the pause");
         Assert.Empty(node.Node.Alarms.All);
         Clock.Advance(Hour);
-        await Cluster.Pass(TimeSpan.FromSeconds(2));
+        await PollUntilAsync(() => node.Node.Alarms.All.Any(alarm => alarm.Kind == "work-paused"), "the pause has raised no alarm");
         Assert.Equal([("work-paused", "courier")], node.Node.Alarms.All.Select(alarm => (alarm.Kind, alarm.Subject)));
 
         await Cluster.ResetAsync();
@@ -215,4 +215,13 @@ public sealed class ServicePauseTests(ITestOutputHelper output) : PauseTest(outp
             Assert.Equal((code, Outcome.Rejected), (error.Code, error.Outcome));
         }
     }
+
+    private Task PollUntilAsync(Func<bool> condition, string failure) => Eventually.Async(
+        async () =>
+        {
+            await Cluster.Pass(TimeSpan.FromSeconds(2));
+            return condition();
+        },
+        () => failure,
+        Timeout);
 }

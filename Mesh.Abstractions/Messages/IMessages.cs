@@ -110,7 +110,7 @@ public interface IMessages
     /// </remarks>
     /// <typeparam name="T">The contract with which the job was enqueued.</typeparam>
     /// <param name="jobId">The result of <c>EnqueueAfter</c> or <c>EnqueueAt</c>.</param>
-    /// <exception cref="ArgumentException">The interface is not a valid contract, or the value is not the ID of a job.</exception>
+    /// <exception cref="ArgumentException">The interface is not a valid contract, or the value is not the ID of one of its jobs.</exception>
     /// <exception cref="InvalidOperationException">
     /// The request has ended, its method is read-only, it sends too many messages, or the receiving service has no store.
     /// </exception>

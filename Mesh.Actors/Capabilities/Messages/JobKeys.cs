@@ -16,6 +16,7 @@ internal static class JobKeys
 {
     private const string Prefix = "mesh-job-";
     private const int IdBytes = 16;
+    private const int ServiceBytes = 2;
 
     private static readonly int Length = Prefix.Length + (2 * IdBytes);
 
@@ -25,6 +26,10 @@ internal static class JobKeys
     /// <summary>Returns whether Mesh has chosen a key. A send filter may have put its own prefix in front.</summary>
     public static bool IsJobKey(string key) =>
         key.Length >= Length && key.AsSpan(key.Length - Length).StartsWith(Prefix, StringComparison.Ordinal);
+
+    /// <summary>Replaces the last digits of a key with a hash of its service, so that a cancellation can detect another service.</summary>
+    public static string BindToService(string key, string service) =>
+        key[..^(2 * ServiceBytes)] + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(service)).AsSpan(0, ServiceBytes));
 
     /// <summary>Chooses the keys for one send with a message ID. Only an equal job gets the same key in a later send.</summary>
     public static ChooseJobKey FromMessageId(string messageId)

@@ -82,7 +82,16 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
                 nameof(jobId));
         }
 
-        Cancel(GetMailbox<T>(service: null, jobId).Receiver, Deferral.JobName);
+        var to = GetMailbox<T>(service: null, jobId).Receiver;
+        if (JobKeys.BindToService(jobId, to.Service) != jobId)
+        {
+            throw new ArgumentException(
+                $"Cannot cancel a job, because its ID does not belong to the service '{to.Service}'. Use the contract with which the job "
+                + "was enqueued.",
+                nameof(jobId));
+        }
+
+        Cancel(to, Deferral.JobName);
     }
 
     /// <inheritdoc/>
@@ -155,7 +164,7 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         var service = GetContract<T>().Name;
         var recorded = RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json) with { IsJob = true };
         var context = RequestContext.Merge(AmbientContext.Current, Context);
-        var key = ChooseJobKey(service, recorded, context);
+        var key = JobKeys.BindToService(ChooseJobKey(service, recorded, context), service);
         if (Settings.GetSendFilters() is not { Length: > 0 } filters)
         {
             return (new(service, key), recorded);

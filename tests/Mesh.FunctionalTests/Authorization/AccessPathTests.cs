@@ -1,4 +1,5 @@
 using System.Text;
+using Mesh.Capabilities;
 using Mesh.Gateway.Hosting;
 using Mesh.Telemetry;
 using Mesh.Tests.Support;
@@ -81,7 +82,7 @@ public sealed class AccessPathTests(SecuredApp app)
         // Only the receiver knows the call that is canceled, so it applies [Authorize] after the send. DelayedAccessTests covers that.
         ["job cancellation"] = FilteredOnly(
             "Send.Message errand from ",
-            user => user.SendErrandAsync(jobs => jobs.CancelJob<IErrand>($"mesh-job-{Guid.NewGuid():N}")),
+            user => user.SendErrandAsync(jobs => jobs.CancelJob<IErrand>(JobKeys.BindToService($"mesh-job-{Guid.NewGuid():N}", "errand"))),
             "IMessages.CancelJob"),
 
         ["workflow start"] = Checked("Request job/start", user => user.Job.StartAsync("x").AsTask(), "IWorkflow.StartAsync"),

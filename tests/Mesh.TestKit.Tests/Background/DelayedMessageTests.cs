@@ -373,6 +373,8 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         AssertRefused(() => mailbox.SendAt(DateTimeOffset.MaxValue, jobs => jobs.Run("x")), "3650 days");
         AssertRefused(() => mailbox.SendAfter(Hour, jobs => jobs.Run(new string('x', Deferral.MaxArgumentBytes))), "pass its ID");
         AssertRefused(() => ((IMessages)fake).CancelJob<IJobs>("17"), "EnqueueAfter");
+        var errand = ((IMessages)new FakeMessages()).EnqueueAfter<IErrands>(Hour, errands => errands.Run("x"));
+        AssertRefused(() => ((IMessages)fake).CancelJob<IJobs>(errand), "Use the contract");
         foreach (var name in new[] { "", "$job", "a\0", new string('x', 101) })
         {
             AssertRefused(() => mailbox.SendAfter(Hour, jobs => jobs.Run("x"), name), "1 to 100 characters");

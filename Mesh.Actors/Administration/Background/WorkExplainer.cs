@@ -79,7 +79,8 @@ internal sealed class WorkExplainer(WorkStore store, BackgroundReader reader, Me
         string[] show = isJob ? [$"pbm workflows show {service} {key}"] : [];
         return item.State switch
         {
-            BackgroundState.Running => new(word, $"{subject} has been running on {item.Node}{since}.", show),
+            BackgroundState.Running => new(
+                word, $"{subject} has been running on {item.Node}{since}.", isJob ? show : [$"pbm background pause {service}"]),
             BackgroundState.Failed => new(
                 word,
                 item.IsBlocked ? $"{subject} has been blocked{since}." : $"{subject} has failed, and waits for an operator.",

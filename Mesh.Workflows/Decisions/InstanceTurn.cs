@@ -213,12 +213,12 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
 
         foreach (var operation in execution.Open.Values)
         {
-            if (!_open.ContainsKey(operation.Name))
+            if (!_open.TryGetValue(operation.Name, out var stored))
             {
-                _open[operation.Name] = execution.Recorded.FindRetried(operation)?.Reopen(Now) ?? CreateOpen(operation);
+                _open[operation.Name] = stored = execution.Recorded.FindRetried(operation)?.Reopen(Now) ?? CreateOpen(operation);
             }
 
-            if (_open[operation.Name] is { WaitsForEnd: true, Due: null, Outcome: null }) // a retry of the instance has reopened the wait
+            if (stored is { WaitsForEnd: true, Due: null, Outcome: null }) // a retry of the instance has reopened the wait
             {
                 _open[operation.Name] = CreateOpen(operation);
             }

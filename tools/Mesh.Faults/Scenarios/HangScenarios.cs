@@ -164,6 +164,6 @@ internal static class HangScenarios
     private static Call CreateShortCall(string service, int number) =>
         new(service, $"{FirstHung}", "run", new { number }) { Deadline = StuckServices.RunTimeout, GiveUpAfter = StuckServices.RunTimeout * 2 };
 
-    private static Task SendAsync(RepeatingCaller caller, string service, int first, int count) =>
+    private static Task<CallResult> SendAsync(RepeatingCaller caller, string service, int first, int count) =>
         ContainmentStage.RequireReplyAsync(caller, new(StuckServices.Sender, "any", "send", new { service, first, count }));
 }

@@ -1,3 +1,4 @@
+using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests;
@@ -76,7 +77,7 @@ public sealed class StartingSignalTests(ITestOutputHelper output) : CaseTest(out
         var payout = Cluster.Get<IPayout>(Key);
         await payout.StartAsync("input");
         var answer = payout.Withdraw("input", new(7)).AsTask();
-        await Cluster.Settle();
+        await WaitUntilStoredAsync(payout, "withdraw");
 
         await payout.Pay("input", new(100));
 
@@ -205,7 +206,7 @@ public sealed class StartingSignalTests(ITestOutputHelper output) : CaseTest(out
         await till.Pay("first", new(1));
         await till.Pay("only after a failure", new(2));
         var answer = till.Withdraw("second", new(7)).AsTask();
-        await Cluster.Settle();
+        await WaitUntilStoredAsync(till, "withdraw");
 
         await till.Approve(new());
 
@@ -223,6 +224,12 @@ public sealed class StartingSignalTests(ITestOutputHelper output) : CaseTest(out
 
         await WaitUntilAsync(() => IsLogged("Signal dropped", "'withdraw'"));
     }
+
+    /// <summary>Waits for a request that nobody awaits yet. If a later signal overtook it, it would start a run that never answers.</summary>
+    private static Task WaitUntilStoredAsync(IWorkflow<string, string> workflow, string method) => Eventually.Async(
+        async () => (await workflow.GetStatusAsync()).UnreceivedSignals.Contains(method),
+        () => $"the request {method} has not arrived",
+        Timeout);
 
     private static async Task<string> SleepInFirstRunAsync(Run run)
     {

@@ -245,7 +245,9 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
             StepEnding.Failed => End(step with { Failures = step.Failures + 1 }, new(instance.LastEventAt, Error: report.Error)),
             StepEnding.Retrying => step with
             {
-                Failures = step.Failures + (report.IsPostponed ? 0 : 1), LastError = error, Due = WorkflowLimits.Add(now, report.RetryAfter),
+                Failures = step.Failures + (report.IsPostponed ? 0 : 1),
+                LastError = error,
+                Due = WorkflowLimits.Add(now, report.RetryAfter),
             },
             StepEnding.Blocked => step.Suspend(definition.Build, error!),
             _ => step,

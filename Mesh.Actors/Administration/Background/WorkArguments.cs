@@ -28,8 +28,10 @@ internal static class WorkArguments
     ];
 
     public static ArgumentDefinition CreateState(BackgroundState[] states) =>
-        ArgumentDefinition.Positional("state", string.Join(", ", states.Select(EnumNames.Of)))
-            with { Hints = [.. states.Select(EnumNames.Of)] };
+        ArgumentDefinition.Positional("state", string.Join(", ", states.Select(EnumNames.Of))) with
+        {
+            Hints = [.. states.Select(EnumNames.Of)],
+        };
 
     /// <summary>Parses the filter. A command without a state selects failed work.</summary>
     /// <exception cref="CommandFailedException">The state or a time is invalid.</exception>

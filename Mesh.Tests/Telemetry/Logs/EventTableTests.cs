@@ -48,8 +48,19 @@ public sealed partial class EventTableTests
     }
 
     [Fact]
-    public void EachLineSaysWhatItMeansAndWhatToDo() =>
-        Assert.All(Rows(), row => Assert.True(row.Meaning.EndsWith('.') && row.Deed.EndsWith('.'), $"{row.Id}"));
+    public void EachLineSaysWhatItMeansAndWhatToDo()
+    {
+        // A message with only one sentence has no remedy, so the row of such a warning or error must have one.
+        var needAction = Logged
+            .Where(one => one.Message.Level >= LogLevel.Warning && !one.Message.Message.Contains(". ", StringComparison.Ordinal))
+            .Select(one => one.Message.EventId)
+            .ToHashSet();
+
+        Assert.All(Rows(), row => Assert.True(row.Meaning.EndsWith('.'), $"{row.Id} has no meaning."));
+        Assert.All(
+            Rows().Where(row => needAction.Contains(row.Id)),
+            row => Assert.True(row.Deed.EndsWith('.'), $"{row.Id} has no action."));
+    }
 
     private static string NameOf((string Area, LoggerMessageAttribute Message, MethodInfo Method) one) => one.Message.EventName ?? one.Method.Name;
 

@@ -10,6 +10,7 @@ namespace Mesh.Workflows;
 public interface IWorkflow<TInput, TResult>
 {
     /// <summary>Starts the instance, and returns when the start is stored. Starting it again with the same input has no effect.</summary>
+    /// <remarks>Inputs that differ only in the order within a set or a dictionary are the same input.</remarks>
     /// <param name="input">The input, which cannot be null.</param>
     /// <exception cref="MeshException">The instance exists with another input (<c>already-started</c>).</exception>
     ValueTask StartAsync(TInput input);

@@ -266,6 +266,7 @@ public interface IWorkflowContext
     /// Repeats a body while a condition holds. After each round, Mesh replaces the round's history with the state that the round has
     /// returned, so the loop can run without end.
     /// </summary>
+    /// <remarks>The status names an operation of a round with the loop and the round's number, as in <c>months[0]/payment</c>.</remarks>
     /// <typeparam name="TState">All that a round passes on, of at most 128 KiB as JSON.</typeparam>
     /// <param name="name">The name of the operation.</param>
     /// <param name="state">The state of the first round.</param>

@@ -32,6 +32,10 @@ public sealed record StepContext(string Id, int Attempt, CancellationToken Cance
     }
 
     /// <summary>Stores the progress of the step, so that a later run can continue from there. Each call costs a commit.</summary>
+    /// <remarks>
+    /// Calls that overlap share a commit, which stores the latest value. A replaced attempt cannot overwrite the checkpoint of its
+    /// successor.
+    /// </remarks>
     /// <typeparam name="T">The progress, of at most 16 KiB as JSON.</typeparam>
     /// <param name="value">The progress. It replaces the previous checkpoint.</param>
     /// <exception cref="OperationCanceledException">

@@ -31,7 +31,7 @@ public static class MeshTestExtensions
     /// </para>
     /// <para>
     /// A reset does not change your singletons, metrics, the test's clock, stopped nodes or network partitions. An open listener stays
-    /// open, and gets the events of the next test.
+    /// open, and gets the events of the next test. Deactivation hooks run during a reset, but cannot call services.
     /// </para>
     /// </remarks>
     /// <param name="services">The factory's <c>Services</c>.</param>

@@ -126,6 +126,7 @@ public interface IMailbox<out T>
     where T : class
 {
     /// <summary>Sends a method call as a message, for example <c>account => account.Deposit(100)</c>.</summary>
+    /// <remarks>The method's result is discarded, but a result that exceeds <c>mesh.requests.max-payload</c> fails the message.</remarks>
     /// <param name="call">
     /// A lambda that calls exactly one method that is not read-only. Mesh stores the arguments as JSON, except for a cancellation token.
     /// </param>

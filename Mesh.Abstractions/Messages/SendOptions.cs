@@ -10,6 +10,9 @@ public readonly record struct SendOptions
     /// <remarks>
     /// A key that has received messages under this ID within <c>mesh.state.inbox-retention</c> (seven days by default) receives no further
     /// messages under this ID. Mesh compares only the ID and the receiver, and not the method or the arguments.
+    /// Without an ID, Mesh remembers the send of a retried message for one hour plus the sum of the service's retry delays, which counts as
+    /// at most one day. A long timeout and each repeated send extend that time. <c>RetryLater</c> extends it by the delay plus one day, but
+    /// only for the sends of the try that asks.
     /// </remarks>
     public string? MessageId { get; init; }
 

@@ -24,6 +24,7 @@ public interface IReminders<out T>
     where T : class
 {
     /// <summary>The due times of the key's reminders, by name.</summary>
+    /// <remarks>In the method of a recurring reminder, the reminder already has its next occurrence.</remarks>
     IReadOnlyDictionary<string, DateTimeOffset> All { get; }
 
     /// <summary>

@@ -5,7 +5,8 @@ namespace Mesh.MailDelivery;
 /// <summary>Orders the ready messages of a key and its due reminder: the earlier of the two runs first. Pure.</summary>
 /// <remarks>
 /// Messages cannot starve a reminder, because no further message can be sent before a time that has passed. A reminder can be set for
-/// such a time, so the number of reminders in a row is limited.
+/// such a time, so the number of reminders in a row is limited. Messages from release 1.5.0 or earlier have no time, and alternate with
+/// reminders.
 /// </remarks>
 internal static class MailOrder
 {

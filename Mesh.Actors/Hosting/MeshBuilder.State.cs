@@ -26,7 +26,8 @@ public sealed partial class MeshBuilder
     /// <param name="connectionString">An Npgsql connection string without a password. <c>mesh.state.postgres</c> overrides it.</param>
     /// <param name="passwordProvider">
     /// Returns the current password. Mesh calls it for each new connection, unless the connection string has a <c>Password</c> or a
-    /// <c>Passfile</c>. If it throws, the connection is retried.
+    /// <c>Passfile</c>. If it throws, the connection is retried. A call may take up to a minute, whatever the connection's
+    /// <c>Timeout</c> is. If a call takes two seconds or more, Mesh reuses its password for 30 seconds.
     /// </param>
     /// <exception cref="InvalidOperationException">The node was given its complete configuration, so code cannot change it.</exception>
     public MeshBuilder UsePostgres(string connectionString, Func<CancellationToken, ValueTask<string>> passwordProvider)

@@ -14,7 +14,7 @@ namespace Mesh;
 /// use <c>[MessagePackObject]</c> with integer keys.
 /// </para>
 /// <para>
-/// Types must be public.
+/// Types must be public. This package depends on the whole runtime, so a client that references the contract gets that dependency too.
 /// </para>
 /// <para>
 /// A base type must list its derived types with <c>[Union]</c>. Mesh refuses types that MessagePack would serialize less completely

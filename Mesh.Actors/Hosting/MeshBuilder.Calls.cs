@@ -55,6 +55,8 @@ public sealed partial class MeshBuilder
     /// <summary>
     /// Enforces the <c>[Authorize]</c> attributes of service classes, their methods, contract methods and event types against the
     /// <see cref="MeshUser"/> of each call, stream, query and HTTP listener. The check runs before all other filters.
+    /// Attributes that implement <c>IAuthorizationRequirementData</c> are enforced too. To protect a whole service, put
+    /// <c>[Authorize]</c> on the service class, because C# does not allow it on an interface.
     /// </summary>
     public MeshBuilder AddAuthorization() => AddAuthorization(static _ => { });
 

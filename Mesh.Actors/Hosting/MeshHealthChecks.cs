@@ -24,7 +24,7 @@ public static class MeshHealthChecks
     /// <remarks>
     /// <para>
     /// The check <c>mesh</c> has the tag <c>ready</c>. It is unhealthy while the node does not accept requests. See
-    /// <see cref="IMeshState.Readiness"/>.
+    /// <see cref="IMeshState.Readiness"/>. ASP.NET Core logs an error for each probe during that time.
     /// </para>
     /// <para>
     /// The check <c>mesh-live</c> has the tag <c>live</c>. It is unhealthy after the node has exited, which only a restart can fix.

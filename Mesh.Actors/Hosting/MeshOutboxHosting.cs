@@ -27,7 +27,7 @@ public static class MeshOutboxHosting
     /// <param name="configure">
     /// Names the database, and adds JSON options, context types, filters and authorization. You can pass the method that configures your
     /// nodes: its services do not run in this process, and only supply their <c>[Authorize]</c> attributes and event types. The nodes
-    /// run their own send filters and authorization on delivery, whatever this process has.
+    /// run the send filters that this process lacks on delivery, and always evaluate authorization.
     /// </param>
     /// <exception cref="MeshConfigurationException">The configuration is invalid.</exception>
     /// <exception cref="InvalidOperationException">The host already has a node or an outbox.</exception>

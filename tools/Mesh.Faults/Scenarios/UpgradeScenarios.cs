@@ -53,6 +53,7 @@ internal static class UpgradeScenarios
         OfBank("23w", "1.4.0"),
         OfBank("23x", "1.5.0"),
         OfBank("23y", LastBuildOf15),
+        OfBank("23z", "1.6.0"),
         OfUpstreams("23k", "0.3.0"),
         OfUpstreams("23l", "0.4.0"),
         OfUpstreams("23m", "0.5.0"),

@@ -8,6 +8,9 @@ public sealed record BackgroundFilter
     /// <summary>The group of the items that have no stored error, such as messages that release 1.6 has parked.</summary>
     internal const string NoErrorGroup = "(no stored error)";
 
+    /// <summary>Names the items that <see cref="Keeps"/> protects, at the start of a sentence.</summary>
+    internal const string KeptWork = "Jobs that have begun, signals, recurring reminders and messages that are not due";
+
     /// <summary>Gets the name of the service or the workflow, or that of a limit if <see cref="IsLimit"/> is set.</summary>
     public required string Name { get; init; }
 
@@ -48,8 +51,9 @@ public sealed record BackgroundFilter
     public DateTimeOffset? CreatedBefore { get; init; }
 
     /// <summary>
-    /// Gets a value that indicates whether a deletion of queued work includes jobs that have completed a step or another operation, and
-    /// the signals to jobs. By default, such items are deleted only if <see cref="Ids"/> names them.
+    /// Gets a value that indicates whether a deletion of queued work includes jobs that have completed a step or another operation,
+    /// signals to jobs, recurring reminders, and delayed messages that are not due. By default, such items are deleted only if
+    /// <see cref="Ids"/> names them.
     /// </summary>
     public bool IncludesBegun { get; init; }
 
@@ -78,8 +82,9 @@ public sealed record BackgroundFilter
         && (ErrorGroup is null || GetGroup(item) == ErrorGroup)
         && (ErrorText is null || HasErrorText(item.Error?.Summary) || HasErrorText(item.Error?.Details));
 
-    /// <summary>Returns whether a deletion leaves a matching item. A pause makes every healthy job queued before its next step.</summary>
-    internal bool Keeps(BackgroundItem item) => State == BackgroundState.Queued && item.HasBegun && !IncludesBegun && Ids is null;
+    /// <summary>Returns whether a deletion leaves a matching item. A pause makes healthy work queued, too.</summary>
+    internal bool Keeps(BackgroundItem item) =>
+        State == BackgroundState.Queued && (item.HasBegun || item.RunsLater) && !IncludesBegun && Ids is null;
 
     private bool HasErrorText(string? text) => text?.Contains(ErrorText!, StringComparison.OrdinalIgnoreCase) == true;
 }

@@ -31,12 +31,12 @@ public sealed record BackgroundItem
     public DateTimeOffset? Since { get; init; }
 
     /// <summary>
-    /// Gets the time at which a message was sent, or a job was started. The value is null for reminders, for running work, and for a
-    /// message whose ID has no time.
+    /// Gets the time at which a message was sent, or a job was started. The value is null for reminders, for running work, for a
+    /// delayed message that has become due, and for a message whose ID has no time.
     /// </summary>
     public DateTimeOffset? CreatedAt { get; init; }
 
-    /// <summary>Gets the time at which scheduled or retrying work runs next, or at which a wait times out.</summary>
+    /// <summary>Gets the time at which delayed or retrying work runs next, or at which a wait times out.</summary>
     public DateTimeOffset? DueAt { get; init; }
 
     /// <summary>Gets the node that runs the item. The value is null unless the item is running.</summary>
@@ -65,6 +65,9 @@ public sealed record BackgroundItem
 
     /// <summary>Whether a job has more in its history than its start, or a message to a workflow is not a start.</summary>
     internal bool HasBegun { get; init; }
+
+    /// <summary>Whether the item has a run that is not due yet. It is then a recurring reminder, or a delayed message.</summary>
+    internal bool RunsLater { get; init; }
 
     /// <summary>The ID of a job's run or of a reminder's occurrence, so that an action leaves a later one alone.</summary>
     internal string? Run { get; init; }

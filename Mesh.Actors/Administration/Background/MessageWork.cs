@@ -93,6 +93,10 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
 
         // Workflows, limits and topics depend on Mesh's own messages, so those can be deleted only after they have failed.
         var isSystem = call.Method.StartsWith('$');
+
+        // A delayed message gets a new ID when it becomes due. That ID has the due time, and not the time of the send.
+        var sentAt = call.DueTime is null ? MessageIds.GetUnixMilliseconds(message.Id, now) : null;
+        var delayedUntil = own == BackgroundState.Queued && call.Deferral?.Due > now ? call.Deferral?.Due : null;
         return new()
         {
             Id = WorkIds.ForMessage(message.Seq),
@@ -104,8 +108,8 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
             Arguments = Excerpts.FromValue(call.Arguments),
             FailedAttempts = message.Tried.Failures,
             Since = own == BackgroundState.Queued ? now - MessageIds.GetAge(message.Id, now) : error?.FailedAt,
-            CreatedAt = MessageIds.GetUnixMilliseconds(message.Id, now) is { } sent ? DateTimeOffset.FromUnixTimeMilliseconds(sent) : null,
-            DueAt = own == BackgroundState.Retrying ? item.Due : null,
+            CreatedAt = sentAt is { } sent ? DateTimeOffset.FromUnixTimeMilliseconds(sent) : null,
+            DueAt = own == BackgroundState.Retrying ? item.Due : delayedUntil,
             WaitsFor = own == BackgroundState.Queued ? "its key or a worker" : null,
             Error = error,
             Actions = (own, isSystem) switch
@@ -117,6 +121,7 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
                 _ => [],
             },
             Number = message.Seq,
+            RunsLater = delayedUntil is not null,
         };
     }
 

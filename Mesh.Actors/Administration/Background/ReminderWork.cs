@@ -137,6 +137,7 @@ internal sealed class ReminderWork(WorkStore store, Func<MeshClient> getClient)
         Error = BackgroundError.From(reminder.Error),
         Actions = own == BackgroundState.Queued ? [BackgroundAction.Delete] : [BackgroundAction.RunNow, BackgroundAction.Delete],
         Run = BackgroundCallIds.GetCallName(name, reminder),
+        RunsLater = reminder.ParseCall()?.Schedule is not null,
     };
 
     /// <summary>A reminder that an operator runs early has its next attempt before its due time.</summary>

@@ -25,7 +25,9 @@ internal static class WorkActionCommands
         {
             BackgroundAction.Delete =>
             [
-                ArgumentDefinition.FlagOf("begun", "also delete queued jobs that have begun, and signals to jobs", "--include-begun"),
+                ArgumentDefinition.FlagOf(
+                    "begun", "also delete queued jobs that have begun, signals, recurring reminders and delayed messages",
+                    "--include-begun"),
                 ArgumentDefinition.FlagOf("yes", "confirm the deletion; without this flag, the command only counts", "-y", "--yes"),
             ],
             BackgroundAction.RunNow =>
@@ -63,7 +65,7 @@ internal static class WorkActionCommands
         var work = $"{EnumNames.Of(filter.State)} item";
         var kept = result.Kept == 0
             ? ""
-            : $" Jobs that have begun and signals to jobs are kept: {WorkOutput.Format(result.Kept)}. To delete them, add --include-begun.";
+            : $" {BackgroundFilter.KeptWork} are kept: {WorkOutput.Format(result.Kept)}. To delete them, add --include-begun.";
         if (result.Matched == 0)
         {
             var none = $"No {work} of {filter.Name} matches and accepts this action.{kept}";

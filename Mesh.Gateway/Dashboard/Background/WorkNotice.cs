@@ -33,7 +33,7 @@ internal sealed record WorkNotice(string Text, ImmutableArray<string> More, bool
         [
             result.Skipped > 0 ? $"Skipped {WorkflowText.FormatCount(result.Skipped)} that had begun to run, or had changed." : null,
             result.Skipped > 0 && action == BackgroundAction.Delete ? "Pause the work, and repeat the action until nothing matches." : null,
-            result.Kept > 0 ? $"Jobs that have begun and signals to jobs are kept: {WorkflowText.FormatCount(result.Kept)}." : null,
+            result.Kept > 0 ? $"{BackgroundFilter.KeptWork} are kept: {WorkflowText.FormatCount(result.Kept)}." : null,
             result.Failed > 0 ? $"Failed to change {WorkflowText.FormatCount(result.Failed)}. The first errors:" : null,
             .. result.Errors,
             interruption,

@@ -35,6 +35,8 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
     {
         ValueTask Plan(string job, bool fails);
 
+        ValueTask PlanHourly(string job);
+
         /// <summary>Tries to cancel a reminder, and returns how many reminders the key sees or has canceled.</summary>
         ValueTask<int> CountReminders(string canceled);
     }
@@ -296,6 +298,58 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         Assert.Equal("early", await PassAsync(Hour));
     }
 
+    [Theory]
+    [InlineData(false, 1, 1, "later")]
+    [InlineData(true, 2, 0, "")]
+    public async Task DeleteQueued_MessageDelayedDuringAPause_KeepsItByDefault(bool includes, int deleted, int kept, string finished)
+    {
+        await StartDelaysAsync();
+        await _cluster.PauseAsync(Jobs);
+        await DelayAsync("later");
+        await SendAsync(mailbox => mailbox.Send(jobs => jobs.Run("flood")));
+        Assert.Equal([Clock.GetUtcNow() + Hour, null], (await ListAsync(BackgroundState.Queued)).Select(item => item.DueAt));
+
+        var queued = Select(BackgroundState.Queued) with { IncludesBegun = includes };
+        var result = await _cluster.Background.ChangeAsync(BackgroundAction.Delete, queued);
+        await _cluster.ResumeAsync(Jobs);
+
+        Assert.Equal((deleted, kept), (result.Changed, result.Kept));
+        Assert.Equal(finished, await PassAsync(Hour));
+    }
+
+    [Theory]
+    [InlineData(false, 0, 1)]
+    [InlineData(true, 1, 0)]
+    public async Task DeleteQueued_RecurringReminderDueDuringAPause_KeepsItByDefault(bool includes, int deleted, int kept)
+    {
+        await StartDelaysAsync();
+        var planner = _cluster.Get<IPlanner>("p");
+        await planner.PlanHourly("planned");
+        await _cluster.PauseAsync(PauseTarget.Service("planner"));
+        await PassAsync(Hour);
+
+        var queued = new BackgroundFilter { Name = "planner", State = BackgroundState.Queued, IncludesBegun = includes };
+        var result = await _cluster.Background.ChangeAsync(BackgroundAction.Delete, queued);
+
+        Assert.Equal((deleted, kept), (result.Changed, result.Kept));
+        Assert.Equal(kept, await planner.CountReminders("unknown"));
+    }
+
+    [Fact]
+    public async Task CreatedFrom_MessageWasSentEarlierAndBecameDueLater_DoesNotSelectIt()
+    {
+        await StartDelaysAsync(jobs => jobs.MessageAttempts = 1);
+        Work.Run = (_, _) => throw new IOException("broken");
+        await SendAsync(mailbox => mailbox.SendAfter(2 * Hour, jobs => jobs.Run("broken")));
+        var failed = Select(BackgroundState.Failed);
+        var sentLater = failed with { CreatedFrom = Clock.GetUtcNow() + Hour };
+
+        await PassAsync(2 * Hour);
+
+        Assert.Single((await _cluster.Background.ListAsync(failed)).Items);
+        Assert.Empty((await _cluster.Background.ListAsync(sentLater)).Items);
+    }
+
     [Fact]
     public async Task EnqueueAfter_JobsOfAStatelessService_CostNoMemoryAndNoCommitsUntilTheyAreDue()
     {
@@ -447,6 +501,12 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         {
             messages.To<IJobs>("a").SendAfter(Hour, jobs => jobs.Run(job));
             return fails ? throw MeshException.Refused("failed", "The plan has failed.") : default;
+        }
+
+        public ValueTask PlanHourly(string job)
+        {
+            reminders.Every("hourly", Hour, planner => planner.Plan(job, false));
+            return default;
         }
 
         public ValueTask<int> CountReminders(string canceled) => new(reminders.All.Count + (reminders.Cancel(canceled) ? 1 : 0));

@@ -13,8 +13,8 @@ public readonly record struct RequestOptions
     /// </summary>
     /// <remarks>
     /// If the value is null, the request uses <c>mesh.requests.default-deadline</c>. For a service with stored state, the default is 20
-    /// seconds, or that setting if it is longer. A default deadline starts when the caller's node has started. Nothing extends a deadline
-    /// while the request travels.
+    /// seconds, or that setting if it is longer. A default deadline begins again after a wait for the node's startup.
+    /// Nothing extends a deadline while the request travels.
     /// </remarks>
     public TimeSpan? Deadline { get; init; }
 

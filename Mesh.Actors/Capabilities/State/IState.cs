@@ -53,6 +53,12 @@ public interface IState<T>
     /// are still delivered, and their methods see empty state.
     /// </para>
     /// <para>
+    /// The deletion cancels the delayed messages that the key has scheduled, but removes nothing from the mailbox. A delayed message waits
+    /// in the mailbox after its send, and again when it is due. Such a message still runs, and can give the key new state. To prevent
+    /// that, let its method return if the state is empty. If the message has a name, you can also call
+    /// <see cref="IMailbox{T}.CancelMessage"/> in the request that deletes the key, which wins before the due time.
+    /// </para>
+    /// <para>
     /// Call <c>Unsubscribe</c> for subscriptions that the key has not recorded: those beyond the limit for one key (event 2383), those
     /// from before Mesh 1.3.0, and, without a store, those of a key that has left memory.
     /// </para>

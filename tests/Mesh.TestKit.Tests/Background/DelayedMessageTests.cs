@@ -37,6 +37,8 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
 
         ValueTask PlanHourly(string job);
 
+        ValueTask DeleteAndCancel(string name);
+
         /// <summary>Tries to cancel a reminder, and returns how many reminders the key sees or has canceled.</summary>
         ValueTask<int> CountReminders(string canceled);
     }
@@ -202,6 +204,39 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         await _cluster.ResumeAsync(Jobs);
 
         Assert.Equal("kept", await PassAsync(Hour));
+    }
+
+    [Fact]
+    public async Task DeleteKey_RunsInAMessage_CancelsOnlyTheDelayedMessagesSentBeforeIt()
+    {
+        await StartDelaysAsync();
+
+        await SendAsync(mailbox =>
+        {
+            mailbox.SendAfter(Hour, jobs => jobs.Run("before"));
+            mailbox.Send(jobs => jobs.Delete("much later"));
+            mailbox.SendAfter(Hour, jobs => jobs.Run("after"));
+        });
+
+        Assert.Equal("after", await PassAsync(Hour));
+    }
+
+    [Fact]
+    public async Task DeleteKey_SameRequestCancelsAMessageInTheMailbox_KeepsOnlyALaterMessageOfThatName()
+    {
+        await StartDelaysAsync();
+        var planner = PauseTarget.Service("planner");
+        await _cluster.PauseAsync(planner);
+        await _cluster.SendAsync(messages => messages.To<IPlanner>("p").SendAfter(Hour, key => key.Plan("before", false), "plan"));
+        await _cluster.SendAsync(messages => messages.To<IPlanner>("q").SendAfter(Hour, key => key.Plan("before", false), "plan"));
+
+        await _cluster.Get<IPlanner>("p").DeleteAndCancel("plan");
+        await _cluster.Get<IPlanner>("q").DeleteAndCancel("plan");
+        await _cluster.SendAsync(messages => messages.To<IPlanner>("q").SendAfter(Hour, key => key.Plan("after", false), "plan"));
+        await _cluster.ResumeAsync(planner);
+
+        await PassAsync(Hour);
+        Assert.Equal("after", await PassAsync(Hour));
     }
 
     [Fact]
@@ -495,7 +530,7 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         }
     }
 
-    private sealed class Planner(IMessages messages, IReminders<IPlanner> reminders) : IPlanner
+    private sealed class Planner(MeshKey key, IState<FinishedJobs> state, IMessages messages, IReminders<IPlanner> reminders) : IPlanner
     {
         public ValueTask Plan(string job, bool fails)
         {
@@ -506,6 +541,13 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         public ValueTask PlanHourly(string job)
         {
             reminders.Every("hourly", Hour, planner => planner.Plan(job, false));
+            return default;
+        }
+
+        public ValueTask DeleteAndCancel(string name)
+        {
+            state.DeleteKey();
+            messages.To<IPlanner>(key.Value).CancelMessage(name);
             return default;
         }
 

@@ -9,6 +9,12 @@ public sealed class OrdersService(
 {
     public async ValueTask<Order> Place(string product, int count)
     {
+        // The key of an order begins with this key, and has the same size limit.
+        if (self.Key.Length > 200)
+        {
+            throw MeshException.Refused("bad-customer", $"The customer's key has {self.Key.Length} characters; the maximum is 200.");
+        }
+
         var actor = Caller.Find(caller, self.Key);
         await mesh.Get<IStock>(actor.GetKey(product)).Take(count);
 

@@ -40,6 +40,20 @@ public sealed class OrderTests(Api api) : IClassFixture<Api>
     }
 
     [Fact]
+    public async Task ACustomerWithTheLongestKeyIsRefusedAndTakesNoStock()
+    {
+        var token = api.CreateToken("long");
+        var stock = api.CreateMesh(token).Get<IStock>("long/tea");
+        await stock.Add(1);
+        using var http = api.CreateHttpClient(token);
+        var customer = new string('x', RequestKey.MaxBytes - "long/".Length);
+
+        using var response = await http.PostAsJsonAsync($"/customers/{customer}/orders", new { product = "tea", count = 1 });
+
+        Assert.Equal((HttpStatusCode.UnprocessableEntity, 1), (response.StatusCode, await stock.Count()));
+    }
+
+    [Fact]
     public async Task ARetryWithARenewedTokenTakesEffectOnce()
     {
         var options = new RequestOptions { RequestId = "restock-1" };

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Json;
 using Mesh;
 using Mesh.Tests.Support;
@@ -27,6 +28,19 @@ public sealed class CatalogJobTests(ShopFactory shop) : IClassFixture<ShopFactor
     }
 
     [PostgresFact]
+    public async Task PriceList_TooLarge_IsRefused()
+    {
+        var manyProducts = Enumerable.Range(0, 10_001).ToDictionary(number => $"tea-{number}", _ => 5m);
+        var longSku = new Dictionary<string, decimal> { [new string('x', 2_000_000)] = 5m };
+
+        foreach (var prices in new[] { longSku, manyProducts })
+        {
+            using var response = await _client.PostAsJsonAsync("/price-lists", prices);
+            Assert.Equal(HttpStatusCode.UnprocessableEntity, response.StatusCode);
+        }
+    }
+
+    [PostgresFact]
     public async Task PlannedPrice_UnlessItIsCanceled_AppliesWhenItIsDue()
     {
         await PlanAsync(price: 3m);
@@ -39,6 +53,28 @@ public sealed class CatalogJobTests(ShopFactory shop) : IClassFixture<ShopFactor
         await shop.Services.WaitForMeshIdleAsync();
 
         Assert.Equal([new PriceChanged("tea", 3m)], shop.Broker.Events);
+    }
+
+    [PostgresFact]
+    public async Task CancelPlannedPrice_InvalidId_IsRefused()
+    {
+        var mesh = shop.Services.GetRequiredService<IMesh>();
+        var otherJob = await mesh.EnqueueAsync<ICatalogReports>(reports => reports.ReportSoldOut());
+        await shop.Services.WaitForMeshIdleAsync();
+
+        foreach (var id in new[] { "tea", otherJob })
+        {
+            using var response = await _client.DeleteAsync($"/planned-prices/{id}");
+            Assert.Equal(HttpStatusCode.UnprocessableEntity, response.StatusCode);
+        }
+    }
+
+    [PostgresFact]
+    public async Task PlannedPrice_TooFarAhead_IsRefused()
+    {
+        using var response = await _client.PostAsJsonAsync("/planned-prices", new PlannedPrice("tea", 3m, DateTimeOffset.MaxValue));
+
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, response.StatusCode);
     }
 
     [PostgresFact]

@@ -9,7 +9,7 @@ public sealed record BackgroundFilter
     internal const string NoErrorGroup = "(no stored error)";
 
     /// <summary>Names the items that <see cref="Keeps"/> protects, at the start of a sentence.</summary>
-    internal const string KeptWork = "Jobs that have begun, signals, recurring reminders and messages that are not due";
+    internal const string KeptWork = "Workflow jobs that have begun, signals, recurring reminders and delayed messages that are not due";
 
     /// <summary>Gets the name of the service or the workflow, or that of a limit if <see cref="IsLimit"/> is set.</summary>
     public required string Name { get; init; }

@@ -102,19 +102,29 @@ public sealed class HungMethodTests(ITestOutputHelper output) : ClusterTest(outp
     }
 
     [Fact]
-    public async Task StatelessMessages_HangInEveryAttempt_AreAbandonedBeyondTheLimitOfStoredKeys()
+    public async Task StatelessMessage_HangsInEveryAttempt_IsAbandonedEachTime_UnderAHigherLimitThanStoredKeys()
     {
-        const int Count = 48;
-        Work.Run = (_, _) => _release.Task;
-        await using var cluster = await StartAsync(mesh => mesh.AddService<IErrands, ErrandsService>(service =>
-            (service.BackgroundLimit, service.MaxRetryDelay) = (Count, TimeSpan.FromSeconds(1))));
+        Work.Run = (job, _) =>
+        {
+            Work.Started.Enqueue(job);
+            return _release.Task;
+        };
+        await using var cluster = await StartAsync(mesh => mesh.AddService<IErrands, ErrandsService>());
         var keys = GetRuntime(cluster).Services.Keyed.Single(host => host.Definition.Name == "errands");
-        await cluster.SendAsync(messages => Enumerable.Range(0, Count).Select(number => $"hang {number}").ToList()
-            .ForEach(job => messages.To<IErrands>(job).Send(errands => errands.Run(job))));
+        await cluster.SendAsync(messages => messages.To<IErrands>("a").Send(errands => errands.Run("hang")));
 
-        await AdvanceUntilAsync(TimeSpan.FromSeconds(30), () => keys.Hangs.Abandonments >= Count * 3);
+        // While a message hangs, the clock waits up to a second after each timer. The clock must therefore not move inside a timed wait.
+        foreach (var attempt in Enumerable.Range(1, 2))
+        {
+            await WaitUntilAsync(() => Work.Started.Count >= attempt);
+            Clock.Advance(PastAbandonment);
+            await WaitUntilAsync(() => keys.Hangs.Abandonments >= attempt);
+            await cluster.WaitUntilIdleAsync();
+            Clock.Advance(PastRetry);
+        }
 
-        Assert.InRange(Count * keys.Definition.MessageAttempts!.Value, 1, keys.HangWatch.MaxAbandoned);
+        await WaitUntilAsync(() => Work.Started.Count >= 3);
+        Assert.InRange(100 * keys.Definition.MessageAttempts!.Value, 1, keys.HangWatch.MaxAbandoned);
         Assert.False(IsLogged("Too many abandoned methods"));
         await ReleaseAsync(cluster);
     }

@@ -14,6 +14,12 @@ internal sealed class ClusterWaits : IDisposable
     /// </summary>
     private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(1);
 
+    /// <summary>
+    /// How long due work may show no progress on SQLite or PostgreSQL. Between two operations of such a store, the work runs on threads
+    /// that are not counted, and a busy machine can leave those threads waiting.
+    /// </summary>
+    private static readonly TimeSpan ExternalStoreSilence = TimeSpan.FromMilliseconds(500);
+
     private readonly PendingWork _work;
     private readonly ClusterLog _log;
     private readonly TimeSpan _timeout;
@@ -39,9 +45,10 @@ internal sealed class ClusterWaits : IDisposable
     public ClusterClocks Clocks { get; }
 
     /// <summary>Waits until all work has finished, or is waiting for a timer or for the test.</summary>
-    public async Task SettleAsync()
+    /// <param name="awaitsExternalStore">Whether to wait longer for due work that shows no progress.</param>
+    public async Task SettleAsync(bool awaitsExternalStore)
     {
-        if (!await Task.Run(WaitUntilSettled).ConfigureAwait(false))
+        if (!await Task.Run(() => WaitUntilSettled(awaitsExternalStore)).ConfigureAwait(false))
         {
             throw CreateTimeout("Settle was waiting for all work to finish, but a service still runs. It may block its thread.");
         }
@@ -87,8 +94,9 @@ internal sealed class ClusterWaits : IDisposable
     /// Waits for timers, and then for work. A node's thread may still be firing the timers of the last advance, with no work queued between
     /// two timers.
     /// </summary>
-    private bool WaitUntilSettled() =>
-        SpinWait.SpinUntil(() => _testTime is not { IsSettingTimer: true }, _timeout) && _work.WaitUntilQuiet(_timeout);
+    private bool WaitUntilSettled(bool awaitsExternalStore) =>
+        SpinWait.SpinUntil(() => _testTime is not { IsSettingTimer: true }, _timeout)
+        && _work.WaitUntilQuiet(_timeout, awaitsExternalStore ? ExternalStoreSilence : null);
 
     /// <summary>Called when the test's clock has fired a timer.</summary>
     private void WaitForServices()

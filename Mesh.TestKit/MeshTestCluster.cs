@@ -337,7 +337,10 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// A call takes a moment to reach its service. If the call will wait for the clock, await this method before you advance the clock.
     /// </remarks>
     /// <exception cref="TimeoutException">A service is still running after the timeout. The service may be blocking its thread.</exception>
-    public Task Settle() => _waits.SettleAsync();
+    public Task Settle() => _waits.SettleAsync(awaitsExternalStore: _nodes.All.Any(node => node.ExternalStore is not null));
+
+    /// <summary>Does what <see cref="Settle"/> does, for a caller that repeats the wait until it sees its result.</summary>
+    internal Task SettleBrieflyAsync() => _waits.SettleAsync(awaitsExternalStore: false);
 
     /// <inheritdoc cref="MeshTestExtensions.WaitForMeshIdleAsync" path="/summary"/>
     /// <remarks>Unlike <see cref="Settle"/>, this method also waits for methods and steps that await I/O or the test's clock.</remarks>

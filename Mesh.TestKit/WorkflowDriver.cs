@@ -50,7 +50,7 @@ internal sealed class WorkflowDriver(
         var others = new OtherWork(clock.GetUtcNow());
         while (true)
         {
-            await cluster.Settle().ConfigureAwait(false);
+            await cluster.SettleBrieflyAsync().ConfigureAwait(false);
             var waited = TimeProvider.System.GetElapsedTime(movedAt);
             var plan = new Plan(clock.GetUtcNow(), IgnoresOverdue: waited > OverdueWait);
             if (!await ExamineAsync(proxy.Service, proxy.Key, plan, mustEnd: end is null).ConfigureAwait(false))
@@ -88,7 +88,7 @@ internal sealed class WorkflowDriver(
             }
 
             // Other work that has ended during the examination may have sent the instance a signal, so the plan must still hold.
-            await cluster.Settle().ConfigureAwait(false);
+            await cluster.SettleBrieflyAsync().ConfigureAwait(false);
             var again = new Plan(plan.Now, plan.IgnoresOverdue);
             if (!await ExamineAsync(proxy.Service, proxy.Key, again, mustEnd: end is null).ConfigureAwait(false))
             {

@@ -55,9 +55,11 @@ internal sealed class PendingWork
 
     /// <summary>Waits until nothing is left to do but to wait: for a timer, or for something that only the test can cause.</summary>
     /// <param name="timeout">How long it waits at most, in real time.</param>
+    /// <param name="minExpectingTime">Replaces <see cref="MinExpectingTime"/>.</param>
     /// <returns>False if there was still work to do.</returns>
     /// <remarks>The caller may continue on a thread that brought it a reply, and its own work can't end before this method does.</remarks>
-    public bool WaitUntilQuiet(TimeSpan timeout) => RunUncounted(_counter is null ? null : this, () => WaitUntilAllEnded(timeout));
+    public bool WaitUntilQuiet(TimeSpan timeout, TimeSpan? minExpectingTime = null) =>
+        RunUncounted(_counter is null ? null : this, () => WaitUntilAllEnded(timeout, minExpectingTime ?? MinExpectingTime));
 
     /// <summary>Blocks this thread until a task has ended. Meanwhile, the thread's item does not count as running.</summary>
     public static void Block(Task task) => RunUncounted(_counter, () => task.Wait(Timeout.InfiniteTimeSpan));
@@ -80,7 +82,7 @@ internal sealed class PendingWork
         }
     }
 
-    private bool WaitUntilAllEnded(TimeSpan timeout)
+    private bool WaitUntilAllEnded(TimeSpan timeout, TimeSpan minExpectingTime)
     {
         var began = TimeProvider.System.GetTimestamp();
         var spin = default(SpinWait);
@@ -89,7 +91,7 @@ internal sealed class PendingWork
         var mostExpected = MostExpected;
         for (var (rounds, before) = (0, -1L);
             rounds < QuietRounds
-            || ((rounds < ExpectingRounds || TimeProvider.System.GetElapsedTime(began) - quietSince < MinExpectingTime)
+            || ((rounds < ExpectingRounds || TimeProvider.System.GetElapsedTime(began) - quietSince < minExpectingTime)
                 && IsMoreExpected())
             || Begun != before;) // the expected work may have ended just now, and queued further work
         {

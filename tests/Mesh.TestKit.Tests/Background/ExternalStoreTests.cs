@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
@@ -8,22 +9,41 @@ public sealed class ExternalStoreTests(ITestOutputHelper output, PostgresServer 
     : ClusterTest(output), IClassFixture<PostgresServer>
 {
     [Fact]
-    public async Task BackgroundWork_Sqlite_FollowsTheTestsClock()
+    public Task BackgroundWork_Sqlite_FollowsTheTestsClock() => WithSqliteAsync(CheckAsync);
+
+    [Fact]
+    public Task Settle_MessageShowsNoProgressOnSqlite_WaitsHalfASecondForIt() => WithSqliteAsync(async hocon =>
+    {
+        var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Work.Run = (_, _) => release.Task;
+        await using var cluster = await StartAsync(mesh => mesh.AddService<IJobs, JobsService>(), hocon);
+        await cluster.Get<IJobs>("a").Send("b", ["held"]);
+        await WaitUntilAsync(() => !Work.Started.IsEmpty);
+
+        var watch = Stopwatch.StartNew();
+        await cluster.Settle();
+        var waited = watch.Elapsed;
+        release.SetResult();
+
+        Assert.InRange(waited, TimeSpan.FromMilliseconds(500), TimeSpan.MaxValue);
+    });
+
+    [PostgresFact]
+    public Task BackgroundWork_Postgres_FollowsTheTestsClock() =>
+        CheckAsync($"mesh.state.postgres = \"{postgres.ConnectionTo("public")}\"");
+
+    private static async Task WithSqliteAsync(Func<string, Task> test)
     {
         var directory = Directory.CreateTempSubdirectory("mesh-test-kit-");
         try
         {
-            await CheckAsync($"mesh.state {{ store = sqlite, directory = \"{directory.FullName.Replace('\\', '/')}\" }}");
+            await test($"mesh.state {{ store = sqlite, directory = \"{directory.FullName.Replace('\\', '/')}\" }}");
         }
         finally
         {
             directory.Delete(recursive: true);
         }
     }
-
-    [PostgresFact]
-    public Task BackgroundWork_Postgres_FollowsTheTestsClock() =>
-        CheckAsync($"mesh.state.postgres = \"{postgres.ConnectionTo("public")}\"");
 
     /// <summary>The second cluster is ahead of the system, and would notice a node that the first cluster has left behind.</summary>
     private async Task CheckAsync(string hocon)

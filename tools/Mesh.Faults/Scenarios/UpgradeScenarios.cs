@@ -36,6 +36,7 @@ internal static class UpgradeScenarios
         ["1.5.0"] = "2aa5ac1edfe5a21e6c8760fcf620e0b75d0e2723",
         [LastBuildOf15] = "35dfcca55e461b97688015c6df7bdb186292e51b",
         ["1.6.0"] = "8fc40efe4381d0507b01a8a1b25b650dab9ddc49",
+        ["1.7.0"] = "03d11bc885908baa4a334dcc2167f7b303d866ca",
     };
 
     internal static Scenario[] All { get; } =

@@ -28,7 +28,7 @@ jobs:
         steps:
           - format secrets words recipes manual version github fast sbom
           - slow
-          - compat faults
+          - compat oldest faults
           - packages races previous
           - docs site brokers
           - dashboard ipv6 containers

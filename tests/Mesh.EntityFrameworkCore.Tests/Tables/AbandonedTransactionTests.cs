@@ -1,5 +1,7 @@
 using Dapper;
 using Mesh.EntityFrameworkCore.Tests.Support;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Npgsql;
 
@@ -15,8 +17,14 @@ public sealed class AbandonedTransactionTests(SharedPostgres postgres) : IClassF
     public async Task Messages_HangInTheirTransactions_FreeTheirLocksAndConnections_AndStoreNothing()
     {
         var clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
+        var database = await postgres.CreateDatabaseAsync();
+
+        // EnsureDeleted in a parallel test empties every pool that has only a connection string, but not the pool of a data source.
+        await using var source = NpgsqlDataSource.Create($"{database};Maximum Pool Size=3");
         await using var stock = await StockCluster.StartAsync(
-            await postgres.CreateDatabaseAsync(),
+            database,
+            services => services.AddDbContextPool<StockDb>(
+                options => options.UseNpgsql(source, npgsql => npgsql.EnableRetryOnFailure()).UseMeshOutbox()),
             configure: mesh => mesh.Set("mesh.services.stock.background-timeout", "10m"),
             clock: clock);
         using var hanging = new SemaphoreSlim(0);
@@ -30,7 +38,7 @@ public sealed class AbandonedTransactionTests(SharedPostgres postgres) : IClassF
             used.Add(((NpgsqlConnection)connection).ProcessID);
             if (run.Attempt == 1)
             {
-                idle.AddRange(await FillPoolAsync((ICloneable)connection));
+                idle.AddRange(await FillPoolAsync(source));
             }
 
             if (run.Attempt <= 3)
@@ -64,12 +72,10 @@ public sealed class AbandonedTransactionTests(SharedPostgres postgres) : IClassF
     }
 
     /// <summary>Opens the pool's other two connections, leaves them idle, and returns their process IDs.</summary>
-    private static async Task<int[]> FillPoolAsync(ICloneable connection)
+    private static async Task<int[]> FillPoolAsync(NpgsqlDataSource source)
     {
-        await using var second = (NpgsqlConnection)connection.Clone();
-        await using var third = (NpgsqlConnection)connection.Clone();
-        await second.OpenAsync();
-        await third.OpenAsync();
+        await using var second = await source.OpenConnectionAsync();
+        await using var third = await source.OpenConnectionAsync();
         return [second.ProcessID, third.ProcessID];
     }
 }

@@ -89,8 +89,7 @@ public sealed class ForwardingTests
     [Fact]
     public async Task ASafeRequestLeavesAServerThatFreezes()
     {
-        await using var cluster = await ForwardingCluster.StartAsync(
-            servers: 2, hocon: $"{Keyed}\nmesh.upstream-defaults.check.suspect-after = 3s");
+        await using var cluster = await ForwardingCluster.StartAsync(servers: 2, hocon: SuspectsBeforeTheDeadline);
         var frozen = new TaskCompletionSource();
         var key = KeyOf(cluster, "a");
         cluster.Servers[0].Answer = _ => frozen.Task;
@@ -105,7 +104,7 @@ public sealed class ForwardingTests
     [Fact]
     public async Task ASafeRequestWaitsForTheOnlyServerThoughItFreezes()
     {
-        await using var cluster = await ForwardingCluster.StartAsync(servers: 1, hocon: Keyed);
+        await using var cluster = await ForwardingCluster.StartAsync(servers: 1, hocon: SuspectsBeforeTheDeadline);
         var frozen = new TaskCompletionSource();
         cluster.Servers[0].Answer = _ => cluster.Servers[0].HealthAnswer = frozen.Task;
 
@@ -226,6 +225,15 @@ public sealed class ForwardingTests
     }
 
     private const string Keyed = "mesh.upstream-defaults.key = \"header X-Key\"";
+
+    /// <summary>
+    /// A starved node multiplies <c>suspect-after</c> by up to <c>max-doubt</c>, and restarts that wait after each of up to three pauses.
+    /// </summary>
+    private const string SuspectsBeforeTheDeadline = $$"""
+        {{Keyed}}
+        mesh.detection.max-doubt = 1
+        mesh.upstream-defaults { deadline = 5m, check.suspect-after = 3s }
+        """;
 
     private static void Fail(UpstreamServer server, int status) => server.Answer = context =>
     {

@@ -1,6 +1,4 @@
 using System.Text;
-using Mesh.Hosting;
-using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests;
@@ -10,9 +8,6 @@ public sealed class BulkDeletionTests(ITestOutputHelper output) : WorkflowTest(o
     private const string KeptForAMinute = "mesh.workflows.keep-for = 1m";
 
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
-
-    private bool IsActive => Cluster.Nodes[0].Services.GetRequiredService<MeshRuntime>().Services.Keyed
-        .Any(host => host.Definition.Name == "job" && host.Activations.ContainsKey(Key));
 
     [Theory]
     [InlineData(true)]
@@ -26,9 +21,12 @@ public sealed class BulkDeletionTests(ITestOutputHelper output) : WorkflowTest(o
 
         await StartAsync(run => run.Context.StepAsync("ship", _ => "shipped"));
         await CompleteAsync();
-        Clock.Advance((7 * Day) - Minute);
+        var expiry = Clock.GetUtcNow() + (7 * Day);
+        Clock.Advance(6 * Day);
+        await AdvanceUntilInactiveAsync();
+        Clock.SetUtcNow(expiry - Minute);
         await Cluster.WaitUntilIdleAsync();
-        await WaitUntilAsync(() => !IsActive);
+        Assert.False(IsActive);
         Assert.NotNull(Cluster.Database.Tables.Read(new("job", Key))?.Stored.State);
 
         await PassUntilDeletedAsync(Minute);

@@ -1,14 +1,9 @@
-using Mesh.Hosting;
-using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests;
 
 public sealed class DelayedStartTests(ITestOutputHelper output) : WorkflowTest(output)
 {
-    private bool IsActive => Cluster.Nodes[0].Services.GetRequiredService<MeshRuntime>().Services.Keyed
-        .Any(host => host.Definition.Name == "job" && host.Activations.ContainsKey(Key));
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -25,7 +20,7 @@ public sealed class DelayedStartTests(ITestOutputHelper output) : WorkflowTest(o
         await Cluster.WaitUntilIdleAsync();
         Clock.Advance(6 * Day);
         await Cluster.WaitUntilIdleAsync();
-        await WaitUntilAsync(() => !IsActive);
+        await AdvanceUntilInactiveAsync();
 
         // The sweep must find the key, because the wait for an idle cluster would wake the key itself.
         Clock.Advance(2 * Day);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using Mesh.Hosting;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
@@ -29,6 +30,10 @@ public abstract class WorkflowTest(ITestOutputHelper output, SharedWorkflowClust
     protected MeshTestCluster Cluster => _cluster!;
 
     protected IJob Job => Cluster.Get<IJob>(Key);
+
+    /// <summary>Whether <see cref="Job"/> is in the memory of the first node.</summary>
+    protected bool IsActive => Cluster.Nodes[0].Services.GetRequiredService<MeshRuntime>().Services.Keyed
+        .Any(host => host.Definition.Name == "job" && host.Activations.ContainsKey(Key));
 
     protected string[] Effects => [.. _scripts.Effects];
 
@@ -119,6 +124,17 @@ public abstract class WorkflowTest(ITestOutputHelper output, SharedWorkflowClust
 
     protected Task WaitForStatusAsync(Func<WorkflowStatus<string>, bool> condition, [CallerArgumentExpression(nameof(condition))] string text = "") =>
         Eventually.Async(async () => condition(await Job.GetStatusAsync()), () => $"this is not true: {text}", Timeout);
+
+    /// <summary>Advances the clock until <see cref="Job"/> has left memory. The steps add up to less than a day.</summary>
+    /// <remarks>One jump is not enough, because a request that ends after the jump restarts the key's idle time.</remarks>
+    protected Task AdvanceUntilInactiveAsync() => Eventually.Async(
+        () =>
+        {
+            Clock.Advance(TimeSpan.FromSeconds(20));
+            return !IsActive;
+        },
+        () => "the instance is still in memory",
+        Timeout);
 
     protected bool IsLogged(params string[] parts) => Log.Any(line => Mentions.Has(line, parts));
 

@@ -404,7 +404,9 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
 
         await PassAsync(8 * Hour);
         var host = node.GetRequiredService<MeshRuntime>().Services.Keyed.Single(keyed => keyed.Definition.Name == "errands");
-        await WaitUntilAsync(() => host.Activations.IsEmpty);
+
+        // A notification that expires during the jump can leave its key active until the next check for idle keys.
+        await AdvanceUntilAsync(TimeSpan.FromSeconds(10), () => host.Activations.IsEmpty);
         Assert.Equal((commits, 0), (CountCommits(), Work.Started.Count));
 
         await PassAsync(Hour);

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http;
 namespace Mesh.FunctionalTests.Forwarding;
 
 /// <summary>Upstreams whose instances are the records of a DNS name, with real nodes, real servers and a real DNS server.</summary>
-public sealed class DnsUpstreamTests : IAsyncDisposable
+public sealed class DnsUpstreamTests : IAsyncLifetime, IAsyncDisposable
 {
     private const string Name = "orders.internal";
 
@@ -55,6 +55,10 @@ public sealed class DnsUpstreamTests : IAsyncDisposable
 
         Say(2, 3);
         await InstancesAsync(2, 3);
+        await Eventually.Async( // a node lists an instance before the node replaces its routes
+            () => Cluster.Nodes.Nodes.All(node => node.Upstreams.Table.ByName["orders"].All.IndexOf($"127.0.0.3-{_port}") >= 0),
+            () => "a node has the old routes",
+            Patience);
         await Cluster.HealthyAsync(2);
         _servers[0].Got.Clear();
 
@@ -148,6 +152,11 @@ public sealed class DnsUpstreamTests : IAsyncDisposable
         await Cluster.HealthyAsync(2);
         Assert.Equal(["1", "other"], await AnsweredAsync(Cluster.Gateways[1], times: 40));
     }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    // xUnit 2 does not call IAsyncDisposable.DisposeAsync on a test class.
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     public async ValueTask DisposeAsync()
     {

@@ -6,7 +6,7 @@ using Mesh.Upstreams;
 
 namespace Mesh.FunctionalTests.Forwarding;
 
-public sealed class NameResolverTests : IAsyncDisposable
+public sealed class NameResolverTests : IAsyncLifetime, IAsyncDisposable
 {
     private readonly DnsServer _dns = new();
 
@@ -147,6 +147,10 @@ public sealed class NameResolverTests : IAsyncDisposable
 
         Assert.Equal("A of orders.internal: no answer; AAAA of orders.internal: no answer", answer.Fault);
     }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     public ValueTask DisposeAsync() => _dns.DisposeAsync();
 

@@ -4,6 +4,7 @@ using Mesh.Configuration;
 using Mesh.MailDelivery;
 using Mesh.Membership;
 using Mesh.Storage;
+using Mesh.Telemetry;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 
@@ -126,7 +127,9 @@ public sealed class MailSweepTests : IAsyncLifetime
         var (began, statements) = (_rig.Clock.GetUtcNow(), 0);
         _rig.Database.Before = () => Task.FromResult(Interlocked.Increment(ref statements));
 
-        using var sweep = _rig.Store.CreateSweep(_rig.Node, services, () => view, key =>
+        // After a long round, each service searches again with its own statements. A delayed thread must not cause such a round.
+        var node = new NodeContext("node1", new FixedTimestampClock(_rig.Clock), _rig.Node.Log);
+        using var sweep = _rig.Store.CreateSweep(node, services, () => view, key =>
         {
             _woken.Enqueue(key.Key);
             return Task.CompletedTask;
@@ -271,6 +274,17 @@ public sealed class MailSweepTests : IAsyncLifetime
         },
         () => $"woken were {string.Join(", ", _woken)}",
         TimeSpan.FromSeconds(20));
+
+    /// <summary>A clock that has the date and the timers of another clock, but measures every duration as zero.</summary>
+    private sealed class FixedTimestampClock(TimeProvider clock) : TimeProvider
+    {
+        public override long GetTimestamp() => 0;
+
+        public override DateTimeOffset GetUtcNow() => clock.GetUtcNow();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            clock.CreateTimer(callback, state, dueTime, period);
+    }
 
     private sealed class TimerSignalingClock : FakeTimeProvider
     {

@@ -26,9 +26,11 @@ public sealed class BillingTests(ITestOutputHelper output)
 
         _mail.IsDown = false;
         await PassAsync(cluster, TimeSpan.FromHours(1));
+        await cluster.WaitUntilIdleAsync();
         Assert.Equal(11, await cluster.Get<ICard>("anna").Charged());
 
         await PassAsync(cluster, BillingService.Period);
+        await cluster.WaitUntilIdleAsync();
         Assert.Equal(22, await cluster.Get<ICard>("anna").Charged());
     }
 

@@ -80,7 +80,7 @@ public sealed class SharedCommitTests(ITestOutputHelper output)
     public async Task ConcurrentCallers_OwnerIsKilled_EachCallTakesEffectOnce()
     {
         await using var cluster = await StartAsync(mesh => mesh.AddService<ILikes, Likes>());
-        var likes = cluster.Get<ILikes>("post");
+        var likes = cluster.Get<ILikes>("post", new() { Deadline = TimeSpan.FromSeconds(30) }); // the failover takes real time
 
         var calls = Enumerable.Range(0, 200).Select(_ => likes.Add().AsTask()).ToArray();
         await cluster.KillOwnerOf<ILikes>("post");

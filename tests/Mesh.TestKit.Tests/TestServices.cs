@@ -20,6 +20,7 @@ internal sealed class TestServices(ITestOutputHelper output)
         {
             Services = services => services.AddSingleton(Store),
             Hocon = $"mesh.services.counter.passivate-after = 30m\n{hocon}",
+            Timeout = TimeSpan.FromMinutes(2), // on a busy machine, Pass takes twice the time that it simulates
             Log = output.WriteLine,
         });
 

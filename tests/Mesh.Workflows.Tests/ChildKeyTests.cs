@@ -44,7 +44,7 @@ public sealed class ChildKeyTests(ITestOutputHelper output) : WorkflowTest(outpu
             : await run.Context.StepAsync("count", _ => "x"));
 
         Assert.Equal("xx", await CompleteAsync());
-        Assert.True(IsLogged("Child workflow shared", "'second'", "'setup'", "'first'"));
+        await WaitUntilAsync(() => IsLogged("Child workflow shared", "'second'", "'setup'", "'first'"));
     }
 
     private Script Daily(Func<IWorkflowContext, IWorkflowTarget<IJob>> findChild, int pauses = 1) => async run =>

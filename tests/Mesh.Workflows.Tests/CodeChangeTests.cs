@@ -98,6 +98,7 @@ public sealed class CodeChangeTests(ITestOutputHelper output) : WorkflowTest(out
         await ChangeAsync<SecondBuild>(">m a wait", ">m >n a @c >o wait ~s");
 
         Assert.Equal("done", await CompleteAsync());
+        await Cluster.WaitUntilIdleAsync();
         Assert.Equal(4, (await Cluster.Get<IStock>("tea").Read()).Reserved);
         Assert.Equal(["a"], Effects);
     }

@@ -77,7 +77,7 @@ public sealed class FaultTests(ITestOutputHelper output) : WorkflowTest(output)
         Clock.Advance(TimeSpan.FromMinutes(1));
 
         await WaitForStatusAsync(status => status.Result == "1 2");
-        await Cluster.Settle();
+        await Cluster.WaitUntilIdleAsync();
         Assert.Equal((1, 1), (Effects.Length, (await Cluster.Get<IStock>("tea").Read()).Reserved));
     }
 

@@ -8,6 +8,9 @@ namespace Mesh.Workflows.Tests;
 /// <summary>Code that never reaches its next wait.</summary>
 public sealed class HangTests(ITestOutputHelper output) : WorkflowTest(output)
 {
+    /// <summary>Both limits pass in real time. The deadline of the request must not expire before the method is abandoned.</summary>
+    private const string ShortMethodTimeout = "mesh.workflows.method-timeout = 3s, mesh.requests.default-deadline = 30s";
+
     [MeshService("export")]
     internal interface IExport : IWorkflow<string, string>;
 
@@ -22,7 +25,7 @@ public sealed class HangTests(ITestOutputHelper output) : WorkflowTest(output)
             return never.Task.Result;
         }
 
-        await StartAsync(HangAsync, hocon: "mesh.workflows.method-timeout = 3s");
+        await StartAsync(HangAsync, hocon: ShortMethodTimeout);
         await Job.Approve(new());
         AssertBlocked(await Job.GetStatusAsync(), "workflow-hangs", "method-timeout");
 
@@ -109,7 +112,7 @@ public sealed class HangTests(ITestOutputHelper output) : WorkflowTest(output)
             1,
             new FakeTimeProvider(),
             mesh => mesh.AddWorkflow<IExport, Export>(),
-            new() { Hocon = "mesh.workflows.method-timeout = 3s", Services = services => services.AddSingleton(broker) });
+            new() { Hocon = ShortMethodTimeout, Services = services => services.AddSingleton(broker) });
         var export = cluster.Get<IExport>("1");
         await export.StartAsync("rows");
 

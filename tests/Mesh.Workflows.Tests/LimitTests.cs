@@ -132,7 +132,7 @@ public sealed class LimitTests(ITestOutputHelper output) : CaseTest(output)
         await StartEachAsync("a1", "a2");
 
         Assert.Equal(WorkflowPhase.Completed, (await RunAsync("a2", seconds: 90)).Phase);
-        Assert.True(IsLogged("Slot reclaimed", "'a1'"));
+        await WaitUntilAsync(() => IsLogged("Slot reclaimed", "'a1'"));
     }
 
     [Fact]

@@ -64,6 +64,7 @@ public sealed class RegistrationTests
         var (key, info) = Assert.Single(await cluster.Query<IReport, WorkflowInfo>().Where(one => one.Phase == WorkflowPhase.Completed).ToListAsync());
         Assert.Equal(("2030-01-01", _clock.GetUtcNow()), (key, info.StartedAt));
         Assert.Equal("""{"DAY_OF_YEAR":1}""", (await report.GetHistoryAsync())[0].Value?.GetRawText());
+        await cluster.WaitUntilIdleAsync(); // the end is counted after its commit
         Assert.Equal(
             ["mesh.workflows.ended completed", "mesh.workflows.started ", "mesh.workflows.step.attempts succeeded"],
             Measure(cluster.Nodes[0]).Where(name => !name.Contains("replays", StringComparison.Ordinal)).Order());

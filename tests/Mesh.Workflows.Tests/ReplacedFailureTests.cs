@@ -32,7 +32,7 @@ public sealed class ReplacedFailureTests(ITestOutputHelper output) : CaseTest(ou
         var status = await Cluster.RunToEnd(Case);
 
         Assert.Equal((WorkflowPhase.Completed, code, 1), (status.Phase, status.ReplacedFailure?.Error.Code, status.ReplacedFailure?.Count));
-        Assert.True(IsLogged(Warning, $"key '{Key}' of 'case'", code));
+        await WaitUntilAsync(() => IsLogged(Warning, $"key '{Key}' of 'case'", code));
     }
 
     [Fact]

@@ -62,7 +62,7 @@ public sealed class StartingSignalTests(ITestOutputHelper output) : CaseTest(out
         var status = await Cluster.RunToEnd(payout);
 
         Assert.Equal((1, 3), (Effects.Length, status.UnreceivedSignals.Count));
-        Assert.True(IsLogged("without receiving 3 of its signals"));
+        await WaitUntilAsync(() => IsLogged("without receiving 3 of its signals"));
         Assert.False(IsLogged("Signals can repeat a workflow"));
         await payout.Pay("input", new(100));
         await Cluster.RunToEnd(payout);

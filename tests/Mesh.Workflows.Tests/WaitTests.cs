@@ -38,7 +38,7 @@ public sealed class WaitTests(ITestOutputHelper output) : WorkflowTest(output)
 
         Assert.Equal("1 2", await CompleteAsync());
         Assert.Equal(["approve"], (await Job.GetStatusAsync()).UnreceivedSignals);
-        Assert.True(IsLogged("without receiving 1 of its signals", "'approve'"));
+        await WaitUntilAsync(() => IsLogged("without receiving 1 of its signals", "'approve'"));
     }
 
     [Fact]

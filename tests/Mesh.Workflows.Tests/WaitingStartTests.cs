@@ -152,7 +152,7 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
         _failsStart = true;
         await SendAsync(job => job.StartAsync("now"));
         _release.SetResult();
-        await Cluster.Settle();
+        await Cluster.WaitUntilIdleAsync();
 
         await Case.CancelAsync();
 
@@ -256,7 +256,7 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
     private async Task<WorkflowStatus<string>> ReleaseAsync()
     {
         _release.SetResult();
-        await Cluster.Settle();
+        await Cluster.WaitUntilIdleAsync();
         return await Cluster.RunToEnd(Case);
     }
 

@@ -52,7 +52,7 @@ public sealed class TableRetryTests(SharedPostgres postgres) : IClassFixture<Sha
         ("53300", Execute(Raise("53300"))),
         ("40P01", Execute(Raise("40P01"))),
         ("40P01", ExecuteAtCommit(Raise("40P01"))),
-        ("Timeout", On(connection => connection.ExecuteAsync("select pg_sleep(2)", commandTimeout: 1))),
+        ("Timeout", On(connection => connection.ExecuteAsync("select pg_sleep(30)", commandTimeout: 1))),
         ("caught", run => Assert.ThrowsAsync<PostgresException>(() => Execute(Raise("XX000"))(run))),
     ];
 

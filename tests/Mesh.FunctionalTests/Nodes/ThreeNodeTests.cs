@@ -169,10 +169,12 @@ public sealed class ThreeNodeTests(ThreeNodes nodes) : IClassFixture<ThreeNodes>
     [Fact]
     public async Task AFullQueueRejectsAtOnceAndSaysHowLongToWait()
     {
-        var options = new RequestOptions { Deadline = TimeSpan.FromSeconds(2) };
+        using var cancellation = new CancellationTokenSource();
         var waiting = Enumerable.Range(0, 5)
-            .Select(_ => _cluster[0].Client.SendAsync("narrow", "k", "never"u8.ToArray(), options).AsTask())
+            .Select(_ => _cluster[0].Client.SendAsync("narrow", "k", "never"u8.ToArray(), default, cancellation.Token).AsTask())
             .ToArray();
+        await Eventually.Async(() => waiting.Count(request => request.IsCompleted) >= 3, () => "too few requests have ended", Patience);
+        await cancellation.CancelAsync();
         var rejected = (await Task.WhenAll(waiting)).Where(result => result.Outcome == Outcome.Rejected).ToArray();
 
         Assert.Equal(3, rejected.Count(result => result.Reason == Reason.Overloaded && result.RetryAfter > TimeSpan.Zero));

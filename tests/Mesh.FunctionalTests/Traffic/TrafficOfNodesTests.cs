@@ -22,6 +22,10 @@ public sealed class TrafficOfNodesTests
 
         Assert.Equal(Reason.UnknownService, (await cluster[0].Client.SendAsync("none", "key", default)).Reason);
 
+        await Eventually.Async( // a service sends its reply before it releases the request's slot
+            () => cluster.Nodes.All(node => node.Runtime.Services.All.All(host => host.Pending == 0)),
+            () => "a request is still running",
+            Patience);
         var queryClient = cluster[1].Services.GetRequiredService<INodeQueryClient>();
         var traffic = await queryClient.AskAllAsync(NodeQueryKinds.Traffic, Nothing.Instance, default);
         Assert.All(traffic, one => Assert.Null(one.Fault));

@@ -90,6 +90,7 @@ public sealed class BackgroundWorkTests(ITestOutputHelper output) : ClusterTest(
         await using var cluster = await StartJobsAsync(jobs => jobs.MessageOrder = order);
 
         await cluster.Get<IJobs>("order").Send("view", ["placed", "paid", "cancelled"]);
+        await cluster.WaitUntilIdleAsync(); // the retry must not become due before the later messages have had their turn
 
         await AdvanceUntilAsync(Second, () => Work.Started.Count == 4);
         await WaitUntilAsync(async () => (await cluster.Get<IJobs>("view").GetFinished()).Count == 3);

@@ -96,6 +96,7 @@ public sealed class HungMethodTests(ITestOutputHelper output) : ClusterTest(outp
         Clock.Advance(TimeSpan.FromSeconds(30));
 
         await WaitUntilAsync(() => IsLogged("Too many abandoned methods") && keys.Background.Count.Running == 2);
+        await WaitUntilAsync(() => keys.Hangs.List().Length >= Count); // the watch logs the limit before it records the last method
         Assert.Equal(Count - 2, keys.Hangs.Abandonments);
         Assert.Contains($"and {Count - 3} more", Assert.Single(GetAlarms(cluster)).Text, StringComparison.Ordinal);
         await ReleaseAsync(cluster);

@@ -51,7 +51,7 @@ public sealed class CollectionTests(ITestOutputHelper output) : ClusterTest(outp
         await using var cluster = await StartAsync();
 
         await cluster.Get<IRoom>("a").Forward("b", messages: 4);
-        await cluster.Settle();
+        await cluster.WaitUntilIdleAsync();
 
         Assert.Equal(["0", "1", "2", "3"], await cluster.Get<IRoom>("b").Lines().ToListAsync());
     }
@@ -79,14 +79,14 @@ public sealed class CollectionTests(ITestOutputHelper output) : ClusterTest(outp
     public async Task AReaderThatWaitsForChangesOfItsOwnKeyFailsInsteadOfBlockingThem()
     {
         await using var cluster = await StartAsync();
-        var room = cluster.Get<IRoom>("a");
+        var room = cluster.Get<IRoom>("a", new() { Deadline = TimeSpan.FromSeconds(30) });
         _pauses.Next = () =>
         {
             var change = room.Say(1).AsTask();
             return AdvanceUntilAsync(TimeSpan.FromMilliseconds(100), () => change.IsCompletedSuccessfully);
         };
 
-        var error = await Assert.ThrowsAsync<MeshException>(() => cluster.Get<IRoom>("a", new() { Deadline = TimeSpan.FromSeconds(30) }).Counts().AsTask());
+        var error = await Assert.ThrowsAsync<MeshException>(() => room.Counts().AsTask());
 
         Mentions.All(error.Message, "room/a", "4 attempts", "[ReadOnly]");
     }

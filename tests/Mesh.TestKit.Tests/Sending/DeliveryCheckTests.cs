@@ -53,7 +53,7 @@ public sealed class DeliveryCheckTests
             messages.To<IVault>("public").Send(vault => vault.Knock());
             messages.To<IEarlierVault>("private").Send(vault => vault.Tap());
         });
-        await cluster.Settle();
+        await cluster.WaitUntilIdleAsync();
 
         Assert.Equal(["knock public"], _received);
         Assert.Equal([true, true], cluster.Database.Tables.AllMail.Select(stored => stored.Mail.IsParked));
@@ -75,7 +75,7 @@ public sealed class DeliveryCheckTests
             messages.Publish(allowed, new Rung());
             messages.Publish(refused, new Rung());
         });
-        await cluster.Settle();
+        await cluster.WaitUntilIdleAsync();
 
         Assert.Equal([$"event {allowed}"], _received);
         Assert.Equal(
@@ -97,7 +97,7 @@ public sealed class DeliveryCheckTests
             messages.To<IVault>("public").Send(vault => vault.Knock());
             messages.Publish("public", new Rung());
         });
-        await cluster.Settle();
+        await cluster.WaitUntilIdleAsync();
 
         Assert.Equal((2, 2), (_received.Count, _checked.Count));
     }
@@ -109,7 +109,7 @@ public sealed class DeliveryCheckTests
         _filterFailure = new IOException("The list of tenants is not loaded yet.");
 
         await cluster.SendAsync(messages => messages.To<IVault>("public").Send(vault => vault.Knock()));
-        await cluster.Settle();
+        await cluster.WaitUntilIdleAsync();
         Assert.Empty(_received);
         _filterFailure = null;
         _clock.Advance(TimeSpan.FromMinutes(1));

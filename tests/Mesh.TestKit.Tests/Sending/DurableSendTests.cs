@@ -280,7 +280,7 @@ public sealed class DurableSendTests : IAsyncLifetime
 
     private async Task<string> ShowAsync(string key)
     {
-        await _cluster.Settle();
+        await _cluster.WaitUntilIdleAsync();
         return await _cluster.Get<IJournal>(key).Show();
     }
 

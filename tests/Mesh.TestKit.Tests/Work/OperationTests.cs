@@ -46,7 +46,7 @@ public sealed class OperationTests(ITestOutputHelper output)
         var mesh = (cluster.Nodes.FirstOrDefault(node => node != owner) ?? owner).Services.GetRequiredService<IMesh>();
 
         // Mesh repeats a call whose node is lost, under an ID of its own. After an exception, only the caller can repeat the call.
-        var key = mesh.Get<IOperations>("a", new() { RequestId = isKilled ? null : "order-1" });
+        var key = mesh.Get<IOperations>("a", new() { RequestId = isKilled ? null : "order-1", Deadline = Timeout });
         var first = Record.ExceptionAsync(() => kind == MeshCallKind.Request ? key.Run().AsTask() : CauseAsync(mesh, kind));
         await Eventually.Async(() => Task.FromResult(!_probe.Attempts.IsEmpty), () => "The first attempt has not started.", Timeout);
         await cluster.Settle();

@@ -54,6 +54,7 @@ public sealed class WorkflowPauseTests(ITestOutputHelper output) : PauseTest(out
         await WaitUntilAsync(() => Effects.Length == 3);
         Assert.Equal(["a1", "a6", "a7"], Effects.Order(StringComparer.Ordinal));
         await RunAsync("a5", seconds: 60);
+        await Cluster.WaitUntilIdleAsync();
         var limit = await Operations.GetLimitAsync(Limit, count: 0, default);
         Assert.Equal((3, 0L, 0L), (Effects.Length, limit.HolderCount, limit.WaiterCount));
         await Cluster.ResumeAsync(CaseWorkflow);
@@ -109,6 +110,7 @@ public sealed class WorkflowPauseTests(ITestOutputHelper output) : PauseTest(out
 
         await Cluster.KillOwnerOf<ICase>("a1");
         await Cluster.RunFor(GetCase("a1"), Hour);
+        await Cluster.WaitUntilIdleAsync();
 
         Assert.Equal(["a1"], Effects);
         Assert.Equal(0L, (await Operations.GetLimitAsync(Limit, count: 0, default)).HolderCount);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using System.Transactions;
+using Mesh.MailDelivery;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
@@ -169,6 +170,25 @@ public sealed class DurableSendTests : IAsyncLifetime
         }
 
         Assert.Equal(expected, await ShowAsync("a"));
+    }
+
+    /// <summary>The sweep, a call and the wait for an idle cluster would each wake the receiver, and hide a missing notification.</summary>
+    [Theory]
+    [InlineData(TransactionScopeOption.Suppress)]
+    [InlineData(TransactionScopeOption.Required)]
+    public async Task Send_WithoutTheSweep_NotifiesTheReceiver(TransactionScopeOption option)
+    {
+        await StartAsync();
+        _cluster.Nodes[0].Services.GetRequiredService<MailSweep>().Dispose();
+
+        using (var scope = new TransactionScope(option, TransactionScopeAsyncFlowOption.Enabled))
+        {
+            await AddAsync("a", "sent", id: null);
+            scope.Complete();
+        }
+
+        await Eventually.Async(() => !_cluster.HasDueWork, () => "the message is still in its mailbox", TimeSpan.FromMinutes(1));
+        Assert.Equal("sent", await _cluster.Get<IJournal>("a").Show());
     }
 
     [Fact]

@@ -49,6 +49,11 @@ internal sealed class DnsServer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        if (_stopping.IsCancellationRequested) // a test has stopped the server
+        {
+            return;
+        }
+
         await _stopping.CancelAsync();
         await _serving;
         _socket.Dispose();

@@ -23,7 +23,7 @@ public sealed class InteractiveTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _node = await StartNodeAsync();
+        _node = await StartNodeAsync(Ports.Free()); // a parallel test could take an ephemeral port while the node restarts
         await ClientRun.Of($"complete -- {_node.Address} mesh explain s"); // compiles the node's part: pbm's wait for completions is short
     }
 
@@ -147,7 +147,7 @@ public sealed class InteractiveTests : IAsyncLifetime
         Assert.Equal(exitCode, shell.ExitCode);
     }
 
-    private Task<InspectionNode> StartNodeAsync(int port = 0) => InspectionNode.StartAsync(
+    private Task<InspectionNode> StartNodeAsync(int port) => InspectionNode.StartAsync(
         services => services.AddSingleton(new Palette(
             "test", "What only this test needs.", [new("stream", "A line, and no end.", [], Stream) { Streams = true, Role = PbmRole.Viewer }])),
         port: port);

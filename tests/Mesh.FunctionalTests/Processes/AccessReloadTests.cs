@@ -60,7 +60,8 @@ public sealed class AccessReloadTests
         using var key = new TemporaryFile("");
         var first = SelfSigned.Write(certificate.Path, key.Path);
         using var file = new TemporaryFile(
-            $"{Alone}mesh.gateway.tls {{ certificate = \"{certificate.Path.EscapeForHocon()}\", key = \"{key.Path.EscapeForHocon()}\" }}");
+            $"{Alone}mesh.tls.reload = 1h\n" // only a signal makes the node read the certificate again
+            + $"mesh.gateway.tls {{ certificate = \"{certificate.Path.EscapeForHocon()}\", key = \"{key.Path.EscapeForHocon()}\" }}");
         var ports = NodePorts.Free();
         await using var node = NodeProcess.Start("node1", ports, [ports], "--config", file.Path);
         await Eventually.Async(async () => await HealthAsync(file, ports) == 0, () => node.Output, Patience);

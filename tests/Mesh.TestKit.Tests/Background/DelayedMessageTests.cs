@@ -391,7 +391,7 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         await StartDelaysAsync();
         var (node, ids) = (_cluster.Nodes[0].Services, new List<string>());
         await _cluster.SendAsync(messages => ids.AddRange(
-            Enumerable.Range(0, 100).Select(number => messages.EnqueueAfter<IErrands>(9 * Hour, errands => errands.Run($"{number}")))));
+            Enumerable.Range(0, 100).Select(number => messages.EnqueueAfter<IErrands>(24 * Hour, errands => errands.Run($"{number}")))));
         await _cluster.SendAsync(messages =>
         {
             ids.AddRange(Enumerable.Range(0, 20).Select(_ => messages.EnqueueAfter<IErrands>(TimeSpan.Zero, errands => errands.Run("x"))));
@@ -409,7 +409,7 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         await AdvanceUntilAsync(TimeSpan.FromSeconds(10), () => host.Activations.IsEmpty);
         Assert.Equal((commits, 0), (CountCommits(), Work.Started.Count));
 
-        await PassAsync(Hour);
+        await PassAsync(16 * Hour);
         Assert.Equal(["0", "1"], Work.Started.Order(StringComparer.Ordinal));
 
         long CountCommits() => node.GetRequiredService<StoreHealth>().Commits.All.Sum(entry => entry.Count);

@@ -40,6 +40,9 @@ internal sealed class NodeContext(string name, TimeProvider clock, ILogger log, 
     /// <summary>Whether the node has requests in progress.</summary>
     public BusyState Busy { get; } = new();
 
+    /// <summary>Whether the thread pool is starved, or was within the last seconds. Timeouts then say little about their cause.</summary>
+    public bool IsPoolStarved { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Whether a test is resetting the node. Background work is then dropped instead of retried.</summary>
     public bool IsResetting
     {

@@ -83,6 +83,45 @@ public sealed class ReplicaKeyTests
     }
 
     [Fact]
+    public async Task Read_HealthCheckExpiresWhileTheStoreAnswers_IsAnswered()
+    {
+        await using var rig = await DurableRig.StartAsync(Safeguards.All, new PostgresStoreProvider("Host=unused"), _clock);
+        var owner = rig.Activate<Total>();
+        await rig.Health.CheckAsync(default);
+        await owner.Ask("add");
+        rig.Database.AfterRead = () =>
+        {
+            _clock.Advance(DatabaseAuthority.CheckValidFor);
+            return Task.CompletedTask;
+        };
+
+        Assert.Equal("1", await owner.Ask("count", seconds: 20).WaitAsync(TimeSpan.FromMinutes(1)));
+    }
+
+    [Fact]
+    public async Task Read_StoreIsSlow_DelaysNoCommitAndIsCurrent()
+    {
+        await using var rig = await DurableRig.StartAsync(Safeguards.All, new PostgresStoreProvider("Host=unused"), _clock);
+        _clock.AutoAdvanceAmount = ReadRules.LongCommit;
+        await rig.Health.CheckAsync(default);
+        _clock.AutoAdvanceAmount = TimeSpan.Zero;
+        var owner = rig.Activate<Total>();
+        await owner.Ask("add");
+        var (hasBegun, mayCompare, statements) = (new TaskCompletionSource(), new TaskCompletionSource(), 0);
+        rig.Database.Before = () => ++statements == 1 && hasBegun.TrySetResult() ? mayCompare.Task : Task.CompletedTask;
+
+        var read = owner.Ask("count");
+        await hasBegun.Task;
+        _clock.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.Equal("2", await owner.Ask("add").WaitAsync(TimeSpan.FromMinutes(1)));
+        mayCompare.SetResult();
+        Assert.Equal(("2", 2), (await read, statements));
+
+        await rig.Activate<Total>().Ask("add");
+        Assert.Equal("3", await owner.Ask("count"));
+    }
+
+    [Fact]
     public async Task Read_HealthCheckIsLate_WaitsForIt()
     {
         await using var rig = await DurableRig.StartAsync(Safeguards.All, new PostgresStoreProvider("Host=unused"), _clock);

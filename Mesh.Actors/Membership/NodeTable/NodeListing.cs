@@ -19,6 +19,9 @@ internal sealed record NodeListing(NodeRow Self, IReadOnlyList<NodeRow> Rows)
     /// <summary>How long the node has read the table without a gap, and has found its own row there.</summary>
     public TimeSpan ReadableFor { get; init; }
 
+    /// <summary>Whether the time since the previous listing is only what a slow database needs for a round, and not a pause or an outage.</summary>
+    public bool FollowsPrevious { get; init; }
+
     /// <summary>Whether the ages of the rows count. After an outage all rows look old, until their nodes have written them again.</summary>
     public bool IsSettled { get; init; }
 

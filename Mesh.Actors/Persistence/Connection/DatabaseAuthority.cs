@@ -1,9 +1,10 @@
+using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
 namespace Mesh.Persistence;
 
-/// <summary>Reads from the store, and accepts an answer only while the store is a primary that accepts writes. Thread-safe.</summary>
+/// <summary>Reads from the store, but only if the store was a primary that accepted writes when the read began. Thread-safe.</summary>
 /// <remarks>
 /// A former primary that is cut off together with this node still answers queries, and would confirm old state indefinitely. Its writes
 /// wait for a standby, so the health checks stop succeeding.
@@ -15,8 +16,6 @@ internal sealed class DatabaseAuthority(StoreConnection connection, StoreHealth 
 
     private readonly bool _needsChecks =
         connection.Provider?.HealthCheckInterval is not null && node.Safeguards.IsOn(Safeguard.RequireWritableStore);
-
-    private bool IsWritable => !_needsChecks || health.HasSucceededWithin(CheckValidFor);
 
     public Task<bool> IsCurrentAsync(KeyVersion version, CancellationToken cancellationToken) =>
         AskAsync(static (store, version, token) => store.CompareWithPrimaryAsync(version, token), version, cancellationToken);
@@ -30,21 +29,19 @@ internal sealed class DatabaseAuthority(StoreConnection connection, StoreHealth 
     private async Task<TResult> AskAsync<TArgument, TResult>(
         Func<StateStore, TArgument, CancellationToken, Task<TResult>> ask, TArgument argument, CancellationToken cancellationToken)
     {
+        // The answer must contain what was acknowledged before this moment. A later failover does not matter, so the check need not stay
+        // recent while a slow database answers.
+        var oldestValidCheck = node.Clock.Monotonic() - CheckValidFor;
         while (true)
         {
             var nextCheck = health.NextSuccessfulCheck; // read first, so that a check that succeeds meanwhile is not missed
-            if (!IsWritable)
+            if (!_needsChecks || health.HasSucceededSince(oldestValidCheck))
             {
-                await nextCheck.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                ThrowIfCancelled(cancellationToken);
-                continue;
+                return await ask(connection.Store, argument, cancellationToken).ConfigureAwait(false);
             }
 
-            var result = await ask(connection.Store, argument, cancellationToken).ConfigureAwait(false);
-            if (IsWritable) // checked again, because the process may have been paused
-            {
-                return result;
-            }
+            await nextCheck.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            ThrowIfCancelled(cancellationToken);
         }
     }
 
@@ -52,8 +49,10 @@ internal sealed class DatabaseAuthority(StoreConnection connection, StoreHealth 
     {
         if (cancellationToken.IsCancellationRequested)
         {
-            var reason = health.CheckError?.TrimEnd('.') ?? "its health check has not finished";
-            throw new StoreUnavailableException($"Cannot confirm that the state is current, because the database is not accepting writes: {reason}.");
+            var reason = health.CheckError is { } error
+                ? $"is not accepting writes: {error.TrimEnd('.')}"
+                : "is slow or is not accepting writes: its health check has not finished";
+            throw new StoreUnavailableException($"Cannot confirm that the state is current, because the database {reason}.");
         }
     }
 }

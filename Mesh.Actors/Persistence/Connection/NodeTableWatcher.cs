@@ -27,6 +27,7 @@ internal sealed class NodeTableWatcher(
     private NodeRow? _self;
     private NodeRow? _written;
     private bool _writesEachRound;
+    private TimeSpan _listDuration; // of the previous listing
 
     // Monotonic times.
     private TimeSpan _writtenAt;
@@ -132,7 +133,7 @@ internal sealed class NodeTableWatcher(
         // A missing row shows that the table was restored or rolled back, so other rows may be missing as well.
         var isListed = rows.Any(row => row.Id == self.Id);
         var hasGap = _listedAt is null || now - _listedAt > NodeDirectory.MaxListingAge || !isListed;
-        _listedAt = now;
+        var followsPrevious = ObserveListing(now) && isListed;
         _listedWithoutGapSince = hasGap ? now : _listedWithoutGapSince;
         _writesEachRound = !isListed || new OtherClusters(self, rows).Rows.Count > 0 || rows.Any(row => IsOnOtherSide(row, self));
 
@@ -145,6 +146,7 @@ internal sealed class NodeTableWatcher(
         var listing = new NodeListing(self, rows)
         {
             ReadableFor = readableFor,
+            FollowsPrevious = followsPrevious,
             IsSettled = readableFor >= NodeListing.LiveFor || !node.Safeguards.IsOn(Safeguard.WaitUntilSettled),
             MayHaveUnlistedNodes = _unlisted.MayExist,
         };
@@ -157,6 +159,17 @@ internal sealed class NodeTableWatcher(
         }
 
         return true;
+    }
+
+    /// <summary>Records a listing that has just ended, and returns <see cref="NodeListing.FollowsPrevious"/>.</summary>
+    private bool ObserveListing(TimeSpan startedAt)
+    {
+        // A round has up to three statements. A pause of this process lengthens only one of two listings.
+        var duration = clock.Monotonic() - startedAt;
+        var roundDuration = 3 * (duration < _listDuration ? duration : _listDuration);
+        var followsPrevious = startedAt - _listedAt <= NodeDirectory.MaxListingAge + roundDuration;
+        (_listedAt, _listDuration) = (startedAt, duration);
+        return followsPrevious;
     }
 
     private async Task WriteIfDueAsync(NodeRow self)

@@ -72,8 +72,10 @@ internal sealed class SharingMonitor(StoreSharing sharing, NodeContext node)
             StandbyServices = node.Safeguards.IsOn(Safeguard.OneClusterRunsMessages) ? previous.StandbyServices.Union(standby) : [],
         };
 
-        // During a gap between two listings, another cluster may have started, changed keys, and stopped.
-        sharing.Update(status, invalidatesKeys: !_hasStatus || listing.ReadableFor == TimeSpan.Zero);
+        // During a gap between two listings, another cluster may have started, changed keys, and stopped. A replica's answers are correct
+        // even then, so a replica does not add a comparison to every change while the database is slow.
+        var hasGap = listing.ReadableFor == TimeSpan.Zero && !(self.IsReplica && listing.FollowsPrevious);
+        sharing.Update(status, invalidatesKeys: !_hasStatus || hasGap);
         _hasStatus = true;
 
         // The row that a crashed process has left causes comparisons for a few seconds, but no alarm.

@@ -35,11 +35,14 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
     public string? RequestError =>
         _requestError is { } error && node.Clock.Monotonic() - error.Time < RequestErrorLifetime ? error.Text : null;
 
+    /// <summary>Whether the store works, but took long to answer the last successful check.</summary>
+    public bool IsSlow { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     /// <summary>Whether the last check failed, or the current check is slow.</summary>
     public bool MayBeLost => _checkError is not null || node.Clock.Monotonic().Ticks - Volatile.Read(ref _checkStartTicks) > SlowCheck.Ticks;
 
-    /// <summary>Returns whether a check that began less than a given time ago has succeeded.</summary>
-    public bool HasSucceededWithin(TimeSpan maxAge) => (node.Clock.Monotonic() - maxAge).Ticks < Volatile.Read(ref _lastSuccessTicks);
+    /// <summary>Returns whether a check that began after a monotonic time has succeeded.</summary>
+    public bool HasSucceededSince(TimeSpan time) => time.Ticks < Volatile.Read(ref _lastSuccessTicks);
 
     /// <summary>Checks whether the store accepts the writes of requests.</summary>
     public async Task<bool> CheckAsync(CancellationToken cancellationToken)
@@ -50,12 +53,13 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
         {
             await connection.Store.Archive.PingAsync(cancellationToken).ConfigureAwait(false);
             _checkError = null;
+            IsSlow = node.Clock.Monotonic() - startedAt >= ReadRules.LongCommit;
             Volatile.Write(ref _lastSuccessTicks, startedAt.Ticks);
             Interlocked.Exchange(ref _nextSuccess, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
         }
         catch (DatabaseException exception)
         {
-            _checkError = exception.Message;
+            _checkError = AddStarvation(exception.Message);
         }
         finally
         {
@@ -101,16 +105,19 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
     /// <summary>Records and logs that a request could not reach the store.</summary>
     public void OnNotReached(string service, string reason)
     {
-        _requestError = new(reason, node.Clock.Monotonic());
+        _requestError = new(AddStarvation(reason), node.Clock.Monotonic());
         if (StoreOverload.IsReasonFor(reason) && !MayBeLost) // the queues also fill while the database does not answer
         {
             node.ThrottledLog.Of($"{service} queue").StoreQueueFull(service, reason);
         }
         else
         {
-            node.ThrottledLog.Of(service).StoreNotReached(service, reason);
+            node.ThrottledLog.Of(service).StoreNotReached(service, AddStarvation(reason));
         }
     }
+
+    private string AddStarvation(string error) =>
+        node.IsPoolStarved ? $"{error.TrimEnd('.')}. The thread pool of this node is starved, which can cause this error." : error;
 
     private sealed record TimedError(string Text, TimeSpan Time);
 }

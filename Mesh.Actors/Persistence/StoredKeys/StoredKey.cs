@@ -151,6 +151,11 @@ internal sealed class StoredKey<T>(DurableKey key, ServedKey served, StoredKeySu
     /// <inheritdoc cref="LoadAsync"/>
     public async Task<LoadedState<T>?> ReadUnclaimedAsync(CancellationToken cancellationToken)
     {
+        if (support.Health.IsSlow && !support.Settings.TrustsLease && !Sharing.Status.MustCompare)
+        {
+            return await ReadFromSlowStoreAsync(cancellationToken).ConfigureAwait(false);
+        }
+
         if (_commitInProgress is not null)
         {
             return await LoadDuringCommitAsync(cancellationToken).ConfigureAwait(false);
@@ -333,6 +338,34 @@ internal sealed class StoredKey<T>(DurableKey key, ServedKey served, StoredKeySu
             // Without an epoch, other nodes may commit.
             return await (check.Epoch is null ? LoadAsync(cancellationToken) : ReadAsync(check, cancellationToken)).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>
+    /// Returns the last committed state without delaying the key's next commit. Uses only statements that many keys share, because
+    /// separate reads cannot keep up with a slow store.
+    /// </summary>
+    private async Task<LoadedState<T>?> ReadFromSlowStoreAsync(CancellationToken cancellationToken)
+    {
+        var arrivedAt = support.Clock.Monotonic().Ticks;
+        var (known, _) = await GetSettledAsync(cancellationToken).ConfigureAwait(false);
+        if (known is not null && await CompareAsync(known, cancellationToken).ConfigureAwait(false))
+        {
+            Volatile.Write(ref _confirmedAt, arrivedAt);
+            return known;
+        }
+
+        // A commit may have overtaken the comparison. If that commit began after this read, its success is as good as a comparison.
+        var (latest, confirmedAt) = await GetSettledAsync(cancellationToken).ConfigureAwait(false);
+        return latest is not null && confirmedAt > arrivedAt ? latest : await LoadAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Waits for the claim or commit in progress, and returns the state in memory with the time of its last confirmation.</summary>
+    private async Task<(LoadedState<T>? State, long ConfirmedAt)> GetSettledAsync(CancellationToken cancellationToken)
+    {
+        await LockAsync(cancellationToken).ConfigureAwait(false);
+        var settled = (_loaded, Volatile.Read(ref _confirmedAt));
+        _storeLock.Release();
+        return settled;
     }
 
     /// <summary>Reads the stored state without a claim, concurrently with a commit.</summary>

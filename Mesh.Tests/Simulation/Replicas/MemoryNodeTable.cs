@@ -20,6 +20,9 @@ internal sealed class MemoryNodeTable(TimeProvider clock) : INodeTable
     /// <summary>The number of writes over this connection.</summary>
     public int Writes { get; private set; }
 
+    /// <summary>Called during each listing, so that a test can let time pass.</summary>
+    public Action? OnList { get; set; }
+
     public long UnlistedChecks { get; set; }
 
     private MemoryNodeTable Server => IsDown || _server?.IsDown == true
@@ -47,8 +50,11 @@ internal sealed class MemoryNodeTable(TimeProvider clock) : INodeTable
         return Task.CompletedTask;
     }
 
-    public Task<IReadOnlyList<NodeRow>> ListAsync() =>
-        Task.FromResult<IReadOnlyList<NodeRow>>([.. Server._rows.Values.Select(entry => entry.Row with { Age = clock.GetElapsedTime(entry.WrittenAt) })]);
+    public Task<IReadOnlyList<NodeRow>> ListAsync()
+    {
+        OnList?.Invoke();
+        return Task.FromResult<IReadOnlyList<NodeRow>>([.. Server._rows.Values.Select(entry => entry.Row with { Age = clock.GetElapsedTime(entry.WrittenAt) })]);
+    }
 
     public Task RemoveAsync(string id) => Task.FromResult(Server._rows.Remove(id));
 

@@ -20,6 +20,22 @@ public sealed class ReplicaRuleTests
     }
 
     [Fact]
+    public async Task Listing_HasGaps_InvalidatesKeysAfterAPauseButNotForASlowDatabase()
+    {
+        var world = new ReplicaWorld();
+        var node = (await world.StartClusterAsync(nodes: 1))[0];
+        var generation = node.Sharing.Status.Generation;
+
+        node.Table.OnList = () => world.Clock.Advance(TimeSpan.FromSeconds(2.5));
+        await world.RunAsync(seconds: 5);
+        Assert.Equal(generation, node.Sharing.Status.Generation);
+
+        world.Clock.Advance(TimeSpan.FromSeconds(10));
+        await world.RunAsync(seconds: 1);
+        Assert.NotEqual(generation, node.Sharing.Status.Generation);
+    }
+
+    [Fact]
     public async Task Start_NoOtherRow_FormsAClusterAfterTheFirstListing()
     {
         var world = new ReplicaWorld();

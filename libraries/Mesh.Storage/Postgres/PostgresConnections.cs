@@ -67,6 +67,12 @@ internal sealed class PostgresConnections : IAsyncDisposable
     /// <summary>How long a statement may wait for a lock that delays all commits.</summary>
     public TableLockTimeout TableLockTimeout { get; } = new();
 
+    /// <summary>
+    /// The time limit of a read that can wait for a standby. It is short, because other reads wait for the connection. It grows with the
+    /// duration of the last successful check, so that a slow database can still answer.
+    /// </summary>
+    public int ReadTimeoutSeconds { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } = 1;
+
     /// <summary>Runs a statement, and returns what is read from its rows.</summary>
     /// <inheritdoc cref="PostgresSession.RunAsync{T}"/>
     /// <exception cref="DatabaseException">It failed.</exception>
@@ -221,21 +227,32 @@ internal sealed class PostgresConnections : IAsyncDisposable
 
     private async Task<bool> CheckAsync(NpgsqlConnection connection, CancellationToken giveUp)
     {
-        await using var command = new NpgsqlCommand(PostgresStatements.Check, connection) { CommandTimeout = 0 };
-        AddId(command.Parameters);
+        // Both statements share a round trip, because reads wait for the check of a slow database.
+        await using var batch = new NpgsqlBatch(connection) { Timeout = 0 };
+        batch.BatchCommands.Add(new(PostgresStatements.Check));
+        batch.BatchCommands.Add(new(PostgresStatements.CheckedId));
+        AddId(batch.BatchCommands[0].Parameters);
+        Guid? databaseId = null;
         var startedAt = Stopwatch.GetTimestamp();
         var hasWaitedForStandby = false;
         connection.Notice += OnNotice;
         try
         {
-            await command.ExecuteNonQueryAsync(giveUp).ConfigureAwait(false);
+            await using var reader = await batch.ExecuteReaderAsync(giveUp).ConfigureAwait(false);
+            while (await reader.ReadAsync(CancellationToken.None).ConfigureAwait(false))
+            {
+                databaseId = reader.GetValue(0) as Guid?;
+            }
+
+            await reader.NextResultAsync(CancellationToken.None).ConfigureAwait(false);
         }
         finally
         {
             connection.Notice -= OnNotice;
         }
 
-        TableLockTimeout.RecordCommit(Stopwatch.GetElapsedTime(startedAt));
+        var duration = Stopwatch.GetElapsedTime(startedAt);
+        TableLockTimeout.RecordCommit(duration);
         if (giveUp.IsCancellationRequested)
         {
             // A cancellation only ends the wait for a standby, and the statement succeeds. So does a statement that was merely slow.
@@ -244,7 +261,8 @@ internal sealed class PostgresConnections : IAsyncDisposable
 
         try
         {
-            await _reserve.IdentifyAsync(connection).ConfigureAwait(false);
+            _reserve.Identify(databaseId);
+            ReadTimeoutSeconds = 1 + (int)(2 * duration.TotalSeconds);
             return true;
         }
         catch (NpgsqlException)
@@ -304,7 +322,8 @@ internal sealed class PostgresConnections : IAsyncDisposable
         {
             return await ConnectAsync(cancellation).ConfigureAwait(false);
         }
-        catch (Exception failure) when (failure is NpgsqlException or TimeoutException or SocketException)
+        catch (Exception failure) when (failure is NpgsqlException or TimeoutException or SocketException
+            || (failure is OperationCanceledException && !cancellation.IsCancellationRequested)) // a timeout inside Npgsql
         {
             var fault = PostgresFaults.ExplainConnecting(failure);
             if (!PostgresFaults.IsFull(fault)) // otherwise the server is well

@@ -155,11 +155,10 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     public Task<StoredRow?> ReadAsync(DurableKey key) => ReadAsync(PostgresStatements.Read, key);
 
     /// <inheritdoc/>
-    public Task<StoredRow?> ReadConfirmedAsync(DurableKey key) =>
-        ReadAsync(PostgresStatements.ReadConfirmed, key, seconds: 1); // other reads wait for the connection, and this one can be retried
+    public Task<StoredRow?> ReadConfirmedAsync(DurableKey key) => ReadAsync(PostgresStatements.ReadConfirmed, key, _connections.ReadTimeoutSeconds);
 
     /// <inheritdoc/>
-    public Task<StoredRow?> ReadFromPrimaryAsync(DurableKey key) => ReadAsync(PostgresStatements.ReadFromPrimary, key, seconds: 1);
+    public Task<StoredRow?> ReadFromPrimaryAsync(DurableKey key) => ReadAsync(PostgresStatements.ReadFromPrimary, key, _connections.ReadTimeoutSeconds);
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<bool>> CompareAsync(IReadOnlyList<KeyVersion> keys) => _connections.RunAsync(

@@ -119,7 +119,17 @@ internal sealed class PostgresSource : IAsyncDisposable
     /// <exception cref="NpgsqlException">It does not.</exception>
     public async Task IdentifyAsync(NpgsqlConnection connection)
     {
-        if (Database is { } known && await PostgresMigration.ReadIdAsync(connection).ConfigureAwait(false) != known.Id)
+        if (Database is not null)
+        {
+            Identify(await PostgresMigration.ReadIdAsync(connection).ConfigureAwait(false));
+        }
+    }
+
+    /// <summary>Makes sure that an ID belongs to the database that was opened.</summary>
+    /// <exception cref="NpgsqlException">It does not.</exception>
+    public void Identify(Guid? id)
+    {
+        if (Database is { } known && id != known.Id)
         {
             var fault = PostgresFaults.Recreated(known);
             throw new NpgsqlException(fault.Message, fault);

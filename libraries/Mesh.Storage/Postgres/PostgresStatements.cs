@@ -109,6 +109,9 @@ internal static class PostgresStatements
         update mesh_state set claim = claim where service = '' and key = ''
         """;
 
+    /// <summary>Reads the database's ID after <see cref="Check"/>. The ID is null in a backup of Mesh 0.9.0, which lacks the column.</summary>
+    public const string CheckedId = "select (to_jsonb(mesh_schema) ->> 'id')::uuid from mesh_schema";
+
     /// <summary>Stores the replies of the commits that succeeded.</summary>
     private const string Replies = """
         , kept as (

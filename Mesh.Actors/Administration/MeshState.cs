@@ -82,6 +82,9 @@ internal sealed class MeshState(
     /// <summary>Returns the readiness checks of the node's features. Set while the node is created.</summary>
     public Func<IEnumerable<ReadinessCheck>> FeatureChecks { get; set; } = static () => [];
 
+    /// <summary>Returns whether the node has decided to exit. Set while the node is created.</summary>
+    public Func<bool> IsExiting { private get; set; } = static () => false;
+
     /// <summary>Why the node has exited; null while it starts, runs or drains.</summary>
     public string? ExitDescription => router.Start.ExitDescription;
 
@@ -108,7 +111,8 @@ internal sealed class MeshState(
         plane.Leases.Own.Holds(node.Clock.Monotonic())
             ? string.Empty
             : VoterText.List(plane.Leases.Own.SilentAt(node.Clock.Monotonic()), node.Clock.GetUtcNow()),
-        _hasBeenReady);
+        _hasBeenReady,
+        IsExiting());
 
     public ImmutableArray<RingDigest> DigestsOf(string service)
     {

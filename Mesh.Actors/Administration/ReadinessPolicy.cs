@@ -26,9 +26,10 @@ internal static class ReadinessPolicy
         bool isDraining = false,
         bool hasRoutes = true,
         string silentVoters = "",
-        bool hasBeenReady = false) => new(
+        bool hasBeenReady = false,
+        bool isExiting = false) => new(
     [
-        new("drain", isDraining ? "this node is draining and accepts no new work." : null),
+        new("drain", isDraining || isExiting ? $"this node is {(isDraining ? "draining" : "exiting")} and accepts no new work." : null),
         new("member", view.Self is { Status: MemberStatus.Up }
             ? hasRoutes ? null : "this node is Up, but its routes are not built yet."
             : $"this node is {view.Self?.Status.ToString() ?? "not in a cluster"}; its status must be Up."),

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.FailureDetection;
 
-/// <summary>Log messages about the health of peers and of this node: events 1400 to 1499 of <c>docs/reference/log-events.md</c>.</summary>
+/// <summary>Log messages about the health of peers and of this node: events 1400 to 1449 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class DetectionLog
 {
     /// <summary>A peer became suspect.</summary>
@@ -14,7 +14,7 @@ internal static partial class DetectionLog
     [LoggerMessage(
         Suspect,
         LogLevel.Warning,
-        "Peer {Peer} is Suspect (phi {Phi:0.0}, {Cause}): this node cannot confirm that the peer is alive. "
+        "Peer {Peer} is Suspect (phi {Phi:0.0}, {Cause}): this node cannot confirm that the peer is working. "
         + "Requests for its keys go to other nodes, or wait if their service has strict affinity. "
         + "If the peer does not recover, check its process and the network.")]
     public static partial void PeerSuspect(this ILogger log, string peer, double phi, SuspicionCause cause);

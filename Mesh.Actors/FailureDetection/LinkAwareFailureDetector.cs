@@ -13,7 +13,8 @@ namespace Mesh.FailureDetection;
 /// <para>
 /// Akka's heartbeats share one connection with gossip. TCP delays everything behind a lost packet, for seconds when it is lost
 /// repeatedly; the two connections of a link are seldom delayed at the same time. Links vouch for a member for three acceptable
-/// pauses at most: after that, remoting itself is broken, and the cluster has to know.
+/// pauses at most: after that, remoting itself is broken, and the cluster has to know. That limit does not apply while this
+/// node's thread pool is starved, because its own heartbeats are then late.
 /// </para>
 /// <para>
 /// A member that answers, but refuses this node's certificate or has its own refused, is reachable for others. If it were
@@ -62,9 +63,10 @@ internal class LinkAwareFailureDetector : PhiAccrualFailureDetector
     private bool IsVouchedFor =>
         Address is { } address
         && Evidence.TryGetValue(_events, out var evidence)
-        && (evidence.IsInDispute(address)
-            || (TimeSpan.FromMilliseconds(_clock() - Volatile.Read(ref _lastHeartbeat)) <= _acceptablePause * PausesVouchedFor
-                && evidence.SilenceOf(address) <= _acceptablePause));
+        && (evidence.IsInDispute(address) || ((HasRecentHeartbeat || evidence.IsStarved()) && evidence.SilenceOf(address) <= _acceptablePause));
+
+    private bool HasRecentHeartbeat =>
+        TimeSpan.FromMilliseconds(_clock() - Volatile.Read(ref _lastHeartbeat)) <= _acceptablePause * PausesVouchedFor;
 
     /// <summary>Makes the detectors of an actor system take its links into account.</summary>
     /// <param name="events">The event stream of the actor system.</param>
@@ -74,8 +76,10 @@ internal class LinkAwareFailureDetector : PhiAccrualFailureDetector
     /// <param name="isInDispute">
     /// Whether a refused certificate separates this node from a member, and the node at fault still has time to leave.
     /// </param>
-    public static void UseLinks(EventStream events, Func<string, TimeSpan?> silenceOf, Func<string, bool>? isInDispute = null) =>
-        Evidence.AddOrUpdate(events, new(silenceOf, isInDispute ?? (static _ => false)));
+    /// <param name="isStarved">Whether this node's thread pool is starved.</param>
+    public static void UseLinks(
+        EventStream events, Func<string, TimeSpan?> silenceOf, Func<string, bool>? isInDispute = null, Func<bool>? isStarved = null) =>
+        Evidence.AddOrUpdate(events, new(silenceOf, isInDispute ?? (static _ => false), isStarved ?? (static () => false)));
 
     public override void HeartBeat()
     {
@@ -83,5 +87,5 @@ internal class LinkAwareFailureDetector : PhiAccrualFailureDetector
         base.HeartBeat();
     }
 
-    private sealed record LinkEvidence(Func<string, TimeSpan?> SilenceOf, Func<string, bool> IsInDispute);
+    private sealed record LinkEvidence(Func<string, TimeSpan?> SilenceOf, Func<string, bool> IsInDispute, Func<bool> IsStarved);
 }

@@ -52,4 +52,7 @@ public enum SuspicionCause : byte
 
     /// <summary>A health check failed. This cause applies only to instances of upstreams.</summary>
     CheckFailed = 6,
+
+    /// <summary>The peer reports that its thread pool is starved, and leaves its stored keys to other replicas.</summary>
+    ThreadPoolStarved = 7,
 }

@@ -36,6 +36,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     private readonly IServiceProvider _provider;
     private readonly PacedTimer _deadlines;
     private readonly RunningRequests _running;
+    private readonly bool _watchesPool; // false in a test cluster, whose nodes share the pool with other tests
     private int _ticks;
     private int _ticksWithoutRequests;
 
@@ -90,12 +91,15 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Voters = new VoterRegister(Node, leases, Plane.States, new VoterFile(options.Node.Directory));
         Router = new RequestRouter(options.Node.Name, options.Requests, options.Decisions, requestClock, new Random(random.Next())) { Busy = Node.Busy };
         LinkFactory = new LinkFactory(Plane, Router, random);
-        Self = new LocalPeer(options.Node.Name, Services, Router);
+        Self = new LocalPeer(options.Node.Name, Services, Router, Plane.StandAside);
         Loads = new LoadTable(options.Ejection, Node.Seed);
         Routes = new RouteTableBuilder(Node, options.DefinitionOf, options.Ejection, Loads, Self);
         Lifecycle = new NodeLifecycle(Node.Log);
         Lifecycle.Exited += Router.Start.MarkExited;
-        State = new MeshState(Node, options.DefinitionOf, Plane, Links, Services, Router, Loads);
+        State = new MeshState(Node, options.DefinitionOf, Plane, Links, Services, Router, Loads)
+        {
+            IsExiting = () => Lifecycle.ExitReason is not null,
+        };
         ManagedNode = new ManagedNode
         {
             Context = Node,
@@ -116,6 +120,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             Restart = why => Lifecycle.LeaveFor(ExitCode.Removed, why),
             Leave = Lifecycle.Leave,
         };
+        PoolWatch = new(ManagedNode, new(ManagedNode, isEnabled: options.Node.IsReplica && options.MayStandAside));
+        _watchesPool = substitutes is null;
         Features = NodeFeatures.Of(ManagedNode, options, provider);
         State.FeatureChecks = () => Features.Select(feature => feature.Readiness).OfType<ReadinessCheck>();
         Queries = new NodeQueryHandler(
@@ -184,6 +190,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
 
     public NodeLifecycle Lifecycle { get; }
 
+    public PoolWatch PoolWatch { get; }
+
     /// <summary>The node's store. It is resolved on use, because it depends on this runtime.</summary>
     public StoreConnection Connection => _provider.GetRequiredService<StoreConnection>();
 
@@ -204,14 +212,18 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
 
     /// <inheritdoc/>
     public bool IsSuspect(MeshMember member) =>
-        Links.All.TryGetValue(member.Identity, out var link) && (!link.EnsureMonitored() || link.IsSuspect);
+        Links.All.TryGetValue(member.Identity, out var link) && (!link.EnsureMonitored() || link is { IsSuspect: true, StandsAside: false });
 
     /// <summary>Sets this node's incarnation, and enables its shutdown. Called when the actor system has started.</summary>
     public void Identify(ActorSystem system)
     {
         Lifecycle.Start(system);
-        LinkAwareFailureDetector.UseLinks(system.EventStream, GetSilenceDuration, IsToleratedDispute);
+        LinkAwareFailureDetector.UseLinks(system.EventStream, GetSilenceDuration, IsToleratedDispute, () => Node.IsPoolStarved);
         Identify(Cluster.Get(system).SelfUniqueAddress.Uid);
+        if (_watchesPool)
+        {
+            PoolWatch.Start(Lifecycle, new(Node, Options.Drain.Timeout, ForcedExit.EndProcess));
+        }
     }
 
     /// <summary>Sets this node's incarnation.</summary>
@@ -235,6 +247,10 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 RingService = host.Definition.Name,
                 Leases = host.Definition.IsDurable ? Plane.Leases : null,
                 IsAbsent = Directory is null ? null : IsAbsent,
+                StandAside = Directory is not null && host.Keyed.Definition.IsDurable ? Plane.StandAside : null,
+                RunsMailElsewhere = Directory is not null && Node.Safeguards.IsOn(Safeguard.RunningMailStays)
+                    ? position => Links.RunsMail(host.Definition.Name, position)
+                    : null,
             };
         }
     }
@@ -292,6 +308,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
 
     public void Dispose()
     {
+        PoolWatch.Dispose();
         Services.Stop();
         _deadlines.Dispose();
         Router.Stop();

@@ -25,6 +25,9 @@ internal sealed class NodeLifecycle(ILogger log)
     /// <summary>Why the actor system shuts down, or has; null if it does not, or has never run.</summary>
     public CoordinatedShutdown.Reason? ShutdownReason => _system is null ? null : CoordinatedShutdown.Get(_system).ShutdownReason;
 
+    /// <summary>Why the node has decided to exit, or was removed; null if it runs, or was asked to stop.</summary>
+    public CoordinatedShutdown.Reason? ExitReason => Ending ?? (DrainPlan.IsDown(ShutdownReason) ? ShutdownReason : null);
+
     /// <summary>Whether the node has ended, whatever else the process does.</summary>
     public bool HasEnded => _system?.WhenTerminated.IsCompleted == true;
 

@@ -1,5 +1,6 @@
 using Mesh.Contracts;
 using Mesh.FailureDetection;
+using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Transport;
@@ -7,7 +8,7 @@ using Mesh.Transport;
 namespace Mesh.Routing;
 
 /// <summary>This node as a candidate of its own routes: never suspect, and reached without a connection.</summary>
-internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink sink) : IPeer
+internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink sink, StandAsideState? standAside = null) : IPeer
 {
     private int _inFlight;
 
@@ -19,7 +20,9 @@ internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink s
 
     public bool IsDraining => services.IsDraining;
 
-    public bool CanStandIn => true;
+    public bool CanStandIn => !StandsAside;
+
+    public bool StandsAside => standAside?.StandsAside == true;
 
     public Suspicion Suspicion => default;
 

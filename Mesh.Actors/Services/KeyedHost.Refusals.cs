@@ -84,7 +84,7 @@ internal sealed partial class KeyedHost
             return null;
         }
 
-        var claim = Strict?.OwnershipAt(position) ?? KeyOwnership.NotOwner;
+        var claim = Strict is { StandsAside: false } keys ? keys.OwnershipAt(position) : KeyOwnership.NotOwner;
         if (claim != KeyOwnership.Serve && Strict?.MayStandInAt(position) == true)
         {
             claim = KeyOwnership.Serve;

@@ -22,6 +22,9 @@ internal class ServedKey(KeyedHost host, Activation activation)
     /// <summary>Whether this node owns the key. A node that only stands in for the owner may fail to prove its claim.</summary>
     public bool IsOwner => host.Strict is not { } keys || keys.OwnershipAt(activation.Position) == KeyOwnership.Serve;
 
+    /// <summary>Whether another replica still runs a message or a reminder of the key. A claim would discard that work.</summary>
+    public bool RunsMailElsewhere => host.Strict?.RunsMailElsewhere?.Invoke(activation.Position) == true;
+
     /// <summary>The settings of its service.</summary>
     public ServiceDefinition Definition => host.Definition;
 

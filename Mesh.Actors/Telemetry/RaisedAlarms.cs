@@ -24,15 +24,16 @@ internal sealed class RaisedAlarms(string node)
     }
 
     /// <summary>Raises an alarm, or replaces the text of the alarm with the same kind and subject.</summary>
+    /// <remarks>The alarm names this node, unless <paramref name="cause"/> is the name of another node.</remarks>
     /// <returns>Whether the alarm is new.</returns>
-    public bool Raise(string kind, string subject, string text)
+    public bool Raise(string kind, string subject, string text, string? cause = null)
     {
         lock (_lock)
         {
             var known = Find(kind, subject);
             if (known?.Text != text)
             {
-                var alarm = new Alarm(kind, subject, [node], text);
+                var alarm = new Alarm(kind, subject, [cause ?? node], text);
                 Publish(known is null ? _all.Add(alarm) : _all.Replace(known, alarm));
             }
 

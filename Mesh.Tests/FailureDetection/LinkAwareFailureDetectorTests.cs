@@ -67,6 +67,17 @@ public sealed class LinkAwareFailureDetectorTests
     }
 
     [Fact]
+    public void IsAvailable_OwnThreadPoolIsStarved_DependsOnlyOnTheLink()
+    {
+        LinkAwareFailureDetector.UseLinks(_events, _ => _silence, isStarved: () => true);
+        _now += 60_000;
+        Assert.True(_detector.IsAvailable);
+
+        _silence = 2 * Pause;
+        Assert.False(_detector.IsAvailable);
+    }
+
+    [Fact]
     public void ALinkIsAskedOfTheMemberThatIsJudged()
     {
         LinkAwareFailureDetector.UseLinks(_events, address => address == "akka.tcp://mesh@other:4053" ? _silence : null);

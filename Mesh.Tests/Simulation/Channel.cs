@@ -94,11 +94,11 @@ internal sealed class Channel(World world, Network network, SimSocket from, SimS
         }
         else if (bytes is null)
         {
-            to.Process.Schedule(TimeSpan.Zero, () => to.EndInput(reset: false));
+            to.Process.ScheduleOnOwnThread(TimeSpan.Zero, () => to.EndInput(reset: false));
         }
         else
         {
-            to.Process.Schedule(TimeSpan.Zero, () => to.Receive(bytes));
+            to.Process.ScheduleOnOwnThread(TimeSpan.Zero, () => to.Receive(bytes));
         }
     }
 
@@ -111,7 +111,7 @@ internal sealed class Channel(World world, Network network, SimSocket from, SimS
         }
 
         _held.Clear();
-        to.Process.Schedule(TimeSpan.Zero, () => to.EndInput(reset: true));
+        to.Process.ScheduleOnOwnThread(TimeSpan.Zero, () => to.EndInput(reset: true));
     }
 
     /// <summary>Answers for a process that has ended with a reset, unless the machine is off.</summary>
@@ -119,7 +119,7 @@ internal sealed class Channel(World world, Network network, SimSocket from, SimS
     {
         if (to.Process.Machine.IsOn && !network.IsCut(To, From))
         {
-            world.After(network.DelayOf(To, From), () => from.Process.Schedule(TimeSpan.Zero, () => from.EndInput(reset: true)));
+            world.After(network.DelayOf(To, From), () => from.Process.ScheduleOnOwnThread(TimeSpan.Zero, () => from.EndInput(reset: true)));
         }
     }
 }

@@ -62,7 +62,7 @@ internal sealed class Deployment
         Machines = [.. Enumerable.Range(0, machines).Select(index => new Machine(index, index < Voters))];
     }
 
-    public Safeguards Safeguards { get; }
+    public Safeguards Safeguards { get; private init; }
 
     /// <summary>The database of a service whose state is stored; null for none.</summary>
     public StoreServer? Store { get; init; }
@@ -75,6 +75,20 @@ internal sealed class Deployment
     public ImmutableArray<Machine> Machines { get; }
 
     public int Voters { get; }
+
+    private bool HasReplicas { get; init; }
+
+    private bool MayStandAside { get; init; }
+
+    /// <summary>Creates nodes whose links and keys follow the rules of replica mode. The model of the membership still has voters.</summary>
+    public static Deployment CreateReplicas(int machines, StoreServer store, bool mayStandAside) =>
+        new(machines, Defaults.Links.FullMesh)
+        {
+            Store = store,
+            HasReplicas = true,
+            MayStandAside = mayStandAside,
+            Safeguards = Safeguards.All.Without(Safeguard.RequireWritableStore), // the simulated store has no health check
+        };
 
     /// <summary>Creates a deployment of this size with three voters.</summary>
     public static Deployment OfSize(int machines, int fullMesh) => new(machines, fullMesh);
@@ -89,8 +103,10 @@ internal sealed class Deployment
             Hostname = machine.Name,
             Port = 4053,
             DataPort = 4054,
-            Seeds = [.. Machines.Where(other => other.IsVoter).Select(other => new HostPort(other.Name, 4053))],
+            Seeds = [.. Machines.Where(other => other.IsVoter && !HasReplicas).Select(other => new HostPort(other.Name, 4053))],
+            IsReplica = HasReplicas,
         },
+        MayStandAside = MayStandAside,
         Links = Defaults.Links with
         {
             FullMesh = _fullMesh,

@@ -44,7 +44,7 @@ internal sealed class LinkKeeper : IDisposable
         }
         catch (Exception fault) when (fault is IOException or SocketException or OperationCanceledException)
         {
-            Link.OnDialFailed();
+            Link.OnDialFailed(fault);
             DialLater();
             return;
         }

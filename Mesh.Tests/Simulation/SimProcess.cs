@@ -60,6 +60,10 @@ internal sealed class SimProcess : WorldProcess
         Schedule(options.Detection.Tick * _random.NextDouble(), Look);
         Schedule(DeactivateInterval, DeactivateIdleLinks);
         Schedule(RefreshInterval, RefreshRoutes);
+        if (options.Node.IsReplica)
+        {
+            ScheduleOnOwnThread(PoolHealth.CheckInterval * _random.NextDouble(), WatchPool);
+        }
     }
 
     public Machine Machine { get; }
@@ -127,6 +131,12 @@ internal sealed class SimProcess : WorldProcess
         {
             Runtime.Links.Active = _links.Active;
         }
+    }
+
+    private void WatchPool()
+    {
+        ScheduleOnOwnThread(PoolHealth.CheckInterval, WatchPool);
+        Runtime.PoolWatch.Check(isExiting: false);
     }
 
     private void RefreshRoutes()

@@ -5,7 +5,9 @@ namespace Mesh.Tests.Simulation;
 internal abstract class WorldProcess(World world) : IDisposable
 {
     private readonly Queue<Action> _postponed = new();
+    private readonly HashSet<Action> _onOwnThread = new(ReferenceEqualityComparer.Instance);
     private TimeSpan _busyUntil;
+    private bool _isPoolStarved;
 
     /// <summary>Its name in logs.</summary>
     public abstract string Name { get; }
@@ -23,6 +25,21 @@ internal abstract class WorldProcess(World world) : IDisposable
     /// <summary>Schedules work of this process.</summary>
     public void Schedule(TimeSpan delay, Action work) => world.After(this, delay, work);
 
+    /// <summary>Schedules work that has a dedicated thread, and so also runs while the thread pool is starved.</summary>
+    public void ScheduleOnOwnThread(TimeSpan delay, Action work)
+    {
+        _onOwnThread.Add(work);
+        Schedule(delay, work);
+    }
+
+    public void StarvePool() => _isPoolStarved = true;
+
+    public void FreePool()
+    {
+        _isPoolStarved = false;
+        RunPostponed();
+    }
+
     /// <summary>Whether work that is due can't run now.</summary>
     public bool Postpones(Action work)
     {
@@ -31,7 +48,8 @@ internal abstract class WorldProcess(World world) : IDisposable
             return true;
         }
 
-        if (IsFrozen)
+        var needsPool = !_onOwnThread.Remove(work);
+        if (IsFrozen || (_isPoolStarved && needsPool))
         {
             _postponed.Enqueue(work);
             return true;
@@ -79,6 +97,11 @@ internal abstract class WorldProcess(World world) : IDisposable
         }
 
         IsFrozen = false;
+        RunPostponed();
+    }
+
+    private void RunPostponed()
+    {
         ImpairedUntil = world.Now;
         while (_postponed.TryDequeue(out var work))
         {

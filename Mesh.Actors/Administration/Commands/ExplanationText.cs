@@ -63,6 +63,7 @@ internal static class ExplanationText
         SuspicionCause.Unreachable =>
             $"{candidate.Node} is suspect: the cluster reports it as unreachable, and this node has no direct link to it.",
         SuspicionCause.CheckFailed => $"{candidate.Node} is suspect: its health check failed.",
+        SuspicionCause.ThreadPoolStarved => $"{candidate.Node} stands aside: its thread pool is starved.",
         _ => $"{candidate.Node} is suspect.",
     };
 

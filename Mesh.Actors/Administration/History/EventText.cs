@@ -64,6 +64,7 @@ internal static class EventText
         SuspicionCause.PhiAboveThreshold => string.Create(
             CultureInfo.InvariantCulture, $"it has been silent for unusually long (phi {suspicion.Phi:0.0})"),
         SuspicionCause.Unreachable => "the cluster reports it as unreachable, and there is no direct connection to it",
+        SuspicionCause.ThreadPoolStarved => "its thread pool is starved",
         _ => "it appears to be unhealthy",
     };
 }

@@ -93,6 +93,7 @@ internal static class NodeConditionPolicy
             "ping-unanswered" => $"{names} got no answer to a ping in time",
             "phi-above-threshold" => $"{names} heard nothing from it for too long",
             "unreachable" => $"{names} learned that it is unreachable",
+            "thread-pool-starved" => $"{names} learned that its thread pool is starved",
             _ => $"{names} began to suspect it",
         };
     }

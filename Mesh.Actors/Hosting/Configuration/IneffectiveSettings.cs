@@ -61,6 +61,11 @@ internal static class IneffectiveSettings
     {
         ServiceDefinition[] offered = [.. services.Where(service => service.Type is not null)];
         var hasClusterDatabase = settings.Text(ClusterOptionsReader.Postgres).Length > 0;
+        if (!hasClusterDatabase && IsGiven(ClusterOptionsReader.StandAside))
+        {
+            yield return (ClusterOptionsReader.StandAside, "it applies only in replica mode. Remove the setting.");
+        }
+
         var staleReads = new Rule(
             "stale-reads",
             (service, _) => service.StaleReads != StaleReads.Never && !(hasClusterDatabase && service.IsDurable),

@@ -106,6 +106,9 @@ public sealed record MeshOptions(
     /// <summary>How long the suspects of a crash wait for the lost node to be replaced; null for the default.</summary>
     internal TimeSpan? SuspectWait { get; init; }
 
+    /// <summary>The value of <c>mesh.cluster.stand-aside</c>.</summary>
+    internal bool MayStandAside { get; init; } = true;
+
     /// <summary>How many keys that use the application's tables run background work at a time; null to derive the number.</summary>
     internal int? BackgroundConnections { get; init; }
 

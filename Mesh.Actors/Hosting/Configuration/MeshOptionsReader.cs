@@ -96,6 +96,7 @@ public static class MeshOptionsReader
             HoldsReminders = settings.Flag("mesh.state.hold-reminders"),
             CrashLimit = settings.Number("mesh.state.crash-limit", MailRules.MinCrashLimit, MailRules.DefaultCrashLimit),
             RetryJitterPercent = settings.NumberOr("auto", "mesh.requests.retry.background-jitter", 0, RetryJitter.MaxPercent),
+            MayStandAside = settings.Flag(ClusterOptionsReader.StandAside),
             SuspectWait = settings.DurationOr("auto", "mesh.state.suspect-wait", TimeSpan.Zero, TimeSpan.FromHours(1)),
             BackgroundConnections = settings.NumberOr("auto", "mesh.state.background-connections", 1, 10_000),
             ConcurrentStarts = settings.Number("mesh.workflows.concurrent-starts", 1, 1_024),

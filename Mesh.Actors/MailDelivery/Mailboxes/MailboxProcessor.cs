@@ -73,6 +73,11 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
         var turn = new RunningTurn(request, context.Served.Definition, context.Clock, context.Stopping, cancellationToken);
         try
         {
+            if (!Turns.Ahead.HasBatch && context.Served.RunsMailElsewhere)
+            {
+                return Reply.Empty; // the sweep finds the remaining work when that replica has finished
+            }
+
             var foundWork = false;
             var idleSteps = 0;
 

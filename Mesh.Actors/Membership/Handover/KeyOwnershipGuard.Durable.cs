@@ -33,6 +33,15 @@ internal sealed partial class KeyOwnershipGuard
     /// </summary>
     public Func<NodeIdentity, bool>? IsAbsent { get; init; }
 
+    /// <summary>Whether this replica stands aside; null with seeds, and for state in memory.</summary>
+    public StandAsideState? StandAside { private get; init; }
+
+    /// <summary>Returns whether another replica still runs a message or a reminder of the key at a position; null with seeds.</summary>
+    public Func<ulong, bool>? RunsMailElsewhere { get; init; }
+
+    /// <summary>Whether this replica leaves the service's keys to other replicas, because its thread pool is starved.</summary>
+    public bool StandsAside => StandAside is { StandsAside: true } aside && aside.Covers(RingService ?? State.Service);
+
     /// <summary>Whether this node may answer for keys that it owns from memory now.</summary>
     public bool MayReadFromMemory => Leases is null || Leases.Own.Reads.EpochAt(_clock.Monotonic()) is not null;
 
@@ -40,9 +49,19 @@ internal sealed partial class KeyOwnershipGuard
     /// Returns the epoch in which this node may answer for a key from memory, provided that it validated the key against the store in the
     /// same epoch; null if it must read the store for each request.
     /// </summary>
-    public long? ReadEpochAt(ulong position) => OwnershipAt(position) != KeyOwnership.Serve ? null
-        : Leases is null ? 0
-        : Leases.Own.Reads.EpochAt(_clock.Monotonic());
+    public long? ReadEpochAt(ulong position)
+    {
+        if (!ServesAsOwnerAt(position))
+        {
+            return null;
+        }
+
+        // Both numbers only grow, so their sum changes whenever one of them does.
+        return (Leases is null ? 0 : Leases.Own.Reads.EpochAt(_clock.Monotonic())) + (StandAside?.Changes ?? 0);
+    }
+
+    /// <summary>Whether this node owns a key, and has not left it to other replicas.</summary>
+    public bool ServesAsOwnerAt(ulong position) => OwnershipAt(position) == KeyOwnership.Serve && !StandsAside;
 
     /// <summary>
     /// Whether this node may claim a key in the store. An owner without a read lease leaves the key to its stand-ins: otherwise they would
@@ -52,13 +71,13 @@ internal sealed partial class KeyOwnershipGuard
         OwnershipAt(position) == KeyOwnership.Serve ? ReadEpochAt(position) is not null : MayStandInAt(position);
 
     /// <summary>Whether this node may serve a key: its own, or that of a silent node.</summary>
-    public bool MayServeAt(ulong position) => OwnershipAt(position) == KeyOwnership.Serve || MayStandInAt(position);
+    public bool MayServeAt(ulong position) => ServesAsOwnerAt(position) || MayStandInAt(position);
 
     /// <summary>
     /// Whether this node may serve a key that it does not own, or has not gained yet: all others that may serve it are silent.
     /// </summary>
     public bool MayStandInAt(ulong position) => IsAbsent is { } isAbsent
-        ? State.GetRivalsOrAwaited(position)?.All(isAbsent) == true
+        ? !StandsAside && State.GetRivalsOrAwaited(position)?.All(isAbsent) == true
         : Leases is not null && AreRivalsSilentSince(_clock.Monotonic() - Recent, position);
 
     /// <summary>Whether voters have to confirm that this node may answer from memory.</summary>

@@ -169,7 +169,7 @@ internal enum RouteRule : byte
     NobodyLeft,
 
     /// <summary>
-    /// The owner has been silent for long: the next node of the preference list stands in for it. Only for keys whose state is in a store.
+    /// The owner is absent or stands aside: the next node of the preference list stands in for it. Only for keys whose state is in a store.
     /// </summary>
     StandIn,
 

@@ -16,9 +16,19 @@ internal static class StrictRoute
     public static Route Choose(Ring ring, ReadOnlySpan<IPeer> peers, ulong position, bool isDurable)
     {
         var owner = ring.OwnerAt(position);
-        return !peers[owner].IsSuspect ? new Route(owner, RouteRule.Owner)
-            : isDurable && peers[owner].IsAbsent && StandInFor(ring, peers, position) is { } next ? new Route(next, RouteRule.StandIn)
-            : new Route(owner, RouteRule.AwaitsOwner);
+        var standsAside = peers[owner].StandsAside;
+        if (!standsAside && !peers[owner].IsSuspect)
+        {
+            return new Route(owner, RouteRule.Owner);
+        }
+
+        if (isDurable && (standsAside || peers[owner].IsAbsent) && StandInFor(ring, peers, position) is { } next)
+        {
+            return new Route(next, RouteRule.StandIn);
+        }
+
+        // An owner that stands aside still serves the keys that no other replica can take.
+        return new Route(owner, standsAside ? RouteRule.Owner : RouteRule.AwaitsOwner);
     }
 
     private static int? StandInFor(Ring ring, ReadOnlySpan<IPeer> peers, ulong position)

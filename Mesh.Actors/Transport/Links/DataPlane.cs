@@ -26,6 +26,7 @@ internal sealed class DataPlane : IRefusingPort
         Leases = leases;
         States = states;
         Services = services;
+        InboundPeers = new InboundPeers(node.Clock);
         RefusalLog = new RefusalLog(node.ThrottledLog);
         Limiter = new ConnectionLimiter(
             options.Links.MaxConnections, Math.Min(options.Links.MaxConnections, ConnectionLimiter.MaxUnidentified));
@@ -44,6 +45,10 @@ internal sealed class DataPlane : IRefusingPort
     public StateGossip States { get; }
 
     public ServiceHosts Services { get; }
+
+    public InboundPeers InboundPeers { get; }
+
+    public StandAsideState StandAside { get; } = new();
 
     public TimeProvider Clock => Node.Clock;
 

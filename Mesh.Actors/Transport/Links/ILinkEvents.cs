@@ -1,4 +1,5 @@
 using Mesh.Contracts;
+using Mesh.Membership;
 
 namespace Mesh.Transport;
 
@@ -16,6 +17,9 @@ internal interface ILinkEvents
     /// <param name="roundTrip">Time since its ping was sent.</param>
     /// <param name="answer">The peer's answer as a voter.</param>
     void OnPong(TimeSpan now, TimeSpan roundTrip, in VoterAnswer answer);
+
+    /// <summary>Called after each pong, with the peer's report.</summary>
+    void OnStandAsideReport(StandAsideReport report);
 
     /// <summary>Called when a voter has answered whether it grants this node its lease.</summary>
     /// <param name="now">The current monotonic time.</param>

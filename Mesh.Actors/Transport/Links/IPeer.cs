@@ -12,8 +12,11 @@ internal interface IPeer : ICandidate
     /// <summary>Whether it can stand in for the silent owner of durable keys. Nodes before 0.7.0 can't.</summary>
     bool CanStandIn => false;
 
-    /// <summary>Whether it is suspect, and was silent for so long that another node may stand in for it.</summary>
+    /// <summary>Whether it is suspect, and another node may stand in for it.</summary>
     bool IsAbsent => false;
+
+    /// <summary>Whether it answers pings, but leaves its stored keys to other replicas because its thread pool is starved.</summary>
+    bool StandsAside => false;
 
     /// <summary>Takes the request and publishes it as in flight, or leaves it with the caller. Doesn't throw.</summary>
     SendResult TrySend(InFlightRequest request);

@@ -71,6 +71,11 @@ internal sealed class InboundLink : IEntrySink
             _plane.ThrottledLog.Of(RefusalLog.SubjectOf(_connection)).InboundFailed(fault, Remote);
         }
 
+        if (_peer is not null)
+        {
+            _plane.InboundPeers.OnDisconnected(_peer);
+        }
+
         _outbox.Close();
         _connection.Abort();
         await _outbox.WrittenAsync().ConfigureAwait(false); // the caller frees the connection's buffers after this
@@ -209,6 +214,7 @@ internal sealed class InboundLink : IEntrySink
         _outbox.Append(answer, HelloAnswer.MaxBytes, HelloAnswer.Write);
         if (answer.Refusal is null)
         {
+            _plane.InboundPeers.OnConnected(hello.From);
             _peer = hello.From;
             _requests.Version = answer.Version;
             _greeted?.Invoke();
@@ -271,7 +277,11 @@ internal sealed class InboundLink : IEntrySink
         }
 
         var (grantor, now) = (_plane.Leases.Grantor, _plane.Clock.Monotonic());
-        if (grantor?.Answer(_peer!, now, list) is { } grant)
+        if (_plane.StandAside.Report is { IsEmpty: false } aside)
+        {
+            _outbox.Append((sentAt, aside), StandAsideField.GetPongSize(aside), StandAsideField.WritePong, kick: false);
+        }
+        else if (grantor?.Answer(_peer!, now, list) is { } grant)
         {
             var silent = asks ? grantor.ReportSilentAt(now) : [];
             _outbox.Append((sentAt, grant, silent), PingEntry.SizeOf(silent) + PingEntry.GrantSize, PingEntry.WriteAnswer, kick: false);
@@ -290,6 +300,7 @@ internal sealed class InboundLink : IEntrySink
         }
 
         _delayOfPing = _delay;
+        _plane.InboundPeers.OnPing(_peer!, report.IsPoolHealthy);
         _requests.Voucher.Learn(report.Series == 0 ? null : new SeriesOfVoter(_peer!, report.Series), list);
     }
 }

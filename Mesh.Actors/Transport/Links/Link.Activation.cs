@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Mesh.FailureDetection;
 using Mesh.Membership;
 using Mesh.Primitives;
@@ -95,11 +96,17 @@ internal sealed partial class Link
     /// Called when a dial has failed. The first failure makes the peer suspect, and requests that wait for it look for another
     /// route.
     /// </summary>
-    public void OnDialFailed()
+    public void OnDialFailed(Exception exception)
     {
         bool isFirst;
         lock (_gate)
         {
+            // A reset, a timeout or a refused handshake can come from a process that is running.
+            if (exception is SocketException { SocketErrorCode: SocketError.ConnectionRefused })
+            {
+                _refusedAt = plane.Clock.Monotonic();
+            }
+
             isFirst = _awaitsFirstDial;
             DialFailedLocked(plane.Clock.Monotonic());
         }
@@ -136,6 +143,7 @@ internal sealed partial class Link
             }
 
             _monitor = null;
+            _asideReport = StandAsideReport.None;
             _awaitsFirstDial = false;
             Apply(Judge(plane.Clock.Monotonic()));
         }
@@ -238,9 +246,18 @@ internal sealed partial class Link
     /// <summary>
     /// Judges the peer by its link while that is active, and otherwise only by whether the cluster considers it reachable.
     /// </summary>
-    private Suspicion Judge(TimeSpan now) => _monitor is { } monitor && !_awaitsFirstDial
-        ? monitor.Judge(now)
-        : _isReachable
-            ? new Suspicion(SuspicionState.Unlinked, 0, SuspicionCause.None)
-            : new Suspicion(SuspicionState.Suspect, 0, SuspicionCause.Unreachable);
+    private Suspicion Judge(TimeSpan now)
+    {
+        if (_monitor is null || _awaitsFirstDial)
+        {
+            return _isReachable
+                ? new Suspicion(SuspicionState.Unlinked, 0, SuspicionCause.None)
+                : new Suspicion(SuspicionState.Suspect, 0, SuspicionCause.Unreachable);
+        }
+
+        var suspicion = _monitor.Judge(now);
+        return _asideReport.StandsAside && !MeansSilence(suspicion)
+            ? new Suspicion(SuspicionState.Suspect, suspicion.Phi, SuspicionCause.ThreadPoolStarved)
+            : suspicion;
+    }
 }

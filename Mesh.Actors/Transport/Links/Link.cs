@@ -28,6 +28,10 @@ internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestS
     private volatile bool _isSilent;
     private volatile bool _isDraining;
     private volatile bool _isLeaving;
+    private volatile bool _standsAside;
+    private volatile StandAsideReport _asideReport = StandAsideReport.None;
+    private TimeSpan? _refusedAt; // when the peer's port last refused a connection
+    private bool _wasAbsent; // at the previous check
     private int _inFlight;
     private bool _disposed;
     private ITimer? _lastReplies; // until it fires, a peer that has left may still reply
@@ -51,7 +55,10 @@ internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestS
     public bool CanStandIn => _readLease is not null;
 
     /// <inheritdoc/>
-    public bool IsAbsent => _isSuspect && plane.Clock.Monotonic() - (HeardAt ?? _knownSince) >= _readLease;
+    public bool IsAbsent => _isSuspect && (_asideReport.StandsAside || GetAbsenceFacts().IsAbsent);
+
+    /// <inheritdoc/>
+    public bool StandsAside => _standsAside;
 
     /// <summary>Whether the peer's latest report says that it is draining.</summary>
     public bool IsDraining => _isDraining;
@@ -168,14 +175,38 @@ internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestS
     /// <inheritdoc/>
     public Suspicion Check(TimeSpan now, double doubt)
     {
-        var wasSuspect = _isSuspect;
+        var (wasSuspect, wasAbsent) = (_isSuspect, _wasAbsent);
         var suspicion = PingAndJudge(now, doubt);
-        if (wasSuspect != suspicion.IsSuspect)
+        _wasAbsent = plane.Leases.IsReplica && IsAbsent; // with seeds, the stand-in must still wait for the voters
+        if (wasSuspect != suspicion.IsSuspect || wasAbsent != _wasAbsent)
         {
             sender.WakeWaiting(); // requests that wait for the peer can be sent, or need not wait any more
         }
 
         return suspicion;
+    }
+
+    /// <summary>Returns whether the peer still runs a message or a reminder of a key that it does not serve as the owner.</summary>
+    public bool RunsMail(string service, ulong position) => !_isSilent && _asideReport.RunsMail(service, position);
+
+    public void OnStandAsideReport(StandAsideReport report) => _asideReport = report;
+
+    private AbsenceFacts GetAbsenceFacts()
+    {
+        lock (_gate)
+        {
+            var heardAt = HeardAt ?? _knownSince;
+
+            // A peer without a link had no reason to send anything. With seeds, the voters prove the silence.
+            var silentSince = plane.Leases.IsReplica && _isReachable && _activatedAt > heardAt ? _activatedAt : heardAt;
+            return new(plane.Clock.Monotonic() - silentSince, _readLease)
+            {
+                IsReplica = plane.Leases.IsReplica,
+                HasRefused = _refusedAt > heardAt,
+                HasConnection = IsConnected || plane.InboundPeers.Contains(Identity),
+                IsStopping = _isDraining || _isLeaving,
+            };
+        }
     }
 
     private bool TrySetConnection(OutboundLink connection)
@@ -189,6 +220,7 @@ internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestS
 
             var now = plane.Clock.Monotonic();
             _monitor.Connected(now);
+            _refusedAt = null;
             _awaitsFirstDial = false;
             Apply(Judge(now));
             Volatile.Write(ref _connection, connection);
@@ -228,11 +260,13 @@ internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestS
 
     private void Apply(Suspicion suspicion)
     {
+        _standsAside = suspicion.Cause == SuspicionCause.ThreadPoolStarved;
         _isSuspect = suspicion.IsSuspect;
-        _isSilent = suspicion.IsSuspect
-            && (suspicion.Cause != SuspicionCause.PingUnanswered
-                || suspicion.Phi >= plane.Options.Detection.PhiThreshold);
+        _isSilent = !_standsAside && MeansSilence(suspicion);
     }
+
+    private bool MeansSilence(Suspicion suspicion) =>
+        suspicion.IsSuspect && (suspicion.Cause != SuspicionCause.PingUnanswered || suspicion.Phi >= plane.Options.Detection.PhiThreshold);
 
     /// <summary>Applies the peer's latest report. Called when one is received, and when this link is new.</summary>
     public void ApplyPeerState()

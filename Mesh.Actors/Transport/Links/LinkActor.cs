@@ -32,7 +32,7 @@ internal sealed class LinkActor : ReceiveActor, IWithTimers
 
         Receive<Dial>(_ => StartDialling());
         Receive<Up>(_ => OnUp());
-        Receive<Failed>(message => OnFailed(message.Cause));
+        Receive<Failed>(message => OnFailed(message.Exception));
         Receive<Lost>(message => OnLost(message.Cause));
     }
 
@@ -69,7 +69,7 @@ internal sealed class LinkActor : ReceiveActor, IWithTimers
         }
         catch (Exception fault)
         {
-            self.Tell(new Failed(CauseOf(fault)));
+            self.Tell(new Failed(fault));
             return;
         }
 
@@ -97,15 +97,16 @@ internal sealed class LinkActor : ReceiveActor, IWithTimers
         _isLoggedUp = true;
     }
 
-    private void OnFailed(string cause)
+    private void OnFailed(Exception exception)
     {
+        var cause = CauseOf(exception);
         if (cause != _lastFault && !_link.IsLeaving)
         {
             _lastFault = NoteIfLogged(LinkLog.Missing) ? cause : _lastFault;
             Log.LinkMissing(_link.Identity, cause);
         }
 
-        _link.OnDialFailed();
+        _link.OnDialFailed(exception);
         DialLater();
     }
 
@@ -162,9 +163,9 @@ internal sealed class LinkActor : ReceiveActor, IWithTimers
         public static Up Instance { get; } = new();
     }
 
-    private sealed class Failed(string cause) : Event
+    private sealed class Failed(Exception exception) : Event
     {
-        public string Cause { get; } = cause;
+        public Exception Exception { get; } = exception;
     }
 
     private sealed class Lost(string cause) : Event

@@ -251,7 +251,9 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
         }
 
         Pings.OnAnswer(sentAt);
-        _events.OnPong(now, now - sentAt, ReadAnswer(granted, ref entry));
+        var answer = ReadAnswer(granted, ref entry);
+        _events.OnPong(now, now - sentAt, answer);
+        _events.OnStandAsideReport((answer.Grant is null ? null : StandAsideField.Read(ref entry)) ?? StandAsideReport.None);
     }
 
     private static VoterAnswer ReadAnswer(bool isGranted, ref EntryReader entry)

@@ -23,8 +23,22 @@ internal sealed class PeerLinks
         set => Volatile.Write(ref _all, value);
     }
 
-    /// <summary>Returns whether a member has been silent for so long that another node may stand in for it; null if it has no link.</summary>
+    /// <summary>Returns whether another node may stand in for a member; null if the member has no link.</summary>
     public bool? IsAbsent(NodeIdentity peer) => All.TryGetValue(peer, out var link) ? link.EnsureMonitored() && link.IsAbsent : null;
+
+    /// <summary>Returns whether any peer reports that it still runs a message or a reminder of a key.</summary>
+    public bool RunsMail(string service, ulong position)
+    {
+        foreach (var link in Active)
+        {
+            if (link.RunsMail(service, position))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>Asks each voter whether it grants this node its lease; returns how many were asked.</summary>
     /// <param name="round">See <see cref="Membership.ReadConfirmations"/>.</param>

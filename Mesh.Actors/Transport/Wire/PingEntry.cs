@@ -23,7 +23,7 @@ internal static class PingEntry
     public const int NumberedSize = Size + sizeof(ulong);
 
     /// <summary>Space for a ping with all optional fields.</summary>
-    public const int FullSize = NumberedSize + sizeof(uint) + sizeof(uint);
+    public const int FullSize = NumberedSize + sizeof(uint) + sizeof(uint) + 1;
 
     /// <summary>Space for a pong's <see cref="GrantAnswer"/>.</summary>
     public const int GrantSize = sizeof(uint) + sizeof(uint);
@@ -81,12 +81,18 @@ internal static class PingEntry
         var writer = new EntryWriter(space[written..]);
         writer.WriteUInt32(ping.Report.Series);
         writer.WriteUInt32(ping.Report.RoundTripMicroseconds);
+        if (ping.Report.IsPoolHealthy is { } isHealthy)
+        {
+            writer.WriteByte(isHealthy ? (byte)1 : (byte)0);
+        }
+
         return written + writer.Written;
     }
 
     /// <summary>Reads the last optional fields of a ping, after <see cref="ReadList"/>.</summary>
-    public static PingReport ReadReport(ref EntryReader entry) =>
-        entry.Remaining >= 2 * sizeof(uint) ? new(entry.ReadUInt32(), entry.ReadUInt32()) : default;
+    public static PingReport ReadReport(ref EntryReader entry) => entry.Remaining >= 2 * sizeof(uint)
+        ? new(entry.ReadUInt32(), entry.ReadUInt32()) { IsPoolHealthy = entry.Remaining > 0 ? entry.ReadByte() == 1 : null }
+        : default;
 
     /// <summary>Writes a pong with the details of its grant.</summary>
     public static int WriteAnswer((ulong SentAt, GrantAnswer Grant, ImmutableArray<Silence> Silent) pong, Span<byte> space)
@@ -177,7 +183,11 @@ internal static class PingEntry
 /// <param name="RoundTripMicroseconds">
 /// The round trip of the previous ping, from when it was written; 0 if it has not been answered.
 /// </param>
-internal readonly record struct PingReport(uint Series, uint RoundTripMicroseconds);
+internal readonly record struct PingReport(uint Series, uint RoundTripMicroseconds)
+{
+    /// <summary>Whether the sender's thread pool is healthy; null in seed mode, and from releases up to 1.7.0.</summary>
+    public bool? IsPoolHealthy { get; init; }
+}
 
 /// <summary>The lease fields of a pong.</summary>
 /// <param name="IsGranted">Whether the listener, being a voter, grants a lease with it.</param>

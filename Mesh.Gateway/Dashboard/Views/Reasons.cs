@@ -39,6 +39,7 @@ internal static class Reasons
                 isOne ? $"{who} has not heard from it for too long" : $"{who} have not heard from it for too long",
             _ when cause == Word(SuspicionCause.NeverConnected) => $"{who} could not connect to it yet",
             _ when cause == Word(SuspicionCause.Unreachable) => $"{who} cannot reach it",
+            _ when cause == Word(SuspicionCause.ThreadPoolStarved) => "its thread pool is starved, so it stands aside",
             _ => isOne ? $"{who} suspects it ({cause})" : $"{who} suspect it ({cause})",
         };
     }

@@ -1,4 +1,5 @@
 using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
@@ -21,8 +22,8 @@ internal sealed class SimAccounts
     {
         _process = process;
         _host = process.Runtime.Services.All.OfType<KeyedHost>().Single();
-        var store = new TestKeys(
-            new PostgresStoreProvider(""), process.Runtime.Node, new(BankNode.MaxPayloadBytes), () => process.Runtime.View);
+        var settings = new KeySettings(BankNode.MaxPayloadBytes) { TrustsLease = !process.Runtime.Options.Node.IsReplica };
+        var store = new TestKeys(new PostgresStoreProvider(""), process.Runtime.Node, settings, () => process.Runtime.View);
         var options = new StoreOptions { Clock = process.Clock, Resumption = TaskCreationOptions.None, NewClaim = random.NextInt64 };
         store.Connection.Use(StateStore.OpenAsync(server.Connect(process), options, CancellationToken.None).GetAwaiter().GetResult()); // completes at once
         _host.Owner = _holders = new KeyHolders(

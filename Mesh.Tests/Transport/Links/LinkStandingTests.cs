@@ -65,7 +65,7 @@ public sealed class LinkStandingTests : IDisposable
     public void AFirstDialThatFailsMakesItSuspectAsALostConnectionDoes()
     {
         _link.TrySend(_request);
-        _link.OnDialFailed();
+        _link.OnDialFailed(new TimeoutException());
 
         Assert.Equal(SuspicionCause.ConnectionLost, _link.Suspicion.Cause);
         Assert.Equal(SendResult.NotConnected, _link.TrySend(_request));

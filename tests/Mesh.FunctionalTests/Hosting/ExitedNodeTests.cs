@@ -22,6 +22,7 @@ public sealed class ExitedNodeTests
 
         host.Services.GetRequiredService<MeshRuntime>().End(ExitCode.BadConfiguration, "mesh.node.name is taken.");
 
+        Assert.Contains(host.Services.GetRequiredService<IMeshState>().Readiness.Checks, check => check is { Name: "drain", Passes: false });
         RequestResult[] results = [await waiting.WaitAsync(Patience), await client.SendAsync("echo", "a", default)];
         Assert.All(results, result => Assert.Equal((Outcome.Unreachable, Reason.NoCandidate), (result.Outcome, result.Reason)));
         Assert.All(results, result => Mentions.All(result.Detail!, "exited with code 78", "mesh.node.name is taken", "Correct the configuration"));

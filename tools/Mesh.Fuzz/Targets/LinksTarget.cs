@@ -2,6 +2,7 @@ using Mesh.Contracts;
 using Mesh.Fuzz.Targets.Wire;
 using Mesh.Primitives;
 using Mesh.Transport;
+using StandAsideReport = Mesh.Membership.StandAsideReport;
 
 namespace Mesh.Fuzz.Targets;
 
@@ -87,6 +88,9 @@ internal sealed class LinksTarget : FuzzTarget
         }
 
         public void OnPong(TimeSpan now, TimeSpan roundTrip, in VoterAnswer answer) => Note(roundTrip >= TimeSpan.Zero, $"a round trip takes {roundTrip}");
+
+        public void OnStandAsideReport(StandAsideReport report) =>
+            Note(report.RunningMail.Length <= StandAsideReport.MaxKeys, $"a pong lists {report.RunningMail.Length} keys");
 
         public List<IThreadPoolWorkItem>? OnConfirmation(TimeSpan now, long round, in VoterAnswer answer)
         {

@@ -1,6 +1,10 @@
 using Mesh;
 using Template._1;
 
+// With .NET's default of one thread for each processor, a few blocking calls would delay all other work.
+ThreadPool.GetMinThreads(out var workerThreads, out var ioThreads);
+ThreadPool.SetMinThreads(Math.Max(workerThreads, 32), ioThreads);
+
 var builder = WebApplication.CreateBuilder(args);
 builder.AddMesh(mesh => mesh
     .AddService<ICounter, CounterService>()

@@ -1,0 +1,74 @@
+using Mesh.Administration;
+using Mesh.FailureDetection;
+using Mesh.Primitives;
+
+namespace Mesh.Hosting;
+
+/// <summary>Probes the thread pool, and lets the node act on its starvation. Nothing here waits for a thread of the pool.</summary>
+/// <param name="node">The node.</param>
+/// <param name="standAside">Moves the node's stored keys.</param>
+internal sealed class PoolWatch(ManagedNode node, StandAsideCoordinator standAside) : IThreadPoolWorkItem, IDisposable
+{
+    private readonly StarvationAlarms _alarms = new(node.Context);
+    private readonly TaskCompletionSource _stopped = new();
+    private volatile bool _hasProbeRun = true;
+    private PoolHealth _health;
+
+    /// <summary>Queues a probe. A test replaces it to starve one of the nodes of its process.</summary>
+    public Action<IThreadPoolWorkItem> QueueProbe { get; set; } = static probe => WorkPool.Queue(probe, preferLocal: false);
+
+    /// <summary>Runs the checks on a dedicated thread, because a timer needs the pool.</summary>
+    public void Start(NodeLifecycle lifecycle, ForcedExit exit) =>
+        new Thread(() => Run(lifecycle, exit)) { IsBackground = true, Name = "mesh pool watch" }.UnsafeStart();
+
+    /// <summary>Runs one check. Call it from one thread, every <see cref="PoolHealth.CheckInterval"/>.</summary>
+    /// <param name="isExiting">Whether the node has decided to exit. It then takes no keys back.</param>
+    public void Check(bool isExiting)
+    {
+        var hasProbeRun = _hasProbeRun;
+        _health = _health.Check(hasProbeRun);
+        if (hasProbeRun)
+        {
+            QueueNextProbe();
+        }
+
+        node.Context.IsPoolStarved = _health.IsStarved;
+        standAside.Update(_health, isExiting);
+        _alarms.Update(_health, node.Plane.StandAside.StandsAside, node.Links.Active.Where(link => link.StandsAside).Select(link => link.Name));
+    }
+
+    public void Dispose() => _stopped.TrySetResult();
+
+    void IThreadPoolWorkItem.Execute() => _hasProbeRun = true;
+
+    private void QueueNextProbe()
+    {
+        _hasProbeRun = false;
+        try
+        {
+            QueueProbe(this);
+        }
+        catch (OutOfMemoryException)
+        {
+            _hasProbeRun = true; // a lost probe would look like endless starvation
+        }
+    }
+
+    private void Run(NodeLifecycle lifecycle, ForcedExit exit)
+    {
+        // An application may keep running after its node has ended. Later starvation must not end that application.
+        while (!_stopped.Task.Wait(PoolHealth.CheckInterval) && (_health.IsStarved || !lifecycle.HasEnded))
+        {
+            try
+            {
+                var reason = lifecycle.ExitReason;
+                exit.Check(reason, _health);
+                Check(isExiting: reason is not null);
+            }
+            catch (Exception exception) when (exception is OutOfMemoryException or AggregateException)
+            {
+                // Memory is short, or a logging provider has failed. That must not end the process, and the next check tries again.
+            }
+        }
+    }
+}

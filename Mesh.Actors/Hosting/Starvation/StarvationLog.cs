@@ -1,0 +1,35 @@
+using Microsoft.Extensions.Logging;
+
+namespace Mesh.Hosting;
+
+/// <summary>Log messages about a starved thread pool: events 1450 to 1499 of <c>docs/reference/log-events.md</c>.</summary>
+internal static partial class StarvationLog
+{
+    public const string Remedy =
+        "Look for code that blocks threads, such as Task.Wait, Thread.Sleep or synchronous I/O, or give the process more CPU.";
+
+    [LoggerMessage(
+        1450,
+        LogLevel.Warning,
+        "The thread pool of this node is starved: it has {Threads} threads, and {Waiting} work items wait. " + Remedy)]
+    public static partial void ThreadPoolStarved(this ILogger log, int threads, long waiting);
+
+    [LoggerMessage(1451, LogLevel.Information, "The thread pool of this node has recovered. No action is needed.")]
+    public static partial void ThreadPoolRecovered(this ILogger log);
+
+    [LoggerMessage(
+        1452,
+        LogLevel.Warning,
+        "This replica stands aside, because its thread pool is starved. Other replicas serve its stored keys until the pool has recovered. "
+        + "See event 1450 for the remedy.")]
+    public static partial void StandsAside(this ILogger log);
+
+    [LoggerMessage(1453, LogLevel.Information, "This replica serves its stored keys again, because {Why}.")]
+    public static partial void ServesAgain(this ILogger log, string why);
+
+    [LoggerMessage(
+        1454,
+        LogLevel.Error,
+        "Ending the process with exit code {ExitCode}: its thread pool is starved, so the shutdown has not finished in {Seconds} s. " + Remedy)]
+    public static partial void ExitForced(this ILogger log, int exitCode, double seconds);
+}

@@ -1,0 +1,26 @@
+using Mesh.FailureDetection;
+
+namespace Mesh.Tests.FailureDetection;
+
+public sealed class AbsenceFactsTests
+{
+    private static readonly AbsenceFacts Refused = new(TimeSpan.Zero, TimeSpan.FromSeconds(1.5)) { IsReplica = true, HasRefused = true };
+
+    [Fact]
+    public void IsAbsent_ReplicaRefusesConnections_IsTrueAtOnce() => Assert.True(Refused.IsAbsent);
+
+    [Fact]
+    public void IsAbsent_PeerMayStillServe_WaitsForTheReadLease()
+    {
+        AbsenceFacts[] cases =
+        [
+            Refused with { IsReplica = false },
+            Refused with { HasRefused = false },
+            Refused with { HasConnection = true },
+            Refused with { IsStopping = true },
+        ];
+
+        Assert.All(cases, facts => Assert.False(facts.IsAbsent));
+        Assert.All(cases, facts => Assert.True((facts with { SilentFor = TimeSpan.FromSeconds(1.5) }).IsAbsent));
+    }
+}

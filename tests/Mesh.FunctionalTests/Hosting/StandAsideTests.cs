@@ -1,0 +1,170 @@
+using System.Collections.Concurrent;
+using Akka.Configuration;
+using Mesh.FunctionalTests.Nodes;
+using Mesh.Hosting;
+using Mesh.MailDelivery;
+using Mesh.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Npgsql;
+
+namespace Mesh.FunctionalTests.Hosting;
+
+/// <summary>Two real replicas. One finds its thread pool starved, because the test holds its probe back.</summary>
+public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<PostgresServer>
+{
+    private readonly Runs _runs = new();
+
+    [MeshService("work")]
+    public interface IWork
+    {
+        Task<int> Count();
+
+        Task BeginLongMessage();
+
+        Task RunLongMessage(CancellationToken cancellationToken = default);
+    }
+
+    [PostgresFact]
+    public async Task Call_OwnerStandsAsideAndReturns_RunsOnceOnCurrentState()
+    {
+        var (owner, other, key) = await StartAsync("calls", Safeguards.All);
+        await using (owner)
+        await using (other)
+        {
+            await GetWork(other, key).Count();
+            var probe = await StandAsideAsync(owner, other, key);
+            await GetWork(owner, key).Count();
+            await ReturnAsync(owner, other, key, probe);
+            await GetWork(other, key).Count();
+
+            Assert.Equal([(owner.Name, 0), (other.Name, 1), (owner.Name, 2)], _runs.All);
+        }
+    }
+
+    [PostgresFact]
+    public async Task Message_RunsWhenItsOwnerStandsAside_FinishesThere() =>
+        Assert.Equal(1, await CountRunsAsync("aside", Safeguards.All, beginsOnOwner: true));
+
+    [PostgresFact]
+    public async Task Message_RunsOnTheStandInWhenItsOwnerReturns_FinishesThere() =>
+        Assert.Equal(1, await CountRunsAsync("back", Safeguards.All, beginsOnOwner: false));
+
+    [PostgresFact]
+    public async Task Message_WithoutTheSafeguard_RunsAgain() =>
+        Assert.True(await CountRunsAsync("unguarded", Safeguards.All.Without(Safeguard.RunningMailStays), beginsOnOwner: true) > 1);
+
+    private static IWork GetWork(TestNode node, string key) => node.Services.GetRequiredService<IMesh>().Get<IWork>(key);
+
+    private static async Task<IThreadPoolWorkItem> StandAsideAsync(TestNode owner, TestNode other, string key)
+    {
+        var held = new TaskCompletionSource<IThreadPoolWorkItem>(TaskCreationOptions.RunContinuationsAsynchronously);
+        owner.Runtime.PoolWatch.QueueProbe = held.SetResult;
+        await WaitForRouteAsync(other, key, other);
+        return await held.Task;
+    }
+
+    private static Task ReturnAsync(TestNode owner, TestNode other, string key, IThreadPoolWorkItem held)
+    {
+        owner.Runtime.PoolWatch.QueueProbe = probe => probe.Execute();
+        held.Execute();
+        return WaitForRouteAsync(other, key, owner);
+    }
+
+    private static Task WaitForRouteAsync(TestNode from, string key, TestNode to) =>
+        Eventually.Async(() => from.State.Explain("work", key)!.Chosen == to.Name, () => from.State.Explain("work", key)!.Rule, Patience);
+
+    /// <summary>Moves a key while its message runs, wakes the key as the sweep does, and returns how often the message has begun.</summary>
+    private async Task<int> CountRunsAsync(string schema, Safeguards safeguards, bool beginsOnOwner)
+    {
+        var (owner, other, key) = await StartAsync(schema, safeguards);
+        await using (owner)
+        await using (other)
+        {
+            var held = beginsOnOwner ? null : await StandAsideAsync(owner, other, key);
+            await GetWork(other, key).BeginLongMessage();
+            await Eventually.Async(() => !_runs.All.IsEmpty, () => "The message has not begun.", Patience);
+            await (held is null ? StandAsideAsync(owner, other, key) : ReturnAsync(owner, other, key, held));
+
+            var options = new RequestOptions { IsSystemRequest = true, IsReadOnly = true };
+            var wake = other.Runtime.Router.SendAsync("work", key, KeyCalls.Mail, options, default).AsTask();
+            await Eventually.Async(
+                () => safeguards.IsOn(Safeguard.RunningMailStays) ? wake.IsCompleted : _runs.All.Count > 1, () => "The key is not awake.", Patience);
+            _runs.MayEnd.SetResult();
+
+            await using var source = NpgsqlDataSource.Create(postgres.ConnectionTo(schema));
+            await using var messages = source.CreateCommand("select count(*) from mesh_message");
+            await Eventually.Async(async () => await messages.ExecuteScalarAsync() is 0L, () => "The message is not committed.", Patience);
+            return _runs.All.Count;
+        }
+    }
+
+    private async Task<(TestNode Owner, TestNode Other, string Key)> StartAsync(string schema, Safeguards safeguards)
+    {
+        await using var source = NpgsqlDataSource.Create(postgres.ConnectionTo("public"));
+        await using var command = source.CreateCommand($"create schema {schema}");
+        await command.ExecuteNonQueryAsync();
+        TestNode[] nodes = [await StartNodeAsync(schema, safeguards), await StartNodeAsync(schema, safeguards)];
+        await Eventually.Async(
+            () => nodes.All(node => node.State.Peers is [{ Connected: true }] && node.State.Explain("work", "any")?.PreferenceList.Length == 2),
+            () => "The replicas have not formed a cluster.",
+            Patience);
+        var key = Enumerable.Range(0, 1_000).Select(number => $"{number}").First(one => nodes[0].State.Explain("work", one)!.Owner == nodes[0].Name);
+        return (nodes[0], nodes[1], key);
+    }
+
+    private async Task<TestNode> StartNodeAsync(string schema, Safeguards safeguards)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(new());
+        builder.Services.AddSingleton(_runs).AddMesh(
+            Config.Empty,
+            mesh => mesh.AddService<IWork, Work>()
+                .UsePostgresCluster(postgres.ConnectionTo(schema))
+                .Set("mesh.node.hostname", "127.0.0.1")
+                .Set("mesh.node.port", $"{Ports.Free()}")
+                .Set("mesh.node.data-port", $"{Ports.Free()}")
+                .Set("mesh.pbm.port", "0")
+                .Set("mesh.drain.announce", "0ms")
+                .Set("mesh.services.work.background-timeout", "5m")
+                .Set("mesh.detection.ping-interval", "2s") // with the next setting, a pause of a busy machine moves no key
+                .Set("mesh.detection.min-ping-timeout", "10s"),
+            safeguards);
+        var node = await TestNode.StartAsync(builder.Build());
+        node.Runtime.PoolWatch.QueueProbe = probe => probe.Execute(); // other tests share the real pool
+        return node;
+    }
+
+    public sealed record Total
+    {
+        public int Value { get; init; }
+    }
+
+    public sealed class Runs
+    {
+        public ConcurrentQueue<(string Node, int Value)> All { get; } = new();
+
+        public TaskCompletionSource MayEnd { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+
+    public sealed class Work(MeshKey key, IState<Total> state, IMessages messages, IMeshState node, Runs runs) : IWork
+    {
+        public Task<int> Count()
+        {
+            runs.All.Enqueue((node.NodeName, state.Value.Value));
+            state.Value = new() { Value = state.Value.Value + 1 };
+            return Task.FromResult(state.Value.Value);
+        }
+
+        public Task BeginLongMessage()
+        {
+            messages.To<IWork>(key.Value).Send(work => work.RunLongMessage());
+            return Task.CompletedTask;
+        }
+
+        public async Task RunLongMessage(CancellationToken cancellationToken)
+        {
+            await Count();
+            await runs.MayEnd.Task.WaitAsync(cancellationToken);
+        }
+    }
+}

@@ -7,6 +7,9 @@ namespace Mesh.FailureDetection;
 /// <param name="PingInterval">The longest time between two pings of a healthy peer.</param>
 internal readonly record struct StandAsidePolicy(TimeSpan PingInterval)
 {
+    /// <summary>The time in which a stand-in learns that the owner has returned, and then reports the work that it still runs.</summary>
+    public TimeSpan ReportDelay => (2 * PingInterval) + (3 * PoolHealth.CheckInterval);
+
     /// <summary>Allows for a brief delay on a peer that has just taken over keys.</summary>
     private TimeSpan HealthValidFor => PingInterval + TimeSpan.FromSeconds(3);
 

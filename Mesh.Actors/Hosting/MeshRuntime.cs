@@ -249,7 +249,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 IsAbsent = Directory is null ? null : IsAbsent,
                 StandAside = Directory is not null && host.Keyed.Definition.IsDurable ? Plane.StandAside : null,
                 RunsMailElsewhere = Directory is not null && Node.Safeguards.IsOn(Safeguard.RunningMailStays)
-                    ? position => Links.RunsMail(host.Definition.Name, position)
+                    ? position => Plane.StandAside.HasJustReturned || Links.RunsMail(host.Definition.Name, position)
                     : null,
             };
         }

@@ -22,8 +22,14 @@ internal class ServedKey(KeyedHost host, Activation activation)
     /// <summary>Whether this node owns the key. A node that only stands in for the owner may fail to prove its claim.</summary>
     public bool IsOwner => host.Strict is not { } keys || keys.OwnershipAt(activation.Position) == KeyOwnership.Serve;
 
-    /// <summary>Whether another replica still runs a message or a reminder of the key. A claim would discard that work.</summary>
+    /// <summary>Whether another replica may still run a message or a reminder of the key. A claim would discard that work.</summary>
     public bool RunsMailElsewhere => host.Strict?.RunsMailElsewhere?.Invoke(activation.Position) == true;
+
+    /// <summary>Whether this replica has left the key to another: it stands aside, or the key's owner has returned.</summary>
+    public bool HasYielded => host.Strict is { StandAside: not null } keys && !keys.MayServeAt(activation.Position);
+
+    /// <inheritdoc cref="StandAsideState.Changes"/>
+    public int StandAsideChanges => host.Strict?.StandAside?.Changes ?? 0;
 
     /// <summary>The settings of its service.</summary>
     public ServiceDefinition Definition => host.Definition;

@@ -104,6 +104,7 @@ public sealed class ReplicaKeyTests
         await using var rig = await DurableRig.StartAsync(Safeguards.All, new PostgresStoreProvider("Host=unused"), _clock);
         _clock.AutoAdvanceAmount = ReadRules.LongCommit;
         await rig.Health.CheckAsync(default);
+        await rig.Health.CheckAsync(default);
         _clock.AutoAdvanceAmount = TimeSpan.Zero;
         var owner = rig.Activate<Total>();
         await owner.Ask("add");

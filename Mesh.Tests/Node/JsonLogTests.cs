@@ -29,7 +29,7 @@ public sealed class JsonLogTests : ILogger, IDisposable
 
         Assert.Equal(
             """{"time":"2026-11-23T02:35:06.580Z","level":"warn","node":"node1","source":"Mesh","eventId":1400,"event":"PeerSuspect","""
-                + "\"message\":\"Peer node2 is Suspect (phi 0.3, ConnectionLost): this node cannot confirm that the peer is alive. "
+                + "\"message\":\"Peer node2 is Suspect (phi 0.3, ConnectionLost): this node cannot confirm that the peer is working. "
             + "Requests for its keys go to other nodes, or wait if their service has strict affinity. "
             + "If the peer does not recover, check its process and the network.\","
                 + """ "values":{"peer":"node2","phi":0.25,"cause":"ConnectionLost"}}""".TrimStart() + "\n",

@@ -117,12 +117,6 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
     {
         _isChecking = false;
         _checkedStore?.Jobs.Reset();
-        if (_node.IsPoolStarved)
-        {
-            _failingAloneSince = null; // the check may have waited for a thread, and not for the store
-            return;
-        }
-
         var reason = _health.CheckError?.TrimEnd('.');
         if (!facts.OthersDoBetter)
         {

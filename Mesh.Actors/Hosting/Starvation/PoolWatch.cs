@@ -57,7 +57,7 @@ internal sealed class PoolWatch(ManagedNode node, StandAsideCoordinator standAsi
     private void Run(NodeLifecycle lifecycle, ForcedExit exit)
     {
         // An application may keep running after its node has ended. Later starvation must not end that application.
-        while (!_stopped.Task.Wait(PoolHealth.CheckInterval) && (_health.IsStarved || !lifecycle.HasEnded))
+        while (!_stopped.Task.Wait(PoolHealth.CheckInterval) && !lifecycle.HasEnded)
         {
             try
             {
@@ -65,7 +65,7 @@ internal sealed class PoolWatch(ManagedNode node, StandAsideCoordinator standAsi
                 exit.Check(reason, _health);
                 Check(isExiting: reason is not null);
             }
-            catch (Exception exception) when (exception is OutOfMemoryException or AggregateException)
+            catch (Exception)
             {
                 // Memory is short, or a logging provider has failed. That must not end the process, and the next check tries again.
             }

@@ -3,6 +3,7 @@ using Mesh.Administration;
 using Mesh.Contracts;
 using Mesh.FailureDetection;
 using Mesh.Membership;
+using Mesh.Primitives;
 
 namespace Mesh.Hosting;
 
@@ -14,13 +15,17 @@ internal sealed class StandAsideCoordinator(ManagedNode node, bool isEnabled)
     private readonly StandAsidePolicy _policy = new(node.Plane.Options.Detection.PingInterval);
     private readonly StandAsideState _state = node.Plane.StandAside;
     private bool _wasAnyAside;
+    private TimeSpan? _lastAsideAt;
 
     public void Update(PoolHealth pool, bool isExiting)
     {
         _state.IsPoolHealthy = pool.IsHealthy;
         if (isEnabled && !(isExiting && _state.StandsAside))
         {
-            _state.SetServices(pool.IsStarved ? FindServicesToGiveUp(pool) : null);
+            var (services, now) = (pool.IsStarved ? FindServicesToGiveUp(pool) : null, node.Context.Clock.Monotonic());
+            _lastAsideAt = _state.StandsAside ? now : _lastAsideAt;
+            _state.HasJustReturned = services is null && now - _lastAsideAt < _policy.ReportDelay;
+            _state.SetServices(services);
         }
 
         // The keys are listed after the services are set, so that no mailbox turn can begin here without being reported.

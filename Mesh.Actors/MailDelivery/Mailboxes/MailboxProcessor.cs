@@ -100,6 +100,12 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
                     return Reply.Empty;
                 }
 
+                if (context.Served.HasYielded && foundWork) // the commit has shown that no other replica has the key yet
+                {
+                    await processors.Messages.HandBackAsync().ConfigureAwait(false);
+                    return StoreReplies.Moved;
+                }
+
                 // A batch that was taken ahead is marked as started, so it must not wait for another turn.
                 if (turn.IsTimeUp && !Turns.Ahead.HasBatch)
                 {

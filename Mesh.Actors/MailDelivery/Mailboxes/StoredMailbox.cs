@@ -23,6 +23,8 @@ internal sealed class StoredMailbox(
     StoreConnection store, DurableKey key, ServedKey served, TimeProvider clock, ThrottledLog log, CancellationToken stopping)
 {
     private readonly TakenMessages _taken = new();
+    private int _standAsideChanges = served.StandAsideChanges; // at the last take
+    private bool _tookAsStandIn;
     private bool _wasBlocked; // under strict order: a failed message blocked the mailbox at the last check
 
     /// <inheritdoc cref="MailboxTurns.Ahead"/>
@@ -50,6 +52,8 @@ internal sealed class StoredMailbox(
     /// <param name="deadline">Limits the wait.</param>
     public async ValueTask<IReadOnlyList<StoredMessage>> TakeAsync(long? claim, StoreDeadline deadline)
     {
+        ForgetIfServedElsewhere();
+        (_standAsideChanges, _tookAsStandIn) = (served.StandAsideChanges, !served.IsOwner && !stopping.IsCancellationRequested);
         var batch = await CollectAheadAsync(() => deadline.OrStopped).ConfigureAwait(false);
         if (batch is { MayRun: true } taken && taken.Claim == claim && taken.Limit == Limit)
         {
@@ -201,6 +205,7 @@ internal sealed class StoredMailbox(
                 await CollectAheadAsync(() => cancellationToken).ConfigureAwait(false);
             }
 
+            ForgetIfServedElsewhere();
             foreach (var (message, tries) in HasStrictOrder ? _taken.Unfinished.Take(MailRules.MaxReturnedInOrder) : _taken.Unfinished)
             {
                 var due = MailRules.GetImmediateDueTime(clock.GetUtcNow());
@@ -213,7 +218,7 @@ internal sealed class StoredMailbox(
         }
     }
 
-    /// <summary>Returns the messages that a pause keeps from running, so that a crash during the pause does not count against them.</summary>
+    /// <summary>Returns the messages that cannot run here for now, so that they do not become the suspects of a crash.</summary>
     /// <exception cref="StoreUnavailableException">The remaining messages stay tracked.</exception>
     public async Task HandBackAsync()
     {
@@ -222,6 +227,15 @@ internal sealed class StoredMailbox(
         foreach (var (message, tries) in _taken.Unfinished.ToArray())
         {
             await ReturnAsync(message, tries, MailRules.GetImmediateDueTime(clock.GetUtcNow())).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Another replica may have postponed or parked the taken messages since, and releasing them would undo that.</summary>
+    private void ForgetIfServedElsewhere()
+    {
+        if (served.StandAsideChanges != _standAsideChanges || (_tookAsStandIn && served.HasYielded))
+        {
+            _taken.Clear();
         }
     }
 

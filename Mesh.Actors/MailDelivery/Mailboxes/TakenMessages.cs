@@ -42,6 +42,8 @@ internal sealed class TakenMessages
         }
     }
 
+    public void Clear() => _messages.Clear();
+
     /// <summary>Stops tracking a message that was consumed, postponed or parked.</summary>
     public void Remove(MessageName message) => _messages.Remove(message);
 }

@@ -34,9 +34,9 @@ internal sealed partial class KeyOwnershipGuard
     public Func<NodeIdentity, bool>? IsAbsent { get; init; }
 
     /// <summary>Whether this replica stands aside; null with seeds, and for state in memory.</summary>
-    public StandAsideState? StandAside { private get; init; }
+    public StandAsideState? StandAside { get; init; }
 
-    /// <summary>Returns whether another replica still runs a message or a reminder of the key at a position; null with seeds.</summary>
+    /// <summary>Returns whether another replica may still run a message or a reminder of the key at a position; null with seeds.</summary>
     public Func<ulong, bool>? RunsMailElsewhere { get; init; }
 
     /// <summary>Whether this replica leaves the service's keys to other replicas, because its thread pool is starved.</summary>

@@ -12,6 +12,9 @@ internal sealed class StandAsideState
     /// <summary>What this node's pongs report.</summary>
     public StandAsideReport Report { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = StandAsideReport.None;
 
+    /// <summary>Whether stand-ins may run messages of this replica's keys that their pongs have not reported yet.</summary>
+    public bool HasJustReturned { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     public bool StandsAside => _services is not null;
 
     /// <summary>Increases whenever the replica gives up keys or takes them back. Other replicas may have changed the keys meanwhile.</summary>

@@ -18,6 +18,7 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
 
     private volatile string? _checkError;
     private volatile TimedError? _requestError;
+    private volatile int _slowChecks; // in a row
     private long _checkStartTicks = long.MaxValue; // MaxValue while no check is running
     private long _lastSuccessTicks = long.MinValue; // the monotonic time at which the last successful check began
     private TaskCompletionSource _nextSuccess = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -35,8 +36,8 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
     public string? RequestError =>
         _requestError is { } error && node.Clock.Monotonic() - error.Time < RequestErrorLifetime ? error.Text : null;
 
-    /// <summary>Whether the store works, but took long to answer the last successful check.</summary>
-    public bool IsSlow { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+    /// <summary>Whether the store works, but took long to answer the last two successful checks. A pause can delay one.</summary>
+    public bool IsSlow => _slowChecks >= 2;
 
     /// <summary>Whether the last check failed, or the current check is slow.</summary>
     public bool MayBeLost => _checkError is not null || node.Clock.Monotonic().Ticks - Volatile.Read(ref _checkStartTicks) > SlowCheck.Ticks;
@@ -53,7 +54,7 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
         {
             await connection.Store.Archive.PingAsync(cancellationToken).ConfigureAwait(false);
             _checkError = null;
-            IsSlow = node.Clock.Monotonic() - startedAt >= ReadRules.LongCommit;
+            _slowChecks = node.Clock.Monotonic() - startedAt >= ReadRules.LongCommit ? _slowChecks + 1 : 0;
             Volatile.Write(ref _lastSuccessTicks, startedAt.Ticks);
             Interlocked.Exchange(ref _nextSuccess, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
         }

@@ -4,8 +4,10 @@ using Mesh.FunctionalTests.Nodes;
 using Mesh.Hosting;
 using Mesh.MailDelivery;
 using Mesh.Tests.Support;
+using Mesh.Tests.Transport;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Npgsql;
 
 namespace Mesh.FunctionalTests.Hosting;
@@ -14,13 +16,14 @@ namespace Mesh.FunctionalTests.Hosting;
 public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<PostgresServer>
 {
     private readonly Runs _runs = new();
+    private readonly ListLogger _log = new();
 
     [MeshService("work")]
     public interface IWork
     {
         Task<int> Count();
 
-        Task BeginLongMessage();
+        Task SendLongMessages(int count);
 
         Task RunLongMessage(CancellationToken cancellationToken = default);
     }
@@ -54,6 +57,24 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
     public async Task Message_WithoutTheSafeguard_RunsAgain() =>
         Assert.True(await CountRunsAsync("unguarded", Safeguards.All.Without(Safeguard.RunningMailStays), beginsOnOwner: true) > 1);
 
+    [PostgresFact]
+    public async Task Messages_TakenBeforeTheOwnerStandsAside_AreNoCrashSuspects()
+    {
+        var (owner, other, key) = await StartAsync("taken", Safeguards.All);
+        await using (owner)
+        await using (other)
+        {
+            await GetWork(other, key).SendLongMessages(count: 3);
+            await Eventually.Async(() => !_runs.All.IsEmpty, () => "The message has not begun.", Patience);
+            await StandAsideAsync(owner, other, key);
+            _runs.MayEnd.SetResult();
+            await Eventually.Async(() => _runs.All.Count == 3, () => "The other messages have not run.", Patience);
+
+            Assert.Equal([(owner.Name, 0), (other.Name, 1), (other.Name, 2)], _runs.All);
+            Assert.DoesNotContain(_log.All, line => line.Contains("Crash suspects found", StringComparison.Ordinal));
+        }
+    }
+
     private static IWork GetWork(TestNode node, string key) => node.Services.GetRequiredService<IMesh>().Get<IWork>(key);
 
     private static async Task<IThreadPoolWorkItem> StandAsideAsync(TestNode owner, TestNode other, string key)
@@ -64,11 +85,12 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
         return await held.Task;
     }
 
-    private static Task ReturnAsync(TestNode owner, TestNode other, string key, IThreadPoolWorkItem held)
+    private static async Task ReturnAsync(TestNode owner, TestNode other, string key, IThreadPoolWorkItem held)
     {
         owner.Runtime.PoolWatch.QueueProbe = probe => probe.Execute();
         held.Execute();
-        return WaitForRouteAsync(other, key, owner);
+        await WaitForRouteAsync(other, key, owner);
+        await Eventually.Async(() => !owner.Runtime.Plane.StandAside.HasJustReturned, () => "The owner still waits for reports.", Patience);
     }
 
     private static Task WaitForRouteAsync(TestNode from, string key, TestNode to) =>
@@ -82,15 +104,16 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
         await using (other)
         {
             var held = beginsOnOwner ? null : await StandAsideAsync(owner, other, key);
-            await GetWork(other, key).BeginLongMessage();
+            await GetWork(other, key).SendLongMessages(count: 1);
             await Eventually.Async(() => !_runs.All.IsEmpty, () => "The message has not begun.", Patience);
             await (held is null ? StandAsideAsync(owner, other, key) : ReturnAsync(owner, other, key, held));
 
-            var options = new RequestOptions { IsSystemRequest = true, IsReadOnly = true };
+            var options = new RequestOptions { IsSystemRequest = true, IsReadOnly = true, Deadline = TimeSpan.FromMinutes(1) };
             var wake = other.Runtime.Router.SendAsync("work", key, KeyCalls.Mail, options, default).AsTask();
             await Eventually.Async(
                 () => safeguards.IsOn(Safeguard.RunningMailStays) ? wake.IsCompleted : _runs.All.Count > 1, () => "The key is not awake.", Patience);
             _runs.MayEnd.SetResult();
+            Assert.Equal(Outcome.Replied, (await wake).Outcome);
 
             await using var source = NpgsqlDataSource.Create(postgres.ConnectionTo(schema));
             await using var messages = source.CreateCommand("select count(*) from mesh_message");
@@ -116,22 +139,28 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
     private async Task<TestNode> StartNodeAsync(string schema, Safeguards safeguards)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
-        builder.Services.AddSingleton(_runs).AddMesh(
-            Config.Empty,
-            mesh => mesh.AddService<IWork, Work>()
-                .UsePostgresCluster(postgres.ConnectionTo(schema))
-                .Set("mesh.node.hostname", "127.0.0.1")
-                .Set("mesh.node.port", $"{Ports.Free()}")
-                .Set("mesh.node.data-port", $"{Ports.Free()}")
-                .Set("mesh.pbm.port", "0")
-                .Set("mesh.drain.announce", "0ms")
-                .Set("mesh.services.work.background-timeout", "5m")
-                .Set("mesh.detection.ping-interval", "2s") // with the next setting, a pause of a busy machine moves no key
-                .Set("mesh.detection.min-ping-timeout", "10s"),
-            safeguards);
+        builder.Services.AddSingleton<ILoggerProvider>(_ => new SharedLog(_log));
+        var config = ConfigurationFactory.ParseString($$"""
+            mesh.cluster.postgres = "{{postgres.ConnectionTo(schema).EscapeForHocon()}}"
+            mesh.node { hostname = "127.0.0.1", port = {{Ports.Free()}}, data-port = {{Ports.Free()}} }
+            petabridge.cmd.port = 0
+            mesh.drain.announce = 0ms
+            mesh.service-defaults.background-timeout = 5m
+            mesh.detection { min-deviation = 5s, min-ping-timeout = 30s } # so that a pause of a busy machine moves no key
+            """);
+        builder.Services.AddSingleton(_runs).AddMesh(config, mesh => mesh.AddService<IWork, Work>(), safeguards);
         var node = await TestNode.StartAsync(builder.Build());
         node.Runtime.PoolWatch.QueueProbe = probe => probe.Execute(); // other tests share the real pool
         return node;
+    }
+
+    private sealed class SharedLog(ILogger log) : ILoggerProvider
+    {
+        public ILogger CreateLogger(string categoryName) => log;
+
+        public void Dispose()
+        {
+        }
     }
 
     public sealed record Total
@@ -155,9 +184,13 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
             return Task.FromResult(state.Value.Value);
         }
 
-        public Task BeginLongMessage()
+        public Task SendLongMessages(int count)
         {
-            messages.To<IWork>(key.Value).Send(work => work.RunLongMessage());
+            for (var sent = 0; sent < count; sent++)
+            {
+                messages.To<IWork>(key.Value).Send(work => work.RunLongMessage());
+            }
+
             return Task.CompletedTask;
         }
 

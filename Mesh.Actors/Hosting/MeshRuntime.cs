@@ -5,6 +5,7 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Cluster;
 using Mesh.Administration;
+using Mesh.Broadcasting;
 using Mesh.Configuration;
 using Mesh.FailureDetection;
 using Mesh.Identity;
@@ -371,6 +372,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 IsTyped = service.Type!.IsAssignableTo(typeof(ITypedHost)),
                 Log = Node.ThrottledLog,
                 Pool = pool,
+                Safeguards = Node.Safeguards,
+                HasOwnFlowControl = service.Name == TopicKey.Service,
                 KeyedServices = Math.Max(1, Options.Services.Count(other => other.IsKeyed)),
                 AnswerWithoutActivation = service.IsDurable
                     ? (payload, slots) => KeyCalls.AnswerWithoutActivation(payload, slots, Pauses.HoldsMail(service.Name))
@@ -386,6 +389,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             {
                 Node = Node.Name,
                 IsTyped = service.Type!.IsAssignableTo(typeof(ITypedHost)),
+                Safeguards = Node.Safeguards,
                 Mailboxes = service.Mailboxes is { } keys
                     ? new((KeyedHost)CreateHost(keys, pool), static payload => KeyCalls.Classify(payload.Span) is not null)
                     : null,

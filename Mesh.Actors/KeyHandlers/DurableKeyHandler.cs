@@ -38,6 +38,9 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     public bool AwaitsStore => !_context.IsRunningMethod || _requests.IsCommittingBatch;
 
     /// <inheritdoc/>
+    public bool StoreMayBeLost => _context.StoreMayBeLost;
+
+    /// <inheritdoc/>
     public RequestKind Classify(ReadOnlySpan<byte> payload) => KeyCalls.Classify(payload) ?? _context.Service.Classify(payload);
 
     /// <inheritdoc/>

@@ -27,6 +27,8 @@ internal sealed class LiveKeyHandler(ActiveKey key, IKeyHandler inner, ServedKey
 
     public bool AwaitsStore => inner.AwaitsStore;
 
+    public bool StoreMayBeLost => inner.StoreMayBeLost;
+
     /// <summary>Starts the due reminders of a key that is kept active. Returns false if the key must be activated first. Thread-safe.</summary>
     public bool TryRunDueReminders() => key.IsKept && ((IReminderWatch)inner).TryRunDueReminders();
 

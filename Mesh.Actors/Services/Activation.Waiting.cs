@@ -28,8 +28,9 @@ internal sealed partial class Activation
     /// <param name="now">The current monotonic time.</param>
     /// <param name="expired">Receives the calls that must be answered.</param>
     /// <param name="cyclic">Receives those that the running call waits for.</param>
+    /// <param name="excess">Receives those that the <see cref="OverloadRule"/> rejects.</param>
     /// <returns>Whether to sweep again; otherwise <see cref="TryEnter"/> reports when to resume.</returns>
-    public bool Sweep(TimeSpan now, List<KeyedCall> expired, List<KeyedCall> cyclic)
+    public bool Sweep(TimeSpan now, List<KeyedCall> expired, List<KeyedCall> cyclic, List<KeyedCall> excess)
     {
         using (_gate.Enter())
         {
@@ -39,12 +40,18 @@ internal sealed partial class Activation
             Hung = !isStoring && _running is not null && IsOverdue(_running, now) ? _running : null;
             _isStuck = Hung is not null;
             var leaves = AwaitsStore ? now + AnswerMargin : now;
+            if (AwaitsStore || (isStoring && Handler.StoreMayBeLost))
+            {
+                RestartWaits(now);
+            }
 
+            var isShedding = !_isClosed && Overload?.IsShedding(now) == true; // the calls of a closed key may run on its next owner
             KeyedCall? before = null;
             for (var call = _first; call is not null;)
             {
                 var next = call.Next;
                 var list = call.Deadline <= leaves ? expired : _running is not null && call.WaitsForItself(_running) ? cyclic : null;
+                list ??= isShedding && call.IsExcess(now) ? excess : null;
                 if (list is null)
                 {
                     before = call;
@@ -68,6 +75,16 @@ internal sealed partial class Activation
         using (_gate.Enter())
         {
             return _running is { } running && IsOverdue(running, now) ? running : null;
+        }
+    }
+
+    /// <summary>A wait for an unavailable store is no sign of overload.</summary>
+    private void RestartWaits(TimeSpan now)
+    {
+        Overload?.Restart(now);
+        for (var call = _first; call is not null; call = call.Next)
+        {
+            call.BeginWait(now);
         }
     }
 

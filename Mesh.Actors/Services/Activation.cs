@@ -40,6 +40,9 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     /// <inheritdoc cref="IKeyHandler.HasDeactivationHook"/>
     public bool HasDeactivationHook => Actor is not null || Handler.HasDeactivationHook;
 
+    /// <summary>Null until a call has waited.</summary>
+    public OverloadRule? Overload { get; private set; }
+
     /// <summary>Why the key was closed.</summary>
     public DeactivationReason StopReason { get; private set; }
 
@@ -253,8 +256,11 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
 
     private void Append(KeyedCall call)
     {
+        var now = call.Host.Now;
+        call.BeginWait(now);
         if (_last is null)
         {
+            (Overload ??= new()).Restart(now);
             _first = call;
         }
         else

@@ -1,18 +1,22 @@
 using Mesh.Configuration;
 using Mesh.Contracts;
+using Mesh.Primitives;
 
 namespace Mesh.Services;
 
 /// <summary>Limits how many requests of a handler run at once, and queues the rest. Thread-safe.</summary>
 /// <remarks>Places are taken and released without the lock. It only guards the queue, which is empty for most services.</remarks>
 /// <param name="definition">The number of places, and how many requests may wait.</param>
-internal sealed class ConcurrencyLimiter(ServiceDefinition definition)
+/// <param name="clock">Measures the waits.</param>
+internal sealed class ConcurrencyLimiter(ServiceDefinition definition, TimeProvider clock)
 {
     private readonly Lock _gate = new();
-    private readonly Queue<IncomingRequest> _waiting = new();
+    private readonly Queue<QueuedRequest> _waiting = new();
     private int _running; // at most the concurrency
     private int _waitingCount; // length of _waiting, for readers without the lock
     private volatile TaskCompletionSource? _drained; // not null once draining
+
+    public OverloadRule Overload { get; } = new();
 
     /// <summary>Requests that run.</summary>
     public int Running => Volatile.Read(ref _running);
@@ -39,11 +43,11 @@ internal sealed class ConcurrencyLimiter(ServiceDefinition definition)
     }
 
     /// <summary>Passes a place on to the first request in the queue; releases it if the queue is empty.</summary>
-    public bool TryPassOn(out IncomingRequest next)
+    public bool TryPassOn(out QueuedRequest next)
     {
         do
         {
-            if (TryDequeue(TimeSpan.MaxValue, out next))
+            if (TryDequeue(static (_, _) => true, state: 0, out next))
             {
                 return true;
             }
@@ -55,8 +59,8 @@ internal sealed class ConcurrencyLimiter(ServiceDefinition definition)
         return false;
     }
 
-    /// <summary>Takes the first request from the queue, if its caller no longer waits at the given time.</summary>
-    public bool TryDequeue(TimeSpan now, out IncomingRequest first)
+    /// <summary>Takes the first request from the queue, if it meets a condition.</summary>
+    public bool TryDequeue<TState>(Func<QueuedRequest, TState, bool> condition, TState state, out QueuedRequest first)
     {
         first = default;
         if (Waiting == 0)
@@ -66,7 +70,7 @@ internal sealed class ConcurrencyLimiter(ServiceDefinition definition)
 
         lock (_gate)
         {
-            if (!_waiting.TryPeek(out first) || first.WaitedForUntil > now)
+            if (!_waiting.TryPeek(out first) || !condition(first, state))
             {
                 return false;
             }
@@ -85,7 +89,7 @@ internal sealed class ConcurrencyLimiter(ServiceDefinition definition)
         lock (_gate)
         {
             _drained ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            waiting = [.. _waiting];
+            waiting = [.. _waiting.Select(queued => queued.Request)];
             _waiting.Clear();
             Volatile.Write(ref _waitingCount, 0);
         }
@@ -118,7 +122,13 @@ internal sealed class ConcurrencyLimiter(ServiceDefinition definition)
                 return AdmissionResult.Never;
             }
 
-            _waiting.Enqueue(request);
+            var now = clock.Monotonic();
+            if (_waiting.Count == 0)
+            {
+                Overload.Restart(now);
+            }
+
+            _waiting.Enqueue(new(request, now));
             Interlocked.Increment(ref _waitingCount);
         }
 

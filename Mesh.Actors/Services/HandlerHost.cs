@@ -24,7 +24,7 @@ internal sealed class HandlerHost(
 
     private readonly AbandonedHandlers _abandoned = new(definition, log);
     private readonly ThrottledLog _throttledLog = new(log, clock);
-    private readonly ConcurrencyLimiter _limiter = new(definition);
+    private readonly ConcurrencyLimiter _limiter = new(definition, clock);
     private IServiceHandler? _handler = handler;
 
     /// <summary>Handles the requests; null until it is created, which is before this node joins a cluster.</summary>
@@ -60,10 +60,11 @@ internal sealed class HandlerHost(
         switch (_limiter.Admit(request, _abandoned))
         {
             case AdmissionResult.Now when !CanRunHere():
-                WorkPool.Queue(static work => work.host.RunWaiting(work.request), (host: this, request), preferLocal: false);
+                WorkPool.Queue(
+                    static work => work.host.RunWaiting(new(work.request, QueuedAt: null)), (host: this, request), preferLocal: false);
                 break;
             case AdmissionResult.Now:
-                if (RunsSynchronously(request))
+                if (RunsSynchronously(request, wait: null))
                 {
                     RunNext();
                 }
@@ -97,12 +98,12 @@ internal sealed class HandlerHost(
         await Task.WhenAll(drained.WaitAsync(cancellation), Keyed?.DrainAsync(cancellation) ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
-    /// <summary>Answers requests that expired in the queue, even if no place becomes free.</summary>
+    /// <summary>Answers requests that have waited too long, even if no place becomes free.</summary>
     public override void Sweep(TimeSpan now)
     {
-        while (_limiter.TryDequeue(now, out var expired))
+        while (_limiter.TryDequeue(static (first, sweep) => sweep.host.MustLeave(first, sweep.now), (host: this, now), out var left))
         {
-            Expire(expired);
+            left.Request.Answer(left.Request.WaitedForUntil <= now ? Expired : Shed.Reject(left.Request, _throttledLog));
         }
 
         _abandoned.LogNew(now);
@@ -128,10 +129,35 @@ internal sealed class HandlerHost(
     private static bool CanRunHere() =>
         TaskScheduler.Current == TaskScheduler.Default && RuntimeHelpers.TryEnsureSufficientExecutionStack();
 
+    private bool MustLeave(in QueuedRequest queued, TimeSpan now)
+    {
+        var wait = new QueueWait(queued.QueuedAt ?? now, now, queued.Request.WaitedForUntil);
+        return wait.Deadline <= now || (_limiter.Overload.RejectsWaiting(wait) && MayShed(queued.Request));
+    }
+
+    /// <summary>Runs or rejects a request that may have waited; false if its handler continues asynchronously.</summary>
+    private bool RunsSynchronously(in QueuedRequest queued)
+    {
+        var request = queued.Request;
+        if (queued.QueuedAt is not { } queuedAt)
+        {
+            return RunsSynchronously(request, wait: null);
+        }
+
+        var wait = new QueueWait(queuedAt, Now, request.WaitedForUntil);
+        if (_limiter.Overload.RejectsStart(wait) && MayShed(request))
+        {
+            request.Answer(Shed.Reject(request, _throttledLog));
+            return true;
+        }
+
+        return RunsSynchronously(request, wait);
+    }
+
     /// <summary>
     /// Runs the request; false if its handler continues asynchronously, in which case its end starts the next request.
     /// </summary>
-    private bool RunsSynchronously(in IncomingRequest request)
+    private bool RunsSynchronously(in IncomingRequest request, in QueueWait? wait)
     {
         if (Begin(request) is not { } begun)
         {
@@ -154,7 +180,7 @@ internal sealed class HandlerHost(
                 var reply = _handler!.HandleAsync(begun, cancellation.Token);
                 if (!reply.IsCompleted)
                 {
-                    _ = FinishAsync(reply, Running.Add(request, cancellation, this), span);
+                    _ = FinishAsync(reply, Running.Add(request, cancellation, this), span, wait);
                     return false;
                 }
 
@@ -167,12 +193,21 @@ internal sealed class HandlerHost(
         }
 
         span?.End(answer);
+        RecordEnd(wait, answer.Outcome);
         request.Answer(answer);
         CancellationPool.Return(cancellation);
         return true;
     }
 
-    private async Task FinishAsync(ValueTask<Reply> reply, RunningRequest request, HandlerSpan? span)
+    private void RecordEnd(in QueueWait? wait, Outcome outcome)
+    {
+        if (wait is { } waited)
+        {
+            _limiter.Overload.OnEnded(waited, Now, outcome);
+        }
+    }
+
+    private async Task FinishAsync(ValueTask<Reply> reply, RunningRequest request, HandlerSpan? span, QueueWait? wait)
     {
         AttemptReply answer;
         try
@@ -189,6 +224,7 @@ internal sealed class HandlerHost(
         }
 
         span?.End(answer);
+        RecordEnd(wait, answer.Outcome);
         if (Running.TryEnd(request))
         {
             request.Request.Answer(answer);
@@ -217,7 +253,7 @@ internal sealed class HandlerHost(
     /// Runs waiting requests while they complete synchronously, up to a limit, so that other work in the thread pool gets its
     /// turn.
     /// </summary>
-    private void RunWaiting(IncomingRequest request)
+    private void RunWaiting(QueuedRequest request)
     {
         for (var i = 1; RunsSynchronously(request); i++)
         {

@@ -32,6 +32,9 @@ internal interface IKeyHandler
     /// <summary>Whether the request that runs waits for the store, and not for its method. Only asked while one runs.</summary>
     bool AwaitsStore => false;
 
+    /// <summary>Whether the health check of the key's store has failed, or is overdue.</summary>
+    bool StoreMayBeLost => false;
+
     /// <summary>Brings the key's state into the processor's cache. Any thread may call it at any time.</summary>
     void Prefetch()
     {

@@ -48,6 +48,11 @@ internal sealed partial class KeyedCall
     /// <summary>Ends a call after its handler. Returns the one that has the turn now.</summary>
     private KeyedCall? End(in AttemptReply answer)
     {
+        if (_leftQueueAt != Never && !activation.Handler.StoreMayBeLost)
+        {
+            activation.Overload!.OnEnded(new(_queuedAt, _leftQueueAt, Deadline), host.Now, answer.Outcome);
+        }
+
         var isAnswered = (SharesTurn || activation.IsAbandoned) && Interlocked.Exchange(ref _isAnswered, 1) == 1;
         if (!Release() || isAnswered)
         {

@@ -31,6 +31,10 @@ internal sealed partial class KeyedCall(
         default,
         "the request was interrupted on its node while it was running. The method may have had side effects.");
 
+    private static readonly TimeSpan Never = TimeSpan.MinValue; // a nullable time would make every call larger
+
+    private TimeSpan _queuedAt = Never;
+    private TimeSpan _leftQueueAt = Never;
     private CancellationTokenSource? _cancellation; // from the start of the call until it ends or is tracked
     private RunningRequest? _tracked;
     private HandlerSpan? _span;
@@ -47,6 +51,8 @@ internal sealed partial class KeyedCall(
     public bool IsReader => kind.IsReadOnly();
 
     public RequestKind Kind => kind;
+
+    public KeyedHost Host => host;
 
     /// <summary>Whether the call belongs to a <see cref="SharedTurn"/>, so that its end does not pass the key's turn on.</summary>
     public bool SharesTurn { get; set; }
@@ -88,6 +94,13 @@ internal sealed partial class KeyedCall(
         return isWaiting && wasWaiting;
     }
 
+    /// <summary>Sets the time from which the <see cref="OverloadRule"/> counts the wait of a caller's request.</summary>
+    public void BeginWait(TimeSpan now) => _queuedAt = kind == RequestKind.Call ? now : Never;
+
+    /// <summary>Whether the <see cref="OverloadRule"/> removes the call from the queue.</summary>
+    public bool IsExcess(TimeSpan now) =>
+        _queuedAt != Never && activation.Overload!.RejectsWaiting(new(_queuedAt, now, Deadline)) && host.MayShed(request);
+
     /// <summary>Runs the call, which has the turn, on the thread that delivers it.</summary>
     public void RunHere() => Run(BurstHere);
 
@@ -120,6 +133,15 @@ internal sealed partial class KeyedCall(
         if (host.RefusalAtBegin(activation) is { } refusal)
         {
             return EndUnbegun(refusal);
+        }
+
+        if (_queuedAt != Never && _leftQueueAt == Never)
+        {
+            _leftQueueAt = host.Now;
+            if (activation.Overload!.RejectsStart(new(_queuedAt, _leftQueueAt, Deadline)) && host.MayShed(request))
+            {
+                return EndUnbegun(host.Shed.Reject(request, host.Log));
+            }
         }
 
         if (host.Begin(request) is not { } begun)

@@ -1,5 +1,4 @@
 using Mesh.Contracts;
-using Mesh.Primitives;
 
 namespace Mesh.Services;
 
@@ -20,9 +19,6 @@ internal sealed partial class KeyedHost
     /// Recognizes the payloads that may use a reserve of another <c>queue-limit</c> places when the queue is full; null for no reserve.
     /// </summary>
     public Func<ReadOnlyMemory<byte>, bool>? MayUseReserve { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
-
-    /// <summary>The current monotonic time.</summary>
-    public TimeSpan Now => _clock.Monotonic();
 
     /// <summary>Answers a counted request whose key has too many waiting requests, or a running one that doesn't end.</summary>
     public void RejectFull(in IncomingRequest request)

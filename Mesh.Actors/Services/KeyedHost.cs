@@ -227,9 +227,10 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     {
         HangWatch.Check(now);
         var (expired, cyclic) = (new List<KeyedCall>(0), new List<KeyedCall>(0)); // these allocate nothing until a call is refused
+        var excess = new List<KeyedCall>(0);
         for (var left = _crowded.Count; left > 0 && _crowded.TryDequeue(out var activation); left--)
         {
-            if (activation.Sweep(now, expired, cyclic))
+            if (activation.Sweep(now, expired, cyclic, excess))
             {
                 _crowded.Enqueue(activation);
             }
@@ -243,6 +244,11 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
         foreach (var call in expired)
         {
             TurnAway(call.Request, call.Activation.AwaitsStore ? AnswerOf(call.Activation.Handler.RefuseForStore()) : Expired);
+        }
+
+        foreach (var call in excess)
+        {
+            TurnAway(call.Request, Shed.Reject(call.Request, Log));
         }
 
         foreach (var call in cyclic)

@@ -2,6 +2,7 @@ using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Telemetry;
+using Mesh.TypedServices;
 
 namespace Mesh.Services;
 
@@ -27,6 +28,17 @@ internal abstract class ServiceHost(
 
     /// <summary>The code that still runs after its deadline. The mailboxes of a stateless service have their own list.</summary>
     public HungMethods Hangs { get; } = new();
+
+    /// <summary>The calls that were rejected because a queue could not meet their deadlines.</summary>
+    public ShedCalls Shed { get; } = new(definition.Name, RetryAfter);
+
+    public Safeguards Safeguards { get; init; } = Safeguards.All;
+
+    /// <summary>Whether the service is a part of Mesh that has its own flow control, such as the delivery of events.</summary>
+    public bool HasOwnFlowControl { get; init; }
+
+    /// <summary>The current monotonic time.</summary>
+    public TimeSpan Now => clock.Monotonic();
 
     /// <summary>Counts the requests that arrive.</summary>
     public KeyTraffic Traffic { get; } = new(clock);
@@ -96,6 +108,14 @@ internal abstract class ServiceHost(
         }
 
         return null;
+    }
+
+    /// <summary>Whether the <see cref="OverloadRule"/> may reject a call. Events and Mesh's own calls continue accepted work.</summary>
+    public bool MayShed(in IncomingRequest request)
+    {
+        var isInternal = IsTyped && TypedCall.TryRead(request.Payload.Span, out var method, out _, out _)
+            && (method.StartsWith("$"u8) || EventMethod.TopicOf(method) is not null);
+        return !isInternal && !HasOwnFlowControl && Safeguards.IsOn(Safeguard.LoadShedding);
     }
 
     /// <summary>Returns the code that has ignored its deadline for at least a given time, including that of messages.</summary>

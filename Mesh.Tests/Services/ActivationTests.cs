@@ -214,7 +214,7 @@ public sealed class ActivationTests
     private (List<KeyedCall> Expired, List<KeyedCall> Cyclic, bool GoesOn) SweepAt(double seconds)
     {
         var (expired, cyclic) = (new List<KeyedCall>(), new List<KeyedCall>());
-        var goesOn = _key.Sweep(_clock.Monotonic() + TimeSpan.FromSeconds(seconds), expired, cyclic);
+        var goesOn = _key.Sweep(_clock.Monotonic() + TimeSpan.FromSeconds(seconds), expired, cyclic, excess: []);
         return (expired, cyclic, goesOn);
     }
 

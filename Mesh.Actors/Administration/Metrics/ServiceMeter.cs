@@ -29,6 +29,11 @@ internal static class ServiceMeter
             () => Each(hosts, host => host.Definition.QueueLimit),
             "{request}",
             "Maximum number of requests that can wait for the service on this node (queue-limit).");
+        meter.CreateObservableCounter(
+            "mesh.service.shed",
+            () => Each(hosts, host => host.Shed.Count),
+            "{request}",
+            "Requests that this node has rejected because their queue could not meet its deadlines.");
         meter.CreateObservableUpDownCounter(
             "mesh.service.keys", () => Each(hosts, host => host.Keys), "{key}", "Number of active keys of the service on this node.");
         meter.CreateObservableUpDownCounter(

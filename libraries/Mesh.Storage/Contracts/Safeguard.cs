@@ -102,6 +102,9 @@ internal enum Safeguard
     /// <summary>A slow method does not hold back the commit of the earlier calls.</summary>
     BatchTimeLimit,
 
+    /// <summary>A queue that cannot meet its deadlines rejects the excess.</summary>
+    LoadShedding,
+
     /// <summary>A call that is about to time out does not share a commit with calls that have time.</summary>
     SimilarDeadlines,
 

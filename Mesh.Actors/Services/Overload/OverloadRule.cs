@@ -1,0 +1,134 @@
+using Mesh.Primitives;
+
+namespace Mesh.Services;
+
+/// <summary>
+/// Decides which calls one queue rejects (load shedding). After three calls have started late and timed out, a call may wait only a tenth
+/// of its time, until the queue is empty. The rule has no clock and does no I/O. Thread-safe.
+/// </summary>
+/// <remarks>Decision 53 gives the reasons. A call that does not wait never reaches this class.</remarks>
+internal sealed class OverloadRule
+{
+    public const int TimeoutsUntilShedding = 3;
+
+    /// <summary>
+    /// Shedding also ends after this time. Workers that call in a loop never let the queue become empty, although they may all meet
+    /// their deadlines.
+    /// </summary>
+    public static readonly TimeSpan MaxShedding = TimeSpan.FromMinutes(1);
+
+    /// <summary>For this long after shedding has begun, the queue can shed again without losing further calls to timeouts.</summary>
+    public static readonly TimeSpan RelapseWindow = TimeSpan.FromMinutes(5);
+
+    private const int AveragedCalls = 8;
+
+    private InlineLock _gate;
+    private TimeSpan _emptyAt;
+    private TimeSpan _shedsUntil = TimeSpan.MinValue;
+    private TimeSpan _mayRelapseUntil = TimeSpan.MinValue;
+    private TimeSpan _shedBudget; // the longest budget that the queue has failed to meet
+    private TimeSpan _runTime; // the moving average of the calls that have succeeded
+    private Timeouts _timeouts;
+
+    /// <summary>Called when a call enters an empty queue, and when the waits so far were not caused by load.</summary>
+    public void Restart(TimeSpan now)
+    {
+        using (_gate.Enter())
+        {
+            (_emptyAt, _shedsUntil, _timeouts) = (now, TimeSpan.MinValue, default);
+        }
+    }
+
+    public bool IsShedding(TimeSpan now)
+    {
+        using (_gate.Enter())
+        {
+            return now < _shedsUntil;
+        }
+    }
+
+    /// <summary>Returns whether a call must leave the queue before its turn.</summary>
+    public bool RejectsWaiting(in QueueWait wait)
+    {
+        using (_gate.Enter())
+        {
+            return IsExcess(wait);
+        }
+    }
+
+    /// <summary>Returns whether a call is rejected when its turn has come.</summary>
+    public bool RejectsStart(in QueueWait wait)
+    {
+        using (_gate.Enter())
+        {
+            if (IsRelapse(wait))
+            {
+                BeginShedding(wait.LeftAt, wait.Budget);
+            }
+
+            return IsExcess(wait);
+        }
+    }
+
+    /// <summary>Called when a call that has waited and run has ended.</summary>
+    public void OnEnded(in QueueWait wait, TimeSpan now, Outcome outcome)
+    {
+        var runTime = now - wait.LeftAt;
+        var isAnswered = outcome is Outcome.Replied or Outcome.Refused;
+
+        // A commit, a nested call and a remote caller give up shortly before the deadline.
+        var hasTimedOut = now >= (isAnswered ? wait.Deadline : wait.Deadline - wait.TenthOfBudget);
+        using (_gate.Enter())
+        {
+            if (!hasTimedOut)
+            {
+                _timeouts = _timeouts.Offset(runTime);
+                if (isAnswered)
+                {
+                    _runTime = _runTime == TimeSpan.Zero ? runTime : _runTime + new TimeSpan((runTime - _runTime).Ticks / AveragedCalls);
+                }
+            }
+            else if (wait.IsLate && wait.QueuedAt >= _emptyAt)
+            {
+                _timeouts = _timeouts.Add(runTime, wait.Budget);
+                if (_timeouts.Count == TimeoutsUntilShedding)
+                {
+                    BeginShedding(now, _timeouts.Budget);
+                }
+            }
+        }
+    }
+
+    private static TimeSpan Max(TimeSpan first, TimeSpan second) => first > second ? first : second;
+
+    /// <summary>Timeouts of short deadlines say nothing about a call that has over twice as much time.</summary>
+    private bool IsExcess(in QueueWait wait) =>
+        wait.LeftAt < _shedsUntil && wait.Waited > wait.TenthOfBudget && wait.Budget - _shedBudget <= _shedBudget;
+
+    private bool IsRelapse(in QueueWait wait)
+    {
+        if (wait.LeftAt >= _mayRelapseUntil || wait.LeftAt < _shedsUntil)
+        {
+            return false;
+        }
+
+        // The run time is an estimate, which must not fail the calls of a burst.
+        var isInBurst = wait.QueuedAt - _emptyAt <= wait.TenthOfBudget;
+        return !isInBurst && wait.IsLate && wait.TimeLeft < _runTime;
+    }
+
+    private void BeginShedding(TimeSpan now, TimeSpan budget)
+    {
+        _shedBudget = now < _shedsUntil ? Max(_shedBudget, budget) : budget;
+        (_shedsUntil, _mayRelapseUntil, _timeouts) = (now + MaxShedding, now + RelapseWindow, default);
+    }
+
+    /// <summary>A series of calls that have started late and timed out.</summary>
+    private readonly record struct Timeouts(int Count, TimeSpan Wasted, TimeSpan Budget)
+    {
+        public Timeouts Add(TimeSpan runTime, TimeSpan budget) => new(Count + 1, Wasted + runTime, Max(Budget, budget));
+
+        /// <summary>Only as much useful work ends the series, because quick calls still succeed in a queue that has collapsed.</summary>
+        public Timeouts Offset(TimeSpan runTime) => runTime >= Wasted ? default : this with { Wasted = Wasted - runTime };
+    }
+}

@@ -55,6 +55,12 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     /// <summary>The number of requests in the queue.</summary>
     public int WaitingCount => Volatile.Read(ref _waiting);
 
+    /// <summary>The number of requests that wait or read.</summary>
+    public int Places => Volatile.Read(ref _waiting) + Volatile.Read(ref _readers);
+
+    /// <summary>Receives each change of <see cref="Places"/>.</summary>
+    public QueueShares? Shares { private get; init; }
+
     /// <summary>Whether new requests are refused.</summary>
     public bool IsClosed => _isClosed;
 
@@ -176,6 +182,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
             }
 
             _readers++;
+            Shares?.OnTaken(Places);
             return Entry.Begins;
         }
     }
@@ -187,6 +194,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
         using (_gate.Enter())
         {
             _readers--;
+            Shares?.OnReleased(Places);
         }
     }
 
@@ -270,6 +278,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
 
         _last = call;
         _waiting++;
+        Shares?.OnTaken(Places);
     }
 
     private void Remove(KeyedCall call, KeyedCall? before)
@@ -286,6 +295,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
         _last = _last == call ? before : _last;
         call.Next = null;
         _waiting--;
+        Shares?.OnReleased(Places);
     }
 }
 

@@ -41,5 +41,18 @@ internal sealed partial class KeyedHost
     }
 
     private bool FitsQueue(in IncomingRequest request, int position) =>
-        position <= Definition.QueueLimit || (position <= 2L * Definition.QueueLimit && MayUseReserve?.Invoke(request.Payload) == true);
+        position <= Definition.QueueLimit || FitsFullQueue(request, position);
+
+    private bool FitsFullQueue(in IncomingRequest request, int position)
+    {
+        var limit = Definition.QueueLimit;
+        var extraPlaces = Safeguards.IsOn(Safeguard.QueueShares) ? _shares.GetExtraPlaces(limit) : 0;
+        if (MayUseReserve?.Invoke(request.Payload) == true)
+        {
+            return position - extraPlaces <= 2L * limit;
+        }
+
+        var isWithinShare = !Activations.TryGetValue(request.Key!, out var activation) || activation.Places < QueueShares.PlacesPerKey;
+        return isWithinShare && position - extraPlaces <= limit;
+    }
 }

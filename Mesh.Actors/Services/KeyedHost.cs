@@ -17,6 +17,7 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
 {
     private readonly TimeProvider _clock;
     private readonly ConcurrentQueue<Activation> _crowded = new(); // where requests wait for others of the same key
+    private readonly QueueShares _shares = new();
     private KeyOwnershipGuard? _strict;
     private IActorRef? _owner;
     private volatile bool _isDraining;
@@ -258,7 +259,7 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     }
 
     public Activation NewActivation(string key) =>
-        new(key, PositionOf(key), Definition.MailboxLimit, _clock.Monotonic()) { HangWatch = HangWatch };
+        new(key, PositionOf(key), Definition.MailboxLimit, _clock.Monotonic()) { HangWatch = HangWatch, Shares = _shares };
 
     /// <summary>How long the activation has been idle.</summary>
     public TimeSpan IdleTime(Activation activation) => _clock.Monotonic() - activation.LastUsed;

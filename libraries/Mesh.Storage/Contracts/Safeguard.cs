@@ -102,6 +102,9 @@ internal enum Safeguard
     /// <summary>A slow method does not hold back the commit of the earlier calls.</summary>
     BatchTimeLimit,
 
+    /// <summary>A few full keys do not take the places of all other keys of their service.</summary>
+    QueueShares,
+
     /// <summary>A queue that cannot meet its deadlines rejects the excess.</summary>
     LoadShedding,
 

@@ -40,6 +40,12 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
     /// <summary>What code without access to the method's parameters must find, such as the method's transaction; usually null.</summary>
     public IAmbientPart? Part { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Whether a typed method has begun, and has not awaited anything yet. It may be slow, or may block its thread.</summary>
+    public bool IsSynchronous { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>Whether the method has returned, and the code that saves its changes has sent no request since.</summary>
+    public bool HasReturned { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Whether the service adds nothing to the key's commit, so that its code owns its transactions.</summary>
     public bool IsStateless { get; set; }
 
@@ -82,6 +88,7 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
 
     private CallChain GetChain()
     {
+        HasReturned = false; // an interceptor of the application may wait for this request
         lock (this)
         {
             if (!_hasOwnLink)

@@ -50,7 +50,8 @@ internal sealed partial class Activation
             for (var call = _first; call is not null;)
             {
                 var next = call.Next;
-                var list = call.Deadline <= leaves ? expired : _running is not null && call.WaitsForItself(_running) ? cyclic : null;
+                var list = call.Deadline <= leaves ? expired : null;
+                list ??= _running is not null && call.WaitsForItself(_running, isStoring) ? cyclic : null;
                 list ??= isShedding && call.IsExcess(now) ? excess : null;
                 if (list is null)
                 {

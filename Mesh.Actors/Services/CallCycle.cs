@@ -5,6 +5,15 @@ namespace Mesh.Services;
 /// <summary>The answers to requests that wait for themselves, and so would never end.</summary>
 internal static class CallCycle
 {
+    /// <summary>How many sweeps in a row must find a cycle if the caller's method awaits something. It may be about to return.</summary>
+    public const int SweepsWhileAwaiting = 2;
+
+    /// <summary>
+    /// The same for a method that has not awaited anything: about a second. Such a method rarely waits for the call. More often, the JIT
+    /// compiler or a processor quota delays it.
+    /// </summary>
+    public const int SweepsWhileSynchronous = 100;
+
     /// <summary>More would not fit into a reply.</summary>
     private const int MaxNamed = 5;
 

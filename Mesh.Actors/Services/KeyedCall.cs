@@ -39,7 +39,7 @@ internal sealed partial class KeyedCall(
     private RunningRequest? _tracked;
     private HandlerSpan? _span;
     private RunningCall? _running; // from the start of the handler's code
-    private bool _isKnownToWaitForItself;
+    private byte _cyclicSweeps;
     private int _isAnswered; // reliable only in a shared turn and in an abandoned activation, where two threads may answer
     private bool _ownsThread; // the thread has no further work once the call has ended
 
@@ -86,12 +86,19 @@ internal sealed partial class KeyedCall(
     /// be about to end without waiting for the answer.
     /// </summary>
     /// <param name="running">The call that runs now.</param>
-    public bool WaitsForItself(KeyedCall running)
+    /// <param name="isStoring">Whether that call waits for the store, and therefore not for this call.</param>
+    public bool WaitsForItself(KeyedCall running, bool isStoring)
     {
-        var isWaiting = Volatile.Read(ref running._running)?.IsIn(request.Chain) == true;
-        var wasWaiting = _isKnownToWaitForItself;
-        _isKnownToWaitForItself = isWaiting;
-        return isWaiting && wasWaiting;
+        var caller = Volatile.Read(ref running._running);
+        if (caller?.IsIn(request.Chain) != true || ((isStoring || caller.HasReturned) && host.Safeguards.IsOn(Safeguard.CyclesNeedMethod)))
+        {
+            _cyclicSweeps = 0;
+            return false;
+        }
+
+        // A method that blocks on a call with a short deadline must still learn of the cycle.
+        var mayWait = caller.IsSynchronous && (_queuedAt == Never || !new QueueWait(_queuedAt, host.Now, Deadline).IsLate);
+        return ++_cyclicSweeps >= (mayWait ? CallCycle.SweepsWhileSynchronous : CallCycle.SweepsWhileAwaiting);
     }
 
     /// <summary>Sets the time from which the <see cref="OverloadRule"/> counts the wait of a caller's request.</summary>

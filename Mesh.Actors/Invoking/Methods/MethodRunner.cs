@@ -17,11 +17,21 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
     public ValueTask<Reply> RunAsync(
         in Request request, PreparedMethod method, in MethodCall call, CallTarget target, CancellationToken cancellationToken)
     {
-        if (instances.Class.IsStateless && target.State is not null)
+        if (target.State is null || RunningCall.Own is not { } running)
         {
-            RunningCall.Own?.IsStateless = true;
+            return StartAsync(request, method, call, target, cancellationToken);
         }
 
+        running.IsStateless |= instances.Class.IsStateless;
+        running.IsSynchronous = true;
+        var reply = StartAsync(request, method, call, target, cancellationToken);
+        running.IsSynchronous = reply.IsCompleted;
+        return reply;
+    }
+
+    private ValueTask<Reply> StartAsync(
+        in Request request, PreparedMethod method, in MethodCall call, CallTarget target, CancellationToken cancellationToken)
+    {
         if (instances.Pipeline.Incoming is { } filters && !call.Method.IsSystem)
         {
             var incoming = new IncomingCall(filters, instances, method, request, call, cancellationToken, cancellationToken) { Target = target };
@@ -171,6 +181,7 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
     private async ValueTask<Reply> FinishAsync(
         PreparedMethod method, CallChanges? changes, AmbientContext? context, MethodOutcome outcome, CancellationToken cancellationToken)
     {
+        RunningCall.Own?.HasReturned = true;
         try
         {
             if (outcome.Exception is null && !outcome.DiscardsChanges && changes is not null && Fits(outcome.Result))

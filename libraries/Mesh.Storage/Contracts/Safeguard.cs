@@ -102,6 +102,9 @@ internal enum Safeguard
     /// <summary>A slow method does not hold back the commit of the earlier calls.</summary>
     BatchTimeLimit,
 
+    /// <summary>A call is rejected as a cycle only while its caller's method runs, and not during that method's commit.</summary>
+    CyclesNeedMethod,
+
     /// <summary>A few full keys do not take the places of all other keys of their service.</summary>
     QueueShares,
 

@@ -38,6 +38,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     private readonly PacedTimer _deadlines;
     private readonly RunningRequests _running;
     private readonly bool _watchesPool; // false in a test cluster, whose nodes share the pool with other tests
+    private readonly MemoryWatch _memory;
     private int _ticks;
     private int _ticksWithoutRequests;
 
@@ -73,6 +74,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         {
             Busy = Node.Busy,
         };
+        _memory = new(Services.Keyed, KeyMemory.Process, Node.ThrottledLog);
         var leases = new NodeLeases(
             options.Node,
             options.Lease,
@@ -333,7 +335,9 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Router.EndOverdue();
         if (!Node.Busy.IsBusy || Interlocked.Increment(ref _ticks) % TicksPerSweep == 0)
         {
-            Services.Sweep(Node.RequestClock.Monotonic());
+            var now = Node.RequestClock.Monotonic();
+            Services.Sweep(now);
+            _memory.Sweep(now);
         }
 
         if (HasRequests())

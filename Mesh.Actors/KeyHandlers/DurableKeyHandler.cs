@@ -41,6 +41,9 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     public bool StoreMayBeLost => _context.StoreMayBeLost;
 
     /// <inheritdoc/>
+    public int StoredBytes => _context.StoredKey.StateBytes;
+
+    /// <inheritdoc/>
     public RequestKind Classify(ReadOnlySpan<byte> payload) => KeyCalls.Classify(payload) ?? _context.Service.Classify(payload);
 
     /// <inheritdoc/>

@@ -29,6 +29,8 @@ internal sealed class LiveKeyHandler(ActiveKey key, IKeyHandler inner, ServedKey
 
     public bool StoreMayBeLost => inner.StoreMayBeLost;
 
+    public int StoredBytes => inner.StoredBytes;
+
     /// <summary>Starts the due reminders of a key that is kept active. Returns false if the key must be activated first. Thread-safe.</summary>
     public bool TryRunDueReminders() => key.IsKept && ((IReminderWatch)inner).TryRunDueReminders();
 

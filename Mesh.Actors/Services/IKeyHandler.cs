@@ -35,6 +35,9 @@ internal interface IKeyHandler
     /// <summary>Whether the health check of the key's store has failed, or is overdue.</summary>
     bool StoreMayBeLost => false;
 
+    /// <summary>The stored size of the state that the key has in memory.</summary>
+    int StoredBytes => 0;
+
     /// <summary>Brings the key's state into the processor's cache. Any thread may call it at any time.</summary>
     void Prefetch()
     {

@@ -36,6 +36,17 @@ internal sealed partial class KeyedServiceActor
         }
     }
 
+    private void OnEvict(TimeSpan cutoff)
+    {
+        foreach (var (_, activation) in _host.Activations)
+        {
+            if (activation.LastUsed <= cutoff && !activation.Handler.HasWaitingWork && activation.TryClose())
+            {
+                Stop(activation, DeactivationReason.Idle);
+            }
+        }
+    }
+
     /// <summary>Stops the keys that lose nothing by that, and have been idle for the average time of such keys or longer.</summary>
     private void EvictOlderHalf(Func<IKeyHandler, bool> mayLeave, int minIdle)
     {

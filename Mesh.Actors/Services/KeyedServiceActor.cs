@@ -23,6 +23,7 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
 
         Receive<Activate>(OnActivate);
         Receive<StopIdle>(_ => OnStopIdle());
+        Receive<Evict>(message => OnEvict(message.Cutoff));
         Receive<Finished>(message => OnFinished(message.Activation));
         Receive<ExpireWaiting>(_ => OnExpireWaiting());
         Receive<Drain>(OnDrain);
@@ -254,6 +255,9 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
 
     /// <summary>Says that a key may be <see cref="IKeyHandler.IsFinished"/>.</summary>
     internal sealed record Finished(Activation Activation) : INoSerializationVerificationNeeded;
+
+    /// <summary>Stops the idle keys that have not been used after a monotonic time.</summary>
+    internal sealed record Evict(TimeSpan Cutoff) : INoSerializationVerificationNeeded;
 
     /// <summary>Says that a key is not active any more.</summary>
     internal sealed record Stopped(Activation Activation) : INoSerializationVerificationNeeded;

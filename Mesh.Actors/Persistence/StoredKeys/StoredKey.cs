@@ -38,6 +38,9 @@ internal sealed class StoredKey<T>(DurableKey key, ServedKey served, StoredKeySu
     /// <summary>The state that this node has last loaded or committed, without a check that it is current; null if there is none.</summary>
     public LoadedState<T>? LastKnown => _loaded;
 
+    /// <summary>The stored size of the state that this node has last loaded or committed.</summary>
+    public int StateBytes { get; private set; }
+
     private StateStore Store => support.Connection.Store;
 
     private StoreSharing Sharing => support.Connection.Sharing;
@@ -134,6 +137,7 @@ internal sealed class StoredKey<T>(DurableKey key, ServedKey served, StoredKeySu
                 _unreadableClaim = claimed;
                 _loaded = support.Parser.Parse<T>(key, claimed, now) with { LoadNumber = ++_loadCount };
                 _unreadableClaim = null;
+                StateBytes = claimed.Stored?.State?.Length ?? 0;
                 Volatile.Write(ref _confirmedAt, askedAt);
             }
 
@@ -237,6 +241,7 @@ internal sealed class StoredKey<T>(DurableKey key, ServedKey served, StoredKeySu
             };
             if (outcome == CommitOutcome.Committed)
             {
+                StateBytes = commit.State?.Length ?? 0;
                 Volatile.Write(ref _confirmedAt, startedAt.Ticks);
             }
 

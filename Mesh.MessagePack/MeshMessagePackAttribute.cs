@@ -69,7 +69,7 @@ public sealed class MeshMessagePackAttribute : MeshFormatAttribute
             return read == bytes.Length ? value : throw new FormatException(
                 $"Found {bytes.Length - read} unexpected bytes after the value.");
         }
-        catch (MessagePackSerializationException fault)
+        catch (MessagePackSerializationException fault) when (fault.GetBaseException() is not OutOfMemoryException)
         {
             throw new FormatException(fault.GetBaseException().Message, fault);
         }

@@ -3,6 +3,7 @@ using Mesh.Capabilities;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
+using Mesh.TypedServices;
 
 namespace Mesh.Querying;
 
@@ -104,7 +105,7 @@ internal sealed class EnumIndexCheck(
         {
             return !member.GetValue(indexes.ReadState(key.State)).AsSpan().SequenceEqual(key.Position.Value);
         }
-        catch (Exception) // constructors and computed properties may throw anything
+        catch (Exception exception) when (!LackOfMemory.Caused(exception)) // constructors and getters may throw anything
         {
             return false; // a newer version may have written a new member of the enum, which no query of this version asks for
         }

@@ -3,6 +3,7 @@ using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
+using Mesh.TypedServices;
 
 namespace Mesh.Querying;
 
@@ -225,7 +226,7 @@ internal sealed class IndexBuilder(
             {
                 return member.GetValue(indexes.ReadState(source.State));
             }
-            catch (Exception exception) // constructors and computed properties may throw anything
+            catch (Exception exception) when (!LackOfMemory.Caused(exception)) // constructors and getters may throw anything
             {
                 log.Of($"{service} {index.Id} unreadable").KeyNotIndexed(source.Key, service, member.Name, exception.Message);
                 return null;

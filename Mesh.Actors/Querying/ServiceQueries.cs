@@ -125,7 +125,7 @@ internal sealed class ServiceQueries(
                 warnings.OnUnknownMembers(new(service, key.Position.Key), key.State, type);
             }
         }
-        catch (Exception) // converters may throw anything
+        catch (Exception exception) when (!LackOfMemory.Caused(exception)) // converters may throw anything
         {
             // The caller reports state that it cannot read.
         }
@@ -235,7 +235,7 @@ internal sealed class ServiceQueries(
             {
                 return member.Read(indexes.ReadState(key.State)) is DateTime { Kind: DateTimeKind.Local };
             }
-            catch (Exception) // constructors and computed properties may throw anything
+            catch (Exception exception) when (!LackOfMemory.Caused(exception)) // constructors and getters may throw anything
             {
                 return null;
             }

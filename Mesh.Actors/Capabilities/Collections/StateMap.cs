@@ -67,7 +67,8 @@ internal sealed class StateMap<TKey, TValue>(RequestCollections collections, str
 
             return new(EntryKeys.Parse<TKey>(key), read);
         }
-        catch (Exception exception) when (exception is JsonException or NotSupportedException or FormatException or OverflowException)
+        catch (Exception exception) when (exception is JsonException or NotSupportedException or FormatException or OverflowException
+            && !LackOfMemory.Caused(exception))
         {
             throw IncompatibleStateException.ForUnreadable(
                 $"Cannot read the entry '{key}' of the collection '{name}' as {TypeNames.Of(typeof(IStateMap<TKey, TValue>))}: {exception.Message} "

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
 namespace Mesh.Capabilities;
 
@@ -37,7 +38,7 @@ internal sealed partial class StateInMemory<T>
                 _hasNewerNodes = hasNewerNodes,
             };
         }
-        catch (Exception exception) // constructors may throw anything
+        catch (Exception exception) when (!LackOfMemory.Caused(exception)) // constructors may throw anything
         {
             return new(codec) { _current = new UnreadableState(key, json, codec.Type, exception) };
         }
@@ -57,9 +58,9 @@ internal sealed partial class StateInMemory<T>
         {
             return _json.Read(json) ?? Read(_current);
         }
-        catch (Exception) when (_current is T assigned) // the next load reports state that cannot be read
+        catch (Exception exception) when (_current is T assigned && !LackOfMemory.Caused(exception))
         {
-            return assigned;
+            return assigned; // the next load reports state that cannot be read
         }
     }
 

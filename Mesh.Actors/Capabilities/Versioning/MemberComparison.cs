@@ -152,7 +152,7 @@ internal sealed class MemberComparison
 
             return true;
         }
-        catch (Exception) // converters and constructors may throw anything
+        catch (Exception exception) when (!LackOfMemory.Caused(exception)) // converters and constructors may throw anything
         {
             return false;
         }

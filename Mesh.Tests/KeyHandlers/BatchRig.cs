@@ -41,7 +41,7 @@ internal sealed class BatchRig : IAsyncDisposable
             Affinity = Affinity.Preferred,
             SharedCommits = setting,
         };
-        Host = new(definition, 10_000, Clock, new(Clock, TimeSpan.FromMinutes(1)));
+        Host = new(definition, 10_000, Clock, new(Clock, TimeSpan.FromMinutes(1))) { Safeguards = safeguards, IsTyped = true };
         Activation = Host.Activations[Key.Key] = Host.NewActivation(Key.Key);
     }
 
@@ -61,6 +61,9 @@ internal sealed class BatchRig : IAsyncDisposable
 
     /// <summary>The balances that the method <c>export</c> has exposed outside the key.</summary>
     public ConcurrentQueue<int> Exported { get; } = [];
+
+    /// <summary>Runs at the start of the method <c>first</c>.</summary>
+    public Action? OnFirst { get; set; }
 
     /// <summary>The commits since the key was activated.</summary>
     public int Commits => Database.Commits - 1;
@@ -94,6 +97,7 @@ internal sealed class BatchRig : IAsyncDisposable
         {
             RequestId = words.Contains("!") ? null : callersId ?? $"node1 {Interlocked.Increment(ref _lastId)}",
             MayHaveRun = callersId is not null,
+            Metadata = RequestMetadata.Create(RunningCall.CurrentChain),
         });
         return sink.Text.WaitAsync(TimeSpan.FromMinutes(1));
     }
@@ -219,6 +223,7 @@ internal sealed class WalletService(
 {
     public async ValueTask<int> First()
     {
+        rig.OnFirst?.Invoke();
         await rig.First.WaitAsync();
         return await Add(1);
     }

@@ -3,6 +3,7 @@ using Mesh.Contracts;
 using Mesh.MailDelivery;
 using Mesh.Primitives;
 using Mesh.Services;
+using Mesh.Telemetry;
 using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Services;
@@ -28,6 +29,22 @@ public sealed class StoredKeyMemoryTests : KeyedActorTest
 
         Assert.Equal(expectedKeys, host.Keys);
         Assert.Contains("waiting", host.Activations.Keys);
+    }
+
+    [Fact]
+    public async Task FewLargeKeys_OfSeveralServices_LeaveOldestFirst()
+    {
+        var (quiet, busy) = (await StartAsync(heapBytes: 0, keyLimit: null), await StartAsync(heapBytes: 0, keyLimit: null));
+        foreach (var (host, key) in new[] { (quiet, "waiting"), (quiet, "oldest"), (busy, "older"), (busy, "newest") })
+        {
+            await NotifyAsync(host, key);
+            Clock.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        new MemoryWatch([quiet, busy], new(AvailableBytes, () => AvailableBytes), ThrottledLog.None).Sweep(Clock.Monotonic());
+
+        await Eventually.Async(() => quiet.Keys + busy.Keys == 2, () => "the keys have not left", TimeSpan.FromMinutes(1));
+        Assert.Equal(["waiting", "newest"], quiet.Activations.Keys.Concat(busy.Activations.Keys));
     }
 
     [Fact]
@@ -94,6 +111,8 @@ public sealed class StoredKeyMemoryTests : KeyedActorTest
 
     private sealed class Key(string name) : IKeyHandler, IThreadPoolWorkItem
     {
+        public int StoredBytes => 1 << 20;
+
         public bool HasWaitingWork => name == "waiting";
 
         public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => new(Reply.Empty);

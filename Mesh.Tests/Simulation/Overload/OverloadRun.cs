@@ -1,0 +1,183 @@
+using Mesh.Configuration;
+using Mesh.Contracts;
+using Mesh.Services;
+using Mesh.Telemetry;
+using Mesh.Tests.Support;
+using Mesh.Tests.Transport;
+
+namespace Mesh.Tests.Simulation.Overload;
+
+public enum QueueKind
+{
+    Stateless,
+    KeyInMemory,
+
+    /// <summary>A key whose calls fail in their last 100 ms, as a commit does.</summary>
+    StoredKey,
+}
+
+/// <summary>A real host with default settings in virtual time. Its method only waits. Use it without a synchronization context.</summary>
+internal sealed class OverloadRun : IServiceHandler, IKeyHandler
+{
+    private readonly World _world;
+    private readonly QueueKind _kind;
+    private readonly TimeSpan _methodTime;
+    private readonly ServiceHosts _hosts;
+    private readonly List<SimulatedCall> _calls = [];
+
+    public OverloadRun(QueueKind kind, int methodMilliseconds, Safeguards? safeguards = null, ulong seed = 1)
+    {
+        (_world, _kind, _methodTime) = (new(seed, new(isOn: false)), kind, TimeSpan.FromMilliseconds(methodMilliseconds));
+        var clock = new WorldClock(_world);
+        var running = new RunningRequests(clock, TimeSpan.FromMinutes(1));
+        var definition = TestOptions.Of().ServiceDefaults with { Name = "s", Affinity = Affinity.Preferred };
+        safeguards ??= Safeguards.All;
+        Host = kind == QueueKind.Stateless
+            ? new HandlerHost(definition, this, 100, clock, Log, running) { Safeguards = safeguards }
+            : new KeyedHost(definition, 100, clock, running) { Safeguards = safeguards, Log = new ThrottledLog(Log, clock) };
+        _hosts = new([Host], running);
+        Capacity = (kind == QueueKind.Stateless ? definition.Concurrency : 1) / _methodTime.TotalSeconds;
+        Sweep();
+    }
+
+    public ServiceHost Host { get; }
+
+    public ListLogger Log { get; } = new();
+
+    /// <summary>The calls that the service can answer in a second.</summary>
+    public double Capacity { get; }
+
+    public TimeSpan Deadline => TimeSpan.FromSeconds(_kind == QueueKind.Stateless ? 5 : 20);
+
+    public TimeSpan Now => _world.Now;
+
+    public IReadOnlyList<SimulatedCall> Calls => _calls;
+
+    public bool IgnoresToken { get; init; }
+
+    /// <summary>How often a caller of <see cref="Offer"/> repeats a call that has failed.</summary>
+    public int Retries { get; init; }
+
+    /// <summary>Every second call returns at once.</summary>
+    public bool HasQuickCalls { get; init; }
+
+    /// <summary>While this is set, no call succeeds.</summary>
+    public bool StoreMayBeLost { get; set; }
+
+    public bool AwaitsStore => StoreMayBeLost;
+
+    /// <summary>Sends calls at random times, at a multiple of the capacity. Returns the share of the capacity that was answered.</summary>
+    public double Offer(double load, double seconds)
+    {
+        var (start, end) = (Now, Now + TimeSpan.FromSeconds(seconds));
+        _world.After(TimeSpan.Zero, Arrive);
+        Pass(seconds);
+        return _calls.Count(call => call.HasSucceeded && call.AnsweredAt > start) / seconds / Capacity;
+
+        void Arrive()
+        {
+            if (Now < end)
+            {
+                SendWithRetries(Retries);
+                _world.After(TimeSpan.FromSeconds(-Math.Log(1 - _world.Random.NextDouble()) / load / Capacity), Arrive);
+            }
+        }
+    }
+
+    /// <summary>Plans calls for this moment.</summary>
+    public SimulatedCall[] Burst(int count, string key = "a", TimeSpan? deadline = null, RequestKind? kind = null) =>
+        [.. Enumerable.Range(0, count).Select(_ => Send(key, deadline ?? Deadline, kind, onAnswered: null))];
+
+    /// <summary>Starts a caller that sends its next call as soon as it has an answer.</summary>
+    public void StartWorker() => Send("a", Deadline, kind: null, _ => StartWorker());
+
+    public void Pass(double seconds)
+    {
+        _world.RunUntil(Now + TimeSpan.FromSeconds(seconds));
+        Assert.Empty(_world.Faults);
+    }
+
+    public Reply RefuseForStore() => Reply.Rejected(Reason.StoreUnavailable, "the store has not answered");
+
+    public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => HandleAsync(request, cancellation);
+
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    {
+        var number = BitConverter.ToInt32(request.Payload.Span);
+        var call = _calls[number];
+        call.StartedAt = Now;
+        if (HasQuickCalls && number % 2 == 0)
+        {
+            return new(Reply.Empty);
+        }
+
+        var reply = new TaskCompletionSource<Reply>();
+        var time = StoreMayBeLost ? request.TimeLeft : _world.Random.Between(_methodTime * 0.8, _methodTime * 1.2);
+        var missesCommit = _kind == QueueKind.StoredKey && request.TimeLeft - time < TimeSpan.FromMilliseconds(100);
+        var registration = IgnoresToken ? default : cancellation.Register(() => reply.TrySetResult(Reply.Rejected(Reason.Cancelled, "cut off")));
+        _world.After(time, () =>
+        {
+            registration.Dispose();
+            reply.TrySetResult(missesCommit ? RefuseForStore() : Reply.Empty);
+        });
+        return new(reply.Task);
+    }
+
+    private void SendWithRetries(int retries) => Send("a", Deadline, kind: null, call =>
+    {
+        if (!call.HasSucceeded && retries > 0)
+        {
+            _world.After(_world.Random.Seconds(0, 0.2), () => SendWithRetries(retries - 1));
+        }
+    });
+
+    private SimulatedCall Send(string key, TimeSpan deadline, RequestKind? kind, Action<SimulatedCall>? onAnswered)
+    {
+        if (Host is KeyedHost keyed && !keyed.Activations.ContainsKey(key))
+        {
+            keyed.Activations.GetOrAdd(key, keyed.NewActivation).Handler = this;
+        }
+
+        var call = new SimulatedCall(_world, Now + deadline, onAnswered);
+        var request = new IncomingRequest(0, call, "s", key, BitConverter.GetBytes(_calls.Count), Now + deadline) { InternalKind = kind };
+        _calls.Add(call);
+        _world.After(TimeSpan.Zero, () => Host.Accept(request));
+        return call;
+    }
+
+    private void Sweep()
+    {
+        _hosts.Sweep(Now);
+        _world.After(TimeSpan.FromMilliseconds(10), Sweep);
+    }
+
+    private sealed class WorldClock(World world) : TimeProvider
+    {
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => world.Now.Ticks;
+    }
+}
+
+/// <summary>What has happened to one call.</summary>
+internal sealed class SimulatedCall(World world, TimeSpan deadline, Action<SimulatedCall>? onAnswered) : IReplySink
+{
+    public TimeSpan SentAt { get; } = world.Now;
+
+    public TimeSpan? StartedAt { get; set; }
+
+    public TimeSpan? AnsweredAt { get; private set; }
+
+    public bool HasSucceeded { get; private set; }
+
+    public bool IsOverloaded { get; private set; }
+
+    public void Reply(ulong id, in AttemptReply answer)
+    {
+        Assert.Null(AnsweredAt);
+        AnsweredAt = world.Now;
+        HasSucceeded = answer.Outcome == Outcome.Replied && world.Now < deadline;
+        IsOverloaded = answer is { Outcome: Outcome.Rejected, Reason: Reason.Overloaded };
+        onAnswered?.Invoke(this);
+    }
+}

@@ -46,13 +46,15 @@ internal sealed partial class Activation
             }
 
             var isShedding = !_isClosed && Overload?.IsShedding(now) == true; // the calls of a closed key may run on its next owner
+            var callsBehind = _waiting;
             KeyedCall? before = null;
             for (var call = _first; call is not null;)
             {
                 var next = call.Next;
+                callsBehind--;
                 var list = call.Deadline <= leaves ? expired : null;
                 list ??= _running is not null && call.WaitsForItself(_running, isStoring) ? cyclic : null;
-                list ??= isShedding && call.IsExcess(now) ? excess : null;
+                list ??= isShedding && call.IsExcess(now, callsBehind) ? excess : null;
                 if (list is null)
                 {
                     before = call;

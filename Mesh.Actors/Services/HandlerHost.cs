@@ -132,7 +132,7 @@ internal sealed class HandlerHost(
     private bool MustLeave(in QueuedRequest queued, TimeSpan now)
     {
         var wait = new QueueWait(queued.QueuedAt ?? now, now, queued.Request.WaitedForUntil);
-        return wait.Deadline <= now || (_limiter.Overload.RejectsWaiting(wait) && MayShed(queued.Request));
+        return wait.Deadline <= now || (_limiter.Overload.RejectsWaiting(wait, _limiter.Waiting - 1) && MayShed(queued.Request));
     }
 
     /// <summary>Runs or rejects a request that may have waited; false if its handler continues asynchronously.</summary>
@@ -145,7 +145,7 @@ internal sealed class HandlerHost(
         }
 
         var wait = new QueueWait(queuedAt, Now, request.WaitedForUntil);
-        if (_limiter.Overload.RejectsStart(wait) && MayShed(request))
+        if (_limiter.Overload.RejectsStart(wait, _limiter.Waiting) && MayShed(request))
         {
             request.Answer(Shed.Reject(request, _throttledLog));
             return true;

@@ -105,8 +105,8 @@ internal sealed partial class KeyedCall(
     public void BeginWait(TimeSpan now) => _queuedAt = kind == RequestKind.Call ? now : Never;
 
     /// <summary>Whether the <see cref="OverloadRule"/> removes the call from the queue.</summary>
-    public bool IsExcess(TimeSpan now) =>
-        _queuedAt != Never && activation.Overload!.RejectsWaiting(new(_queuedAt, now, Deadline)) && host.MayShed(request);
+    public bool IsExcess(TimeSpan now, int callsBehind) =>
+        _queuedAt != Never && activation.Overload!.RejectsWaiting(new(_queuedAt, now, Deadline), callsBehind) && host.MayShed(request);
 
     /// <summary>Runs the call, which has the turn, on the thread that delivers it.</summary>
     public void RunHere() => Run(BurstHere);
@@ -145,7 +145,7 @@ internal sealed partial class KeyedCall(
         if (_queuedAt != Never && _leftQueueAt == Never)
         {
             _leftQueueAt = host.Now;
-            if (activation.Overload!.RejectsStart(new(_queuedAt, _leftQueueAt, Deadline)) && host.MayShed(request))
+            if (activation.Overload!.RejectsStart(new(_queuedAt, _leftQueueAt, Deadline), activation.WaitingCount) && host.MayShed(request))
             {
                 return EndUnbegun(host.Shed.Reject(request, host.Log));
             }

@@ -54,7 +54,8 @@ public sealed class StoredQueueTests
     [InlineData(false, Cycle)]
     public async Task CallBack_DuringTheCallersCommit_RunsOnlyWithTheSafeguard(bool isOn, string expected)
     {
-        await using var rig = await BatchRig.StartAsync(isOn ? null : Safeguards.All.Without(Safeguard.CyclesNeedMethod), SharedCommits.Off);
+        var safeguards = isOn ? null : Safeguards.All.Without(Safeguard.CyclesNeedMethod);
+        await using var rig = await BatchRig.StartAsync(safeguards, SharedCommits.Off);
         Task<string>? callBack = null;
         rig.OnFirst = () => callBack = rig.Call("add 5");
         var answers = await rig.QueueAsync();
@@ -72,7 +73,7 @@ public sealed class StoredQueueTests
     [InlineData(CallCycle.SweepsWhileSynchronous - 1, 0, "106")]
     [InlineData(CallCycle.SweepsWhileSynchronous, 0, Cycle)]
     [InlineData(0, CallCycle.SweepsWhileSynchronous, Cycle)]
-    public async Task CallBack_WhileTheCallersMethodRuns_IsACycleUnlessTheMethodIsOnlyDelayed(int beforeAwait, int afterAwait, string expected)
+    public async Task CallBack_WhileTheMethodRuns_IsACycleUnlessTheMethodIsOnlyDelayed(int beforeAwait, int afterAwait, string expected)
     {
         await using var rig = await BatchRig.StartAsync();
         Task<string>? callBack = null;

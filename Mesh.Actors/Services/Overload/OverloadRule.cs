@@ -21,6 +21,9 @@ internal sealed class OverloadRule
     public static readonly TimeSpan RelapseWindow = TimeSpan.FromMinutes(5);
 
     private const int AveragedCalls = 8;
+    private const int SpareCalls = 2;
+    private const double RunTimeMargin = 1.2;
+    private const double BurstShareOfBudget = 0.02;
 
     private InlineLock _gate;
     private TimeSpan _emptyAt;
@@ -48,16 +51,16 @@ internal sealed class OverloadRule
     }
 
     /// <summary>Returns whether a call must leave the queue before its turn.</summary>
-    public bool RejectsWaiting(in QueueWait wait)
+    public bool RejectsWaiting(in QueueWait wait, int callsBehind)
     {
         using (_gate.Enter())
         {
-            return IsExcess(wait);
+            return IsExcess(wait) && !IsSpare(wait, callsBehind);
         }
     }
 
     /// <summary>Returns whether a call is rejected when its turn has come.</summary>
-    public bool RejectsStart(in QueueWait wait)
+    public bool RejectsStart(in QueueWait wait, int callsBehind)
     {
         using (_gate.Enter())
         {
@@ -66,7 +69,7 @@ internal sealed class OverloadRule
                 BeginShedding(wait.LeftAt, wait.Budget);
             }
 
-            return IsExcess(wait);
+            return IsExcess(wait) && !IsSpare(wait, callsBehind);
         }
     }
 
@@ -105,6 +108,11 @@ internal sealed class OverloadRule
     private bool IsExcess(in QueueWait wait) =>
         wait.LeftAt < _shedsUntil && wait.Waited > wait.TenthOfBudget && wait.Budget - _shedBudget <= _shedBudget;
 
+    /// <summary>A key with slow methods would often be idle if its last calls were rejected although they can still succeed.</summary>
+    private bool IsSpare(in QueueWait wait, int callsBehind) => callsBehind < SpareCalls && _runTime > TimeSpan.Zero && HasTimeToRun(wait);
+
+    private bool HasTimeToRun(in QueueWait wait) => wait.TimeLeft >= RunTimeMargin * _runTime;
+
     private bool IsRelapse(in QueueWait wait)
     {
         if (wait.LeftAt >= _mayRelapseUntil || wait.LeftAt < _shedsUntil)
@@ -113,8 +121,8 @@ internal sealed class OverloadRule
         }
 
         // The run time is an estimate, which must not fail the calls of a burst.
-        var isInBurst = wait.QueuedAt - _emptyAt <= wait.TenthOfBudget;
-        return !isInBurst && wait.IsLate && wait.TimeLeft < _runTime;
+        var isInBurst = wait.QueuedAt - _emptyAt <= BurstShareOfBudget * wait.Budget;
+        return !isInBurst && wait.IsLate && !HasTimeToRun(wait);
     }
 
     private void BeginShedding(TimeSpan now, TimeSpan budget)

@@ -47,7 +47,7 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
     /// <summary>The calls that the service can answer in a second.</summary>
     public double Capacity { get; }
 
-    public TimeSpan Deadline => TimeSpan.FromSeconds(_kind == QueueKind.Stateless ? 5 : 20);
+    public TimeSpan Deadline => TimeSpan.FromSeconds(_kind == QueueKind.StoredKey ? 20 : 5);
 
     public TimeSpan Now => _world.Now;
 
@@ -114,7 +114,9 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
         var reply = new TaskCompletionSource<Reply>();
         var time = StoreMayBeLost ? request.TimeLeft : _world.Random.Between(_methodTime * 0.8, _methodTime * 1.2);
         var missesCommit = _kind == QueueKind.StoredKey && request.TimeLeft - time < TimeSpan.FromMilliseconds(100);
-        var registration = IgnoresToken ? default : cancellation.Register(() => reply.TrySetResult(Reply.Rejected(Reason.Cancelled, "cut off")));
+        var registration = IgnoresToken
+            ? default
+            : cancellation.Register(() => reply.TrySetResult(Reply.Rejected(Reason.Cancelled, "cut off")));
         _world.After(time, () =>
         {
             registration.Dispose();

@@ -17,7 +17,7 @@ public sealed class OverloadTests(ITestOutputHelper output)
     [InlineData(QueueKind.Stateless, 2_000, 100)]
     [InlineData(QueueKind.KeyInMemory, 10, 80)]
     [InlineData(QueueKind.KeyInMemory, 200, 300)]
-    [InlineData(QueueKind.KeyInMemory, 2_000, 900)]
+    [InlineData(QueueKind.KeyInMemory, 2_000, 3_000)]
     [InlineData(QueueKind.StoredKey, 10, 80)]
     [InlineData(QueueKind.StoredKey, 200, 300)]
     [InlineData(QueueKind.StoredKey, 2_000, 900)]
@@ -31,14 +31,17 @@ public sealed class OverloadTests(ITestOutputHelper output)
                 var run = new OverloadRun(kind, methodMilliseconds, seed: ++seed) { IgnoresToken = ignoresToken, Retries = retries };
                 run.Offer(load, seconds: methodMilliseconds / 1_000.0); // no call can end earlier
                 rates.Add(run.Offer(load, seconds));
-                output.WriteLine($"{kind} {methodMilliseconds} ms, {load}x, ignores token {ignoresToken}, {retries} retries: {rates[^1]:P0}");
+                output.WriteLine(
+                    $"{kind} {methodMilliseconds} ms, {load}x, ignores token {ignoresToken}, {retries} retries: {rates[^1]:P0}");
 
                 Assert.Contains(run.Calls, call => call.IsOverloaded);
                 Assert.DoesNotContain(run.Calls, call => call is { IsOverloaded: true, StartedAt: not null });
             }
         }
 
-        Assert.All(rates, rate => Assert.InRange(rate, 0.9, 1.05));
+        // A deadline of 5 s leaves room for only one waiting call of 2 s, so random arrivals leave that key idle at times.
+        var minRate = (kind, methodMilliseconds) is (QueueKind.KeyInMemory, 2_000) ? 0.8 : 0.9;
+        Assert.All(rates, rate => Assert.InRange(rate, minRate, 1.05));
     });
 
     [Theory]
@@ -62,7 +65,7 @@ public sealed class OverloadTests(ITestOutputHelper output)
         var before = run.Burst(count);
         run.Pass(20);
         run.Offer(2, seconds: 50);
-        run.Pass((run.Deadline.TotalSeconds / 10) + 0.02);
+        run.Pass((run.Deadline.TotalSeconds / 10) + 0.15);
         var after = run.Burst(count);
         run.Pass(20);
 
@@ -77,7 +80,7 @@ public sealed class OverloadTests(ITestOutputHelper output)
     [InlineData(QueueKind.Stateless, 2_000, 10)]
     [InlineData(QueueKind.StoredKey, 50, 2)]
     [InlineData(QueueKind.StoredKey, 50, 10)]
-    public Task Latency_OverloadEndsDuringShedding_IsNormalAfterFiveSeconds(QueueKind kind, int methodMilliseconds, int load) => Task.Run(() =>
+    public Task Latency_OverloadEndsDuringShedding_RecoversInFiveSeconds(QueueKind kind, int methodMilliseconds, int load) => Task.Run(() =>
     {
         var run = new OverloadRun(kind, methodMilliseconds);
         run.Offer(load, seconds: 55);
@@ -124,7 +127,7 @@ public sealed class OverloadTests(ITestOutputHelper output)
             run.Burst(1, deadline: TimeSpan.FromMilliseconds(500 + (50 * call)));
         }
 
-        var burst = run.Burst(80);
+        var burst = run.Burst(15);
         run.Pass(20);
 
         Assert.NotEqual(0, run.Host.Shed.Count);

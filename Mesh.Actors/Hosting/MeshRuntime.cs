@@ -37,7 +37,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     private readonly IServiceProvider _provider;
     private readonly PacedTimer _deadlines;
     private readonly RunningRequests _running;
-    private readonly bool _watchesPool; // false in a test cluster, whose nodes share the pool with other tests
+    private readonly bool _watchesProcess; // false in a test cluster, whose nodes share the thread pool and the heap with other tests
     private readonly MemoryWatch _memory;
     private int _ticks;
     private int _ticksWithoutRequests;
@@ -74,7 +74,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         {
             Busy = Node.Busy,
         };
-        _memory = new(Services.Keyed, KeyMemory.Process, Node.ThrottledLog);
+        _watchesProcess = substitutes is null;
+        _memory = new(_watchesProcess ? Services.Keyed : [], KeyMemory.Process, Node.ThrottledLog);
         var leases = new NodeLeases(
             options.Node,
             options.Lease,
@@ -124,7 +125,6 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             Leave = Lifecycle.Leave,
         };
         PoolWatch = new(ManagedNode, new(ManagedNode, isEnabled: options.Node.IsReplica && options.MayStandAside));
-        _watchesPool = substitutes is null;
         Features = NodeFeatures.Of(ManagedNode, options, provider);
         State.FeatureChecks = () => Features.Select(feature => feature.Readiness).OfType<ReadinessCheck>();
         Queries = new NodeQueryHandler(
@@ -223,7 +223,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Lifecycle.Start(system);
         LinkAwareFailureDetector.UseLinks(system.EventStream, GetSilenceDuration, IsToleratedDispute, () => Node.IsPoolStarved);
         Identify(Cluster.Get(system).SelfUniqueAddress.Uid);
-        if (_watchesPool)
+        if (_watchesProcess)
         {
             PoolWatch.Start(Lifecycle, new(Node, Options.Drain.Timeout, ForcedExit.EndProcess));
         }

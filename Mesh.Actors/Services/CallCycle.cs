@@ -12,7 +12,7 @@ internal static class CallCycle
     /// The same for a method that has not awaited anything: about a second. Such a method rarely waits for the call. More often, the JIT
     /// compiler or a processor quota delays it.
     /// </summary>
-    public const int SweepsWhileSynchronous = 100;
+    public const int SweepsWhileSynchronous = 20;
 
     /// <summary>More would not fit into a reply.</summary>
     private const int MaxNamed = 5;

@@ -66,7 +66,7 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
         {
             report = new(Id, StepEnding.Interrupted);
         }
-        catch (WorkflowFaultException fault) when (!fault.IsOutOfMemory) // a blocked step would wait for another build
+        catch (WorkflowFaultException fault)
         {
             report = new(Id, StepEnding.Blocked) { Error = fault.ToError() };
         }

@@ -9,7 +9,7 @@ internal sealed class WorkflowFaultException(string code, string message, Except
     private const string OutOfMemoryMessage = "The node ran out of memory. The stored instance is intact. Give the process more memory.";
 
     /// <summary>Whether the cause is a lack of memory, so that neither the code nor the history is to blame.</summary>
-    public bool IsOutOfMemory => LackOfMemory.Caused(InnerException);
+    private bool IsOutOfMemory => LackOfMemory.Caused(InnerException);
 
     /// <summary>Whether the same build must not try again, because another try could hide the fault or would cost another thread.</summary>
     public bool IsLasting { get; set; }

@@ -152,5 +152,7 @@
     href: decisions/0051-takes-ahead.md
   - name: 52. Starts are paced, so that a limit keeps up with them
     href: decisions/0052-floods-of-starts.md
+  - name: 53. A queue sheds load only after it has missed deadlines
+    href: decisions/0053-load-shedding.md
   - name: 54. A starved replica stands aside
     href: decisions/0054-standing-aside.md

@@ -7,7 +7,7 @@ namespace Mesh.Services;
 /// </remarks>
 internal static class EvictionRule
 {
-    /// <summary>A key that is unused for this long leaves whatever its state's size, because its other objects are not measured.</summary>
+    /// <summary>Above three quarters, a key that is unused for this long leaves, because its other objects are not measured.</summary>
     public static readonly TimeSpan MaxIdleTime = TimeSpan.FromSeconds(10);
 
     public static bool Applies(long heapBytes, long availableBytes) => heapBytes > availableBytes / 2;
@@ -20,9 +20,11 @@ internal static class EvictionRule
             return null;
         }
 
+        var isNearlyFull = heapBytes > availableBytes / 4 * 3;
+
         // As objects, a state takes two or more times its stored size.
-        var bytesLeft = availableBytes / (heapBytes > availableBytes / 4 * 3 ? 32 : 8);
-        var cutoff = now - MaxIdleTime;
+        var bytesLeft = availableBytes / (isNearlyFull ? 32 : 8);
+        var cutoff = isNearlyFull ? now - MaxIdleTime : TimeSpan.MinValue;
         var recentKeys = keys.Where(key => key.LastUsed > cutoff).ToArray();
         if (recentKeys.Sum(key => (long)key.StoredBytes) > bytesLeft)
         {

@@ -53,9 +53,9 @@ internal sealed class MemoryWatch(IEnumerable<KeyedHost> hosts, KeyMemory memory
                 log.Of("memory").IdleKeysUnloaded(heapBytes >> 20, memory.AvailableBytes >> 20);
             }
         }
-        catch (OutOfMemoryException)
+        catch (Exception)
         {
-            // An exception on the thread pool would end the process. The next check tries again.
+            // A logger can wrap the lack of memory, and an exception on the thread pool would end the process. The next check tries again.
         }
 
         Volatile.Write(ref _nextCheck, (now + Interval + (PausePerKey * scanned)).Ticks);

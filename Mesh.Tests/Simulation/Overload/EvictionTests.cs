@@ -24,6 +24,12 @@ public sealed class EvictionTests
     public void BusyKeys_TheApplicationHoldsTheMemory_AreLoadedOnce(int stateBytes, double applicationShare) =>
         Assert.Equal(100, Run(keyCount: 100, stateBytes, applicationShare).Loads);
 
+    [Theory]
+    [InlineData(0.6, false)]
+    [InlineData(0.8, true)]
+    public void SmallKey_IdleForAMinute_LeavesOnlyANearlyFullHeap(double heapShare, bool leaves) => Assert.Equal(
+        leaves, EvictionRule.FindCutoff([new(TimeSpan.Zero, 100)], TimeSpan.FromMinutes(1), (long)(AvailableBytes * heapShare), AvailableBytes) is not null);
+
     /// <summary>Makes 150 calls a second to random keys, for a minute.</summary>
     private static (long PeakBytes, int Loads) Run(int keyCount, int stateBytes, double applicationShare, bool evicts = true)
     {

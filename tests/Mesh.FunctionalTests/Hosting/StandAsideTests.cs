@@ -4,7 +4,6 @@ using Mesh.FunctionalTests.Nodes;
 using Mesh.Hosting;
 using Mesh.MailDelivery;
 using Mesh.Tests.Support;
-using Mesh.Tests.Transport;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -15,8 +14,10 @@ namespace Mesh.FunctionalTests.Hosting;
 /// <summary>Two real replicas. One finds its thread pool starved, because the test holds its probe back.</summary>
 public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<PostgresServer>
 {
+    private const int CrashSuspectsFound = 2385;
+
     private readonly Runs _runs = new();
-    private readonly ListLogger _log = new();
+    private readonly ConcurrentQueue<int> _eventIds = new();
 
     [MeshService("work")]
     public interface IWork
@@ -71,7 +72,7 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
             await Eventually.Async(() => _runs.All.Count == 3, () => "The other messages have not run.", Patience);
 
             Assert.Equal([(owner.Name, 0), (other.Name, 1), (other.Name, 2)], _runs.All);
-            Assert.DoesNotContain(_log.All, line => line.Contains("Crash suspects found", StringComparison.Ordinal));
+            Assert.DoesNotContain(CrashSuspectsFound, _eventIds);
         }
     }
 
@@ -139,7 +140,7 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
     private async Task<TestNode> StartNodeAsync(string schema, Safeguards safeguards)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
-        builder.Services.AddSingleton<ILoggerProvider>(_ => new SharedLog(_log));
+        builder.Services.AddSingleton<ILoggerProvider>(_ => new EventIdLog(_eventIds));
         var config = ConfigurationFactory.ParseString($$"""
             mesh.cluster.postgres = "{{postgres.ConnectionTo(schema).EscapeForHocon()}}"
             mesh.node { hostname = "127.0.0.1", port = {{Ports.Free()}}, data-port = {{Ports.Free()}} }
@@ -154,9 +155,17 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
         return node;
     }
 
-    private sealed class SharedLog(ILogger log) : ILoggerProvider
+    private sealed class EventIdLog(ConcurrentQueue<int> eventIds) : ILoggerProvider, ILogger
     {
-        public ILogger CreateLogger(string categoryName) => log;
+        public ILogger CreateLogger(string categoryName) => this;
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            eventIds.Enqueue(eventId.Id);
 
         public void Dispose()
         {

@@ -45,6 +45,8 @@
     href: benchmarks/cluster.md
   - name: Node failover
     href: benchmarks/failover.md
+  - name: Overload and a starved node
+    href: benchmarks/overload.md
   - name: Memory per key
     href: benchmarks/keys.md
   - name: Cost of TLS

@@ -31,6 +31,7 @@ internal static class BenchmarksCommandLine
         RingVerb.Command,
         ScaleVerb.Command,
         FailoverVerb.Command,
+        OverloadVerb.Command,
         GatewayVerb.Command,
         ForwardVerb.Command,
         HttpFailoverVerb.Command,

@@ -112,6 +112,9 @@ internal static class Contestants
     internal static ImmutableArray<IContender> WithListeners { get; } =
         [MeshContender.Events, MeshContender.TransientEvents, OrleansContender.Streams, OrleansContender.BatchedStreams];
 
+    /// <summary>Stored keys that can wait for a dependency.</summary>
+    internal static ImmutableArray<IContender> InOverload { get; } = [MeshContender.Waiting, OrleansContender.Waiting];
+
     /// <summary>Job queues in PostgreSQL.</summary>
     internal static ImmutableArray<IContender> WithJobs { get; } =
         [MeshContender.LightJobs, MeshContender.Jobs, MeshContender.Workers, HangfireContender.Polling, HangfireContender.LongPolling];
@@ -124,7 +127,7 @@ internal static class Contestants
 
     private static IEnumerable<IContender> Known =>
         All.Union(InFailover).Union(WithRecords).Union(UnderTls).Union(WithTelemetry).Union(GatewayWithTelemetry)
-            .Union(WithSubscribers).Union(WithListeners).Union(WithJobs).Union(WithMessageBacklogs);
+            .Union(WithSubscribers).Union(WithListeners).Union(WithJobs).Union(WithMessageBacklogs).Union(InOverload);
 
     /// <exception cref="ArgumentException">There is no contender of this name. The message lists those that exist.</exception>
     internal static IContender Find(string name) =>

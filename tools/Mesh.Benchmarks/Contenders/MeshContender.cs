@@ -6,6 +6,7 @@ using Mesh.Benchmarks.Contenders.Outbox;
 using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Contenders.Typed;
 using Mesh.Benchmarks.Jobs;
+using Mesh.Benchmarks.Overload;
 using Mesh.Benchmarks.Workflows;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
@@ -185,6 +186,19 @@ internal sealed class MeshContender : IContender
         "replica mode, which includes TLS between nodes; each call changes the state in PostgreSQL",
         mesh => mesh.AddService<IOrders, OrdersService>(),
         (host, place) => new TypedNode(host, place, Add, idempotent: null))
+    {
+        IsStored = true,
+        IsReplica = true,
+    };
+
+    /// <summary><see cref="Replica"/> with default request options, and a key that waits for a dependency.</summary>
+    internal static MeshContender Waiting { get; } = new(
+        "mesh-waiting",
+        "replica mode, which includes TLS between nodes; each call changes the state in PostgreSQL",
+        mesh => mesh.AddService<IWaitingOrders, WaitingOrdersService>(),
+        (host, place) => new TypedNode(
+            host, place, static (mesh, key, _) => mesh.Get<IWaitingOrders>(key).AddAsync(Order.Sample, OverloadPlan.GetWaitMilliseconds(key))),
+        hasCallerOutside: false)
     {
         IsStored = true,
         IsReplica = true,

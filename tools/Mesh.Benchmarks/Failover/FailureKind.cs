@@ -6,6 +6,10 @@ namespace Mesh.Benchmarks.Failover;
 internal static class FailureKind
 {
     /// <summary>The type of the exception, or the outcome if the contender has outcomes.</summary>
-    internal static string Of(Exception failure) =>
-        failure is NotRepliedException ? failure.Message : failure.GetType().Name;
+    internal static string Of(Exception failure) => failure switch
+    {
+        NotRepliedException => failure.Message,
+        MeshException typed => $"{typed.Outcome}/{typed.Reason}",
+        _ => failure.GetType().Name,
+    };
 }

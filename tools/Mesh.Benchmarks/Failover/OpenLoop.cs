@@ -11,12 +11,13 @@ namespace Mesh.Benchmarks.Failover;
 /// <param name="node">The node that sends the requests.</param>
 /// <param name="perSecond">Requests per second.</param>
 /// <param name="ledger">Records each request.</param>
-internal sealed class OpenLoop(IContenderNode node, int perSecond, Ledger ledger)
+/// <param name="keys">The keys that get requests; null for all keys.</param>
+internal sealed class OpenLoop(IContenderNode node, int perSecond, Ledger ledger, KeySlice? keys = null)
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(1);
 
     private readonly long _began = Stopwatch.GetTimestamp();
-    private KeyGenerator _keys = new(seed: 1, KeySlice.All);
+    private KeyGenerator _keys = new(seed: 1, keys ?? KeySlice.All);
     private long _sent;
 
     /// <summary>The time since the first request was due.</summary>

@@ -5,6 +5,7 @@ using Mesh.Benchmarks.Events;
 using Mesh.Benchmarks.Failover;
 using Mesh.Benchmarks.Jobs;
 using Mesh.Benchmarks.Keys;
+using Mesh.Benchmarks.Overload;
 
 namespace Mesh.Benchmarks.Processes;
 
@@ -21,6 +22,7 @@ namespace Mesh.Benchmarks.Processes;
 [JsonDerivedType(typeof(JobResults), "jobs")]
 [JsonDerivedType(typeof(WorkerFigures), "workers")]
 [JsonDerivedType(typeof(QueryFigures), "queries")]
+[JsonDerivedType(typeof(Timeline), "timeline")]
 internal abstract record NodeAnswer;
 
 /// <summary>All nodes see each other. Sent once, without a command.</summary>

@@ -6,6 +6,7 @@ using Mesh.Benchmarks.Events;
 using Mesh.Benchmarks.Failover;
 using Mesh.Benchmarks.Jobs;
 using Mesh.Benchmarks.Keys;
+using Mesh.Benchmarks.Overload;
 using Mesh.Benchmarks.Soak;
 
 namespace Mesh.Benchmarks.Processes;
@@ -30,6 +31,8 @@ namespace Mesh.Benchmarks.Processes;
 [JsonDerivedType(typeof(CreateBacklog), "create-backlog")]
 [JsonDerivedType(typeof(MeasureWorkers), "measure-workers")]
 [JsonDerivedType(typeof(MeasureQueries), "measure-queries")]
+[JsonDerivedType(typeof(RunTimeline), "run-timeline")]
+[JsonDerivedType(typeof(StarvePool), "starve-pool")]
 internal abstract record NodeCommand
 {
     /// <summary>Carries out the command in the node's process.</summary>

@@ -4,4 +4,6 @@ namespace Mesh.Benchmarks.Contenders.Orleans;
 internal interface IOrderGrain : IGrainWithStringKey
 {
     ValueTask<StoredOrder> AddAsync(StoredOrder order);
+
+    ValueTask<StoredOrder> AddAfterAsync(StoredOrder order, int waitMilliseconds);
 }

@@ -13,4 +13,11 @@ internal sealed class OrderGrain([PersistentState("order", GrainStorage.Name)] I
         await state.WriteStateAsync();
         return state.State;
     }
+
+    /// <inheritdoc/>
+    public async ValueTask<StoredOrder> AddAfterAsync(StoredOrder order, int waitMilliseconds)
+    {
+        await Task.Delay(waitMilliseconds);
+        return await AddAsync(order);
+    }
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders.Postgres;
+using Mesh.Benchmarks.Overload;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Configuration;
@@ -57,6 +58,19 @@ internal sealed class OrleansContender : IContender
             host,
             place,
             static (grains, key, _) => grains.GetGrain<IOrderGrain>(key).AddAsync(StoredOrder.Sample),
+            static order => order.Count > 0))
+    {
+        IsStored = true,
+    };
+
+    /// <summary><see cref="Stored"/> with a grain that waits for a dependency.</summary>
+    internal static OrleansContender Waiting { get; } = new(
+        "orleans-waiting",
+        $", IPersistentState by its AdoNet storage; {GrainStorage.Description}",
+        (host, place) => new OrleansNode<StoredOrder>(
+            host,
+            place,
+            static (grains, key, _) => grains.GetGrain<IOrderGrain>(key).AddAfterAsync(StoredOrder.Sample, OverloadPlan.GetWaitMilliseconds(key)),
             static order => order.Count > 0))
     {
         IsStored = true,

@@ -1,0 +1,28 @@
+using System.CommandLine;
+using Mesh.Benchmarks.Overload;
+using Mesh.Benchmarks.Reports;
+
+namespace Mesh.Benchmarks.Cli;
+
+/// <summary><c>overload</c>: overloads a stored key, and starves the thread pool of a node, in Mesh and in Orleans.</summary>
+internal static class OverloadVerb
+{
+    private static readonly Option<int> Rounds = Options.Number("--rounds", "How often each contender is measured.", 3);
+    private static readonly Option<bool> Quick = Options.Flag("--quick", "Checks only that the benchmark runs.");
+    private static readonly Option<FileInfo?> Document = Options.Document();
+
+    internal static Command Command { get; } = Create();
+
+    private static Command Create()
+    {
+        var command = new Command("overload", "Replies over time with an overloaded key, and with a starved node.") { Rounds, Quick, Document };
+        command.SetAction(async (result, cancellationToken) =>
+        {
+            OverloadPlan plan = result.GetValue(Quick) ? new(Rounds: 1, StepSeconds: 0.2) : new(result.GetValue(Rounds), StepSeconds: 5);
+            var run = new OverloadRun(plan, Console.Error);
+            await run.RunAsync(cancellationToken);
+            return Report.Write(OverloadReport.Create(plan, run.Samples, run.Faults), result.GetValue(Document));
+        });
+        return command;
+    }
+}

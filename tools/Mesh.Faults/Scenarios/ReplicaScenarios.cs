@@ -28,6 +28,7 @@ internal static class ReplicaScenarios
         new("52k", "replica mode: all nodes but one are killed, then all, then all stop", Tier.Night, Needs.Postgres, MassKillAsync),
         InReplicaMode("52l", CartScenarios.All, "46"),
         InReplicaMode("52m", BankScenarios.All, "45b"),
+        InReplicaMode("73b", UpgradeScenarios.All, "73"),
         .. RepeatedPartitionScenarios.All,
     ];
 

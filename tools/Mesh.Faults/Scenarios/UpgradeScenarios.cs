@@ -36,7 +36,7 @@ internal static class UpgradeScenarios
         ["1.5.0"] = "2aa5ac1edfe5a21e6c8760fcf620e0b75d0e2723",
         [LastBuildOf15] = "35dfcca55e461b97688015c6df7bdb186292e51b",
         ["1.6.0"] = "8fc40efe4381d0507b01a8a1b25b650dab9ddc49",
-        ["1.7.0"] = "03d11bc885908baa4a334dcc2167f7b303d866ca",
+        ["1.7.0"] = "88bf743c4763d857f8b7b7c131b8b917bc2285ef",
     };
 
     internal static Scenario[] All { get; } =
@@ -55,6 +55,7 @@ internal static class UpgradeScenarios
         OfBank("23x", "1.5.0"),
         OfBank("23y", LastBuildOf15),
         OfBank("23z", "1.6.0"),
+        OfBank("73", "1.7.0"),
         OfUpstreams("23k", "0.3.0"),
         OfUpstreams("23l", "0.4.0"),
         OfUpstreams("23m", "0.5.0"),

@@ -23,7 +23,7 @@ jobs:
           - topics workflows features properties lowest unoptimized bare
           - format fuzzing prometheus benchmarks http shop wine
           - faults safeguards backlogs
-          - containment
+          - containment overload
           - bank replicas events alerts
           - applications brokers contexts upgrades
           - containers memory compose systemd release

@@ -1,5 +1,6 @@
 using Mesh.Configuration;
 using Mesh.Faults.Databases;
+using Mesh.Faults.Overload;
 using Mesh.Faults.Processes;
 using Mesh.Faults.Records;
 using Mesh.Faults.Services;
@@ -36,6 +37,8 @@ internal static class NodeVerb
             services => services
                 .AddJournalDatabase()
                 .AddReportDatabase()
+                .AddOverloadDriver()
+                .AddPoolStarver()
                 .AddSingleton<DatabaseDecorator>(
                     database => UnsafeDatabase.IsNeeded(safeguards) ? new UnsafeDatabase(database, safeguards) : database)
                 .AddSingleton(provider => new Store(
@@ -52,6 +55,8 @@ internal static class NodeVerb
                 JournalServices.AddTo(mesh);
                 BacklogServices.AddTo(mesh);
                 ContainmentServices.AddTo(mesh);
+                OverloadServices.AddTo(mesh);
+                StoredCounterServices.AddTo(mesh);
                 NumberList.AddTo(mesh);
                 if (Environment.GetEnvironmentVariable(TallyService.Variable) is { Length: > 0 })
                 {

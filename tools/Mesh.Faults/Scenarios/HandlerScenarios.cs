@@ -16,7 +16,7 @@ internal static class HandlerScenarios
         new("25", "a handler hangs on a tenth of the requests", Tier.Change, Needs.Processes, HangsAsync),
         new("25b", "a handler blocks its thread", Tier.Change, Needs.Processes, BlocksAsync),
         new("25c", "handlers block every reading thread for 10 s", Tier.Change, Needs.Processes, BlockAllAsync),
-        new("26", "overload of ten times the capacity for 60 s", Tier.Change, Needs.Processes, OverloadAsync),
+        new("26", "a queue of 10 gets ten times its capacity for 60 s", Tier.Change, Needs.Processes, OverloadAsync),
         new("27", "a request, a reply and a header that are too large", Tier.Change, Needs.Processes, TooLargeAsync) { IsShort = true },
         new("27b", "continuous payloads of 1 MB in both directions", Tier.Change, Needs.Processes, LargeBothWaysAsync),
     ];

@@ -1,0 +1,104 @@
+using System.Diagnostics;
+using Mesh.Faults.Processes;
+using Mesh.Faults.Services;
+
+namespace Mesh.Faults.Scenarios;
+
+/// <summary>One of three replicas is starved or killed, while its stored keys are called through the other replicas.</summary>
+internal static class OwnerScenarios
+{
+    private const double WarmUpSeconds = 10;
+    private const double StarvedSeconds = 40;
+    private const double ReturnSeconds = 90;
+
+    /// <summary>Half of the deadline, which leaves room for a busy machine.</summary>
+    private const double MaxSecondsWhileStarved = 10;
+
+    /// <summary>Well below the 1.5 s for which callers wait for a silent owner.</summary>
+    private const double MaxSecondsAfterKill = 1;
+
+    internal static Scenario[] All { get; } =
+    [
+        new("71", "three replicas: one has a starved thread pool", Tier.Night, Needs.Postgres, StarveAsync),
+        new("72", "three replicas: stored calls after kill -9", Tier.Night, Needs.Postgres, KillAsync),
+    ];
+
+    private static async Task StarveAsync(ScenarioContext context)
+    {
+        var stage = await DefaultReplicas.StartAsync(context, StoredCounterServices.Variable);
+        var victim = stage.Cluster[3];
+        using var load = new StoredCounterLoad(context, stage.Cluster.But(victim)) { SendsWork = true };
+        await WarmUpAsync(context, load, victim);
+
+        var calls = await load.RunDuringAsync(StarvePoolAsync(context, victim));
+        context.Promise("slowest stored call", MaxSecondsWhileStarved, calls.Max(call => call.Took));
+        await CheckReturnAsync(context, load, victim);
+        await load.CheckAsync();
+        await CheckWorkAsync(context, stage, load.WorkCount);
+        var exited = stage.Cluster.But(victim).Count(node => !node.IsRunning);
+        context.Promise("the healthy replicas keep running", exited == 0, $"{exited} exited");
+    }
+
+    private static async Task KillAsync(ScenarioContext context)
+    {
+        var stage = await DefaultReplicas.StartAsync(context, StoredCounterServices.Variable);
+        var victim = stage.Cluster[3];
+        using var load = new StoredCounterLoad(context, stage.Cluster.But(victim));
+        await WarmUpAsync(context, load, victim);
+
+        // The load outlasts the removal of the replica, which moves its keys for good.
+        var calls = load.RunDuringAsync(context.DelayAsync(20));
+        await context.DelayAsync(1);
+        await context.KillAsync(victim);
+        context.Promise("slowest stored call", MaxSecondsAfterKill, (await calls).Max(call => call.Took));
+        await load.CheckAsync();
+    }
+
+    private static async Task WarmUpAsync(ScenarioContext context, StoredCounterLoad load, FaultyNode victim)
+    {
+        await load.RunDuringAsync(context.DelayAsync(WarmUpSeconds));
+        var calls = await load.RunDuringAsync(context.DelayAsync(3));
+        var served = calls.Count(call => call.Node == victim.Name);
+        context.Promise("the replica serves keys before the fault", served > 0, $"{served} of {calls.Length} calls");
+        context.ReportFigure("slowest call before the fault", calls.Max(call => call.Took));
+    }
+
+    private static async Task StarvePoolAsync(ScenarioContext context, FaultyNode victim)
+    {
+        var file = PoolStarver.GetFile(context.Folder, victim.ProcessId);
+        await File.WriteAllTextAsync(file, "");
+        var period = context.DelayAsync(StarvedSeconds);
+        await context.DelayAsync(StarvedSeconds / 4);
+        var isStarved = await victim.IsStarvedAsync();
+        context.Promise("the fault starves the replica", isStarved, isStarved ? "yes" : "no");
+        await period;
+        File.Delete(file);
+    }
+
+    private static async Task CheckReturnAsync(ScenarioContext context, StoredCounterLoad load, FaultyNode victim)
+    {
+        var watch = Stopwatch.StartNew();
+        var serves = false;
+        while (!serves && victim.IsRunning && watch.Elapsed.TotalSeconds < ReturnSeconds)
+        {
+            serves = (await load.RunDuringAsync(context.DelayAsync(2))).Any(call => call.Node == victim.Name);
+        }
+
+        var service = serves ? "serves keys" : "serves no key";
+        context.Promise(
+            "the replica serves its keys again, or has exited",
+            serves || !victim.IsRunning,
+            victim.IsRunning ? $"{service} after {watch.Elapsed.TotalSeconds:0} s" : $"exited with code {victim.ExitCode}");
+    }
+
+    private static async Task CheckWorkAsync(ScenarioContext context, BacklogStage stage, int total)
+    {
+        var watch = Stopwatch.StartNew();
+        await stage.DrainAsync();
+        context.ReportFigure("wait for the remaining background work", watch.Elapsed);
+        await stage.CheckMessagesAsync(total);
+        await stage.CheckInstancesAsync(BacklogServices.Job, total);
+        var jobs = stage.ReadRuns(StoredCounterServices.Job).DistinctBy(run => run.Number).Count();
+        context.Promise($"each of {total:N0} jobs runs", jobs == total, $"{jobs} ran");
+    }
+}

@@ -1,0 +1,72 @@
+using System.Diagnostics;
+using Mesh.Faults.Processes;
+using Mesh.Faults.Services;
+using Mesh.Faults.Traffic;
+
+namespace Mesh.Faults.Scenarios;
+
+/// <summary>Changes stored counters at a fixed rate through some replicas. Each call has the default deadline, and is never repeated.</summary>
+internal sealed class StoredCounterLoad(ScenarioContext context, IEnumerable<FaultyNode> through) : IDisposable
+{
+    private const int Keys = 61; // odd, so that each key is called through both gateways
+    private const int CallsPerSecond = 50;
+    private const int CallsPerWork = 25;
+
+    private static readonly TimeSpan DefaultDeadline = TimeSpan.FromSeconds(20);
+
+    private readonly RepeatingCaller _caller = new(through.Select(node => node.Address.Gateway)) { IsBehindLoadBalancer = true };
+    private readonly List<Task<CallResult>> _calls = [];
+
+    /// <summary>Whether some calls also send a message, enqueue a job and start a workflow.</summary>
+    internal bool SendsWork { get; init; }
+
+    /// <summary>How many calls had such work.</summary>
+    internal int WorkCount { get; private set; }
+
+    /// <summary>Sends calls until a task has ended, and returns their results.</summary>
+    internal async Task<CallResult[]> RunDuringAsync(Task period)
+    {
+        var first = _calls.Count;
+        var watch = Stopwatch.StartNew();
+        while (!period.IsCompleted)
+        {
+            while (_calls.Count - first < watch.Elapsed.TotalSeconds * CallsPerSecond)
+            {
+                int? work = SendsWork && _calls.Count % CallsPerWork == 0 ? WorkCount++ : null;
+                _calls.Add(_caller.CallAsync(CreateCall(_calls.Count, "add", new { work }) with { GiveUpAfter = DefaultDeadline * 1.5 }));
+            }
+
+            await context.DelayAsync(0.01);
+        }
+
+        await period;
+        return await Task.WhenAll(_calls.Skip(first));
+    }
+
+    /// <summary>Checks that no call has failed, and that each call was counted once. A failed call may have been counted.</summary>
+    internal async Task CheckAsync()
+    {
+        var results = await Task.WhenAll(_calls);
+        var failed = results.Count(result => !result.IsReplied);
+        var reasons = _caller.Unwanted.Concat(_caller.Lost).Select(reason => $"; {reason.Value} {reason.Key}");
+        context.Promise("no stored call fails", failed == 0, $"{failed} of {results.Length}{string.Concat(reasons)}");
+
+        var wrong = 0;
+        foreach (var calls in results.Index().GroupBy(call => call.Index % Keys, call => call.Item))
+        {
+            var stored = (await ContainmentStage.RequireReplyAsync(_caller, CreateCall(calls.Key, "read", new { }))).Read<int>();
+            var replies = calls.Where(call => call.IsReplied).Select(call => call.Read<int>()).ToList();
+            if (stored > calls.Count() || replies.Any(count => count > stored) || replies.Distinct().Count() < replies.Count)
+            {
+                wrong++;
+            }
+        }
+
+        context.Promise("each counter is exact", wrong == 0, $"{wrong} of {Keys} wrong");
+    }
+
+    public void Dispose() => _caller.Dispose();
+
+    private static Call CreateCall(int number, string method, object arguments) =>
+        new(StoredCounterServices.Counter, $"key-{number % Keys}", method, arguments) { Turn = number, Deadline = DefaultDeadline };
+}

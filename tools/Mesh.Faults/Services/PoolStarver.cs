@@ -1,0 +1,33 @@
+using Microsoft.Extensions.Hosting;
+
+namespace Mesh.Faults.Services;
+
+/// <summary>Starves the thread pool while a file exists, as an endpoint would that blocks for 2 s and gets 20 requests per second.</summary>
+internal sealed class PoolStarver : BackgroundService
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan BlockTime = TimeSpan.FromSeconds(2);
+
+    private readonly string _file = GetFile(ContainmentServices.Folder, Environment.ProcessId);
+
+    internal static string GetFile(string folder, int processId) => Path.Combine(folder, $"{processId}.starve");
+
+    protected override Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        // The thread ignores the host's shutdown, because a node that has decided to exit must do so while it is starved.
+        new Thread(QueueWork) { IsBackground = true, Name = "starver" }.Start();
+        return Task.CompletedTask;
+    }
+
+    private void QueueWork()
+    {
+        using var never = new ManualResetEvent(initialState: false);
+        while (!never.WaitOne(Interval))
+        {
+            if (File.Exists(_file))
+            {
+                ThreadPool.QueueUserWorkItem(_ => never.WaitOne(File.Exists(_file) ? BlockTime : TimeSpan.Zero));
+            }
+        }
+    }
+}

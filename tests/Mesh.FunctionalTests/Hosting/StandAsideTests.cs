@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Configuration;
 using Mesh.FunctionalTests.Nodes;
-using Mesh.Hosting;
 using Mesh.MailDelivery;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;

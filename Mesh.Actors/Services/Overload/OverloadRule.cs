@@ -29,6 +29,7 @@ internal sealed class OverloadRule
     private TimeSpan _emptyAt;
     private TimeSpan _shedsUntil = TimeSpan.MinValue;
     private TimeSpan _mayRelapseUntil = TimeSpan.MinValue;
+    private TimeSpan _expectsRetriesUntil = TimeSpan.MinValue;
     private TimeSpan _shedBudget; // the longest budget that the queue has failed to meet
     private TimeSpan _runTime; // the moving average of the calls that have succeeded
     private Timeouts _timeouts;
@@ -55,7 +56,7 @@ internal sealed class OverloadRule
     {
         using (_gate.Enter())
         {
-            return IsExcess(wait) && !IsSpare(wait, callsBehind);
+            return Rejects(wait, callsBehind);
         }
     }
 
@@ -69,7 +70,7 @@ internal sealed class OverloadRule
                 BeginShedding(wait.LeftAt, wait.Budget);
             }
 
-            return IsExcess(wait) && !IsSpare(wait, callsBehind);
+            return Rejects(wait, callsBehind);
         }
     }
 
@@ -104,6 +105,17 @@ internal sealed class OverloadRule
 
     private static TimeSpan Max(TimeSpan first, TimeSpan second) => first > second ? first : second;
 
+    private bool Rejects(in QueueWait wait, int callsBehind)
+    {
+        if (!IsExcess(wait) || IsSpare(wait, callsBehind))
+        {
+            return false;
+        }
+
+        _expectsRetriesUntil = wait.LeftAt + wait.Budget;
+        return true;
+    }
+
     /// <summary>Timeouts of short deadlines say nothing about a call that has over twice as much time.</summary>
     private bool IsExcess(in QueueWait wait) =>
         wait.LeftAt < _shedsUntil && wait.Waited > wait.TenthOfBudget && wait.Budget - _shedBudget <= _shedBudget;
@@ -120,8 +132,8 @@ internal sealed class OverloadRule
             return false;
         }
 
-        // The run time is an estimate, which must not fail the calls of a burst.
-        var isInBurst = wait.QueuedAt - _emptyAt <= BurstShareOfBudget * wait.Budget;
+        // The run time is an estimate, which must not fail the calls of a burst. Rejected calls also return together, but are no new burst.
+        var isInBurst = _emptyAt >= _expectsRetriesUntil && wait.QueuedAt - _emptyAt <= BurstShareOfBudget * wait.Budget;
         return !isInBurst && wait.IsLate && !HasTimeToRun(wait);
     }
 

@@ -58,6 +58,9 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
     /// <summary>How often a caller of <see cref="Offer"/> repeats a call that has failed.</summary>
     public int Retries { get; init; }
 
+    /// <summary>Methods and retry delays have fixed durations, so that calls end and return in waves.</summary>
+    public bool HasFixedTimes { get; init; }
+
     /// <summary>Every second call returns at once.</summary>
     public bool HasQuickCalls { get; init; }
 
@@ -112,7 +115,8 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
         }
 
         var reply = new TaskCompletionSource<Reply>();
-        var time = StoreMayBeLost ? request.TimeLeft : _world.Random.Between(_methodTime * 0.8, _methodTime * 1.2);
+        var spread = HasFixedTimes ? TimeSpan.Zero : _methodTime * 0.2;
+        var time = StoreMayBeLost ? request.TimeLeft : _world.Random.Between(_methodTime - spread, _methodTime + spread);
         var missesCommit = _kind == QueueKind.StoredKey && request.TimeLeft - time < TimeSpan.FromMilliseconds(100);
         var registration = IgnoresToken
             ? default
@@ -129,7 +133,7 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
     {
         if (!call.HasSucceeded && retries > 0)
         {
-            _world.After(_world.Random.Seconds(0, 0.2), () => SendWithRetries(retries - 1));
+            _world.After(HasFixedTimes ? TimeSpan.FromSeconds(0.1) : _world.Random.Seconds(0, 0.2), () => SendWithRetries(retries - 1));
         }
     });
 

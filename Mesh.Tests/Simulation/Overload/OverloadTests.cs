@@ -45,6 +45,19 @@ public sealed class OverloadTests(ITestOutputHelper output)
     });
 
     [Theory]
+    [InlineData(1.2)]
+    [InlineData(2)]
+    [InlineData(10)]
+    public Task Queue_RejectedCallsReturnInWaves_KeepsItsRate(double load) => Task.Run(() =>
+    {
+        var run = new OverloadRun(QueueKind.Stateless, 2_000) { Retries = 2, HasFixedTimes = true };
+        run.Burst(640);
+        run.Offer(load, seconds: 9);
+
+        Assert.InRange(run.Offer(load, seconds: 40), 0.98, 1.05);
+    });
+
+    [Theory]
     [InlineData(QueueKind.Stateless, 2_000)]
     [InlineData(QueueKind.KeyInMemory, 200)]
     [InlineData(QueueKind.StoredKey, 200)]

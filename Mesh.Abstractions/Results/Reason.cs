@@ -24,7 +24,8 @@ public enum Reason : byte
     ReplyTooLarge = 4,
 
     /// <summary>
-    /// A queue or a mailbox is full. The outcome is <see cref="Outcome.Rejected"/>. Retry after <see cref="RequestResult.RetryAfter"/>.
+    /// A queue or a mailbox is full, or a queue cannot meet its deadlines. The outcome is <see cref="Outcome.Rejected"/>.
+    /// Retry after <see cref="RequestResult.RetryAfter"/>.
     /// </summary>
     /// <remarks>If the request sent a message to a full mailbox, its method has run, and Mesh has discarded its changes.</remarks>
     Overloaded = 5,

@@ -53,7 +53,10 @@ internal sealed class MeshState(
 
     public ImmutableArray<Alarm> Alarms
     {
-        get => [.. Volatile.Read(ref _alarms)];
+        // An actor collects the alarms, and cannot run while the thread pool is starved.
+        get => node.IsPoolStarved
+            ? [.. Volatile.Read(ref _alarms).UnionBy(node.Alarms.All, alarm => (alarm.Kind, alarm.Subject, alarm.Text))]
+            : [.. Volatile.Read(ref _alarms)];
         set => Volatile.Write(ref _alarms, [.. value]);
     }
 

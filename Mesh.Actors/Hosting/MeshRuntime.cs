@@ -225,7 +225,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Identify(Cluster.Get(system).SelfUniqueAddress.Uid);
         if (_watchesProcess)
         {
-            PoolWatch.Start(Lifecycle, new(Node, Options.Drain.Timeout, ForcedExit.EndProcess));
+            var exit = Options.MayForceExit ? new ForcedExit(Node, Options.Drain.Timeout, ForcedExit.EndProcess) : null;
+            PoolWatch.Start(() => Lifecycle.ExitReason, () => Lifecycle.HasEnded, exit);
         }
     }
 

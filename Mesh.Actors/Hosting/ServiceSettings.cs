@@ -41,7 +41,7 @@ public sealed class ServiceSettings
 
     /// <summary>
     /// The maximum number of requests that can wait on one node. For a keyed service, the limit counts waiting and running requests of all
-    /// keys.
+    /// keys. While a few keys fill the queue, the other keys can use up to as many places again.
     /// </summary>
     public int? QueueLimit { get; set; }
 

@@ -9,10 +9,10 @@ internal static class CallCycle
     public const int SweepsWhileAwaiting = 2;
 
     /// <summary>
-    /// The same for a method that has not awaited anything: about a second. Such a method rarely waits for the call. More often, the JIT
+    /// The same for a method that has not awaited anything: half a second. Such a method rarely waits for the call. More often, the JIT
     /// compiler or a processor quota delays it.
     /// </summary>
-    public const int SweepsWhileSynchronous = 20;
+    public const int SweepsWhileSynchronous = 10;
 
     /// <summary>More would not fit into a reply.</summary>
     private const int MaxNamed = 5;

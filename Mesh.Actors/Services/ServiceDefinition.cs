@@ -56,6 +56,9 @@ public sealed record ServiceDefinition
     /// </summary>
     public required bool Hedge { get; init; }
 
+    /// <summary>The value of <c>load-shedding</c>.</summary>
+    internal bool ShedsLoad { get; init; } = true;
+
     /// <summary>
     /// The maximum number of requests that a handler runs concurrently on one node. The minimum is 1. Does not apply to keyed actors.
     /// </summary>

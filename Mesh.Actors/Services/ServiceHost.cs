@@ -115,7 +115,7 @@ internal abstract class ServiceHost(
     {
         var isInternal = IsTyped && TypedCall.TryRead(request.Payload.Span, out var method, out _, out _)
             && (method.StartsWith("$"u8) || EventMethod.TopicOf(method) is not null);
-        return !isInternal && !HasOwnFlowControl && Safeguards.IsOn(Safeguard.LoadShedding);
+        return !isInternal && Definition.ShedsLoad && !HasOwnFlowControl && Safeguards.IsOn(Safeguard.LoadShedding);
     }
 
     /// <summary>Returns the code that has ignored its deadline for at least a given time, including that of messages.</summary>

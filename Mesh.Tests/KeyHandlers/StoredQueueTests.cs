@@ -19,7 +19,7 @@ public sealed class StoredQueueTests
         await using var rig = await BatchRig.StartAsync(setting: setting);
         var answers = await rig.QueueAsync("export");
         var queuedAt = rig.Host.Now;
-        rig.Clock.Advance(TimeSpan.FromSeconds(20));
+        rig.Clock.Advance(TimeSpan.FromSeconds(28));
         for (var call = 0; call < OverloadRule.TimeoutsUntilShedding; call++)
         {
             rig.Activation.Overload!.OnEnded(new(queuedAt, rig.Host.Now, rig.Host.Now), rig.Host.Now, Outcome.Unknown);

@@ -109,6 +109,9 @@ public sealed record MeshOptions(
     /// <summary>The value of <c>mesh.cluster.stand-aside</c>.</summary>
     internal bool MayStandAside { get; init; } = true;
 
+    /// <summary>The value of <c>mesh.drain.force-exit</c>.</summary>
+    internal bool MayForceExit { get; init; } = true;
+
     /// <summary>How many keys that use the application's tables run background work at a time; null to derive the number.</summary>
     internal int? BackgroundConnections { get; init; }
 

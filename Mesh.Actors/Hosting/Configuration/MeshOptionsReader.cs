@@ -97,6 +97,7 @@ public static class MeshOptionsReader
             CrashLimit = settings.Number("mesh.state.crash-limit", MailRules.MinCrashLimit, MailRules.DefaultCrashLimit),
             RetryJitterPercent = settings.NumberOr("auto", "mesh.requests.retry.background-jitter", 0, RetryJitter.MaxPercent),
             MayStandAside = settings.Flag(ClusterOptionsReader.StandAside),
+            MayForceExit = settings.Flag("mesh.drain.force-exit"),
             SuspectWait = settings.DurationOr("auto", "mesh.state.suspect-wait", TimeSpan.Zero, TimeSpan.FromHours(1)),
             BackgroundConnections = settings.NumberOr("auto", "mesh.state.background-connections", 1, 10_000),
             ConcurrentStarts = settings.Number("mesh.workflows.concurrent-starts", 1, 1_024),

@@ -99,6 +99,7 @@ internal static class ServiceDefinitionReader
             $"{section}.slow-start", TimeSpan.Zero, TimeSpan.FromMinutes(10), $"{Defaults}.slow-start"),
         Affinity = AffinityOf(settings.Choice($"{section}.affinity", ["auto", "preferred", "strict"], $"{Defaults}.affinity")),
         Idempotent = settings.Flag($"{section}.idempotent", $"{Defaults}.idempotent"),
+        ShedsLoad = settings.Flag($"{section}.load-shedding", $"{Defaults}.load-shedding"),
         Hedge = settings.Flag($"{section}.hedge", $"{Defaults}.hedge"),
         Concurrency = settings.Number($"{section}.concurrency", 1, 65_536, $"{Defaults}.concurrency"),
         QueueLimit = settings.Number($"{section}.queue-limit", 0, MaxQueue, $"{Defaults}.queue-limit"),

@@ -30,7 +30,7 @@ internal sealed class ForcedExit(NodeContext node, TimeSpan drainTimeout, Action
         process.Kill();
     }
 
-    /// <param name="reason">See <see cref="NodeLifecycle.ExitReason"/>.</param>
+    /// <param name="reason">Why the node has decided to exit; null if it has not.</param>
     /// <param name="pool">The state of the thread pool.</param>
     public void Check(CoordinatedShutdown.Reason? reason, PoolHealth pool)
     {

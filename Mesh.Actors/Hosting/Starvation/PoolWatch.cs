@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Mesh.Administration;
 using Mesh.FailureDetection;
 using Mesh.Primitives;
@@ -18,8 +19,8 @@ internal sealed class PoolWatch(ManagedNode node, StandAsideCoordinator standAsi
     public Action<IThreadPoolWorkItem> QueueProbe { get; set; } = static probe => WorkPool.Queue(probe, preferLocal: false);
 
     /// <summary>Runs the checks on a dedicated thread, because a timer needs the pool.</summary>
-    public void Start(NodeLifecycle lifecycle, ForcedExit exit) =>
-        new Thread(() => Run(lifecycle, exit)) { IsBackground = true, Name = "mesh pool watch" }.UnsafeStart();
+    public void Start(Func<CoordinatedShutdown.Reason?> getExitReason, Func<bool> hasEnded, ForcedExit? exit) =>
+        new Thread(() => Run(getExitReason, hasEnded, exit)) { IsBackground = true, Name = "mesh pool watch" }.UnsafeStart();
 
     /// <summary>Runs one check. Call it from one thread, every <see cref="PoolHealth.CheckInterval"/>.</summary>
     /// <param name="isExiting">Whether the node has decided to exit. It then takes no keys back.</param>
@@ -33,6 +34,11 @@ internal sealed class PoolWatch(ManagedNode node, StandAsideCoordinator standAsi
         }
 
         node.Context.IsPoolStarved = _health.IsStarved;
+        if (_health.StarvedFor is not null && !isExiting && node.Plane.Leases.IsReplica)
+        {
+            AskWhetherRemoved();
+        }
+
         standAside.Update(_health, isExiting);
         _alarms.Update(_health, node.Plane.StandAside.StandsAside, node.Links.Active.Where(link => link.StandsAside).Select(link => link.Name));
     }
@@ -40,6 +46,18 @@ internal sealed class PoolWatch(ManagedNode node, StandAsideCoordinator standAsi
     public void Dispose() => _stopped.TrySetResult();
 
     void IThreadPoolWorkItem.Execute() => _hasProbeRun = true;
+
+    /// <summary>
+    /// A peer closes its connection when the cluster has removed this node, and reports the removal in answer to a ping. The usual pings
+    /// wait for the pool.
+    /// </summary>
+    private void AskWhetherRemoved()
+    {
+        foreach (var link in node.Links.Active.Where(link => !node.Plane.InboundPeers.Contains(link.Identity)))
+        {
+            link.PingNow();
+        }
+    }
 
     private void QueueNextProbe()
     {
@@ -54,15 +72,15 @@ internal sealed class PoolWatch(ManagedNode node, StandAsideCoordinator standAsi
         }
     }
 
-    private void Run(NodeLifecycle lifecycle, ForcedExit exit)
+    private void Run(Func<CoordinatedShutdown.Reason?> getExitReason, Func<bool> hasEnded, ForcedExit? exit)
     {
         // An application may keep running after its node has ended. Later starvation must not end that application.
-        while (!_stopped.Task.Wait(PoolHealth.CheckInterval) && !lifecycle.HasEnded)
+        while (!_stopped.Task.Wait(PoolHealth.CheckInterval) && !hasEnded())
         {
             try
             {
-                var reason = lifecycle.ExitReason;
-                exit.Check(reason, _health);
+                var reason = getExitReason();
+                exit?.Check(reason, _health);
                 Check(isExiting: reason is not null);
             }
             catch (Exception)

@@ -15,6 +15,7 @@ internal sealed class StandAsideCoordinator(ManagedNode node, bool isEnabled)
     private readonly StandAsidePolicy _policy = new(node.Plane.Options.Detection.PingInterval);
     private readonly StandAsideState _state = node.Plane.StandAside;
     private bool _wasAnyAside;
+    private bool _hadStandIns; // at the previous check
     private TimeSpan? _lastAsideAt;
 
     public void Update(PoolHealth pool, bool isExiting)
@@ -25,7 +26,14 @@ internal sealed class StandAsideCoordinator(ManagedNode node, bool isEnabled)
             var (services, now) = (pool.IsStarved ? FindServicesToGiveUp(pool) : null, node.Context.Clock.Monotonic());
             _lastAsideAt = _state.StandsAside ? now : _lastAsideAt;
             _state.HasJustReturned = services is null && now - _lastAsideAt < _policy.ReportDelay;
-            _state.SetServices(services);
+
+            // The stand-ins also disappear when the cluster removes this node. The node learns that by the next check.
+            if (services is not null || !_hadStandIns)
+            {
+                _state.SetServices(services);
+            }
+
+            _hadStandIns = services is not null;
         }
 
         // The keys are listed after the services are set, so that no mailbox turn can begin here without being reported.

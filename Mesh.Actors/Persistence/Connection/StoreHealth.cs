@@ -13,6 +13,9 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
     /// <summary>The duration above which a check is slow. A store that takes longer for a check may no longer accept writes.</summary>
     private static readonly TimeSpan SlowCheck = TimeSpan.FromSeconds(2);
 
+    /// <summary>From this duration on, every commit outlasts the time that a read waits for it.</summary>
+    private static readonly TimeSpan SlowAnswer = TimeSpan.FromSeconds(1);
+
     /// <summary>How long the error of a request is reported. Without further requests, nothing else would clear the error.</summary>
     private static readonly TimeSpan RequestErrorLifetime = TimeSpan.FromSeconds(30);
 
@@ -54,7 +57,7 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
         {
             await connection.Store.Archive.PingAsync(cancellationToken).ConfigureAwait(false);
             _checkError = null;
-            _slowChecks = node.Clock.Monotonic() - startedAt >= ReadRules.LongCommit ? _slowChecks + 1 : 0;
+            _slowChecks = node.Clock.Monotonic() - startedAt >= SlowAnswer ? _slowChecks + 1 : 0;
             Volatile.Write(ref _lastSuccessTicks, startedAt.Ticks);
             Interlocked.Exchange(ref _nextSuccess, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
         }
@@ -107,7 +110,7 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
     public void OnNotReached(string service, string reason)
     {
         _requestError = new(AddStarvation(reason), node.Clock.Monotonic());
-        if (StoreOverload.IsReasonFor(reason) && !MayBeLost) // the queues also fill while the database does not answer
+        if (StoreOverload.IsReasonFor(reason) && !MayBeLost && !node.IsPoolStarved) // those faults also fill the queues
         {
             node.ThrottledLog.Of($"{service} queue").StoreQueueFull(service, reason);
         }

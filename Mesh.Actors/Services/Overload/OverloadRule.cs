@@ -12,21 +12,23 @@ internal sealed class OverloadRule
     public const int TimeoutsUntilShedding = 3;
 
     /// <summary>
-    /// Shedding also ends after this time. Workers that call in a loop never let the queue become empty, although they may all meet
-    /// their deadlines.
+    /// Shedding also ends after one deadline, or after this time if it had to resume. Workers that call in a loop never let the queue
+    /// become empty, although they may all meet their deadlines.
     /// </summary>
     public static readonly TimeSpan MaxShedding = TimeSpan.FromMinutes(1);
 
-    /// <summary>For this long after shedding has begun, the queue can shed again without losing further calls to timeouts.</summary>
+    /// <summary>For this long after shedding has begun, a busy queue can shed again without losing further calls to timeouts.</summary>
     public static readonly TimeSpan RelapseWindow = TimeSpan.FromMinutes(5);
 
     private const int AveragedCalls = 8;
+    private const int IdleBudgetsUntilOver = 3;
     private const int SpareCalls = 2;
     private const double RunTimeMargin = 1.2;
     private const double BurstShareOfBudget = 0.02;
 
     private InlineLock _gate;
     private TimeSpan _emptyAt;
+    private TimeSpan _lastStartAt;
     private TimeSpan _shedsUntil = TimeSpan.MinValue;
     private TimeSpan _mayRelapseUntil = TimeSpan.MinValue;
     private TimeSpan _expectsRetriesUntil = TimeSpan.MinValue;
@@ -40,6 +42,10 @@ internal sealed class OverloadRule
         using (_gate.Enter())
         {
             (_emptyAt, _shedsUntil, _timeouts) = (now, TimeSpan.MinValue, default);
+            if (now - _lastStartAt > IdleBudgetsUntilOver * _shedBudget)
+            {
+                _mayRelapseUntil = TimeSpan.MinValue;
+            }
         }
     }
 
@@ -65,9 +71,10 @@ internal sealed class OverloadRule
     {
         using (_gate.Enter())
         {
+            _lastStartAt = wait.LeftAt;
             if (IsRelapse(wait))
             {
-                BeginShedding(wait.LeftAt, wait.Budget);
+                BeginShedding(wait.LeftAt, wait.Budget, MaxShedding);
             }
 
             return Rejects(wait, callsBehind);
@@ -97,7 +104,7 @@ internal sealed class OverloadRule
                 _timeouts = _timeouts.Add(runTime, wait.Budget);
                 if (_timeouts.Count == TimeoutsUntilShedding)
                 {
-                    BeginShedding(now, _timeouts.Budget);
+                    BeginShedding(now, _timeouts.Budget, duration: _timeouts.Budget);
                 }
             }
         }
@@ -116,9 +123,9 @@ internal sealed class OverloadRule
         return true;
     }
 
-    /// <summary>Timeouts of short deadlines say nothing about a call that has over twice as much time.</summary>
+    /// <summary>Timeouts of short deadlines say nothing about a call that has more time. The margin allows for the network.</summary>
     private bool IsExcess(in QueueWait wait) =>
-        wait.LeftAt < _shedsUntil && wait.Waited > wait.TenthOfBudget && wait.Budget - _shedBudget <= _shedBudget;
+        wait.LeftAt < _shedsUntil && wait.Waited > wait.TenthOfBudget && wait.Budget - _shedBudget <= wait.TenthOfBudget;
 
     /// <summary>A key with slow methods would often be idle if its last calls were rejected although they can still succeed.</summary>
     private bool IsSpare(in QueueWait wait, int callsBehind) => callsBehind < SpareCalls && _runTime > TimeSpan.Zero && HasTimeToRun(wait);
@@ -137,10 +144,10 @@ internal sealed class OverloadRule
         return !isInBurst && wait.IsLate && !HasTimeToRun(wait);
     }
 
-    private void BeginShedding(TimeSpan now, TimeSpan budget)
+    private void BeginShedding(TimeSpan now, TimeSpan budget, TimeSpan duration)
     {
         _shedBudget = now < _shedsUntil ? Max(_shedBudget, budget) : budget;
-        (_shedsUntil, _mayRelapseUntil, _timeouts) = (now + MaxShedding, now + RelapseWindow, default);
+        (_shedsUntil, _mayRelapseUntil, _timeouts) = (Max(_shedsUntil, now + duration), now + RelapseWindow, default);
     }
 
     /// <summary>A series of calls that have started late and timed out.</summary>

@@ -18,6 +18,9 @@ internal sealed partial class Link
         return false;
     }
 
+    /// <summary>Writes a ping on this thread. Only for replicas, which ignore the pong, because no peer is their voter.</summary>
+    public void PingNow() => Volatile.Read(ref _connection)?.Pings.SendRound(0);
+
     public void OnPong(TimeSpan now, TimeSpan roundTrip, in VoterAnswer answer)
     {
         lock (_gate)

@@ -25,12 +25,12 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
     private readonly ServiceHosts _hosts;
     private readonly List<SimulatedCall> _calls = [];
 
-    public OverloadRun(QueueKind kind, int methodMilliseconds, Safeguards? safeguards = null, ulong seed = 1)
+    public OverloadRun(QueueKind kind, int methodMilliseconds, Safeguards? safeguards = null, ulong seed = 1, string hocon = "")
     {
         (_world, _kind, _methodTime) = (new(seed, new(isOn: false)), kind, TimeSpan.FromMilliseconds(methodMilliseconds));
         var clock = new WorldClock(_world);
         var running = new RunningRequests(clock, TimeSpan.FromMinutes(1));
-        var definition = TestOptions.Of().ServiceDefaults with { Name = "s", Affinity = Affinity.Preferred };
+        var definition = TestOptions.Of(hocon).ServiceDefaults with { Name = "s", Affinity = Affinity.Preferred };
         safeguards ??= Safeguards.All;
         Host = kind == QueueKind.Stateless
             ? new HandlerHost(definition, this, 100, clock, Log, running) { Safeguards = safeguards }

@@ -96,7 +96,11 @@ public sealed class OverloadTests(ITestOutputHelper output)
     public Task Latency_OverloadEndsDuringShedding_RecoversInFiveSeconds(QueueKind kind, int methodMilliseconds, int load) => Task.Run(() =>
     {
         var run = new OverloadRun(kind, methodMilliseconds);
-        run.Offer(load, seconds: 55);
+        while (run.Host.Shed.Count == 0 && run.Now < TimeSpan.FromMinutes(1))
+        {
+            run.Offer(load, seconds: 1);
+        }
+
         run.Offer(0.5, seconds: 5);
         var probe = run.Burst(1)[0];
         run.Pass(20);
@@ -113,13 +117,48 @@ public sealed class OverloadTests(ITestOutputHelper output)
             run.StartWorker();
         }
 
-        run.Offer(2, seconds: 40);
-        run.Pass(OverloadRule.MaxShedding.TotalSeconds);
+        run.Offer(2, seconds: 10);
+        run.Pass(run.Deadline.TotalSeconds);
+        run.Pass(run.Deadline.TotalSeconds);
         var shed = run.Host.Shed.Count;
         run.Pass(60);
 
         Assert.NotEqual(0, shed);
         Assert.Equal(shed, run.Host.Shed.Count);
+    });
+
+    [Fact]
+    public Task Queue_SettingIsOff_ShedsNothing() => Task.Run(() =>
+    {
+        var run = new OverloadRun(QueueKind.KeyInMemory, 200, hocon: "mesh.service-defaults.load-shedding = off");
+        run.Offer(2, seconds: 50);
+
+        Assert.Equal(0, run.Host.Shed.Count);
+    });
+
+    [Fact]
+    public Task Burst_WithALongerDeadlineWhileTheQueueSheds_Succeeds() => Task.Run(() =>
+    {
+        var run = new OverloadRun(QueueKind.KeyInMemory, 200);
+        run.Offer(2, seconds: 40);
+        var burst = run.Burst(10, deadline: TimeSpan.FromSeconds(9));
+        run.Pass(20);
+
+        Assert.All(burst, call => Assert.True(call.HasSucceeded));
+    });
+
+    [Fact]
+    public Task Call_WithLittleTimeLeftLongAfterAnOverload_Succeeds() => Task.Run(() =>
+    {
+        var run = new OverloadRun(QueueKind.KeyInMemory, 1_000) { HasFixedTimes = true };
+        run.Offer(2, seconds: 40);
+        run.Pass(25);
+        run.Burst(4);
+        run.Pass(0.15);
+        var last = run.Burst(1)[0];
+        run.Pass(20);
+
+        Assert.True(last.HasSucceeded);
     });
 
     [Fact]

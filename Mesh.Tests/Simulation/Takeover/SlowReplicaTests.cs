@@ -65,7 +65,7 @@ public sealed class SlowReplicaTests
         run.Load(seconds: 12);
 
         Assert.InRange(run.Callers.Unanswered, 20, run.Callers.Requests);
-        Assert.Equal(StarvationAlarms.AlarmKind, Assert.Single(run.Victim.Runtime.Node.Alarms.All).Kind);
+        Assert.Equal(StarvationAlarms.AlarmKind, Assert.Single(run.Victim.Runtime.State.Alarms).Kind);
     });
 
     [Theory]
@@ -109,6 +109,25 @@ public sealed class SlowReplicaTests
         run.Load(seconds: 5);
 
         AssertAllAnswered(run, minSeconds: 1.5, maxSeconds: 3.5);
+    });
+
+    [Fact]
+    public Task Starve_ClusterRemovesTheReplica_ItExitsWithoutServingAgain() => SlowReplicaRun.CheckAsync(replicas: 3, run =>
+    {
+        run.Victim.StarvePool();
+        run.Load(seconds: 3);
+        foreach (var peer in run.Cluster.Processes[1..])
+        {
+            peer.Schedule(TimeSpan.Zero, () =>
+            {
+                peer.Duties.OnRemoved(run.Victim.Identity);
+                peer.Runtime.Links.All[run.Victim.Identity].Dispose();
+            });
+        }
+
+        run.Pass(seconds: 1);
+
+        Assert.Equal((false, true), (run.Victim.IsAlive, run.Victim.Runtime.Self.StandsAside));
     });
 
     private static void AssertAllAnswered(SlowReplicaRun run, double minSeconds, double maxSeconds)

@@ -108,7 +108,7 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
             await Eventually.Async(() => !_runs.All.IsEmpty, () => "The message has not begun.", Patience);
             await (held is null ? StandAsideAsync(owner, other, key) : ReturnAsync(owner, other, key, held));
 
-            var options = new RequestOptions { IsSystemRequest = true, IsReadOnly = true, Deadline = TimeSpan.FromMinutes(1) };
+            var options = new RequestOptions { IsSystemRequest = true, IsReadOnly = true };
             var wake = other.Runtime.Router.SendAsync("work", key, KeyCalls.Mail, options, default).AsTask();
             await Eventually.Async(
                 () => safeguards.IsOn(Safeguard.RunningMailStays) ? wake.IsCompleted : _runs.All.Count > 1, () => "The key is not awake.", Patience);

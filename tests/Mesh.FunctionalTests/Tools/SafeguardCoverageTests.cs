@@ -8,7 +8,7 @@ namespace Mesh.FunctionalTests.Tools;
 /// <summary>Finds a safeguard that was added without a test.</summary>
 public sealed partial class SafeguardCoverageTests
 {
-    private static readonly string[] TestProjects = ["Mesh.Tests", "tests/Mesh.Storage.Tests", "tests/Mesh.Workflows.Tests"];
+    private static readonly string[] TestProjects = ["Mesh.Tests", "tests/Mesh.Storage.Tests", "tests/Mesh.Workflows.Tests", "tests/Mesh.FunctionalTests/Hosting"];
 
     [Fact]
     public void Safeguard_WithoutAFaultScenario_IsNamedInATest()

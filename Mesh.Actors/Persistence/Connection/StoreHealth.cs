@@ -42,6 +42,9 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
     /// <summary>Whether the store works, but took long to answer the last two successful checks. A pause can delay one.</summary>
     public bool IsSlow => _slowChecks >= 2;
 
+    /// <summary>Whether the last check was slow, or the running check is late. That is the first sign of <see cref="IsSlow"/>.</summary>
+    public bool MayBeSlow => _slowChecks > 0 || node.Clock.Monotonic().Ticks - Volatile.Read(ref _checkStartTicks) > SlowAnswer.Ticks / 4;
+
     /// <summary>Whether the last check failed, or the current check is slow.</summary>
     public bool MayBeLost => _checkError is not null || node.Clock.Monotonic().Ticks - Volatile.Read(ref _checkStartTicks) > SlowCheck.Ticks;
 

@@ -45,6 +45,8 @@ internal sealed class StoredKey<T>(DurableKey key, ServedKey served, StoredKeySu
 
     private StoreSharing Sharing => support.Connection.Sharing;
 
+    private bool MayReadByComparison => !support.Settings.TrustsLease && !Sharing.Status.MustCompare;
+
     /// <summary>Whether no commit is in progress whose effects other keys or callers may already have seen.</summary>
     private bool IsSettled => _commitInProgress is not { } commit
         || ReadRules.MaySeeStateBefore(
@@ -155,7 +157,7 @@ internal sealed class StoredKey<T>(DurableKey key, ServedKey served, StoredKeySu
     /// <inheritdoc cref="LoadAsync"/>
     public async Task<LoadedState<T>?> ReadUnclaimedAsync(CancellationToken cancellationToken)
     {
-        if (support.Health.IsSlow && !support.Settings.TrustsLease && !Sharing.Status.MustCompare)
+        if (support.Health.IsSlow && MayReadByComparison)
         {
             return await ReadFromSlowStoreAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -338,6 +340,11 @@ internal sealed class StoredKey<T>(DurableKey key, ServedKey served, StoredKeySu
         }
         catch (StoreUnavailableException) when (!cancellationToken.IsCancellationRequested)
         {
+            if (support.Health.MayBeSlow && MayReadByComparison)
+            {
+                return await ReadFromSlowStoreAsync(cancellationToken).ConfigureAwait(false);
+            }
+
             var check = CurrentCheck;
 
             // Without an epoch, other nodes may commit.

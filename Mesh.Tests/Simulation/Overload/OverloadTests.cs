@@ -1,5 +1,4 @@
 using Mesh.Contracts;
-using Mesh.Services;
 using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation.Overload;

@@ -26,12 +26,6 @@ internal sealed class ClusterNodes(NodeFactory factory, ClusterWaits waits, Mesh
 
     public MeshTestNode[] RunningWithClient => [.. Running, Client];
 
-    /// <summary>Whether a node has events or timer ticks that it has not processed.</summary>
-    public bool HasWorkInMemory => All.Any(node => node.HasEventsInMemory || node.HasTimerTurns) || _client is { HasEventsInMemory: true };
-
-    /// <summary>Whether a key runs its messages or reminders. The turn continues after its commit has removed them from the store.</summary>
-    public bool HasMailboxTurns => All.Any(node => node.HasMailboxTurns);
-
     /// <summary>Whether every running node has a store that the test has chosen.</summary>
     public bool UseTestStore => RunningWithClient.All(factory.HasStoreOfTest);
 

@@ -1,3 +1,5 @@
+using Mesh.MailDelivery;
+using Mesh.Primitives;
 using Mesh.TestKit.Nodes;
 using Mesh.TestKit.Time;
 
@@ -6,36 +8,34 @@ namespace Mesh.TestKit;
 /// <summary>Waits for the work of a test cluster, and advances the cluster clock. Every wait has a timeout in real time.</summary>
 internal sealed class ClusterWaits : IDisposable
 {
+    private const int MaxSweeps = 100;
+
     /// <summary>The cluster time that is allowed for a change of membership, which needs about 15 s.</summary>
     private static readonly TimeSpan LongestChange = TimeSpan.FromMinutes(1);
 
-    /// <summary>
-    /// How long the clock waits, in real time, for the work that its timers have triggered. A service may block its thread.
-    /// </summary>
-    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(1);
-
-    /// <summary>
-    /// How long due work may show no progress on SQLite or PostgreSQL. Between two operations of such a store, the work runs on threads
-    /// that are not counted, and a busy machine can leave those threads waiting.
-    /// </summary>
-    private static readonly TimeSpan ExternalStoreSilence = TimeSpan.FromMilliseconds(500);
-
+    private readonly TimeProvider _clock;
     private readonly PendingWork _work;
     private readonly ClusterLog _log;
-    private readonly TimeSpan _timeout;
+    private readonly MeshTestOptions _options;
+    private readonly Func<IEnumerable<MeshTestNode>> _getNodes;
     private readonly NodeLife _life = new();
-    private readonly NodeTime? _testTime;
+    private readonly QuietWait _quiet;
     private readonly ClusterRun _run;
+    private long _sweptAt; // a timestamp of the test's clock
+    private volatile bool _isNeverQuiet;
 
-    public ClusterWaits(TimeProvider clock, PendingWork work, ClusterLog log, TimeSpan timeout)
+    public ClusterWaits(TimeProvider clock, PendingWork work, ClusterLog log, MeshTestOptions options, Func<IEnumerable<MeshTestNode>> getNodes)
     {
-        _work = work;
-        _log = log;
-        _timeout = timeout;
+        (_work, _log, _options, _getNodes) = (work, log, options, getNodes);
+        _clock = ClusterClocks.RunsInRealTime(clock) ? clock : new TestTime(clock, _life, WaitAfterTimer);
+        _quiet = new QuietWait(work, IsStoreBusy, log.Add);
         ClusterTime = new ClusterTime(clock.GetUtcNow());
-        _run = new ClusterRun(ClusterTime, work);
-        _testTime = ClusterClocks.RunsInRealTime(clock) ? null : new NodeTime(clock, _life, WaitForServices);
-        Clocks = new ClusterClocks(_testTime ?? clock, ClusterTime);
+        _run = new ClusterRun(ClusterTime, timeout => _quiet.Wait(timeout, Grace));
+        Clocks = new ClusterClocks(_clock, ClusterTime);
+        if (!work.IsExact)
+        {
+            log.Add("Waits can end too early, because .NET does not report the thread pool's work. Set EventSourceSupport to true.");
+        }
     }
 
     /// <summary>The clock of heartbeats, leases and elections.</summary>
@@ -44,13 +44,52 @@ internal sealed class ClusterWaits : IDisposable
     /// <summary>The clocks for the nodes. A timer of the test's clock waits for the work that it triggers.</summary>
     public ClusterClocks Clocks { get; }
 
+    /// <summary>The number of commits of all nodes.</summary>
+    public long Commits => _getNodes().Sum(node => node.Commits);
+
+    /// <inheritdoc cref="MeshTestOptions.Grace"/>
+    public TimeSpan Grace => _options.Grace ?? TimeSpan.FromMilliseconds(_getNodes().Any(node => node.ExternalStore is not null) ? 500 : 100);
+
     /// <summary>Waits until all work has finished, or is waiting for a timer or for the test.</summary>
-    /// <param name="awaitsExternalStore">Whether to wait longer for due work that shows no progress.</param>
-    public async Task SettleAsync(bool awaitsExternalStore)
+    /// <param name="renewsGrace">Whether the test has run since the last wait, and may have released a method.</param>
+    /// <param name="awaitsBlockedKeys">Whether a method that blocks the thread of its key fails the wait.</param>
+    /// <param name="minGrace">Extends the <see cref="Grace"/>.</param>
+    public async Task SettleAsync(bool renewsGrace = true, bool awaitsBlockedKeys = true, TimeSpan minGrace = default)
     {
-        if (!await Task.Run(() => WaitUntilSettled(awaitsExternalStore)).ConfigureAwait(false))
+        if (renewsGrace)
         {
-            throw CreateTimeout("Settle was waiting for all work to finish, but a service still runs. It may block its thread.");
+            _quiet.Renew(Grace);
+        }
+
+        // The pool's shared queue is in order, so the wait begins after the continuations that the test has queued there.
+        var settling = Task.Factory.StartNew(
+            () => PoolItem.RunExempt(() => RunDueWork(_options.Timeout, minGrace > Grace ? minGrace : Grace, awaitsBlockedKeys)),
+            CancellationToken.None,
+            TaskCreationOptions.PreferFairness | TaskCreationOptions.RunContinuationsAsynchronously,
+            TaskScheduler.Default);
+        if (!await settling.ConfigureAwait(false))
+        {
+            throw CreateTimeout(
+                "Settle was waiting for all work to finish, but a service still runs. It may block its thread, or keep causing work. "
+                + $"Running methods: {_work.Methods}.");
+        }
+    }
+
+    /// <summary>Runs a new cluster's first sweep, which wakes every receiver. Inside a later wait, it would hide a lost notification.</summary>
+    public Task SweepFirstAsync()
+    {
+        Sweep();
+        return AdvanceAsync(TimeSpan.Zero);
+    }
+
+    /// <summary>Lets the nodes search for due work now, instead of in their next round.</summary>
+    private void Sweep()
+    {
+        Volatile.Write(ref _sweptAt, _clock.GetTimestamp());
+        using var scope = _work.Enter();
+        foreach (var sweep in _getNodes().Select(node => node.Sweep).OfType<MailSweep>())
+        {
+            WorkPool.Queue(static sweep => sweep.SweepNow(), sweep, preferLocal: false);
         }
     }
 
@@ -73,7 +112,7 @@ internal sealed class ClusterWaits : IDisposable
         AdvanceUntilAsync(describePending, change, LongestChange);
 
     public TimeoutException CreateTimeout(string problem) => new(
-        $"{problem} The time limit is {_timeout} (MeshTestOptions.Timeout).{Environment.NewLine}"
+        $"{problem} The time limit is {_options.Timeout} (MeshTestOptions.Timeout).{Environment.NewLine}"
         + $"The nodes' last log lines:{Environment.NewLine}{_log.Last}");
 
     public void Dispose()
@@ -84,28 +123,49 @@ internal sealed class ClusterWaits : IDisposable
 
     private async Task AdvanceUntilAsync(Func<string?> describePending, string change, TimeSpan maxClusterTime)
     {
-        if (await _run.RunUntilAsync(describePending, maxClusterTime, _timeout).ConfigureAwait(false) is { } pending)
+        if (await _run.RunUntilAsync(describePending, maxClusterTime, _options.Timeout).ConfigureAwait(false) is { } pending)
         {
             throw CreateTimeout($"The cluster has not settled after {change}. {pending}");
         }
     }
 
-    /// <summary>
-    /// Waits for timers, and then for work. A node's thread may still be firing the timers of the last advance, with no work queued between
-    /// two timers.
-    /// </summary>
-    private bool WaitUntilSettled(bool awaitsExternalStore) =>
-        SpinWait.SpinUntil(() => _testTime is not { IsSettingTimer: true }, _timeout)
-        && _work.WaitUntilQuiet(_timeout, awaitsExternalStore ? ExternalStoreSilence : null);
+    /// <summary>The sweep pauses in a large backlog. That backlog drains by itself unless a method waits.</summary>
+    private bool IsStoreBusy() =>
+        _getNodes().Any(node => node.ExternalStore is { IsBusy: true } || (node.Sweep is { HasBacklog: true } && _work.Methods.All.Count == 0));
 
-    /// <summary>Called when the test's clock has fired a timer.</summary>
-    private void WaitForServices()
+    /// <summary>Waits and sweeps until a sweep causes no commit, because each commit can store work that is already due.</summary>
+    private bool RunDueWork(TimeSpan timeout, TimeSpan grace, bool awaitsBlockedKeys)
     {
-        if (!_work.WaitUntilQuiet(SettleTimeout))
+        var began = TimeProvider.System.GetTimestamp();
+        for (var (commits, sweeps) = (-1L, 0); _quiet.Wait(timeout - TimeProvider.System.GetElapsedTime(began), grace, awaitsBlockedKeys); sweeps++)
         {
-            _log.Add(
-                $"The test's clock continues, although a service is still running after {SettleTimeout.TotalSeconds} s. The service may be "
-                + "blocking its thread.");
+            if (commits == Commits)
+            {
+                return true;
+            }
+
+            if (sweeps == MaxSweeps)
+            {
+                _log.Add($"The test continues, although work was due again after {MaxSweeps} searches. Check for a reminder without a delay.");
+                return true;
+            }
+
+            commits = Commits;
+            Sweep();
+        }
+
+        return false;
+    }
+
+    /// <summary>Called when the test has moved its clock, after each timer. A cluster under constant load gets the full timeout only once.</summary>
+    private void WaitAfterTimer()
+    {
+        var timeout = _isNeverQuiet ? QuietWait.BlockedLimit : _options.Timeout;
+        var hasSwept = Volatile.Read(ref _sweptAt) == _clock.GetTimestamp();
+        _isNeverQuiet = !(hasSwept ? _quiet.Wait(timeout, Grace) : RunDueWork(timeout, Grace, awaitsBlockedKeys: false));
+        if (_isNeverQuiet)
+        {
+            _log.Add($"The test's clock continues, although work is still running after {timeout}. Running methods: {_work.Methods}.");
         }
     }
 }

@@ -21,8 +21,8 @@ namespace Mesh;
 /// </summary>
 /// <remarks>
 /// <para>
-/// Services, deadlines and keyed actors use the test's clock. When <c>Advance</c> returns, all work that became due has either finished or
-/// is waiting for something else.
+/// Services, deadlines and keyed actors use the test's clock. <see cref="Settle"/> waits for the work that is running or due, and
+/// <see cref="AdvanceAsync"/> moves the clock. Both count Mesh's work, so a busy machine does not change their result.
 /// </para>
 /// <para>
 /// Heartbeats, leases and elections use a separate cluster clock. That clock advances only while a method of this class changes the
@@ -38,7 +38,7 @@ namespace Mesh;
 /// The nodes still find each other through a seed, so the test kit does not show how replicas behave in a network partition.
 /// </para>
 /// <para>
-/// Real time applies in two places, so that a test that waits for something impossible fails. A request also ends when its deadline has
+/// Timeouts run in real time, so that a test that waits for something impossible fails. A request also ends when its deadline has
 /// passed in real time: after 5 seconds by default, or after 30 minutes under a debugger. A method of the cluster that has not finished
 /// after 30 seconds throws a <c>TimeoutException</c>, which says what the cluster was waiting for.
 /// </para>
@@ -52,8 +52,7 @@ namespace Mesh;
 /// production, callers get only the type, and the log of the service's node has the rest.
 /// </para>
 /// <para>
-/// Any other setting of <c>mesh.state</c> selects a real store. Reminders and retries then still follow the test's clock, and
-/// <c>Settle</c> waits up to five seconds for those that are due.
+/// <see cref="MeshTestOptions.Hocon"/> can select SQLite or PostgreSQL. Reminders and retries then still follow the test's clock.
 /// </para>
 /// </remarks>
 [SuppressMessage("Naming", "CA1716", Justification = "Get is a keyword of Visual Basic only inside of properties.")]
@@ -67,22 +66,17 @@ public sealed class MeshTestCluster : IAsyncDisposable
     private readonly ClusterWaits _waits;
     private readonly ClusterNodes _nodes;
     private readonly WorkflowDriver _workflows;
+    private readonly ClockDriver _clock;
 
     private MeshTestCluster(TimeProvider clock, Action<MeshBuilder> configure, MeshTestOptions options)
     {
         var log = new ClusterLog(options.Log);
         _options = options;
         Network = new MemoryNetwork(_work);
-        _waits = new ClusterWaits(clock, _work, log, options.Timeout);
+        _waits = new ClusterWaits(clock, _work, log, options, () => _nodes!.All);
         _nodes = new ClusterNodes(new NodeFactory(configure, options, log, Database, _work, Network, _waits.Clocks), _waits, options);
-        _workflows = new WorkflowDriver(this, clock, _waits.Clocks.StepTimers, options.Timeout, _waits.CreateTimeout);
-
-        var storeWork = new StoreWork(() => _nodes.All, _work);
-        _work.IsProgressing = () => storeWork.IsBusy;
-
-        // The checks follow the path of the work, so that work that moves on between two checks is not missed.
-        _work.IsMoreExpected = () => Database.Tables.HasWork(clock.GetUtcNow(), service => _nodes.All.Any(node => node.HoldsMail(service)))
-            || _nodes.HasMailboxTurns || _nodes.HasWorkInMemory || storeWork.IsMoreExpected();
+        _workflows = new WorkflowDriver(this, clock, _waits, options.Timeout);
+        _clock = new ClockDriver(this, clock, _waits, options.Timeout);
     }
 
     /// <summary>The running nodes, in the order of their names.</summary>
@@ -102,9 +96,6 @@ public sealed class MeshTestCluster : IAsyncDisposable
 
     /// <summary>The in-memory store that the nodes share.</summary>
     internal MemoryDatabase Database { get; } = new();
-
-    /// <summary>Whether messages, events, reminders or ticks are due or running.</summary>
-    internal bool HasDueWork => _work.IsMoreExpected();
 
     /// <summary>The clock of heartbeats, leases and elections.</summary>
     internal ClusterTime ClusterTime => _waits.ClusterTime;
@@ -134,6 +125,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
         try
         {
             await cluster._nodes.StartAllAsync(nodes).ConfigureAwait(false);
+            await cluster._waits.SweepFirstAsync().ConfigureAwait(false);
             await TestSchedules.DeclareAsync(cluster.Nodes.Select(node => node.Services), cluster._options.Timeout).ConfigureAwait(false);
             return cluster;
         }
@@ -323,7 +315,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
     public async Task PauseAsync(PauseTarget target, TimeSpan? duration = null) =>
         await ConfirmAsync(await Background.PauseAsync(target, duration, by: "the test").ConfigureAwait(false)).ConfigureAwait(false);
 
-    /// <summary>Ends a pause. The task completes when all nodes know this. To wait for the work, call <see cref="WaitUntilIdleAsync"/>.</summary>
+    /// <summary>Ends a pause. The task completes when all nodes know this. To wait for the work, call <see cref="Settle"/>.</summary>
     /// <param name="target">The work to resume.</param>
     public async Task ResumeAsync(PauseTarget target)
     {
@@ -332,18 +324,32 @@ public sealed class MeshTestCluster : IAsyncDisposable
         await IdleWait.WakeStoredWorkAsync([.. Nodes.Select(node => node.Services)], timeout.Token).ConfigureAwait(false);
     }
 
-    /// <summary>Waits until all work that the test has started has finished, or is waiting for a timer or for the test.</summary>
-    /// <remarks>
-    /// A call takes a moment to reach its service. If the call will wait for the clock, await this method before you advance the clock.
-    /// </remarks>
+    /// <summary>
+    /// Waits until all calls, messages, jobs, events, reminders and steps that are running or due have finished, or wait for the test's clock.
+    /// </summary>
+    /// <remarks>A method that awaits something outside Mesh is awaited only for the <see cref="MeshTestOptions.Grace"/>.</remarks>
     /// <exception cref="TimeoutException">A service is still running after the timeout. The service may be blocking its thread.</exception>
-    public Task Settle() => _waits.SettleAsync(awaitsExternalStore: _nodes.All.Any(node => node.ExternalStore is not null));
+    public Task Settle() => _waits.SettleAsync();
 
-    /// <summary>Does what <see cref="Settle"/> does, for a caller that repeats the wait until it sees its result.</summary>
-    internal Task SettleBrieflyAsync() => _waits.SettleAsync(awaitsExternalStore: false);
+    /// <summary>
+    /// Advances the test's clock, and runs the work that becomes due. The clock stops at the due time of each reminder, timer, delay and
+    /// retry, so recurring work runs once for each period. The cluster settles at the start, at each stop, and at the end.
+    /// </summary>
+    /// <param name="time">How far the clock moves.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The time is negative.</exception>
+    /// <exception cref="InvalidOperationException">The clock has no method <c>Advance</c>, as <c>FakeTimeProvider</c> has.</exception>
+    /// <exception cref="TimeoutException">One stop has exceeded <see cref="MeshTestOptions.Timeout"/>, or all stops ten times that.</exception>
+    public Task AdvanceAsync(TimeSpan time)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
+        return _clock.AdvanceAsync(time);
+    }
 
     /// <inheritdoc cref="MeshTestExtensions.WaitForMeshIdleAsync" path="/summary"/>
-    /// <remarks>Unlike <see cref="Settle"/>, this method also waits for methods and steps that await I/O or the test's clock.</remarks>
+    /// <remarks>
+    /// Unlike <see cref="Settle"/>, this method also waits for methods and steps that await I/O or the test's clock.
+    /// It wakes the receivers of messages itself.
+    /// </remarks>
     /// <exception cref="TimeoutException">Work is still running after <see cref="MeshTestOptions.Timeout"/>.</exception>
     public Task WaitUntilIdleAsync() => IdleWait.RunAsync([.. _nodes.RunningWithClient.Select(node => node.Services)], _options.Timeout);
 

@@ -15,8 +15,9 @@ public sealed class MeshTestNode
 {
     private readonly IHost _host;
     private readonly NodeParts _parts;
-    private volatile NodeTopics? _topics; // cached, because the host may be disposed of during a read
+    private volatile MailSweep? _sweep; // cached, because the host may be disposed of during a read
     private volatile StoreConnection? _connection;
+    private volatile StoreHealth? _health;
     private volatile ServiceHosts? _hosts;
     private int _hasEnded;
 
@@ -45,19 +46,18 @@ public sealed class MeshTestNode
     internal MeshRuntime Runtime => Services.GetRequiredService<MeshRuntime>();
 
     /// <summary>Whether undelivered events wait in the node's memory instead of in a store.</summary>
-    internal bool HasEventsInMemory =>
-        _hasEnded == 0 && _topics is { Mail.IsEmpty: false } or { Transient.HasUnsentEvents: true };
+    internal bool HasEventsInMemory => Services.GetRequiredService<NodeTopics>() is { Mail.IsEmpty: false } or { Transient.HasUnsentEvents: true };
 
-    /// <summary>Whether a tick of a timer is queued or running.</summary>
-    internal bool HasTimerTurns => _hasEnded == 0 && _hosts?.All.Any(host => host is KeyedHost { HasTimerTurns: true }) == true;
+    /// <summary>The node's store; null if it has none, or is not running. A slow database opens after the host has started.</summary>
+    internal StateStore? Store => _hasEnded == 0 && _connection is { IsOpen: true } connection ? connection.Store : null;
 
-    /// <summary>The node's SQLite or PostgreSQL store; null if it has another kind of store, or is not running.</summary>
-    /// <remarks>If the database is slow, the store opens after the host has started.</remarks>
-    internal StateStore? ExternalStore =>
-        _hasEnded == 0 && _connection is { IsOpen: true, Provider.CompletesSynchronously: false } connection ? connection.Store : null;
+    /// <summary>The <see cref="Store"/> if it is SQLite or PostgreSQL; otherwise null.</summary>
+    internal StateStore? ExternalStore => _connection is { Provider.CompletesSynchronously: false } ? Store : null;
 
-    /// <summary>Whether a key runs its messages or reminders.</summary>
-    internal bool HasMailboxTurns => _hasEnded == 0 && _hosts?.Keyed.Any(host => host.Background.Count.Running > 0) == true;
+    /// <summary>The node's search for due work; null if the node is not running.</summary>
+    internal MailSweep? Sweep => _hasEnded == 0 ? _sweep : null;
+
+    internal long Commits => _health?.Commits.All.Sum(commits => commits.Count) ?? 0;
 
     /// <summary>The services whose stored messages and reminders can run.</summary>
     internal IEnumerable<string> StoredServices =>
@@ -73,7 +73,7 @@ public sealed class MeshTestNode
     {
         await _host.StartAsync().ConfigureAwait(false);
         (_connection, _hosts) = (Runtime.Connection, Runtime.Services);
-        _topics = Services.GetRequiredService<NodeTopics>();
+        (_sweep, _health) = (Services.GetRequiredService<MailSweep>(), Services.GetRequiredService<StoreHealth>());
     }
 
     /// <summary>Closes the database of a killed node, so that the next cluster on that database does not find the node.</summary>

@@ -28,6 +28,17 @@ public sealed class MeshTestOptions
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
+    /// How long the cluster's waits allow, in real time, for a method or step that awaits something outside Mesh, such as an HTTP call or a
+    /// task of the test. The test then continues, and the log names the method. The default is 100 ms, or 500 ms on SQLite and PostgreSQL.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is not positive.</exception>
+    public TimeSpan? Grace
+    {
+        get;
+        init => field = value <= TimeSpan.Zero ? throw new ArgumentOutOfRangeException(nameof(Grace), value, "The grace must be positive.") : value;
+    }
+
+    /// <summary>
     /// Whether schedules start their runs when the test's clock reaches an occurrence. By default, only
     /// <see cref="MeshTestCluster.TriggerAsync"/> starts a run, so that a test that moves its clock by days starts no unrelated jobs.
     /// </summary>

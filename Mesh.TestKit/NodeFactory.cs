@@ -71,10 +71,10 @@ internal sealed class NodeFactory(
             Life = life,
             Work = work,
             Network = network,
-            ClusterTime = new NodeTime(clocks.Cluster, life),
-            RequestTime = new NodeTime(clocks.Requests, life),
-            KeyTime = new NodeTime(clocks.Keys, life),
-            ServiceTime = new NodeTime(clocks.Services, life) { StepTimers = clocks.StepTimers },
+            ClusterTime = new NodeTime(clocks.Cluster, life, work),
+            RequestTime = new NodeTime(clocks.Requests, life, work),
+            KeyTime = new NodeTime(clocks.Keys, life, work),
+            ServiceTime = new NodeTime(clocks.Services, life, work, clocks.Timers),
         };
         try
         {

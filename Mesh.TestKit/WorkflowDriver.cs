@@ -1,5 +1,3 @@
-using System.Reflection;
-using Mesh.TestKit.Time;
 using Mesh.TypedServices;
 using Mesh.Workflows;
 using Microsoft.Extensions.DependencyInjection;
@@ -11,15 +9,10 @@ namespace Mesh.TestKit;
 /// </summary>
 /// <param name="cluster">The cluster.</param>
 /// <param name="clock">The test's clock.</param>
-/// <param name="timers">The timers that steps wait for.</param>
+/// <param name="waits">Waits for the cluster's work.</param>
 /// <param name="timeout">How long the instance can take to become idle, in real time.</param>
-/// <param name="createTimeout">Creates the exception for a problem, with the nodes' log.</param>
-internal sealed class WorkflowDriver(
-    MeshTestCluster cluster, TimeProvider clock, StepTimers timers, TimeSpan timeout, Func<string, Exception> createTimeout)
+internal sealed class WorkflowDriver(MeshTestCluster cluster, TimeProvider clock, ClusterWaits waits, TimeSpan timeout)
 {
-    /// <summary>A whole run can take this many timeouts. Beyond that, the workflow is probably endless.</summary>
-    private const int TimeoutsPerRun = 10;
-
     /// <summary>
     /// After this many stops for other work, each stop moves the clock by at least a hundredth of the time that has passed. A reminder that
     /// is due each second would otherwise make a wait of a month take hours.
@@ -30,10 +23,8 @@ internal sealed class WorkflowDriver(
 
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>
-    /// After this real time, a due time that has passed is one that the instance ignores, for example while it catches up.
-    /// </summary>
-    private static readonly TimeSpan OverdueWait = TimeSpan.FromSeconds(3);
+    /// <summary>How long the clock waits for a step or a call of another instance, which the test may keep busy on purpose.</summary>
+    private static readonly TimeSpan GraceOfOthers = TimeSpan.FromSeconds(3);
 
     private readonly ClusterPauses _pauses = new(cluster);
 
@@ -48,30 +39,31 @@ internal sealed class WorkflowDriver(
         var began = TimeProvider.System.GetTimestamp();
         var movedAt = began;
         var others = new OtherWork(clock.GetUtcNow());
+        await waits.SettleAsync().ConfigureAwait(false);
         while (true)
         {
-            await cluster.SettleBrieflyAsync().ConfigureAwait(false);
-            var waited = TimeProvider.System.GetElapsedTime(movedAt);
-            var plan = new Plan(clock.GetUtcNow(), IgnoresOverdue: waited > OverdueWait);
+            var (commits, waited) = (waits.Commits, TimeProvider.System.GetElapsedTime(movedAt));
+            var plan = new Plan(clock.GetUtcNow());
             if (!await ExamineAsync(proxy.Service, proxy.Key, plan, mustEnd: end is null).ConfigureAwait(false))
             {
                 return;
             }
 
-            if (waited > timeout || TimeProvider.System.GetElapsedTime(began) > TimeoutsPerRun * timeout)
+            if (waited > timeout || TimeProvider.System.GetElapsedTime(began) > ClockDriver.TimeoutsPerRun * timeout)
             {
-                throw createTimeout($"The workflow instance {proxy} is still running. {plan.Busy ?? "If it is endless, use RunFor."}");
+                throw waits.CreateTimeout($"The workflow instance {proxy} is still running. {plan.Busy ?? "If it is endless, use RunFor."}");
             }
 
-            if (end is null && plan is { Busy: null, Next: null, Pause: { } pause })
-            {
-                throw new InvalidOperationException(
-                    $"The workflow instance {proxy} cannot end, because {pause.Target} is paused. Call ResumeAsync first, or use RunFor.");
-            }
+            var isBusy = plan.Busy is not null || (end is null && plan is { Next: null, Signals: [], Pause: null });
+            var rest = isBusy || plan.Now >= end
+                ? new(plan.Now)
+                : await ExamineOthersAsync(plan, $"{proxy.Service}/{proxy.Key}").ConfigureAwait(false);
+            await Task.Delay(isBusy ? Poll : TimeSpan.Zero).ConfigureAwait(false);
 
-            if (plan.Busy is not null || (end is null && plan is { Next: null, Signals: [] }))
+            // The examination activates instances, and a step may have returned meanwhile. Without a commit, the plans still hold.
+            await waits.SettleAsync(renewsGrace: false, minGrace: rest.Busy is null ? default : GraceOfOthers).ConfigureAwait(false);
+            if (isBusy || waits.Commits != commits)
             {
-                await Task.Delay(Poll).ConfigureAwait(false);
                 continue;
             }
 
@@ -80,24 +72,10 @@ internal sealed class WorkflowDriver(
                 return;
             }
 
-            var rest = await ExamineOthersAsync(plan, $"{proxy.Service}/{proxy.Key}").ConfigureAwait(false);
-            if (others.MustWaitFor(rest, isOverdue: waited > OverdueWait))
+            if (end is null && plan is { Next: null, Pause: { } pause })
             {
-                await Task.Delay(Poll).ConfigureAwait(false);
-                continue;
-            }
-
-            // Other work that has ended during the examination may have sent the instance a signal, so the plan must still hold.
-            await cluster.SettleBrieflyAsync().ConfigureAwait(false);
-            var again = new Plan(plan.Now, plan.IgnoresOverdue);
-            if (!await ExamineAsync(proxy.Service, proxy.Key, again, mustEnd: end is null).ConfigureAwait(false))
-            {
-                return;
-            }
-
-            if (again.Busy is not null || again.Next != plan.Next)
-            {
-                continue;
+                throw new InvalidOperationException(
+                    $"The workflow instance {proxy} cannot end, because {pause.Target} is paused. Call ResumeAsync first, or use RunFor.");
             }
 
             if (others.ChooseStop(plan.Next is null || plan.Next > end ? end : plan.Next, rest) is not { } stop)
@@ -107,7 +85,8 @@ internal sealed class WorkflowDriver(
                     + "Send the signal first.");
             }
 
-            Advance(stop - plan.Now);
+            ClockDriver.Move(clock, stop - plan.Now);
+            await waits.SettleAsync(renewsGrace: false).ConfigureAwait(false);
             movedAt = TimeProvider.System.GetTimestamp();
         }
     }
@@ -118,7 +97,7 @@ internal sealed class WorkflowDriver(
     /// <summary>Returns what the rest of the cluster waits for: other instances, reminders, and messages that are retried.</summary>
     private async Task<Plan> ExamineOthersAsync(Plan own, string instance)
     {
-        var plan = new Plan(own.Now, own.IgnoresOverdue);
+        var plan = new Plan(own.Now);
         plan.Examined.UnionWith(own.Examined.Append(instance));
         var workflows = Operations.SelectMany(node => node.Services).ToHashSet();
         foreach (var service in workflows)
@@ -139,12 +118,12 @@ internal sealed class WorkflowDriver(
             .Select(row => row.Value.Stored.Wake);
         if (_pauses.FindNextEnd(plan.Now) is { } resume)
         {
-            plan.Add(resume, "the end of a pause");
+            plan.Add(resume);
         }
 
         if (reminders.Concat(tables.AllMail.Select(message => message.Mail.Due)).Where(due => due > plan.Now).Min() is { } earliest)
         {
-            plan.Add(earliest, "a reminder or a message");
+            plan.Add(earliest);
         }
 
         return plan;
@@ -192,7 +171,7 @@ internal sealed class WorkflowDriver(
 
         if (status.TimeoutAt is { } timeoutAt)
         {
-            plan.Add(timeoutAt, "the timeout");
+            plan.Add(timeoutAt);
         }
 
         foreach (var open in status.Open)
@@ -221,11 +200,11 @@ internal sealed class WorkflowDriver(
                 ExamineQueuedStep(open, plan.Now - queuedAt, plan);
                 break;
             case { Limit: { } limit, DueAt: { } asksAgainAt }:
-                plan.Add(asksAgainAt > plan.Now ? asksAgainAt : plan.Now.AddMinutes(1), open.Name); // a patrol wakes it, not a reminder
+                plan.Add(asksAgainAt > plan.Now ? asksAgainAt : plan.Now.AddMinutes(1)); // a patrol wakes it, not a reminder
                 ExamineLimit(limit, plan);
                 break;
             case { DueAt: { } due }:
-                plan.Add(due, open.Name);
+                plan.Add(due);
                 break;
             case { Kind: WorkflowOperationKind.Receive }:
                 plan.Signals.Add($"the signal '{open.Target}'");
@@ -249,21 +228,19 @@ internal sealed class WorkflowDriver(
     /// <summary>The steps that have the workers stop the clock by themselves. A new owner finds its queue within a second.</summary>
     private void ExamineQueuedStep(WorkflowOperation step, TimeSpan waited, Plan plan)
     {
-        var (waiting, _) = timers.Read();
-        if (IsHandingOver() || Operations.Sum(node => node.ActiveSteps) > waiting || IsHandingOver())
+        var (waiting, _) = waits.Clocks.Timers.ReadSteps();
+        if (Operations.Sum(node => node.ActiveSteps) > waiting)
         {
             plan.Busy = $"The step '{step.Name}' waits for a worker, and the steps before it have not returned.";
         }
 
         var seconds = waiting == 0 ? 1 : Math.Clamp(Math.Floor(waited.TotalSeconds), 1, 30);
-        plan.Add(step.DueAt ?? plan.Now.AddSeconds(seconds), step.Name);
-
-        bool IsHandingOver() => cluster.Nodes.Any(node => node.Services.GetService<IWorkflowBacklogs>()?.IsHandingOver == true);
+        plan.Add(step.DueAt ?? plan.Now.AddSeconds(seconds));
     }
 
     private void ExamineRunningStep(string name, DateTimeOffset leaseEnd, Plan plan)
     {
-        var (waiting, next) = timers.Read();
+        var (waiting, next) = waits.Clocks.Timers.ReadSteps();
         if (Operations.Sum(node => node.ActiveSteps) > waiting)
         {
             plan.Busy = $"The step '{name}' has not returned. A step that waits for the test's clock must get its TimeProvider from the "
@@ -271,33 +248,19 @@ internal sealed class WorkflowDriver(
             return;
         }
 
-        // The clock stops within the lease, so that the node of the step can renew it.
-        var half = (leaseEnd - plan.Now) / 2;
-        plan.Add(half > TimeSpan.FromSeconds(1) ? plan.Now + half : leaseEnd, name);
+        plan.Add(ClockDriver.ChooseStopWithin(plan.Now, leaseEnd));
         if (next is { } due)
         {
-            plan.Add(due, name);
+            plan.Add(due);
         }
     }
 
-    /// <summary>An ask, a release or a grant may be on its way, and the limit wakes when its rate allows the next grant.</summary>
+    /// <summary>The limit wakes when its rate allows the next grant.</summary>
     private void ExamineLimit(string limit, Plan plan)
     {
-        if (!plan.Examined.Add($"{LimitStatus.Service}/{limit}"))
+        if (cluster.Database.Tables.Read(new(LimitStatus.Service, limit))?.Stored.Wake is { } wake)
         {
-            return;
-        }
-
-        var (tables, receivers) =
-            (cluster.Database.Tables, Operations.SelectMany(node => node.Services).Append(LimitStatus.Service).ToHashSet());
-        if (!plan.IgnoresOverdue && tables.AllMail.Any(message => !message.Mail.IsParked && receivers.Contains(message.Key.Service)))
-        {
-            plan.Busy ??= $"The limit '{limit}' has not received all its messages.";
-        }
-
-        if (tables.Read(new(LimitStatus.Service, limit))?.Stored.Wake is { } wake)
-        {
-            plan.Add(wake, limit);
+            plan.Add(wake);
         }
     }
 
@@ -307,7 +270,7 @@ internal sealed class WorkflowDriver(
             message => $"{message.Key.Service}/{message.Key.Key}" == open.Target && message.Mail.IsParked);
         if (retries.Min(message => message.Mail.Due) is { } retry)
         {
-            plan.Add(retry, open.Name);
+            plan.Add(retry);
         }
         else
         {
@@ -316,32 +279,11 @@ internal sealed class WorkflowDriver(
         }
     }
 
-    /// <summary>Calls the method by its name, so that the test kit does not depend on the package of <c>FakeTimeProvider</c>.</summary>
-    private void Advance(TimeSpan time)
-    {
-        var advance = clock.GetType().GetMethod("Advance", [typeof(TimeSpan)])
-            ?? throw new InvalidOperationException(
-                "The workflow waits for a time, but the cluster's clock cannot be moved. Start the cluster with a FakeTimeProvider.");
-        advance.Invoke(clock, BindingFlags.DoNotWrapExceptions, binder: null, [time], culture: null);
-    }
-
     /// <summary>Decides how the rest of the cluster holds the clock back during one run.</summary>
     /// <param name="began">The test's time at the start of the run.</param>
     private sealed class OtherWork(DateTimeOffset began)
     {
-        private readonly HashSet<string> _stuck = [];
         private int _stops;
-
-        /// <summary>A test may keep another instance busy on purpose, so the clock waits for the same work only once.</summary>
-        public bool MustWaitFor(Plan rest, bool isOverdue)
-        {
-            if (rest.Busy is not null && isOverdue)
-            {
-                _stuck.Add(rest.Busy);
-            }
-
-            return rest.Busy is not null && !_stuck.Contains(rest.Busy);
-        }
 
         /// <summary>Returns the time to move the clock to; null if nothing is left that could send the instance a signal.</summary>
         /// <param name="own">The next due time of the instance, or the end of the run; null if there is neither.</param>
@@ -365,7 +307,7 @@ internal sealed class WorkflowDriver(
     }
 
     /// <summary>What has to happen next.</summary>
-    private sealed record Plan(DateTimeOffset Now, bool IgnoresOverdue)
+    private sealed record Plan(DateTimeOffset Now)
     {
         /// <summary>The earliest due time in the future.</summary>
         public DateTimeOffset? Next { get; private set; }
@@ -385,7 +327,7 @@ internal sealed class WorkflowDriver(
         {
             if (pause.Until is { } until)
             {
-                Add(until, "the end of a pause");
+                Add(until);
             }
             else
             {
@@ -393,15 +335,11 @@ internal sealed class WorkflowDriver(
             }
         }
 
-        public void Add(DateTimeOffset due, string name)
+        public void Add(DateTimeOffset due)
         {
             if (due > Now)
             {
                 Next = Next < due ? Next : due;
-            }
-            else if (!IgnoresOverdue)
-            {
-                Busy ??= $"'{name}' is due, and has not continued.";
             }
         }
     }

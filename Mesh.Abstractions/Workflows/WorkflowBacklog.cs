@@ -3,9 +3,6 @@ namespace Mesh.Workflows;
 /// <summary>Counts what the instances of a workflow wait for, in the whole cluster.</summary>
 internal interface IWorkflowBacklogs
 {
-    /// <summary>Whether a worker of this node is on its way to a waiting step. A test's clock must not move meanwhile.</summary>
-    bool IsHandingOver { get; }
-
     /// <exception cref="MeshException">This node does not have the workflow, or its store is unavailable.</exception>
     Task<WorkflowBacklog> GetAsync(string service, CancellationToken cancellationToken);
 }

@@ -60,6 +60,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             Seed = ComputeSeed(options.Node),
             RequestClock = requestClock,
             Jitter = jitter,
+            Tracker = substitutes?.Tracker,
         };
         Pauses = new PauseGate(requestClock)
         {
@@ -95,7 +96,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Voters = new VoterRegister(Node, leases, Plane.States, new VoterFile(options.Node.Directory));
         Router = new RequestRouter(options.Node.Name, options.Requests, options.Decisions, requestClock, new Random(random.Next())) { Busy = Node.Busy };
         LinkFactory = new LinkFactory(Plane, Router, random);
-        Self = new LocalPeer(options.Node.Name, Services, Router, Plane.StandAside);
+        Self = new LocalPeer(options.Node.Name, Services, Router, Plane.StandAside) { Tracker = Node.Tracker };
         Loads = new LoadTable(options.Ejection, Node.Seed);
         Routes = new RouteTableBuilder(Node, options.DefinitionOf, options.Ejection, Loads, Self);
         Lifecycle = new NodeLifecycle(Node.Log);

@@ -1,4 +1,5 @@
 using Mesh.Membership;
+using Mesh.Primitives;
 using Microsoft.AspNetCore.Connections;
 
 namespace Mesh.Hosting;
@@ -9,9 +10,11 @@ namespace Mesh.Hosting;
 /// <param name="Connect">Opens a connection to the data plane of a member; null for the usual way.</param>
 /// <param name="Hocon">What the actor system uses instead of its own parts.</param>
 /// <param name="Pool">Runs the requests of keys and the writes of connections; null for the threads of this process.</param>
+/// <param name="Tracker">Follows all other work of the node; null outside a test cluster.</param>
 internal sealed record NodeSubstitutes(
     TimeProvider Clock,
     TimeProvider RequestClock,
     Func<MeshMember, CancellationToken, Task<ConnectionContext>>? Connect,
     string Hocon,
-    Action<IThreadPoolWorkItem>? Pool = null);
+    Action<IThreadPoolWorkItem>? Pool = null,
+    WorkTracker? Tracker = null);

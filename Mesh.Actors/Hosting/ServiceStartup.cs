@@ -91,6 +91,7 @@ internal sealed class ServiceStartup(
 
     private async Task StartAsync(Action onWaitingForStore, CancellationTokenSource stop)
     {
+        using (runtime.Node.Tracker?.Enter())
         using (stop)
         {
             try

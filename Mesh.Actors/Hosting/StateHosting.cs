@@ -92,6 +92,7 @@ internal static class StateHosting
         {
             Pacing = new(BindView(provider)),
             Log = GetRuntime(provider).Node.ThrottledLog,
+            Tracker = GetRuntime(provider).Node.Tracker,
         });
         services.AddSingleton(CreateSweep);
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<PauseWatcher>(provider, BindView(provider)));

@@ -7,11 +7,13 @@ namespace Mesh.Primitives;
 /// </remarks>
 internal static class WorkPool
 {
+    private static readonly ExecutionContext EmptyContext = CaptureEmptyContext(tracker: null);
+
     [ThreadStatic]
     private static Action<IThreadPoolWorkItem>? _simulation;
 
-    /// <summary>The execution context of a new thread: without any <see cref="AsyncLocal{T}"/> value.</summary>
-    public static ExecutionContext NoContext { get; } = CaptureEmptyContext();
+    /// <summary>The execution context of a new thread: without any <see cref="AsyncLocal{T}"/> value, except for a test's tracker.</summary>
+    public static ExecutionContext NoContext => WorkTracker.Current?.EmptyContext ?? EmptyContext;
 
     /// <summary>Whether a simulation decides when the work of this thread runs, so that it must start no threads.</summary>
     public static bool IsSimulated => _simulation is not null;
@@ -22,6 +24,10 @@ internal static class WorkPool
         if (_simulation is { } take)
         {
             take(item);
+        }
+        else if (WorkTracker.Current is { } tracker)
+        {
+            tracker.Queue(item);
         }
         else
         {
@@ -53,9 +59,9 @@ internal static class WorkPool
     /// <inheritdoc cref="Queue(IThreadPoolWorkItem, bool)"/>
     public static void Queue<TState>(Action<TState> work, TState state, bool preferLocal)
     {
-        if (_simulation is { } take)
+        if (IsSimulated || WorkTracker.Current is not null)
         {
-            take(new Item<TState>(work, state));
+            Queue(new Item<TState>(work, state), preferLocal);
         }
         else
         {
@@ -79,10 +85,15 @@ internal static class WorkPool
     /// <summary>Sends the work that this thread queues to a simulation; null sends it to the thread pool again.</summary>
     public static void Redirect(Action<IThreadPoolWorkItem>? take) => _simulation = take;
 
-    private static ExecutionContext CaptureEmptyContext()
+    /// <summary>Returns an execution context that has no value other than a tracker.</summary>
+    public static ExecutionContext CaptureEmptyContext(WorkTracker? tracker)
     {
         ExecutionContext? captured = null;
-        var thread = new Thread(() => captured = ExecutionContext.Capture());
+        var thread = new Thread(() =>
+        {
+            using var scope = tracker?.Enter();
+            captured = ExecutionContext.Capture();
+        });
         thread.UnsafeStart(); // inherits no execution context
         thread.Join();
         return captured!;

@@ -12,6 +12,9 @@ internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink s
 {
     private int _inFlight;
 
+    /// <inheritdoc cref="Telemetry.NodeContext.Tracker"/>
+    public WorkTracker? Tracker { get; init; }
+
     public string Name => name;
 
     public bool IsSuspect => false;
@@ -32,6 +35,8 @@ internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink s
 
     public SendResult TrySend(InFlightRequest request)
     {
+        using var tracked = Tracker?.Enter();
+
         // The handler owns its payload, which it may still read after the caller's deadline.
         var incoming = new IncomingRequest(
             request.WireId, sink, request.Service, request.Key, request.Payload.ToArray(), request.Deadline)
@@ -65,7 +70,11 @@ internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink s
 
     public void AttemptEnded() => Interlocked.Decrement(ref _inFlight);
 
-    public void Cancel(ulong id) => services.Cancel(sink, id);
+    public void Cancel(ulong id)
+    {
+        using var tracked = Tracker?.Enter();
+        services.Cancel(sink, id);
+    }
 
     /// <summary>Whether it was last refused for a missing lease, and no answer can be remembered under its id.</summary>
     private static bool MayBeRefusedHere(InFlightRequest request, in IncomingRequest incoming) =>

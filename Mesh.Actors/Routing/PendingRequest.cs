@@ -17,6 +17,7 @@ internal sealed class PendingRequest(RequestTable table, int index)
     private RequestResult _result;
     private CancellationTokenRegistration _cancellation;
     private TimeSpan? _measuredFrom;
+    private IDisposable? _trackedWait;
 
     /// <summary>In a free slot, the next free slot + 1, or 0. Used by the table only.</summary>
     public uint NextFree { get; set; }
@@ -130,6 +131,7 @@ internal sealed class PendingRequest(RequestTable table, int index)
     public void Start(bool holdsCaller, TimeSpan now, CancellationToken cancellation)
     {
         _measuredFrom = !IsPart && table.Traffic.IsMeasured(now) ? now : null;
+        _trackedWait = WorkTracker.Current?.BeginRequest();
         HoldCaller(holdsCaller);
         Cancellation = cancellation;
         if (cancellation.CanBeCanceled)
@@ -146,6 +148,8 @@ internal sealed class PendingRequest(RequestTable table, int index)
     public void Complete(in RequestResult result, ReplyBatch? batch = null, bool resumesInline = false)
     {
         Retry?.Budget?.Release();
+        _trackedWait?.Dispose();
+        _trackedWait = null;
         _result = result;
         Count(result);
         Trace?.End(result);

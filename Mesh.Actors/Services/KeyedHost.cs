@@ -71,9 +71,6 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
 
     public override int Pending => Volatile.Read(ref _unanswered);
 
-    /// <summary>Whether a tick of a timer is queued or running.</summary>
-    public bool HasTimerTurns => Volatile.Read(ref _timerTurns) > 0;
-
     /// <summary>Enumerates all keys, so don't call it often.</summary>
     public override int Active
     {

@@ -24,6 +24,9 @@ internal sealed class NodeContext(string name, TimeProvider clock, ILogger log, 
     /// </summary>
     public TimeProvider RequestClock { get; init; } = clock;
 
+    /// <summary>Follows the work of a node in a test cluster; null for any other node.</summary>
+    public WorkTracker? Tracker { get; init; }
+
     /// <summary>Spreads the retries of messages, reminders and steps.</summary>
     public RetryJitter Jitter { get; init; }
 

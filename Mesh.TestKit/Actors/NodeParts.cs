@@ -74,7 +74,7 @@ internal sealed class NodeParts : IDisposable
     {
         if (Life.IsAlive)
         {
-            Work.Queue(new OfNode(Life, item));
+            Work.Queue(new OfNode(Life, item), isRequired: true);
         }
     }
 

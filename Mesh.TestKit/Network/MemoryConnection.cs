@@ -55,7 +55,7 @@ internal sealed class MemoryConnection : DefaultConnectionContext, IBreakable
 
     private sealed class CountedScheduler(PendingWork work) : PipeScheduler
     {
-        public override void Schedule(Action<object?> action, object? state) => work.Queue(new Continuation(action, state));
+        public override void Schedule(Action<object?> action, object? state) => work.Queue(new Continuation(action, state), isRequired: true);
     }
 
     private sealed class Continuation(Action<object?> action, object? state) : IThreadPoolWorkItem

@@ -17,8 +17,8 @@ internal sealed class ClusterClocks(TimeProvider services, TimeProvider cluster)
     /// <summary>The clock of the actors of keys: they wait for the cluster, too.</summary>
     public TimeProvider Keys { get; } = new SummedTime(services, cluster);
 
-    /// <inheritdoc cref="Time.StepTimers"/>
-    public StepTimers StepTimers { get; } = new();
+    /// <inheritdoc cref="ServiceTimers"/>
+    public ServiceTimers Timers { get; } = new();
 
     /// <summary>Whether a clock measures time as the system does. Such a clock may still report another date.</summary>
     public static bool RunsInRealTime(TimeProvider clock) =>

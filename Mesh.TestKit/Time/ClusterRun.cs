@@ -1,7 +1,7 @@
 namespace Mesh.TestKit.Time;
 
 /// <summary>Advances the cluster's time as fast as the nodes complete the work that falls due. Thread-safe.</summary>
-internal sealed class ClusterRun(ClusterTime time, PendingWork work) : IDisposable
+internal sealed class ClusterRun(ClusterTime time, Action<TimeSpan> waitForWork) : IDisposable
 {
     /// <summary>What falls due within a step happens at once: below the shortest interval that nodes measure each other by.</summary>
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(50);
@@ -58,7 +58,7 @@ internal sealed class ClusterRun(ClusterTime time, PendingWork work) : IDisposab
     {
         while (true)
         {
-            work.WaitUntilQuiet(StepTimeout);
+            waitForWork(StepTimeout);
             if (missing() is not { } left)
             {
                 return null;

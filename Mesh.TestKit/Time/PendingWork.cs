@@ -1,170 +1,152 @@
-using System.Runtime;
+using Mesh.Primitives;
 
 namespace Mesh.TestKit.Time;
 
-/// <summary>
-/// Counts the work of a cluster that is queued or runs: messages to actors, and bytes between nodes. A test can wait for its end instead
-/// of sleeping. Thread-safe.
-/// </summary>
-internal sealed class PendingWork
+/// <summary>Counts the work of a cluster that is queued or running. Thread-safe.</summary>
+/// <remarks>Work is counted before the work that causes it stops being counted. If nothing is counted, no thread has anything to do.</remarks>
+internal sealed class PendingWork : WorkTracker
 {
     /// <summary>
-    /// Code of services also continues on the thread pool without being counted. It is queued before these rounds, and has begun after
-    /// them.
+    /// How long a reported item can be missing from an empty pool. <c>Task.Wait</c> takes a task from the queue without an event.
     /// </summary>
-    private const int QuietRounds = 2;
+    private static readonly TimeSpan MaxMissingTime = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>
-    /// The number of rounds while more work is expected, counted from when .NET last compiled a method. The thread that brings the work may
-    /// get no processor time, or run its code for the first time, while others do these rounds.
-    /// </summary>
-    private const int ExpectingRounds = 500;
+    private readonly Lock _gate = new();
+    private readonly HashSet<Ticket> _queued = [];
+    private readonly List<PoolItem> _running = [];
+    private long _version;
 
-    /// <summary>The minimum real time for those rounds: on a busy machine, other threads may wait this long to be scheduled.</summary>
-    private static readonly TimeSpan MinExpectingTime = TimeSpan.FromMilliseconds(50);
+    /// <summary>Whether continuations are counted too, and not only the items that Mesh queues.</summary>
+    public bool IsExact { get; } = PoolEvents.TryStart();
 
-    /// <summary>
-    /// How long to wait at most, in real time, for what is expected: a message may wait for the test's clock, as its service does.
-    /// </summary>
-    private static readonly TimeSpan MostExpected = TimeSpan.FromSeconds(1);
+    public RunningMethods Methods { get; } = new();
 
-    /// <summary>Replaces <see cref="MostExpected"/> once <see cref="IsProgressing"/> was true. A database may be slow, or down.</summary>
-    private static readonly TimeSpan MostExpectedWithProgress = TimeSpan.FromSeconds(5);
+    /// <summary>Changes whenever work is queued or begins.</summary>
+    public long Version => Volatile.Read(ref _version);
 
-    [ThreadStatic]
-    private static PendingWork? _counter; // counts the item that this thread runs
+    public override void Queue(IThreadPoolWorkItem item) => Queue(item, isRequired: false);
 
-    private long _begun;
-    private long _ended;
+    /// <inheritdoc cref="Queue(IThreadPoolWorkItem)"/>
+    /// <param name="item">The item.</param>
+    /// <param name="isRequired">See <see cref="PoolItem.IsRequired"/>.</param>
+    public void Queue(IThreadPoolWorkItem item, bool isRequired) =>
+        ThreadPool.UnsafeQueueUserWorkItem(new Counted(this, AddTicket(eventId: null), item, isRequired), preferLocal: false);
 
-    /// <summary>Whether more work is known to come without the test's help.</summary>
-    public Func<bool> IsMoreExpected { get; set; } = static () => false;
+    public override IDisposable BeginWork() => AddTicket(eventId: null);
 
-    /// <summary>Whether work that is not counted makes progress. Expected work is awaited for longer then.</summary>
-    public Func<bool> IsProgressing { get; set; } = static () => false;
+    public override IDisposable BeginMethod(string description) => Methods.Begin(description);
 
-    /// <summary>The number of items that have been queued.</summary>
-    public long Begun => Volatile.Read(ref _begun);
+    public override IDisposable? BeginRequest() => RunningMethods.Current?.BeginWait();
 
-    /// <summary>Runs an item on the thread pool, and counts it until it has ended.</summary>
-    public void Queue(IThreadPoolWorkItem item)
+    /// <summary>Counts an item until it begins.</summary>
+    /// <param name="eventId">The item's ID in <see cref="PoolEvents"/>; null if Mesh queues the item itself.</param>
+    public Ticket AddTicket(long? eventId)
     {
-        Interlocked.Increment(ref _begun);
-        ThreadPool.UnsafeQueueUserWorkItem(new Counted(this, item), preferLocal: false);
+        var ticket = new Ticket(this, eventId);
+        lock (_gate)
+        {
+            _version++;
+            _queued.Add(ticket);
+        }
+
+        return ticket;
     }
 
-    /// <summary>Waits until nothing is left to do but to wait: for a timer, or for something that only the test can cause.</summary>
-    /// <param name="timeout">How long it waits at most, in real time.</param>
-    /// <param name="minExpectingTime">Replaces <see cref="MinExpectingTime"/>.</param>
-    /// <returns>False if there was still work to do.</returns>
-    /// <remarks>The caller may continue on a thread that brought it a reply, and its own work can't end before this method does.</remarks>
-    public bool WaitUntilQuiet(TimeSpan timeout, TimeSpan? minExpectingTime = null) =>
-        RunUncounted(_counter is null ? null : this, () => WaitUntilAllEnded(timeout, minExpectingTime ?? MinExpectingTime));
-
-    /// <summary>Blocks this thread until a task has ended. Meanwhile, the thread's item does not count as running.</summary>
-    public static void Block(Task task) => RunUncounted(_counter, () => task.Wait(Timeout.InfiniteTimeSpan));
-
-    private static bool RunUncounted(PendingWork? work, Func<bool> wait)
+    /// <summary>Returns the work that is counted at one moment.</summary>
+    /// <param name="waited">How long the caller has waited since its last call.</param>
+    public WorkCount Read(TimeSpan waited)
     {
-        if (work is null)
+        lock (_gate)
         {
-            return wait();
-        }
-
-        Interlocked.Increment(ref work._ended);
-        try
-        {
-            return wait();
-        }
-        finally
-        {
-            Interlocked.Increment(ref work._begun);
-        }
-    }
-
-    private bool WaitUntilAllEnded(TimeSpan timeout, TimeSpan minExpectingTime)
-    {
-        var began = TimeProvider.System.GetTimestamp();
-        var spin = default(SpinWait);
-        var compiled = 0L;
-        var quietSince = TimeSpan.Zero;
-        var mostExpected = MostExpected;
-        for (var (rounds, before) = (0, -1L);
-            rounds < QuietRounds
-            || ((rounds < ExpectingRounds || TimeProvider.System.GetElapsedTime(began) - quietSince < minExpectingTime)
-                && IsMoreExpected())
-            || Begun != before;) // the expected work may have ended just now, and queued further work
-        {
-            var waited = TimeProvider.System.GetElapsedTime(began);
-            if (rounds >= QuietRounds && waited > mostExpected)
+            if (_queued.Count > 0 && ThreadPool.PendingWorkItemCount == 0)
             {
-                return true;
+                foreach (var ticket in _queued.ToArray())
+                {
+                    ticket.NoteMissing(waited);
+                }
             }
 
-            if (waited > timeout)
+            _running.RemoveAll(item => item.HasEnded);
+            var count = new WorkCount(HasRequired: _queued.Any(ticket => ticket.IsOwn), HasRunnable: _queued.Count > 0, Blocked: []);
+            foreach (var item in _running.Where(item => !item.IsExempt))
             {
-                return false;
+                count = item.IsBlocked
+                    ? count with { Blocked = [.. count.Blocked, item] }
+                    : count with { HasRunnable = true, HasRequired = count.HasRequired || item.IsRequired };
             }
 
-            var ended = Volatile.Read(ref _ended); // first: work that begins in between makes the counts differ
-            if (ended != Volatile.Read(ref _begun))
+            return count;
+        }
+    }
+
+    protected override void OnThreadEntered()
+    {
+        if (IsExact && Thread.CurrentThread.IsThreadPoolThread)
+        {
+            Count(PoolItem.GetOrBegin(), ticket: null);
+        }
+    }
+
+    private void Count(PoolItem item, Ticket? ticket)
+    {
+        lock (_gate)
+        {
+            ticket?.Dispose();
+            if (!_running.Contains(item))
             {
-                (rounds, before, quietSince) = (0, -1, waited);
-                spin.SpinOnce();
-                continue;
+                _version++;
+                _running.RemoveAll(static other => other.HasEnded);
+                _running.Add(item);
             }
-
-            var methods = JitInfo.GetCompiledMethodCount();
-            var isProgressing = IsProgressing();
-            mostExpected = isProgressing ? MostExpectedWithProgress : mostExpected;
-            isProgressing |= methods != compiled;
-            quietSince = ended != before || isProgressing ? waited : quietSince;
-            rounds = ended != before ? 0 : isProgressing ? Math.Min(rounds + 1, QuietRounds) : rounds + 1;
-            (before, compiled) = (ended, methods);
-            PassThreadPool(timeout);
         }
-
-        return true;
     }
 
-    /// <summary>
-    /// Waits until the thread pool has started all work that is queued now. Each pool thread also has a local queue, from which others
-    /// steal last: if this is such a thread, it can't run what it has queued, and others take that in order.
-    /// </summary>
-    private static void PassThreadPool(TimeSpan timeout)
+    /// <summary>Stands for work that no thread of the pool has begun.</summary>
+    internal sealed class Ticket(PendingWork work, long? eventId) : IDisposable
     {
-        using var passed = new CountdownEvent(2);
-        ThreadPool.UnsafeQueueUserWorkItem(Signal, passed, preferLocal: true);
-        ThreadPool.UnsafeQueueUserWorkItem(Signal, passed, preferLocal: false);
-        passed.Wait(timeout);
+        private TimeSpan _missingTime;
+
+        public bool IsOwn => eventId is null;
+
+        public void BeginOnThisThread() => work.Count(PoolItem.GetOrBegin(), this);
+
+        public void NoteMissing(TimeSpan time)
+        {
+            _missingTime += time;
+            if (eventId is { } id && _missingTime > MaxMissingTime)
+            {
+                PoolEvents.Forget(id);
+            }
+        }
+
+        public void Dispose()
+        {
+            lock (work._gate)
+            {
+                work._queued.Remove(this);
+            }
+        }
     }
 
-    private static void Signal(CountdownEvent passed)
-    {
-        try
-        {
-            passed.Signal();
-        }
-        catch (ObjectDisposedException)
-        {
-            // nobody waits any more
-        }
-    }
-
-    private sealed class Counted(PendingWork work, IThreadPoolWorkItem item) : IThreadPoolWorkItem
+    private sealed class Counted(PendingWork work, Ticket ticket, IThreadPoolWorkItem item, bool isRequired) : IThreadPoolWorkItem
     {
         public void Execute()
         {
-            _counter = work;
-            try
+            var running = PoolItem.GetOrBegin();
+            running.IsRequired = isRequired;
+            ticket.BeginOnThisThread();
+            ExecutionContext.Restore(work.EmptyContext);
+            item.Execute();
+            if (!work.IsExact)
             {
-                item.Execute();
-            }
-            finally
-            {
-                _counter = null;
-                Interlocked.Increment(ref work._ended);
+                running.End();
             }
         }
     }
 }
+
+/// <summary>The work of a cluster at one moment.</summary>
+/// <param name="HasRequired">Whether an item of Mesh is queued, or a key, an actor or a connection is running.</param>
+/// <param name="HasRunnable">Whether any item is queued or running, including continuations and the application's own tasks.</param>
+/// <param name="Blocked">The items whose threads are blocked. The other members do not include them.</param>
+internal readonly record struct WorkCount(bool HasRequired, bool HasRunnable, PoolItem[] Blocked);

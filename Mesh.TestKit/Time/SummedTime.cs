@@ -23,8 +23,16 @@ internal sealed class SummedTime : TimeProvider
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
-    public override long GetTimestamp() =>
-        TimeSpan.TicksPerDay + _parts.Sum(part => part.Clock.GetElapsedTime(part.Start).Ticks);
+    public override long GetTimestamp()
+    {
+        var ticks = TimeSpan.TicksPerDay;
+        foreach (var (clock, start) in _parts)
+        {
+            ticks += clock.GetElapsedTime(start).Ticks;
+        }
+
+        return ticks;
+    }
 
     public override DateTimeOffset GetUtcNow() => _parts[0].Clock.GetUtcNow();
 

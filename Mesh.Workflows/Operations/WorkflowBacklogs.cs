@@ -3,8 +3,6 @@ namespace Mesh.Workflows;
 /// <inheritdoc/>
 internal sealed class WorkflowBacklogs(IEnumerable<WorkflowEngine> engines, Func<IWorkflowOperations> getOperations) : IWorkflowBacklogs
 {
-    public bool IsHandingOver => engines.Any(engine => engine.Steps.Workers.IsHandingOver);
-
     public async Task<WorkflowBacklog> GetAsync(string service, CancellationToken cancellationToken)
     {
         var engine = engines.FirstOrDefault(engine => engine.Definition.Service == service)

@@ -38,6 +38,7 @@ internal sealed class CommitWaiters<T>(TimeProvider clock)
             waiters.Count++;
         }
 
+        using var tracked = WorkTracker.Current?.BeginRequest();
         await ((Task)waiters.Task).WaitAsync(MaxWait, clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_lock)
         {

@@ -1,12 +1,14 @@
 using System.Collections.Concurrent;
 using Mesh.Primitives;
+using Mesh.Transport;
 
 namespace Mesh.Workflows;
 
 /// <summary>Runs turns on another thread than their requests, so that code that never waits cannot hold its key. Thread-safe.</summary>
 /// <param name="limit">See <see cref="WorkflowSettings.MethodTimeout"/>.</param>
 /// <param name="holdsThread">
-/// Whether the request's thread waits for the turn. A test cluster knows of work only through those threads.
+/// Whether the request's thread waits for the turn. The turn then has a thread outside the pool, which a test cluster
+/// does not wait for after the turn was abandoned.
 /// </param>
 internal sealed class TurnRunner(TimeSpan limit, bool holdsThread)
 {
@@ -31,9 +33,18 @@ internal sealed class TurnRunner(TimeSpan limit, bool holdsThread)
             throw CreateConstructorFault();
         }
 
+        using var tracked = WorkTracker.Current?.BeginWork();
         var progress = new TurnProgress();
-        var options = holdsThread ? TaskCreationOptions.LongRunning : TaskCreationOptions.None;
-        var running = Task.Factory.StartNew(() => progress.Run(turn), CancellationToken.None, options, TaskScheduler.Default);
+        var running = new Task<TurnResult>(() => progress.Run(turn));
+        if (holdsThread)
+        {
+            LinkThreads.Run(new SeparateTurn(running));
+        }
+        else
+        {
+            running.Start(TaskScheduler.Default);
+        }
+
         var (seen, stalledChecks) = (0, 0);
         while (stalledChecks < Checks)
         {
@@ -93,5 +104,10 @@ internal sealed class TurnRunner(TimeSpan limit, bool holdsThread)
         {
             await running.WaitAsync(limit / Checks).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    private sealed class SeparateTurn(Task turn) : IThreadPoolWorkItem
+    {
+        public void Execute() => turn.RunSynchronously(TaskScheduler.Default);
     }
 }

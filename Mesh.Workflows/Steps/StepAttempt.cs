@@ -3,6 +3,7 @@ using System.IO.Hashing;
 using System.Text;
 using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Primitives;
 using Mesh.Telemetry;
 
 namespace Mesh.Workflows;
@@ -126,6 +127,7 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
             control.ThrowIfMayNotBegin();
         }
 
+        using var tracked = WorkTracker.Current?.BeginMethod($"the step '{Name}' of {service}/{Origin.Key}");
         var scope = new AttemptScope(Origin.Workflow, Origin.Key);
         await using (scope.ConfigureAwait(false))
         {

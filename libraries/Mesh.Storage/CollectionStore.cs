@@ -9,6 +9,9 @@ internal sealed class CollectionStore(IStateDatabase database, StoreOptions opti
     private readonly ReadQueue _reads = new(places: 4, options);
     private readonly ReadQueue _backgroundReads = new(places: 16, options);
 
+    /// <inheritdoc cref="ReadQueue.IsBusy"/>
+    public bool IsBusy => _reads.IsBusy || _backgroundReads.IsBusy;
+
     /// <summary>Runs a read for which no caller waits. Few such reads enter the queue at a time, so that callers do not wait long.</summary>
     public Task<T> RunInBackgroundAsync<T>(Func<CancellationToken, Task<T>> read, CancellationToken cancellationToken) =>
         _backgroundReads.RunAsync(() => read(cancellationToken), cancellationToken);

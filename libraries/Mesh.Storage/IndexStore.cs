@@ -13,6 +13,9 @@ internal sealed class IndexStore(IStateDatabase database, StoreOptions options)
 
     private readonly ReadQueue _queries = new(places: 2, options with { MaxWaiting = MaxWaiting });
 
+    /// <inheritdoc cref="ReadQueue.IsBusy"/>
+    public bool IsBusy => _queries.IsBusy;
+
     /// <summary>The tables, for background work. Their methods neither wait nor retry.</summary>
     public IIndexTables Tables => database.Indexes;
 

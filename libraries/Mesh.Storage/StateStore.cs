@@ -112,7 +112,7 @@ internal sealed class StateStore : IAsyncDisposable
 
     /// <summary>Whether a claim, a commit, a send or a read is waiting or running.</summary>
     public bool IsBusy => _claims.IsBusy || _commits.IsBusy || _takes.IsBusy || _comparisons.IsBusy || _sends.IsBusy || _reads.IsBusy
-        || _blockedSends.IsBusy || _releases.IsBusy || ApplicationTables is { IsBusy: true };
+        || _blockedSends.IsBusy || _releases.IsBusy || Collections.IsBusy || Indexes.IsBusy || ApplicationTables is { IsBusy: true };
 
     public TimeProvider DueClock => _options.DueClock ?? _options.Clock;
 
@@ -410,6 +410,11 @@ internal sealed class StateStore : IAsyncDisposable
             () => _database.FindDueAsync(service, from ?? new(KeyWake.Earliest, ""), DueClock.GetUtcNow() - late),
             service),
         cancellationToken);
+
+    /// <summary>Returns the first time, at or after a given time, at which a reminder or a retry is due; null if there is none.</summary>
+    public async Task<DateTimeOffset?> FindNextDueAsync(string service, DateTimeOffset from, CancellationToken cancellationToken) =>
+        (await _reads.RunAsync(() => _database.FindDueAsync(service, new(from, ""), DateTimeOffset.MaxValue.AddDays(-1)), cancellationToken)
+            .ConfigureAwait(false)).FirstDue;
 
     /// <summary>Finds the keys of a service that are kept active, at most 1,000.</summary>
     /// <param name="service">The service.</param>

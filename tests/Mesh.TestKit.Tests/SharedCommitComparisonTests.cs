@@ -182,8 +182,6 @@ public sealed class SharedCommitComparisonTests(ITestOutputHelper output, Postgr
 
         async Task RecordAsync()
         {
-            // Settle gives up on due work that makes no progress, such as a reminder that waits for the sweep's next round.
-            await Eventually.Async(() => !cluster.HasDueWork, () => "messages or reminders are still due", TimeSpan.FromMinutes(1));
             await cluster.Settle();
             lines.Add(await ledger.Show());
             foreach (var journal in (string[])["sent", "called", "heard"])

@@ -85,7 +85,7 @@ public sealed class BranchTests(ITestOutputHelper output) : WorkflowTest(output)
         });
 
         await CompleteAsync();
-        await Cluster.WaitUntilIdleAsync();
+        await Cluster.Settle();
 
         var names = Log.Select(line => line.Split("Failure not awaited: '")).Where(parts => parts.Length > 1);
         Assert.Equal(["branch", "call", "direct", "loop[0]/round"], names.Select(parts => parts[1].Split('\'')[0]).Order());

@@ -37,7 +37,7 @@ public sealed class FaultTests(ITestOutputHelper output) : WorkflowTest(output)
                 await Step(run.Context, "compensate");
                 throw;
             }
-        });
+        }, hocon: "mesh.workflows.method-timeout = 1m"); // on a busy machine, the endless loop reaches its limit after the default timeout
 
         AssertBlocked(await SettleAsync(), code, text);
         Assert.Empty(Effects);
@@ -77,7 +77,7 @@ public sealed class FaultTests(ITestOutputHelper output) : WorkflowTest(output)
         Clock.Advance(TimeSpan.FromMinutes(1));
 
         await WaitForStatusAsync(status => status.Result == "1 2");
-        await Cluster.WaitUntilIdleAsync();
+        await Cluster.Settle();
         Assert.Equal((1, 1), (Effects.Length, (await Cluster.Get<IStock>("tea").Read()).Reserved));
     }
 

@@ -152,14 +152,14 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
         _failsStart = true;
         await SendAsync(job => job.StartAsync("now"));
         _release.SetResult();
-        await Cluster.WaitUntilIdleAsync();
+        await Cluster.Settle();
 
         await Case.CancelAsync();
 
         _failsStart = false;
         Assert.NotNull(ReadStored().Stopped);
         Clock.Advance(TimeSpan.FromMinutes(1));
-        await Cluster.WaitUntilIdleAsync();
+        await Cluster.Settle();
         Assert.Null(ReadStored().Stopped);
         Assert.Equal((WorkflowPhase.Cancelled, 0), ((await Case.GetStatusAsync()).Phase, Effects.Length));
     }
@@ -256,7 +256,7 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
     private async Task<WorkflowStatus<string>> ReleaseAsync()
     {
         _release.SetResult();
-        await Cluster.WaitUntilIdleAsync();
+        await Cluster.Settle();
         return await Cluster.RunToEnd(Case);
     }
 

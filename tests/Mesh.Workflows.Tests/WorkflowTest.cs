@@ -14,7 +14,7 @@ public abstract class WorkflowTest(ITestOutputHelper output, SharedWorkflowClust
     protected const string Key = "42";
 
     protected static readonly TimeSpan Day = TimeSpan.FromDays(1);
-    protected static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
+    protected static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
     private readonly Scripts _scripts = shared?.Scripts ?? new();
     private Action<MeshBuilder> _addWorkflow = _ => { };

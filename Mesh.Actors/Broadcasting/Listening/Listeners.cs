@@ -63,6 +63,7 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
                 _keys[key] = followed = new();
 
                 // The polling loop must not inherit the context of the first listener.
+                using var tracked = node.Tracker?.Enter();
                 WorkPool.Queue(
                     static state => _ = state.Self.FollowAsync(state.key, state.followed), (Self: this, key, followed), preferLocal: false);
             }

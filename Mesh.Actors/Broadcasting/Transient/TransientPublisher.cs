@@ -132,6 +132,7 @@ internal sealed class TransientPublisher(
     /// <summary>Returns null if the publisher must wait. Without a series, the listeners would not learn of a dropped event.</summary>
     private Task? TryPublish(in TopicKey key, byte[] json, bool canWait)
     {
+        using var tracked = node.Tracker?.Enter();
         Task room;
         lock (_gate)
         {

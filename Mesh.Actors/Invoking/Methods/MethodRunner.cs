@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Primitives;
 
 namespace Mesh.Invoking;
 
@@ -30,6 +31,21 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
     }
 
     private ValueTask<Reply> StartAsync(
+        in Request request, PreparedMethod method, in MethodCall call, CallTarget target, CancellationToken cancellationToken) =>
+        WorkTracker.Current is { } tracker && !call.Method.IsSystem
+            ? RunTrackedAsync(tracker, request, method, call, target, cancellationToken)
+            : ChoosePathAsync(request, method, call, target, cancellationToken);
+
+    private async ValueTask<Reply> RunTrackedAsync(
+        WorkTracker tracker, Request request, PreparedMethod method, MethodCall call, CallTarget target, CancellationToken cancellationToken)
+    {
+        using var tracked = tracker.BeginMethod(Describe(call.Method.Name, request.Key));
+        return await ChoosePathAsync(request, method, call, target, cancellationToken).ConfigureAwait(false);
+    }
+
+    private string Describe(string method, string? key) => $"the method '{method}' of {instances.Class.Contract.Name}/{key}";
+
+    private ValueTask<Reply> ChoosePathAsync(
         in Request request, PreparedMethod method, in MethodCall call, CallTarget target, CancellationToken cancellationToken)
     {
         if (instances.Pipeline.Incoming is { } filters && !call.Method.IsSystem)
@@ -48,6 +64,7 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
         Request request, CallTarget target, string name, Func<IKeyLifecycle, ValueTask> hook, CancellationToken cancellationToken)
     {
         using var logScope = instances.BeginLogScope(name, request.Key);
+        using var tracked = WorkTracker.Current?.BeginMethod(Describe(name, request.Key));
         AmbientContext.Hide();
         var changes = instances.BeginChanges(request, target, isReadOnly: false)!;
         try

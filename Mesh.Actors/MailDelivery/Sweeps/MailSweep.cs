@@ -32,10 +32,15 @@ internal sealed class MailSweep(
     private const int RoundsPerMailSearch = 4; // a message counts as stranded when two searches have found it
 
     private readonly CancellationTokenSource _stop = new();
+    private readonly Lock _planning = new();
+    private volatile Search[] _searches = [];
     private long _round;
 
     /// <summary>The services whose expired keys are deleted instead of woken.</summary>
     public Dictionary<string, BulkDeleter> Deleters { get; } = [];
+
+    /// <summary>Whether the sweep has found more due keys than it has woken.</summary>
+    public bool HasBacklog => _searches.Any(search => search.HasDueBacklog);
 
     /// <summary>Starts the sweep. The store must be open.</summary>
     public void Start()
@@ -46,12 +51,18 @@ internal sealed class MailSweep(
         }
     }
 
+    /// <summary>
+    /// Starts an extra round for a test cluster. The round wakes due work, but searches for stranded messages only after keys have moved, so
+    /// it hides no lost notification.
+    /// </summary>
+    public void SweepNow() => _ = StartRoundAsync(node.RequestClock.Monotonic());
+
     public void Dispose() => _stop.Cancel(); // the source has no timer, so there is nothing to free
 
     private async Task RunAsync()
     {
         var pacing = new NoticePacing(getView);
-        Search[] searches = [.. services.Select(service => new Search(service, checkMailbox, () => pacing.FindLimit(service)))];
+        _searches = [.. services.Select(service => new Search(service, checkMailbox, () => pacing.FindLimit(service)))];
         var startedAt = node.RequestClock.Monotonic();
         while (!_stop.IsCancellationRequested)
         {
@@ -71,19 +82,20 @@ internal sealed class MailSweep(
             suspects.EndRecoveryIfQuiet();
             suspects.Pace.Observe();
             Interlocked.Increment(ref _round);
-            _ = StartRoundAsync(searches.Where(search => !search.IsRunning), startedAt);
+            _ = StartRoundAsync(startedAt);
         }
     }
 
     /// <summary>
     /// Starts the searches of one round. Does not wait for them, so that a service with a backlog does not delay the other services.
     /// </summary>
-    private async Task StartRoundAsync(IEnumerable<Search> searches, TimeSpan startedAt)
+    private async Task StartRoundAsync(TimeSpan startedAt)
     {
-        Plan[] plans = [.. searches.Select(CreatePlan).OfType<Plan>()];
-        foreach (var plan in plans)
+        Plan[] plans;
+        lock (_planning)
         {
-            plan.Search.IsRunning = true;
+            plans = [.. _searches.Where(search => !search.IsRunning).Select(CreatePlan).OfType<Plan>()];
+            Array.ForEach(plans, plan => plan.Search.IsRunning = true);
         }
 
         // Only this method waits for the task. .NET would resume further waiters on the thread pool, which a simulation cannot control.
@@ -315,6 +327,8 @@ internal sealed class MailSweep(
         public (long Woken, long Seen) Tail { get; set; }
 
         public BacklogWatch Watch { get; } = new();
+
+        public bool HasDueBacklog => _notices.Waiting > 0;
 
         public bool IsPaced => findPacedLimit() is not null;
 

@@ -112,6 +112,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
             }
 
             // The delivery must not inherit the execution context of the request that sent the message.
+            using var tracked = node.Tracker?.Enter();
             WorkPool.Queue(static first => _ = first.Self.DeliverAllAsync(first.message), (Self: this, message), preferLocal: false);
         }
     }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Mesh.Capabilities;
+using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
@@ -23,6 +24,9 @@ internal sealed class MailNotices(CheckMailbox checkMailbox)
     public NoticePacing? Pacing { get; init; }
 
     public ThrottledLog Log { get; init; } = ThrottledLog.None;
+
+    /// <inheritdoc cref="NodeContext.Tracker"/>
+    public WorkTracker? Tracker { get; init; }
 
     /// <summary>Returns the number of instances of a paced workflow that wait for their notification.</summary>
     public int CountWaiting(string service) => _lanes.TryGetValue((service, true), out var lane) ? lane.Waiting : 0;
@@ -69,5 +73,6 @@ internal sealed class MailNotices(CheckMailbox checkMailbox)
     private NoticeLane GetLane(string service, bool isPaced) => _lanes.GetOrAdd(
         (service, isPaced), static (lane, notices) => notices.CreateLane(lane.Service, lane.IsPaced), this);
 
-    private NoticeLane CreateLane(string service, bool isPaced) => new(checkMailbox, () => isPaced ? Pacing!.FindLimit(service) : null);
+    private NoticeLane CreateLane(string service, bool isPaced) =>
+        new(checkMailbox, () => isPaced ? Pacing!.FindLimit(service) : null) { Tracker = Tracker };
 }

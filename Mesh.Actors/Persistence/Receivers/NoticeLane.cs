@@ -21,6 +21,9 @@ internal sealed class NoticeLane(CheckMailbox checkMailbox, Func<int?> findLimit
     private readonly Dictionary<DurableKey, Notice> _notices = []; // one for each key
     private int _workers;
 
+    /// <inheritdoc cref="Telemetry.NodeContext.Tracker"/>
+    public WorkTracker? Tracker { get; init; }
+
     /// <summary>The number of keys whose notification has not been sent.</summary>
     public int Waiting
     {
@@ -124,6 +127,7 @@ internal sealed class NoticeLane(CheckMailbox checkMailbox, Func<int?> findLimit
 
     private void StartWorkers(int count)
     {
+        using var tracked = Tracker?.Enter();
         for (; count > 0; count--)
         {
             // The worker must not inherit the execution context of the request that sent the message.

@@ -1,4 +1,5 @@
 using Mesh.Capabilities;
+using Mesh.Primitives;
 using Mesh.Storage;
 
 namespace Mesh.Persistence;
@@ -36,6 +37,7 @@ internal sealed class CommitParticipants
         {
             foreach (var participant in participants)
             {
+                using var tracked = WorkTracker.Current?.BeginMethod($"the code after a commit of {commit.Before.Key}");
                 await participant.CompleteAsync(result.Outcome).ConfigureAwait(false);
             }
         }

@@ -31,7 +31,7 @@ internal sealed class DataPlane : IRefusingPort
         Limiter = new ConnectionLimiter(
             options.Links.MaxConnections, Math.Min(options.Links.MaxConnections, ConnectionLimiter.MaxUnidentified));
         Threads = new ReaderThreads(2 * options.Links.FullMesh, options.Links.BusyPoll ?? BusyPollDefault.OfThisProcess());
-        Batches = new BlockedBatchMonitor(node.RequestClock);
+        Batches = new BlockedBatchMonitor(node.RequestClock) { HasReadingThreads = node.Tracker is null };
         Disputes = new CertificateDisputes(node.Clock, (2 * options.Links.ReconnectMax) + options.Links.HelloTimeout);
     }
 

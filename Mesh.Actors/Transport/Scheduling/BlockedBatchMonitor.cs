@@ -36,6 +36,9 @@ internal sealed class BlockedBatchMonitor(TimeProvider clock)
     /// </summary>
     public bool ChecksItself { get; set; }
 
+    /// <summary>False in a test cluster, which has no sockets. Its many nodes then spend less time on checks.</summary>
+    public bool HasReadingThreads { get; init; } = true;
+
     /// <summary>Measures how long a batch takes.</summary>
     public TimeProvider Clock => clock;
 
@@ -88,8 +91,12 @@ internal sealed class BlockedBatchMonitor(TimeProvider clock)
         var (begun, isAnyRunning) = (0, false);
         foreach (var worker in _workers)
         {
-            begun += worker.Begun;
-            isAnyRunning |= worker.Batch is not null;
+            // A thread that works for another node of the process must not keep the monitor of a stopped node running.
+            if (worker.Monitor == this)
+            {
+                begun += worker.Begun;
+                isAnyRunning |= worker.Batch is not null;
+            }
         }
 
         var hasWork = isAnyRunning || begun != _begunBefore;
@@ -132,6 +139,7 @@ internal sealed class BlockedBatchMonitor(TimeProvider clock)
 
     private static void Help(ReadBatch batch)
     {
+        using var tracked = batch.Tracker?.Enter();
         for (var i = 0; i < HelpersEach && !batch.IsAllTaken; i++)
         {
             if (!batch.TryQueueHelper())
@@ -149,17 +157,19 @@ internal sealed class BlockedBatchMonitor(TimeProvider clock)
         private const int PollsPerCheck = 5;
 
         private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
+        private static readonly TimeSpan PauseWithoutReaders = TimeSpan.FromMilliseconds(20);
         private static readonly ManualResetEvent Never = new(initialState: false);
 
         public void Execute()
         {
+            var (polls, pause) = monitor.HasReadingThreads ? (PollsPerCheck, Pause) : (1, PauseWithoutReaders);
             do
             {
                 for (var idle = 0; idle < ChecksWhenIdle; idle = monitor.HasWork() ? 0 : idle + 1)
                 {
-                    for (var poll = 0; poll < PollsPerCheck; poll++)
+                    for (var poll = 0; poll < polls; poll++)
                     {
-                        Never.WaitOne(Pause);
+                        Never.WaitOne(pause);
                         monitor.ReplaceBusyReaders();
                     }
 

@@ -23,7 +23,7 @@ internal static class LinkThreads
     /// <summary>Runs work that may block its thread. Returns false if the limit of threads is reached.</summary>
     public static bool TryRun(IThreadPoolWorkItem work)
     {
-        if (WorkPool.IsSimulated || Volatile.Read(ref _count) >= MaxForHandlers)
+        if (WorkPool.IsSimulated || WorkTracker.Current is not null || Volatile.Read(ref _count) >= MaxForHandlers)
         {
             return false;
         }

@@ -27,6 +27,9 @@ internal abstract class ReadBatch(BlockedBatchMonitor watch, BatchPace pace) : I
     private int _helpers;
     private int _threads;
 
+    /// <summary>The test cluster that has read the batch; null outside a test cluster.</summary>
+    public WorkTracker? Tracker { get; } = WorkTracker.Current;
+
     /// <summary>Whether every piece has been claimed by a thread.</summary>
     public bool IsAllTaken => Volatile.Read(ref _next) >= Count;
 

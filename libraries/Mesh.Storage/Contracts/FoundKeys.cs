@@ -28,10 +28,16 @@ internal sealed record DueFound(IReadOnlyList<DurableKey> Keys, DuePlace? Next)
     /// <summary>The maximum number of entries in a page.</summary>
     public const int PageSize = 1_000;
 
+    /// <summary>The earliest due time in the page; null if the page is empty.</summary>
+    public DateTimeOffset? FirstDue { get; private init; }
+
     /// <summary>Creates a page from a query's result, which has one entry more than the page size if there is another page.</summary>
     public static DueFound Of(string service, IReadOnlyList<DuePlace> places) => new(
         [.. places.Take(PageSize).Select(place => place.Key).Distinct().Select(key => new DurableKey(service, key))],
-        places.Count > PageSize ? places[PageSize] : null);
+        places.Count > PageSize ? places[PageSize] : null)
+    {
+        FirstDue = places.Count > 0 ? places[0].Due : null,
+    };
 }
 
 /// <summary>A cursor in the list of due work.</summary>

@@ -30,13 +30,6 @@ internal sealed partial record MemoryTables
     /// <summary>Every message, including postponed and parked ones, with the key of its receiver.</summary>
     public IEnumerable<(DurableKey Key, Mail Mail)> AllMail => Mailboxes.SelectMany(box => box.Value.Select(mail => (box.Key, mail)));
 
-    /// <summary>Whether a message waits for its turn, or a wake time or a retry is due.</summary>
-    /// <param name="now">The current time.</param>
-    /// <param name="isPaused">Returns whether the work of a service does not count.</param>
-    public bool HasWork(DateTimeOffset now, Func<string, bool> isPaused) =>
-        AllMail.Any(entry => (!entry.Mail.IsParked || entry.Mail.Due <= now) && !isPaused(entry.Key.Service))
-        || Rows.Any(row => row.Value.Stored.Wake is { } wake && wake <= now && wake != KeyWake.KeptActive && !isPaused(row.Key.Service));
-
     /// <inheritdoc cref="IStateDatabase.ReadAsync"/>
     public StoredRow? Read(DurableKey key) => Rows.GetValueOrDefault(key);
 

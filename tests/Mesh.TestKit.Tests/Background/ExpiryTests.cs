@@ -38,7 +38,7 @@ public sealed class ExpiryTests(ITestOutputHelper output) : ClusterTest(output)
         await anna.Announce("unheard");
         await anna.Announce("kept");
         await WaitUntilAsync(async () => (await anna.Show()).Announcements == 1);
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
 
         Clock.Advance(2 * Day);
 

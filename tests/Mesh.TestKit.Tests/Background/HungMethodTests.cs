@@ -296,7 +296,7 @@ public sealed class HungMethodTests(ITestOutputHelper output) : ClusterTest(outp
 
             if (blocksThread)
             {
-                PendingWork.Block(_release.Task); // otherwise the clock would wait for this thread after each timer
+                PoolItem.RunExempt(() => _release.Task.Wait(Timeout.InfiniteTimeSpan)); // otherwise the clock would wait for this thread after each timer
             }
 
             return _release.Task;

@@ -51,7 +51,7 @@ public sealed class CollectionTests(ITestOutputHelper output) : ClusterTest(outp
         await using var cluster = await StartAsync();
 
         await cluster.Get<IRoom>("a").Forward("b", messages: 4);
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
 
         Assert.Equal(["0", "1", "2", "3"], await cluster.Get<IRoom>("b").Lines().ToListAsync());
     }

@@ -56,7 +56,7 @@ public sealed class AllKeysTests(ITestOutputHelper output) : NewspaperTests(outp
         await using var cluster = await StartAsync(isStored, nodes: 2, AddDigest);
         await cluster.Get<IDigest>("all").Follow("times");
         await cluster.Get<IDigest>("anna").Follow("post");
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
 
         await cluster.Get<IPaper>("times").Print("one", "two");
         await cluster.Get<IPaper>("all").Print("three");

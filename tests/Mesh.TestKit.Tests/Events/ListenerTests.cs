@@ -160,12 +160,12 @@ public sealed class ListenerTests(ITestOutputHelper output) : NewspaperTests(out
         var hocon = isStored ? "mesh.services.mesh-topics.expire-after = 1d" : "";
         await using var cluster = await StartAsync(isStored, nodes: 2, OnlyPaper, hocon);
         await cluster.Get<IPaper>("times").Print("one", "two");
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
         await (isStored ? Task.CompletedTask : cluster.KillOwnerOf(Topics, Times));
         Clock.Advance(TimeSpan.FromDays(2));
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
         await cluster.Get<IPaper>("times").Print(["three", "four", .. later]);
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
 
         var mesh = cluster.Nodes[0].Services.GetRequiredService<IMesh>();
         await using var resumed = new TransientListener(mesh, after: 2);
@@ -180,7 +180,7 @@ public sealed class ListenerTests(ITestOutputHelper output) : NewspaperTests(out
     {
         await using var cluster = await StartAsync(isStored: true, nodes: 1, OnlyPaper);
         await cluster.Get<IPaper>("times").Print("one", "two");
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
 
         await using var resumed = new TransientListener(cluster.Nodes[0].Services.GetRequiredService<IMesh>(), after: 1);
 

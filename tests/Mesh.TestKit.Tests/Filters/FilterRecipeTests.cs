@@ -65,7 +65,7 @@ public sealed class FilterRecipeTests
                 (await TryAsync(() => path(nobody)), await TryAsync(() => path(globex)), await TryAsync(() => path(acme))));
         }
 
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
         Assert.Equal(3, await acme.Get<IWallet>("acme/1").Add(0));
     }
 
@@ -79,9 +79,9 @@ public sealed class FilterRecipeTests
         Assert.Equal("unauthenticated", await TryAsync(async () => await EnqueueAsync(GetMesh(cluster))));
         Assert.Equal("forbidden", await TryAsync(() => globex.SendAsync(messages => messages.CancelJob<IWallet>(kept))));
         await globex.SendAsync(messages => messages.CancelJob<IWallet>(canceled));
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
         _clock.Advance(TimeSpan.FromHours(1));
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
 
         Assert.Equal((5, 0), (await acme.Get<IWallet>(kept).Add(0), await globex.Get<IWallet>(canceled).Add(0)));
         Assert.NotEqual(kept.Split('/')[1], canceled.Split('/')[1]);
@@ -128,7 +128,7 @@ public sealed class FilterRecipeTests
         Assert.Equal(
             (withoutUser, "ok", "forbidden"),
             (await SetAsync(GetMesh(cluster), 1), await SetAsync(As(cluster, "admin"), 2), await SetAsync(As(cluster, "clerk"), 3)));
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
         Assert.Equal(2, await As(cluster, "clerk").Get<IPrices>("a").Get());
 
         static Task<string> SetAsync(IMesh mesh, int cents) =>
@@ -151,7 +151,7 @@ public sealed class FilterRecipeTests
             await As(cluster, role).SendAsync(messages => messages.To<IWallet>(role).Send(wallet => wallet.Reset()));
         }
 
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
         Assert.Equal((5, 0), (await cluster.Get<IWallet>("clerk").Add(0), await cluster.Get<IWallet>("admin").Add(0)));
         Assert.True(Assert.Single(cluster.Database.Tables.AllMail).Mail.IsParked);
     }

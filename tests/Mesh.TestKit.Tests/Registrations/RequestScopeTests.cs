@@ -84,7 +84,7 @@ public sealed class RequestScopeTests(ITestOutputHelper output) : IAsyncLifetime
 
         Assert.Equal("anna 1 1", await runner.Run());
         Assert.Equal("anna 2 2", await runner.Run());
-        await _test.Cluster.WaitUntilIdleAsync();
+        await _test.Cluster.Settle();
 
         Assert.Equal(2, await _test.Cluster.Get<IShelf>("anna").Taken());
         Assert.Equal(1, (await _test.Cluster.Listen<Counter>("anna").FirstAsync()).Value.Count);

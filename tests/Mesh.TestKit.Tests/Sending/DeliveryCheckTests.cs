@@ -53,7 +53,7 @@ public sealed class DeliveryCheckTests
             messages.To<IVault>("public").Send(vault => vault.Knock());
             messages.To<IEarlierVault>("private").Send(vault => vault.Tap());
         });
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
 
         Assert.Equal(["knock public"], _received);
         Assert.Equal([true, true], cluster.Database.Tables.AllMail.Select(stored => stored.Mail.IsParked));
@@ -75,7 +75,7 @@ public sealed class DeliveryCheckTests
             messages.Publish(allowed, new Rung());
             messages.Publish(refused, new Rung());
         });
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
 
         Assert.Equal([$"event {allowed}"], _received);
         Assert.Equal(
@@ -97,7 +97,7 @@ public sealed class DeliveryCheckTests
             messages.To<IVault>("public").Send(vault => vault.Knock());
             messages.Publish("public", new Rung());
         });
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
 
         Assert.Equal((2, 2), (_received.Count, _checked.Count));
     }
@@ -109,11 +109,11 @@ public sealed class DeliveryCheckTests
         _filterFailure = new IOException("The list of tenants is not loaded yet.");
 
         await cluster.SendAsync(messages => messages.To<IVault>("public").Send(vault => vault.Knock()));
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
         Assert.Empty(_received);
         _filterFailure = null;
         _clock.Advance(TimeSpan.FromMinutes(1));
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
 
         Assert.Equal(["knock public"], _received);
     }
@@ -126,7 +126,7 @@ public sealed class DeliveryCheckTests
         var message = new OutgoingMessage(new("vault", "private"), "open", [.. "{}"u8]);
 
         await store.SendAsync([new(Guid.NewGuid(), TimeSpan.FromHours(1), [message])], default);
-        await cluster.WaitUntilIdleAsync();
+        await cluster.WaitUntilIdleAsync(); // nothing has notified the receiver
 
         Assert.Equal(["open private"], _received);
     }

@@ -187,7 +187,7 @@ public sealed class DurableSendTests : IAsyncLifetime
             scope.Complete();
         }
 
-        await Eventually.Async(() => !_cluster.HasDueWork, () => "the message is still in its mailbox", TimeSpan.FromMinutes(1));
+        await _cluster.Settle();
         Assert.Equal("sent", await _cluster.Get<IJournal>("a").Show());
     }
 
@@ -300,7 +300,7 @@ public sealed class DurableSendTests : IAsyncLifetime
 
     private async Task<string> ShowAsync(string key)
     {
-        await _cluster.WaitUntilIdleAsync();
+        await _cluster.Settle();
         return await _cluster.Get<IJournal>(key).Show();
     }
 

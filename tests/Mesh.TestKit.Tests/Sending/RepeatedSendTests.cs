@@ -150,13 +150,13 @@ public sealed class RepeatedSendTests(ITestOutputHelper output) : ClusterTest(ou
             return Task.CompletedTask;
         };
         await cluster.SendAsync(messages => messages.Enqueue<IErrands>(errands => errands.Run("import")));
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
         return cluster;
     }
 
     private Task PassAsync(MeshTestCluster cluster, TimeSpan time)
     {
         Clock.Advance(time);
-        return cluster.WaitUntilIdleAsync();
+        return cluster.Settle();
     }
 }

@@ -45,7 +45,7 @@ public sealed class StatelessReceiverTests
         {
             await change();
             await SendAsync(cluster, Keys, 2 * round, (2 * round) + 1);
-            await cluster.WaitUntilIdleAsync();
+            await cluster.Settle();
         }
 
         Assert.All(Keys, key => Assert.Equal(Enumerable.Range(0, 8), GetReceived(key)));
@@ -66,7 +66,7 @@ public sealed class StatelessReceiverTests
         Assert.Equal([1, 3, 4], GetReceived("a").Order());
         gate.SetResult();
         await calls;
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
         Assert.Equal(2, GetReceived("a").Last());
     }
 
@@ -77,9 +77,9 @@ public sealed class StatelessReceiverTests
         await using var cluster = await StartAsync(1, mailer => (mailer.MessageOrder, mailer.MessageAttempts) = (MessageOrder.Strict, 2));
 
         await SendAsync(cluster, ["a"], 1, 2);
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
         _clock.Advance(TimeSpan.FromMinutes(1));
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
 
         Assert.Equal([1, 1], GetReceived("a"));
         Assert.Single(cluster.Database.Tables.AllMail, stored => stored.Mail.IsParked);
@@ -112,11 +112,11 @@ public sealed class StatelessReceiverTests
         {
             attempts = new(sendsOfAttempts.Split('|'));
             await SendAsync(cluster, ["a"], 1);
-            await cluster.WaitUntilIdleAsync();
+            await cluster.Settle();
             for (var retry = 0; retry < 2; retry++)
             {
                 _clock.Advance(TimeSpan.FromMinutes(1));
-                await cluster.WaitUntilIdleAsync();
+                await cluster.Settle();
             }
         }
 
@@ -191,7 +191,7 @@ public sealed class StatelessReceiverTests
         _handle = number => number == 1 ? mesh.SendAsync(messages => Write(messages, ["b"], [2])).AsTask() : Task.CompletedTask;
 
         await SendAsync(cluster, ["a"], 1);
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
 
         var kept = cluster.Database.Tables.Inbox.Values.Max(row => row.Expires) - _clock.GetUtcNow();
         Assert.Equal(3_600 + secondsOfRetries, kept.TotalSeconds, tolerance: 30);
@@ -210,7 +210,7 @@ public sealed class StatelessReceiverTests
             messages.Publish<OrderEvent>("a", new Shipped(4));
             Assert.Throws<ArgumentException>(() => messages.Publish<object>("a", "text"));
         });
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
 
         Assert.Equal([1, 2, 3, 4], GetReceived("a"));
     }
@@ -242,9 +242,9 @@ public sealed class StatelessReceiverTests
     private async Task SendAndRetryAsync(MeshTestCluster cluster)
     {
         await SendAsync(cluster, ["a"], 1);
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
         _clock.Advance(TimeSpan.FromMinutes(1));
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
     }
 
     private bool HasWarned(string text) =>

@@ -57,23 +57,24 @@ public sealed class AddedFeatureTests(ITestOutputHelper output)
         await using var cluster = await StartAsync();
 
         await cluster.Get<IAudited>("a").WriteLater(["first", "second"]);
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
 
         const string OneCommit = "prepare validate apply end:True join complete:Committed committed";
         Assert.Equal($"{OneCommit} {OneCommit}", string.Join(' ', _steps));
     }
 
     [Fact]
-    public async Task Settle_TurnContinuesAfterItsCommit_StillExpectsWork()
+    public async Task Settle_TurnContinuesAfterItsCommit_NamesTheKey()
     {
-        await using var cluster = await StartAsync();
+        var log = new ConcurrentQueue<string>();
+        await using var cluster = await StartAsync(log: log.Enqueue);
         try
         {
             await cluster.Get<IAudited>("a").WriteLater(["complete-waits"]);
-            await Eventually.Async(() => _steps.Contains("complete:Committed"), () => string.Join(' ', _steps), TimeSpan.FromMinutes(1));
+            await cluster.Settle();
 
             Assert.Empty(cluster.Database.Tables.AllMail);
-            Assert.True(cluster.HasDueWork);
+            Assert.Contains(log, line => Mentions.Has(line, "after a commit", "audited/b"));
         }
         finally
         {
@@ -89,11 +90,11 @@ public sealed class AddedFeatureTests(ITestOutputHelper output)
         Assert.Contains("state store", exception.Message, StringComparison.Ordinal);
     }
 
-    private Task<MeshTestCluster> StartAsync(string hocon = "") => MeshTestCluster.StartAsync(
+    private Task<MeshTestCluster> StartAsync(string hocon = "", Action<string>? log = null) => MeshTestCluster.StartAsync(
         nodes: 1,
         new FakeTimeProvider(),
         mesh => mesh.AddService<IAudited, AuditedService>().AddFeature(new AuditFeature(_steps, _mayComplete.Task)),
-        new() { Hocon = hocon, Services = services => services.AddScoped<Auditor>(), Log = output.WriteLine });
+        new() { Hocon = hocon, Services = services => services.AddScoped<Auditor>(), Log = log ?? output.WriteLine });
 
     public sealed record Entry
     {

@@ -114,22 +114,15 @@ public sealed class FeatureTableTests(ITestOutputHelper output)
     private static void AssertOutcome(Ending ending, Exception? exception) =>
         Assert.Equal(ending is Ending.Throw or Ending.Refuse or Ending.FailCommit ? typeof(MeshException) : null, exception?.GetType());
 
-    /// <summary>Waits until no work is due or running. <c>Settle</c> alone gives up on due work whose thread is delayed.</summary>
-    private static async Task WaitForDeliveriesAsync(MeshTestCluster cluster)
-    {
-        await cluster.Settle();
-        await Eventually.Async(() => !cluster.HasDueWork, () => "background work is still due", TimeSpan.FromMinutes(1));
-    }
-
     private async Task<string> FindEffectsAsync(MeshTestCluster cluster, bool isStored)
     {
-        await WaitForDeliveriesAsync(cluster);
+        await cluster.Settle();
         await cluster.Get<IFeatures>("publisher").PublishToSubscription();
 
         // A jump of the clock would expire a notification that is in flight. The event would then wait for a later round of the sweep.
-        await WaitForDeliveriesAsync(cluster);
+        await cluster.Settle();
         _clock.Advance(MemoryFeatureService.Delay * 2);
-        await WaitForDeliveriesAsync(cluster);
+        await cluster.Settle();
         var effects = new List<Feature>();
         foreach (var feature in ListFeatures(isStored))
         {
@@ -155,7 +148,7 @@ public sealed class FeatureTableTests(ITestOutputHelper output)
                 Log = output.WriteLine,
             });
         await cluster.Get<IFeatures>("receiver").SubscribeToEvents();
-        await WaitForDeliveriesAsync(cluster);
+        await cluster.Settle();
         return cluster;
     }
 }

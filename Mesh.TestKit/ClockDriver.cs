@@ -1,4 +1,5 @@
 using System.Reflection;
+using Mesh.Storage;
 using Mesh.Workflows;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -13,13 +14,25 @@ internal sealed class ClockDriver(MeshTestCluster cluster, TimeProvider clock, C
     /// <summary>The precision of due times in a store.</summary>
     private static readonly TimeSpan Precision = TimeSpan.FromMilliseconds(1);
 
+    /// <summary>Whether the kit, and not the test, is moving a clock on this thread.</summary>
+    [field: ThreadStatic]
+    public static bool IsMoving { get; private set; }
+
     /// <summary>Calls the method by its name, so that the test kit does not depend on the package of <c>FakeTimeProvider</c>.</summary>
     public static void Move(TimeProvider clock, TimeSpan time)
     {
         var advance = clock.GetType().GetMethod("Advance", [typeof(TimeSpan)])
             ?? throw new InvalidOperationException(
                 "Cannot advance time, because the cluster's clock cannot be moved. Start the cluster with a FakeTimeProvider.");
-        advance.Invoke(clock, BindingFlags.DoNotWrapExceptions, binder: null, [time], culture: null);
+        IsMoving = true;
+        try
+        {
+            advance.Invoke(clock, BindingFlags.DoNotWrapExceptions, binder: null, [time], culture: null);
+        }
+        finally
+        {
+            IsMoving = false;
+        }
     }
 
     /// <summary>Returns a stop within the lease of a running step, so that the step's node can renew the lease.</summary>
@@ -56,14 +69,13 @@ internal sealed class ClockDriver(MeshTestCluster cluster, TimeProvider clock, C
             return null;
         }
 
-        using var limit = new CancellationTokenSource(timeout);
         var stops = new List<DateTimeOffset?>();
         var hasSteps = nodes.Any(node => node.Services.GetService<IWorkflowOperations>() is { ActiveSteps: > 0 });
         foreach (var service in nodes.SelectMany(node => node.StoredServices).Distinct())
         {
             // A store rounds due times down, so work can seem due up to a millisecond early.
             var from = DateTimeOffset.FromUnixTimeMilliseconds(now.ToUnixTimeMilliseconds());
-            if (await store.FindNextDueAsync(service, from, limit.Token).ConfigureAwait(false) is { } due)
+            if (await FindNextDueAsync(store, service, from).ConfigureAwait(false) is { } due)
             {
                 var stop = due > now ? due : from + Precision;
                 stops.Add(hasSteps ? ChooseStopWithin(now, stop) : stop);
@@ -71,5 +83,18 @@ internal sealed class ClockDriver(MeshTestCluster cluster, TimeProvider clock, C
         }
 
         return stops.Min();
+    }
+
+    private async Task<DateTimeOffset?> FindNextDueAsync(StateStore store, string service, DateTimeOffset from)
+    {
+        using var limit = new CancellationTokenSource(timeout);
+        try
+        {
+            return await store.FindNextDueAsync(service, from, limit.Token).ConfigureAwait(false);
+        }
+        catch (StoreUnavailableException exception)
+        {
+            throw waits.CreateTimeout($"AdvanceAsync cannot read the next due time: {exception.Message} During an outage, use clock.Advance.");
+        }
     }
 }

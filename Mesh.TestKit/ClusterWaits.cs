@@ -28,7 +28,7 @@ internal sealed class ClusterWaits : IDisposable
     {
         (_work, _log, _options, _getNodes) = (work, log, options, getNodes);
         _clock = ClusterClocks.RunsInRealTime(clock) ? clock : new TestTime(clock, _life, WaitAfterTimer);
-        _quiet = new QuietWait(work, IsStoreBusy, log.Add);
+        _quiet = new QuietWait(work, () => getNodes().Any(node => node.ExternalStore is { IsBusy: true }), log.Add);
         ClusterTime = new ClusterTime(clock.GetUtcNow());
         _run = new ClusterRun(ClusterTime, timeout => _quiet.Wait(timeout, Grace));
         Clocks = new ClusterClocks(_clock, ClusterTime);
@@ -86,10 +86,11 @@ internal sealed class ClusterWaits : IDisposable
     private void Sweep()
     {
         Volatile.Write(ref _sweptAt, _clock.GetTimestamp());
+        (var wakesAllMail, _work.HasStrandedMail) = (_work.HasStrandedMail, false);
         using var scope = _work.Enter();
         foreach (var sweep in _getNodes().Select(node => node.Sweep).OfType<MailSweep>())
         {
-            WorkPool.Queue(static sweep => sweep.SweepNow(), sweep, preferLocal: false);
+            WorkPool.Queue(sweep.SweepNow, wakesAllMail, preferLocal: false);
         }
     }
 
@@ -129,10 +130,6 @@ internal sealed class ClusterWaits : IDisposable
         }
     }
 
-    /// <summary>The sweep pauses in a large backlog. That backlog drains by itself unless a method waits.</summary>
-    private bool IsStoreBusy() =>
-        _getNodes().Any(node => node.ExternalStore is { IsBusy: true } || (node.Sweep is { HasBacklog: true } && _work.Methods.All.Count == 0));
-
     /// <summary>Waits and sweeps until a sweep causes no commit, because each commit can store work that is already due.</summary>
     private bool RunDueWork(TimeSpan timeout, TimeSpan grace, bool awaitsBlockedKeys)
     {
@@ -162,6 +159,11 @@ internal sealed class ClusterWaits : IDisposable
     {
         var timeout = _isNeverQuiet ? QuietWait.BlockedLimit : _options.Timeout;
         var hasSwept = Volatile.Read(ref _sweptAt) == _clock.GetTimestamp();
+        if (!hasSwept && !ClockDriver.IsMoving)
+        {
+            _work.Methods.RenewGrace(); // the test may have released a method before it moved the clock
+        }
+
         _isNeverQuiet = !(hasSwept ? _quiet.Wait(timeout, Grace) : RunDueWork(timeout, Grace, awaitsBlockedKeys: false));
         if (_isNeverQuiet)
         {

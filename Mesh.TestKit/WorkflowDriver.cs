@@ -19,6 +19,9 @@ internal sealed class WorkflowDriver(MeshTestCluster cluster, TimeProvider clock
     /// </summary>
     private const int MaxExactStops = 500;
 
+    /// <summary>If other keys keep committing, the clock moves after the instance has had the same plan this often.</summary>
+    private const int MaxEqualPlans = 3;
+
     private const int PageSize = 1_000;
 
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(5);
@@ -37,7 +40,7 @@ internal sealed class WorkflowDriver(MeshTestCluster cluster, TimeProvider clock
             ?? throw new ArgumentException("The instance must come from MeshTestCluster.Get.", nameof(instance));
         var end = clock.GetUtcNow() + duration;
         var began = TimeProvider.System.GetTimestamp();
-        var movedAt = began;
+        var (movedAt, equalPlans, previousNext) = (began, 0, (DateTimeOffset?)null);
         var others = new OtherWork(clock.GetUtcNow());
         await waits.SettleAsync().ConfigureAwait(false);
         while (true)
@@ -62,7 +65,8 @@ internal sealed class WorkflowDriver(MeshTestCluster cluster, TimeProvider clock
 
             // The examination activates instances, and a step may have returned meanwhile. Without a commit, the plans still hold.
             await waits.SettleAsync(renewsGrace: false, minGrace: rest.Busy is null ? default : GraceOfOthers).ConfigureAwait(false);
-            if (isBusy || waits.Commits != commits)
+            (equalPlans, previousNext) = (!isBusy && plan.Next == previousNext ? equalPlans + 1 : 0, plan.Next);
+            if (isBusy || (waits.Commits != commits && equalPlans < MaxEqualPlans))
             {
                 continue;
             }
@@ -87,7 +91,7 @@ internal sealed class WorkflowDriver(MeshTestCluster cluster, TimeProvider clock
 
             ClockDriver.Move(clock, stop - plan.Now);
             await waits.SettleAsync(renewsGrace: false).ConfigureAwait(false);
-            movedAt = TimeProvider.System.GetTimestamp();
+            (movedAt, equalPlans) = (TimeProvider.System.GetTimestamp(), 0);
         }
     }
 

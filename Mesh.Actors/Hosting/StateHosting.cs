@@ -143,7 +143,9 @@ internal static class StateHosting
     {
         var runtime = GetRuntime(provider);
         var services = runtime.Options.Services.Where(service => service.ReceivesMessages).Select(service => service.Name).ToList();
-        var notify = CreateNotifier(runtime, service => PauseSweepAsync(runtime, service));
+
+        // In a test cluster, a pause would hide due work from a wait.
+        var notify = CreateNotifier(runtime, runtime.Node.Tracker is not null ? null : service => PauseSweepAsync(runtime, service));
         var sweep = ActivatorUtilities.CreateInstance<MailSweep>(provider, services, BindView(provider), notify);
         foreach (var retention in runtime.Node.Safeguards.IsOn(Safeguard.DeleteInBulk) ? provider.GetServices<IKeyRetention>() : [])
         {
@@ -179,7 +181,13 @@ internal static class StateHosting
         return async key =>
         {
             var result = await router.SendAsync(key.Service, key.Key, KeyCalls.Mail, options, CancellationToken.None).ConfigureAwait(false);
-            if (onDelayed is not null && result.Payload.Span.SequenceEqual(KeyCalls.Delayed.Span))
+            var isDelayed = result.Payload.Span.SequenceEqual(KeyCalls.Delayed.Span);
+            if (isDelayed || result.Outcome != Outcome.Replied)
+            {
+                runtime.Node.Tracker?.HasStrandedMail = true;
+            }
+
+            if (isDelayed && onDelayed is not null)
             {
                 await onDelayed(key.Service).ConfigureAwait(false);
             }

@@ -17,6 +17,9 @@ internal abstract class WorkTracker
     /// <summary>An execution context whose only value is this tracker.</summary>
     public ExecutionContext EmptyContext => field ??= WorkPool.CaptureEmptyContext(this);
 
+    /// <summary>Set when a notification has not started a mailbox turn, so that only the sweep may find its message.</summary>
+    public bool HasStrandedMail { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Makes this tracker the current tracker, until the result is disposed of.</summary>
     public Scope Enter()
     {

@@ -19,8 +19,9 @@ internal sealed class NodeTime(TimeProvider clock, NodeLife node, PendingWork wo
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
-        // A method does not wait for the timeout of a token: it awaits something else meanwhile.
-        var timer = new Timer(clock, node, timers, state is CancellationTokenSource ? null : RunningMethods.Current, () =>
+        // Only Task.Delay passes a task without a result. Any other timer may be a timeout, so its method keeps the grace.
+        var isDelay = state is Task && !state.GetType().IsGenericType;
+        var timer = new Timer(clock, node, timers, isDelay ? RunningMethods.Current : null, () =>
         {
             using var scope = work.Enter();
             callback(state);
@@ -76,6 +77,7 @@ internal sealed class NodeTime(TimeProvider clock, NodeLife node, PendingWork wo
             }
             else
             {
+                _method?.Dispose(); // its delay never ends
                 Dispose(); // nobody else will
             }
         }

@@ -23,11 +23,7 @@ internal sealed class QuietWait(PendingWork work, Func<bool> isStoreBusy, Action
     public void Renew(TimeSpan grace)
     {
         _stalled = TimeSpan.Zero;
-        foreach (var method in work.Methods.All)
-        {
-            method.Waited = TimeSpan.Zero;
-        }
-
+        work.Methods.RenewGrace();
         foreach (var item in work.Read(TimeSpan.Zero).Blocked.Where(item => item.Waited > BlockedLimit - grace))
         {
             item.Waited = BlockedLimit - grace;

@@ -27,6 +27,14 @@ internal sealed class RunningMethods
         return method;
     }
 
+    public void RenewGrace()
+    {
+        foreach (var method in All)
+        {
+            method.Waited = TimeSpan.Zero;
+        }
+    }
+
     public override string ToString() => _running.IsEmpty ? "none" : string.Join(", ", All.Take(MaxNames));
 
     internal sealed class Method(RunningMethods methods, string description) : IDisposable

@@ -39,9 +39,6 @@ internal sealed class MailSweep(
     /// <summary>The services whose expired keys are deleted instead of woken.</summary>
     public Dictionary<string, BulkDeleter> Deleters { get; } = [];
 
-    /// <summary>Whether the sweep has found more due keys than it has woken.</summary>
-    public bool HasBacklog => _searches.Any(search => search.HasDueBacklog);
-
     /// <summary>Starts the sweep. The store must be open.</summary>
     public void Start()
     {
@@ -51,11 +48,17 @@ internal sealed class MailSweep(
         }
     }
 
-    /// <summary>
-    /// Starts an extra round for a test cluster. The round wakes due work, but searches for stranded messages only after keys have moved, so
-    /// it hides no lost notification.
-    /// </summary>
-    public void SweepNow() => _ = StartRoundAsync(node.RequestClock.Monotonic());
+    /// <summary>Starts an extra round for a test cluster.</summary>
+    /// <param name="wakesAllMail">Whether the round wakes every receiver, as after a move of keys. That would hide a missing notification.</param>
+    public void SweepNow(bool wakesAllMail)
+    {
+        lock (_planning)
+        {
+            Array.ForEach(wakesAllMail ? _searches : [], search => search.Owners = null);
+        }
+
+        _ = StartRoundAsync(node.RequestClock.Monotonic());
+    }
 
     public void Dispose() => _stop.Cancel(); // the source has no timer, so there is nothing to free
 
@@ -327,8 +330,6 @@ internal sealed class MailSweep(
         public (long Woken, long Seen) Tail { get; set; }
 
         public BacklogWatch Watch { get; } = new();
-
-        public bool HasDueBacklog => _notices.Waiting > 0;
 
         public bool IsPaced => findPacedLimit() is not null;
 

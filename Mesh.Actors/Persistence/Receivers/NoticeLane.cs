@@ -66,6 +66,7 @@ internal sealed class NoticeLane(CheckMailbox checkMailbox, Func<int?> findLimit
             _waiting.Add(added, firstTurn);
             while (_waiting.Count > MaxKeys && _waiting.HalveLargest() is { Count: > 0 } dropped)
             {
+                Tracker?.HasStrandedMail = true;
                 dropped.ForEach(key => _notices.Remove(key));
             }
         }

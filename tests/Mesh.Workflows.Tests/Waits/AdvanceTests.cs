@@ -58,6 +58,22 @@ public sealed class AdvanceTests : ChoresTest
     }
 
     [Fact]
+    public async Task AdvanceAsync_MoreDueJobsThanTheSweepHasPlaces_RunsAll()
+    {
+        await using var cluster = await StartAsync();
+        foreach (var batch in Enumerable.Range(0, 1_200).Chunk(100))
+        {
+            await cluster.SendAsync(messages => Array.ForEach(
+                batch, _ => messages.EnqueueAfter<IErrands>(TimeSpan.FromHours(1), errands => errands.Run("job"))));
+            await cluster.Settle();
+        }
+
+        await cluster.AdvanceAsync(TimeSpan.FromHours(1));
+
+        Assert.Equal(1_200, Diary.Entries.Count);
+    }
+
+    [Fact]
     public async Task AdvanceAsync_StepOutlastsItsLease_RunsOnce()
     {
         await using var cluster = await StartAsync();

@@ -88,7 +88,7 @@ public sealed class Chores(Diary diary, TimeProvider clock, IMesh mesh, IMessage
 
     public async Task AwaitGate()
     {
-        await diary.Gate.Task;
+        await diary.Gate.Task.WaitAsync(TimeSpan.FromHours(1), clock); // a timeout is no wait for the clock
         await Relay(0);
     }
 

@@ -2,6 +2,7 @@ using Mesh.Tests.Support;
 
 namespace Mesh.Workflows.Tests.Waits;
 
+[Collection(nameof(DelayedHopTests))] // the kit notices a missing task only while the thread pool is empty
 public sealed class GraceTests : ChoresTest
 {
     /// <summary>Longer than the cluster's timeout, so a wait that uses this grace fails.</summary>
@@ -58,6 +59,19 @@ public sealed class GraceTests : ChoresTest
 
         Assert.Equal(["waited"], Diary.Effects);
         Assert.DoesNotContain(Log, line => Mentions.Has(line, "has been busy"));
+    }
+
+    [Fact]
+    public async Task AdvanceAsync_NodeIsKilledDuringADelay_UsesNoGrace()
+    {
+        await using var cluster = await StartAsync(grace: Endless);
+        await cluster.SendAsync(messages => messages.To<IChores>("anna").Send(chores => chores.Sleep(TimeSpan.FromSeconds(1))));
+        await cluster.Settle();
+
+        await cluster.KillOwnerOf<IChores>("anna");
+        await cluster.AdvanceAsync(TimeSpan.FromSeconds(2));
+
+        Assert.Equal(["slept"], Diary.Effects);
     }
 
     [Fact]

@@ -44,6 +44,7 @@ internal sealed class ClockDriver(MeshTestCluster cluster, TimeProvider clock, C
         var began = TimeProvider.System.GetTimestamp();
         await waits.SettleAsync(awaitsBlockedKeys: false).ConfigureAwait(false);
         var end = clock.GetUtcNow() + time;
+        var (begun, begunAt) = (waits.Methods.Begun, end - time);
         for (var now = end - time; now < end; now = clock.GetUtcNow())
         {
             if (TimeProvider.System.GetElapsedTime(began) > TimeoutsPerRun * timeout)
@@ -54,7 +55,11 @@ internal sealed class ClockDriver(MeshTestCluster cluster, TimeProvider clock, C
             }
 
             var stored = await FindStoredDueAsync(now).ConfigureAwait(false);
-            DateTimeOffset?[] stops = [end, stored, waits.Clocks.Timers.FindNextDue(now), new ClusterPauses(cluster).FindNextEnd(now)];
+            (begun, begunAt) = (waits.Methods.Begun, waits.Methods.Begun == begun ? begunAt : now);
+
+            // Mesh finds expired deadlines and timeouts by periodic checks, so they have no due time at which the clock could stop.
+            var check = waits.Methods.All.Count == 0 ? end : now.AddSeconds(Math.Max(1, Math.Floor((now - begunAt).TotalSeconds / 10)));
+            DateTimeOffset?[] stops = [end, check, stored, waits.Clocks.Timers.FindNextDue(now), new ClusterPauses(cluster).FindNextEnd(now)];
             Move(clock, stops.Min()!.Value - now);
             await waits.SettleAsync(renewsGrace: false, awaitsBlockedKeys: false).ConfigureAwait(false);
         }

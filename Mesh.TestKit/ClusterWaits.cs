@@ -44,6 +44,8 @@ internal sealed class ClusterWaits : IDisposable
     /// <summary>The clocks for the nodes. A timer of the test's clock waits for the work that it triggers.</summary>
     public ClusterClocks Clocks { get; }
 
+    public RunningMethods Methods => _work.Methods;
+
     /// <summary>The number of commits of all nodes.</summary>
     public long Commits => _getNodes().Sum(node => node.Commits);
 
@@ -70,8 +72,8 @@ internal sealed class ClusterWaits : IDisposable
         if (!await settling.ConfigureAwait(false))
         {
             throw CreateTimeout(
-                "Settle was waiting for all work to finish, but a service still runs. It may block its thread, or keep causing work. "
-                + $"Running methods: {_work.Methods}.");
+                "The cluster did not settle, because a service still runs. It may block its thread, keep causing work, or "
+                + $"have a large backlog. Running methods: {_work.Methods}.");
         }
     }
 
@@ -134,6 +136,7 @@ internal sealed class ClusterWaits : IDisposable
     private bool RunDueWork(TimeSpan timeout, TimeSpan grace, bool awaitsBlockedKeys)
     {
         var began = TimeProvider.System.GetTimestamp();
+        _quiet.BeginSeries();
         for (var (commits, sweeps) = (-1L, 0); _quiet.Wait(timeout - TimeProvider.System.GetElapsedTime(began), grace, awaitsBlockedKeys); sweeps++)
         {
             if (commits == Commits)

@@ -13,10 +13,14 @@ internal sealed class QuietWait(PendingWork work, Func<bool> isStoreBusy, Action
     /// <summary>How long the database or a task can be busy while no method begins. The database may be down, and the task endless.</summary>
     private static readonly TimeSpan StallLimit = TimeSpan.FromSeconds(5);
 
+    /// <summary>By how much all waits for code outside Mesh can together exceed the grace. Such code may poll for ever.</summary>
+    private static readonly TimeSpan IdleMargin = TimeSpan.FromSeconds(2);
+
     /// <summary>If this thread was suspended for longer, the awaited code probably was too.</summary>
     private static readonly TimeSpan MaxRoundTime = TimeSpan.FromMilliseconds(20);
 
     private TimeSpan _stalled;
+    private TimeSpan _idle;
     private long _methodsBegun;
 
     /// <summary>Gives everything that has exceeded its limit another grace, because the test may have released it since.</summary>
@@ -29,6 +33,9 @@ internal sealed class QuietWait(PendingWork work, Func<bool> isStoreBusy, Action
             item.Waited = BlockedLimit - grace;
         }
     }
+
+    /// <summary>Begins a series of waits that share one <see cref="IdleMargin"/>.</summary>
+    public void BeginSeries() => _idle = TimeSpan.Zero;
 
     /// <summary>Waits, and returns false if work is still running after the timeout.</summary>
     /// <param name="timeout">The limit in real time.</param>
@@ -68,11 +75,32 @@ internal sealed class QuietWait(PendingWork work, Func<bool> isStoreBusy, Action
         }
 
         _stalled = TimeSpan.Zero;
-        var awaitsThreads = AwaitsThreads(count.Blocked, round);
-        var awaitsMethods = AwaitsMethods(round, grace);
 
-        // An answer of the database, or of something outside Mesh, may have started work during these checks.
-        return !awaitsThreads && !awaitsMethods && work.Version == version;
+        // An answer of the database, or of something outside Mesh, may start work during these checks.
+        return !AwaitsOutside(count.Blocked, round, grace) && work.Version == version;
+    }
+
+    private bool AwaitsOutside(PoolItem[] blocked, TimeSpan round, TimeSpan grace)
+    {
+        if (_idle - IdleMargin >= grace)
+        {
+            return false;
+        }
+
+        var awaitsThreads = AwaitsThreads(blocked, round);
+        if (!AwaitsMethods(round, grace) && !awaitsThreads)
+        {
+            return false;
+        }
+
+        _idle += round;
+        if (_idle - IdleMargin >= grace)
+        {
+            log("The test continues, although services keep waiting for something outside Mesh. To wait longer, raise "
+                + $"MeshTestOptions.Grace. Running methods: {work.Methods}.");
+        }
+
+        return true;
     }
 
     private bool HasStalled(TimeSpan round)
@@ -112,7 +140,7 @@ internal sealed class QuietWait(PendingWork work, Func<bool> isStoreBusy, Action
             {
                 method.IsReported = true;
                 log($"The test continues, although {method} has awaited something outside Mesh for {grace.TotalMilliseconds} ms. "
-                    + "To wait longer, raise MeshTestOptions.Grace.");
+                    + "For I/O, raise MeshTestOptions.Grace. For a delay, use the TimeProvider that the cluster has put into the container.");
             }
         }
 

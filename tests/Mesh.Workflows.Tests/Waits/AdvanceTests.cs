@@ -74,6 +74,17 @@ public sealed class AdvanceTests : ChoresTest
     }
 
     [Fact]
+    public async Task AdvanceAsync_MethodOutlastsItsDeadline_FailsTheCall()
+    {
+        await using var cluster = await StartAsync();
+        var call = cluster.Get<IChores>("a", new() { Deadline = TimeSpan.FromSeconds(20) }).Sleep(TimeSpan.FromSeconds(25));
+
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
+
+        await Assert.ThrowsAsync<MeshException>(() => call);
+    }
+
+    [Fact]
     public async Task AdvanceAsync_StepOutlastsItsLease_RunsOnce()
     {
         await using var cluster = await StartAsync();

@@ -21,6 +21,8 @@ public interface IChores
 
     Task AwaitGate();
 
+    Task PollGate();
+
     Task WaitForTask();
 }
 
@@ -90,6 +92,15 @@ public sealed class Chores(Diary diary, TimeProvider clock, IMesh mesh, IMessage
     {
         await diary.Gate.Task.WaitAsync(TimeSpan.FromHours(1), clock); // a timeout is no wait for the clock
         await Relay(0);
+    }
+
+    public async Task PollGate()
+    {
+        while (!diary.Gate.Task.IsCompleted)
+        {
+            await mesh.Get<IErrands>("a").Run("polled");
+            await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System);
+        }
     }
 
     public Task WaitForTask()

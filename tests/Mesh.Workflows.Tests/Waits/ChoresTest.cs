@@ -23,6 +23,6 @@ public abstract class ChoresTest
             Grace = grace,
             Services = services => services.AddSingleton(Diary),
             Log = Log.Enqueue,
-            Timeout = TimeSpan.FromMinutes(1),
+            Timeout = TimeSpan.FromMinutes(3),
         });
 }

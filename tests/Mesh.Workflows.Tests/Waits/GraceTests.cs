@@ -75,5 +75,17 @@ public sealed class GraceTests : ChoresTest
     }
 
     [Fact]
+    public async Task Settle_MethodPollsUntilTheTestEnds_ContinuesAndNamesIt()
+    {
+        await using var cluster = await StartAsync();
+        await cluster.SendAsync(messages => messages.To<IChores>("anna").Send(chores => chores.PollGate()));
+
+        await cluster.Settle();
+        Diary.Gate.SetResult();
+
+        Mentions.Any(Log, "The test continues", "pollGate");
+    }
+
+    [Fact]
     public void Grace_Zero_IsRefused() => Assert.Throws<ArgumentOutOfRangeException>(() => new MeshTestOptions { Grace = TimeSpan.Zero });
 }

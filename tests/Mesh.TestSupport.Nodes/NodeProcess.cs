@@ -22,6 +22,7 @@ internal sealed partial class NodeProcess : IAsyncDisposable
     private readonly Process _process;
     private readonly StringBuilder _output = new();
     private Process? _guard;
+    private volatile bool _hasExited; // unlike Process.HasExited, it can be read during and after disposal
 
     private NodeProcess(string name, NodePorts ports, ProcessStartInfo start)
     {
@@ -30,7 +31,8 @@ internal sealed partial class NodeProcess : IAsyncDisposable
         Address = $"127.0.0.1:{ports.Control}";
         Pbm = $"127.0.0.1:{ports.Pbm}";
         (ControlPort, DataPort) = (ports.Control, ports.Data);
-        _process = new Process { StartInfo = start };
+        _process = new Process { StartInfo = start, EnableRaisingEvents = true };
+        _process.Exited += (_, _) => _hasExited = true;
         _process.OutputDataReceived += OnOutput;
         _process.ErrorDataReceived += OnOutput;
     }
@@ -105,6 +107,7 @@ internal sealed partial class NodeProcess : IAsyncDisposable
         node._process.BeginOutputReadLine();
         node._process.BeginErrorReadLine();
         node._guard = OperatingSystem.IsWindows() ? null : Guard(node._process);
+        RunningNodes.Add($"{name} (process {node._process.Id})", () => !node._hasExited);
         return node;
     }
 
@@ -204,6 +207,7 @@ internal sealed partial class NodeProcess : IAsyncDisposable
             await KillAsync();
         }
 
+        _hasExited = true;
         _process.Dispose();
         if (_guard is not null)
         {

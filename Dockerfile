@@ -7,6 +7,8 @@ ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/aspnet:10.0
 FROM ${SDK_IMAGE} AS build
 WORKDIR /source
 ENV CI=true
+# The compiler exits before profile-guided optimization pays off. These variables do not reach the final image.
+ENV DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=400
 
 # Copy the project and lock files first, so that a code change does not download the packages again.
 COPY global.json Directory.Build.props Directory.Packages.props BannedSymbols.txt ./

@@ -18,7 +18,7 @@ jobs:
       fail-fast: false
       matrix:
         steps:
-          - sbom site races dashboard ipv6
+          - packages docs sbom site races dashboard ipv6
           - simulations handovers
           - banks
           - topics workflows features properties lowest unoptimized bare

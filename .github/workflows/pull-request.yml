@@ -30,7 +30,7 @@ jobs:
           - slow
           - compat oldest faults
           - packages previous
-          - docs containers
+          - docs image containers
     steps:
       - uses: actions/checkout@v5
         with:

@@ -29,7 +29,7 @@ internal sealed class OrphanedChanges
         {
             var lost = _lostByEntity[entry.Entity];
             throw new InvalidOperationException(
-                $"Cannot save {entry.Metadata.DisplayName()}, because a rollback has discarded the message '{StoredCall.GetMethod(lost.Method)}' "
+                $"Cannot save {entry.Metadata.DisplayName()}, because a rollback has discarded the message '{MessageCodec.ReadSentMethod(lost)}' "
                 + $"to '{lost.To.Service}', which may belong to its change. Call ChangeTracker.Clear() after the rollback, and then load, "
                 + "change and send again.");
         }

@@ -245,7 +245,7 @@ internal sealed class OutboxInterceptor
         return sender;
     }
 
-    private static string GetMethod(OutgoingMessage message) => StoredCall.GetMethod(message.Method);
+    private static string GetMethod(OutgoingMessage message) => MessageCodec.ReadSentMethod(message);
 
     private void Add(DbContext context, DbContextId lease, PendingMessage pending)
     {

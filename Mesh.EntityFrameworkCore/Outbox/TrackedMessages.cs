@@ -161,7 +161,7 @@ internal sealed class TrackedMessages
             if (_repeated.Count > 0 && changes.Find(entry => !ComparesValues || !_attempt[entry.Entity].Matches(entry)) is { } renewed)
             {
                 var (kept, entity) = (_repeated[0].Message, renewed.Metadata.DisplayName());
-                Outbox.Messages.GetLog(kept).MessageKept(StoredCall.GetMethod(kept.Method), kept.To.Service, entity);
+                Outbox.Messages.GetLog(kept).MessageKept(MessageCodec.ReadSentMethod(kept), kept.To.Service, entity);
             }
         }
 
@@ -333,5 +333,5 @@ internal sealed class TrackedMessages
     }
 
     private void Log(TrackedMessage tracked, Action<ILogger, string, string> log) =>
-        log(Outbox.Messages.GetLog(tracked.Message), StoredCall.GetMethod(tracked.Message.Method), tracked.Message.To.Service);
+        log(Outbox.Messages.GetLog(tracked.Message), MessageCodec.ReadSentMethod(tracked.Message), tracked.Message.To.Service);
 }

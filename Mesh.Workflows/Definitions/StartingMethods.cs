@@ -15,7 +15,7 @@ internal static class StartingMethods
             .. contract.Methods
                 .Where(method =>
                     signals.TryGetValue(method.Info, out var signal) ? signal.Start is not null : method.Name is "start" or "startWith")
-                .SelectMany(method => method.Names.SelectMany(StoredCall.GetStoredNames)),
+                .SelectMany(method => method.Names.SelectMany(MessageCodec.GetStoredNames)),
         ];
     }
 }

@@ -2,7 +2,6 @@ using System.Diagnostics.Metrics;
 using System.Text;
 using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.MailDelivery;
 using Mesh.Primitives;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
@@ -193,7 +192,7 @@ public sealed class MessageStateTests(ITestOutputHelper output) : BackgroundWork
     public async Task StoredError_PassedToAMethodAsRelease16Does_IsIgnored()
     {
         await StartPostAsync("");
-        var body = MessageError.Set("""{"text":"old"}"""u8.ToArray(), StoredFailure.Create("why", new IOException("cause")));
+        var body = MessageCodec.SetError("""{"text":"old"}"""u8.ToArray(), StoredFailure.Create("why", new IOException("cause")));
 
         var result = await Cluster.Client.SendAsync("post", "a", TypedCall.ToPayload("deliver", body));
 
@@ -207,12 +206,12 @@ public sealed class MessageStateTests(ITestOutputHelper output) : BackgroundWork
     [InlineData("""{"a":[1],"$reminder":"reminder 1"}""", "reminder 1")]
     public void SetError_Twice_KeepsOneErrorAndTheLastArgument(string arguments, string? reminder)
     {
-        var first = MessageError.Set(Encoding.UTF8.GetBytes(arguments), new("first"));
-        var second = MessageError.Set(first, new("\"$reminder\":\"x\"}"));
+        var first = MessageCodec.SetError(Encoding.UTF8.GetBytes(arguments), new("first"));
+        var second = MessageCodec.SetError(first, new("\"$reminder\":\"x\"}"));
 
-        Assert.Equal("\"$reminder\":\"x\"}", MessageError.Find(second)?.Summary);
-        Assert.Equal(reminder, ParkedReminder.FindCallName(second));
-        Assert.Equal(arguments.Replace("{ }", "{}", StringComparison.Ordinal), Encoding.UTF8.GetString(MessageError.Remove(second)));
+        Assert.Equal("\"$reminder\":\"x\"}", MessageCodec.FindError(second)?.Summary);
+        Assert.Equal(reminder, MessageCodec.FindReminderCallName(second));
+        Assert.Equal(arguments.Replace("{ }", "{}", StringComparison.Ordinal), Encoding.UTF8.GetString(MessageCodec.RemoveError(second)));
     }
 
     [Fact]

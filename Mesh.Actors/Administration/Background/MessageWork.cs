@@ -81,21 +81,15 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
 
     private static BackgroundItem CreateItem(MessageItem item, DateTimeOffset now)
     {
-        var message = item.Message;
-        var call = StoredCall.Parse(message.Method, message.Body) ?? new(message.Method, MessageError.Remove(message.Body));
-        var error = BackgroundError.From(MessageError.Find(message.Body));
-        var own = item switch
+        var message = new DecodedMessage(item);
+        var call = message.DisplayedCall;
+        var error = BackgroundError.From(message.Error);
+        var own = message.GetState(now) switch
         {
-            { IsParked: true } => BackgroundState.Failed,
-            _ when item.Due > now => BackgroundState.Retrying,
+            MessageState.Failed => BackgroundState.Failed,
+            MessageState.Retrying => BackgroundState.Retrying,
             _ => BackgroundState.Queued,
         };
-
-        // Workflows, limits and topics depend on Mesh's own messages, so those can be deleted only after they have failed.
-        var isSystem = call.Method.StartsWith('$');
-
-        // A delayed message gets a new ID when it becomes due. That ID has the due time, and not the time of the send.
-        var sentAt = call.DueTime is null ? MessageIds.GetUnixMilliseconds(message.Id, now) : null;
         var delayedUntil = own == BackgroundState.Queued && call.Deferral?.Due > now ? call.Deferral?.Due : null;
         return new()
         {
@@ -107,12 +101,14 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
             Method = call.Method,
             Arguments = Excerpts.FromValue(call.Arguments),
             FailedAttempts = message.Tried.Failures,
-            Since = own == BackgroundState.Queued ? now - MessageIds.GetAge(message.Id, now) : error?.FailedAt,
-            CreatedAt = sentAt is { } sent ? DateTimeOffset.FromUnixTimeMilliseconds(sent) : null,
-            DueAt = own == BackgroundState.Retrying ? item.Due : delayedUntil,
+            Since = own == BackgroundState.Queued ? now - MessageIds.GetAge(message.Name.Id, now) : error?.FailedAt,
+            CreatedAt = call.DueTime is null ? message.FindQueueTime(now) : null, // a due message has lost the time of its send
+            DueAt = own == BackgroundState.Retrying ? message.RetryAt : delayedUntil,
             WaitsFor = own == BackgroundState.Queued ? "its key or a worker" : null,
             Error = error,
-            Actions = (own, isSystem) switch
+
+            // Workflows, limits and topics depend on Mesh's own messages, so those can be deleted only after they have failed.
+            Actions = (own, message.IsSystem) switch
             {
                 (BackgroundState.Failed, _) => [BackgroundAction.Retry, BackgroundAction.Delete],
                 (BackgroundState.Retrying, false) => [BackgroundAction.RunNow, BackgroundAction.Delete],

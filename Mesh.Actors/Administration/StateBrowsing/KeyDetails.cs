@@ -69,10 +69,9 @@ internal sealed record KeyDetails
 
     private static MessageSummary Summarize(MessageItem item)
     {
-        var message = item.Message;
-        var call = StoredCall.Parse(message.Method, message.Body) ?? new(message.Method, message.Body);
-        var retryAt = item.Due is { } due ? StoredKeyOutput.TimeOf(due) : null;
-        return new(message.Seq, Describe(call), message.Tried.All, item.IsParked, retryAt);
+        var message = new DecodedMessage(item);
+        var retryAt = message.RetryAt is { } due ? StoredKeyOutput.TimeOf(due) : null;
+        return new(message.Seq, Describe(message.DisplayedCall), message.Tried.All, item.IsParked, retryAt);
     }
 
     private static string Describe(StoredCall call) => $"{Excerpts.FromText(call.Method)} {Excerpts.FromValue(call.Arguments)}";

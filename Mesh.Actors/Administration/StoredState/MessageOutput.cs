@@ -22,12 +22,12 @@ internal static class MessageOutput
             ["service"] = message.Key.Service,
             ["key"] = message.Key.Key,
             ["method"] = message.Message.Method,
-            ["arguments"] = StoredKeyOutput.NodeOf(MessageError.Remove(message.Message.Body)),
+            ["arguments"] = StoredKeyOutput.NodeOf(MessageCodec.RemoveError(message.Message.Body)),
             ["tries"] = message.Message.Tried.All,
             ["state"] = message.IsParked ? "parked" : message.Due is null ? "waiting" : "postponed",
             ["due"] = message.Due,
         });
-        return WithError(MessageError.Find(message.Message.Body), document);
+        return WithError(new DecodedMessage(message).Error, document);
     }
 
     /// <summary>Adds the member <c>error</c> to the document of a message or a reminder that has failed.</summary>
@@ -65,7 +65,7 @@ internal static class MessageOutput
         [
             message.Message.Seq.ToString(CultureInfo.InvariantCulture),
             .. hasKey ? [new(message.Key.ToString())] : Array.Empty<OutputSpan>(),
-            CallOf(StoredCall.Parse(message.Message.Method, message.Message.Body) ?? new(message.Message.Method, message.Message.Body)),
+            CallOf(new DecodedMessage(message).DisplayedCall),
             message.Message.Tried.All.ToString(CultureInfo.InvariantCulture),
             DescribeState(message),
         ]));
@@ -80,7 +80,7 @@ internal static class MessageOutput
 
     private static OutputSpan DescribeState(MessageItem message)
     {
-        var cause = MessageError.Find(message.Message.Body) is { } failure ? $" ({failure.Summary})" : "";
+        var cause = new DecodedMessage(message).Error is { } failure ? $" ({failure.Summary})" : "";
         if (message.IsParked)
         {
             return new($"parked{cause}", Tone.Bad);

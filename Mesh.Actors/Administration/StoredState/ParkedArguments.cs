@@ -38,7 +38,7 @@ internal static class ParkedArguments
             (null, { } prefix) => TextRange.WithPrefix(prefix),
             _ => throw new CommandFailedException("--key and --prefix cannot be combined. Use one of them."),
         };
-        return new(service) { Keys = keys, Methods = arguments.Value("method") is { } method ? StoredCall.GetStoredNames(method) : [] };
+        return new(service) { Keys = keys, Methods = arguments.Value("method") is { } method ? MessageCodec.GetStoredNames(method) : [] };
     }
 
     public static string DescribeNoMatch(CommandArguments arguments, string? service)

@@ -86,7 +86,7 @@ internal static class StateDropCommand
             throw new CommandFailedException($"There is no parked message {number}.");
         }
 
-        var call = StoredCall.Parse(message.Message.Method, message.Message.Body) ?? new(message.Message.Method, message.Message.Body);
+        var call = new DecodedMessage(message).DisplayedCall;
         Confirm(context, $"{call.Method} {StoredJson.OneLine(call.Arguments)}, to {message.Key}");
         return await context.AskStoreAsync(store => store.Parked.DropAsync([number])) > 0
             ? new(MessageOutput.DocumentOf(message), [Output.LineOf($"Message {number} to {message.Key} was deleted.")])

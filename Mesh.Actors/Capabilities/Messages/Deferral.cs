@@ -1,15 +1,10 @@
-using System.IO.Hashing;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace Mesh.Capabilities;
 
 /// <summary>What makes a message a delayed message, or the cancellation of a delayed message.</summary>
-/// <remarks>
-/// A stored format: the member <c>defer</c> of a <see cref="StoredCall"/>. The stored method is <c>$defer:</c> or <c>$undefer:</c> and a
-/// hash of the name, so the store can find the messages of one name. Releases up to 1.6 find no such method, and let the message wait.
-/// </remarks>
+/// <remarks>Its JSON is a stored format, which <see cref="MessageCodec"/> embeds in the message.</remarks>
 /// <param name="Method">The method to call, or <see cref="CancelMethod"/>.</param>
 /// <param name="Name">The name by which the message is replaced or canceled; null for none.</param>
 internal sealed record Deferral(
@@ -18,16 +13,11 @@ internal sealed record Deferral(
 {
     public const string CancelMethod = "$undefer";
 
-    /// <summary>Begins the stored method of a delayed message, and the name of the reminder that holds the message.</summary>
-    public const string Prefix = "$defer:";
-
     /// <summary>The name of each delayed job. A job has its own key, so nothing can replace it.</summary>
     public const string JobName = "$job";
 
     public const int MaxNameLength = 100;
     public const int MaxArgumentBytes = 64 * 1024;
-
-    private const string CancelPrefix = CancelMethod + ":";
 
     public static readonly TimeSpan MaxDelay = TimeSpan.FromDays(3650);
 
@@ -44,20 +34,9 @@ internal sealed record Deferral(
     [JsonIgnore]
     public bool IsCancellation => Due is null;
 
-    /// <summary>The method under which the message is stored, without the prefix of <see cref="StoredCall"/>.</summary>
-    [JsonIgnore]
-    public string StoredMethod => (IsCancellation ? CancelPrefix : Prefix) + (Name is null ? Method : Hash(Name));
-
     /// <summary>What the sender has asked for. A sender that runs again asks for the same delay, but computes another due time.</summary>
     [JsonIgnore]
     public string Identity => FormattableString.Invariant($"\0{Name}\0{Delay?.Ticks}\0{(Delay is null ? Due?.UtcTicks : null)}");
-
-    public static bool IsStoredMethod(string method) =>
-        method.StartsWith(Prefix, StringComparison.Ordinal) || method.StartsWith(CancelPrefix, StringComparison.Ordinal);
-
-    /// <summary>Returns the stored methods of all messages that set or cancel a name.</summary>
-    public static string[] GetStoredNames(string name) =>
-        [.. StoredCall.GetStoredNames(Prefix + Hash(name)), .. StoredCall.GetStoredNames(CancelPrefix + Hash(name))];
 
     /// <exception cref="JsonException">The JSON is invalid.</exception>
     public static Deferral? Parse(byte[] json) => JsonSerializer.Deserialize<Deferral>(json) is { Method: not null } read ? read : null;
@@ -112,8 +91,6 @@ internal sealed record Deferral(
     }
 
     public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this);
-
-    private static string Hash(string name) => Convert.ToHexStringLower(XxHash64.Hash(Encoding.UTF8.GetBytes(name)));
 
     private static bool IsTooDeep(byte[] arguments)
     {

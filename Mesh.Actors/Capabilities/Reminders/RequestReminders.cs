@@ -206,10 +206,10 @@ internal abstract class RequestReminders
                     + "Unicode.", nameof(name));
             }
 
-            if (name.StartsWith(Deferral.Prefix, StringComparison.Ordinal))
+            if (name.StartsWith(MessageCodec.DelayedReminderPrefix, StringComparison.Ordinal))
             {
                 throw new ArgumentException(
-                    $"Invalid reminder name '{name}': the prefix {Deferral.Prefix} is for delayed messages. Choose another name.",
+                    $"Invalid reminder name '{name}': the prefix {MessageCodec.DelayedReminderPrefix} is for delayed messages. Choose another name.",
                     nameof(name));
             }
         }

@@ -43,7 +43,7 @@ internal sealed record StoredReminder(DateTimeOffset Due, string Method, JsonEle
 
     /// <summary>Whether the reminder holds a delayed message. <see cref="SetIn"/> is then the number that the message had.</summary>
     [JsonIgnore]
-    public bool IsDelayedMessage => StoredCall.GetMethod(Method).StartsWith(Deferral.Prefix, StringComparison.Ordinal);
+    public bool IsDelayedMessage => MessageCodec.GetKind(Method) == MessageKind.Delayed;
 
     /// <inheritdoc cref="StoredCall.Parse"/>
     public StoredCall? ParseCall() => StoredCall.Parse(Method, JsonMarshal.GetRawUtf8Value(Arguments).ToArray());

@@ -19,7 +19,7 @@ internal static class DelayRules
 
     /// <summary>Returns the name of the reminder. An application cannot choose a name that begins with <c>$</c>.</summary>
     public static string GetReminderName(Deferral deferral, StoredMessage message) =>
-        Deferral.Prefix + (deferral.Name ?? FormattableString.Invariant($"${message.Id ?? Guid.Empty:N}-{message.Seq}"));
+        MessageCodec.DelayedReminderPrefix + (deferral.Name ?? FormattableString.Invariant($"${message.Id ?? Guid.Empty:N}-{message.Seq}"));
 
     /// <summary>Creates the reminder. A time that had passed at the send becomes the time of the send.</summary>
     /// <exception cref="JsonException">The message is too deep for a reminder.</exception>
@@ -28,7 +28,7 @@ internal static class DelayRules
         var sentAt = now - (MessageIds.GetAge(message.Id, now) ?? TimeSpan.Zero);
         var dueAt = (due > sentAt ? due : sentAt).ToUnixTimeMilliseconds();
         var options = new JsonDocumentOptions { MaxDepth = StoredCall.MaxReminderDepth };
-        var arguments = JsonElement.Parse(MessageError.Remove(message.Body), options);
+        var arguments = JsonElement.Parse(MessageCodec.RemoveError(message.Body), options);
         return new(DateTimeOffset.FromUnixTimeMilliseconds(dueAt), message.Method, arguments) { Id = message.Id, SetIn = message.Seq };
     }
 

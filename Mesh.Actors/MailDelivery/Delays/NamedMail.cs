@@ -11,7 +11,7 @@ internal readonly struct NamedMail(StateStore store, DurableKey key, string name
     /// <summary>Lists the messages below a sequence number, oldest first. The limit of a mailbox bounds the result.</summary>
     public async Task<IEnumerable<MessageName>> ListAsync(long before = long.MaxValue)
     {
-        var methods = Deferral.GetStoredNames(name);
+        var methods = MessageCodec.GetDeferralMethods(name);
         for (var limit = 256; ; limit *= 4)
         {
             var found = await store.ListMailAsync(key, methods, limit, before, deadline.OrStopped).ConfigureAwait(false);

@@ -13,19 +13,19 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
 {
     /// <summary>Calls a message's method, or the failure handler if the message has a final failure. Returns null if the message is done.</summary>
     public async Task<DeliveryFailure?> RunAsync<TState>(
-        DurableKeyContext<TState> context, StoredMessage message, KeyChanges<TState> changes, RunningTurn turn, bool isRetry,
+        DurableKeyContext<TState> context, DecodedMessage message, KeyChanges<TState> changes, RunningTurn turn, bool isRetry,
         FinalFailure? final)
         where TState : class, new()
     {
         var key = context.Key;
-        if (StoredCall.Parse(message.Method, message.Body) is not { } stored)
+        if (message.Call is not { } stored)
         {
             return DeliveryFailure.UnreadableCall;
         }
 
         if (stored.Deferral is not null)
         {
-            return await delayed.ApplyAsync(context, message, stored, changes).ConfigureAwait(false);
+            return await delayed.ApplyAsync(context, message.Row, stored, changes).ConfigureAwait(false);
         }
 
         var topic = EventMethod.TopicOf(stored.Method);
@@ -42,7 +42,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
             return versions.HasNewerVersion(key.Service) ? new(readError, NeedsOtherVersion: true) : final.Unhandled;
         }
 
-        var span = MessageTrace.FindSenderSpan(message.Body) is { } sender ? Spans.OfDelivery(sender, key.Service, node.Name) : null;
+        var span = message.SenderSpan is { } sender ? Spans.OfDelivery(sender, key.Service, node.Name) : null;
         span?.SetTag(Labels.Topic, key.Service == TopicKey.Service ? TopicKey.Parse(key.Key)?.Topic : topic);
         span?.SetTag("messaging.message.id", $"{message.Seq}");
         var options = context.Service.Class?.FindOptions(stored.Method);
@@ -57,7 +57,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         var sends = statelessCall is null ? null : SendMemory.Begin(key, context.Served.Definition, call);
         statelessCall?.Sends = sends;
         changes.RunningChecks = key.Service == TopicKey.Service ? stored.Checks?.WithFilters(outbox.GetSendFilters()) : null;
-        changes.RunningSentAt = key.Service == TopicKey.Service ? FindSendTime(message, context.Clock) : null;
+        changes.RunningSentAt = key.Service == TopicKey.Service ? message.FindQueueTime(context.Clock.GetUtcNow()) : null;
         var retried = isRetry && final is null ? RunningCall.CurrentChain : null;
         retried?.IsRetry = true;
         var failure = DeliveryFilters.Run(outbox, key, context.Service.Class?.Contract, stored)
@@ -101,12 +101,12 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
     }
 
     /// <summary>Logs a warning for an event that was published before the due time of a reminder that has already run.</summary>
-    public static void WarnIfOvertaken<TState>(DurableKeyContext<TState> context, StoredMessage message, DateTimeOffset reminderDue)
+    public static void WarnIfOvertaken<TState>(DurableKeyContext<TState> context, DecodedMessage message, DateTimeOffset reminderDue)
         where TState : class, new()
     {
-        if (FindSendTime(message, context.Clock) is { } published
+        if (message.FindQueueTime(context.Clock.GetUtcNow()) is { } published
             && published.ToUnixTimeMilliseconds() < reminderDue.ToUnixTimeMilliseconds()
-            && EventMethod.TopicOf(StoredCall.GetMethod(message.Method)) is { } topic)
+            && EventMethod.TopicOf(message.Method) is { } topic)
         {
             var key = context.Key;
             context.Log.Of($"{key.Service} {topic}").ReminderOvertookEvent(key.Service, key.Key, topic, published, reminderDue);
@@ -115,7 +115,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
 
     /// <summary>Returns null if the handler has ended the message. Otherwise returns the failure with which the message is parked.</summary>
     private DeliveryFailure? EndHandler<TState>(
-        DurableKey key, StoredMessage message, StoredCall call, KeyChanges<TState> changes, FinalFailure final, bool isHandled)
+        DurableKey key, DecodedMessage message, StoredCall call, KeyChanges<TState> changes, FinalFailure final, bool isHandled)
         where TState : class, new()
     {
         if (!isHandled)
@@ -136,7 +136,4 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         });
         return null;
     }
-
-    private static DateTimeOffset? FindSendTime(StoredMessage message, TimeProvider clock) =>
-        MessageIds.GetUnixMilliseconds(message.Id, clock.GetUtcNow()) is { } time ? DateTimeOffset.FromUnixTimeMilliseconds(time) : null;
 }

@@ -24,7 +24,7 @@ internal sealed class MessageProcessor<TState>(
     private long _commitSeparatelyUpTo = long.MinValue;
     private MessageName? _suspect; // the suspect that the current batch has run
     private RetryState? _retry;
-    private StoredMessage? _running; // stays set if its method is abandoned
+    private DecodedMessage? _running; // stays set if its method is abandoned
 
     /// <inheritdoc cref="StoredMailbox.Limit"/>
     public int Limit => mailbox.Limit;
@@ -105,7 +105,7 @@ internal sealed class MessageProcessor<TState>(
         foreach (var message in mailbox.HasStrictOrder ? messages.Take(1) : messages)
         {
             var failure = new DeliveryFailure(detail, NeedsOtherVersion: versions.HasNewerVersion(Key.Service)) { SkipsHandler = true };
-            await mailbox.RecordFailureAsync(message, failure).ConfigureAwait(false);
+            await mailbox.RecordFailureAsync(new(message), failure).ConfigureAwait(false);
         }
     }
 
@@ -132,7 +132,7 @@ internal sealed class MessageProcessor<TState>(
         if (retry.Counts)
         {
             var failure = DeliveryFailure.FromCommit(retry.Result);
-            await RecordFailureAsync(remaining, failure).ConfigureAwait(false);
+            await RecordFailureAsync(new(remaining), failure).ConfigureAwait(false);
             return new(CommitOutcome.Refused, failure.Detail);
         }
 
@@ -199,7 +199,7 @@ internal sealed class MessageProcessor<TState>(
             _commitSeparatelyUpTo = changes.Consumed.Select(message => message.Seq).Append(_commitSeparatelyUpTo).Max();
             if (changes.Consumed.Count == 1)
             {
-                var refused = messages.First(message => message.Name == changes.Consumed[0]);
+                var refused = new DecodedMessage(messages.First(message => message.Name == changes.Consumed[0]));
                 failed.Add(new(refused, DeliveryFailure.FromCommit(result)));
             }
         }
@@ -250,7 +250,7 @@ internal sealed class MessageProcessor<TState>(
         return new(CommitOutcome.Refused, result.Detail);
     }
 
-    private async Task RecordFailureAsync(StoredMessage message, DeliveryFailure failure)
+    private async Task RecordFailureAsync(DecodedMessage message, DeliveryFailure failure)
     {
         if (await mailbox.RecordFailureAsync(message, failure).ConfigureAwait(false) is { } pause)
         {
@@ -278,20 +278,20 @@ internal sealed class MessageProcessor<TState>(
         IEnumerable<StoredMessage> messages, KeyChanges<TState> changes, List<FailedAttempt> failed, RunningTurn turn)
     {
         var isBatchEmpty = true;
-        foreach (var message in messages)
+        foreach (var message in messages.Select(row => new DecodedMessage(row)))
         {
             if (context.IsPaused)
             {
                 break;
             }
 
-            var tries = mailbox.Track(message);
+            var tries = mailbox.Track(message.Row);
             var unknownEnds = context.Service.IsTrusted ? 0 : tries.UnknownEnds;
             var final = mailbox.FindFinalFailure(message, tries);
             var step = final is null
                 ? crashes.ChooseStep(Key.Service, tries.Failures, unknownEnds, mailbox.GetRetries(message))
                 : crashes.ChooseHandlerStep(Key.Service, unknownEnds);
-            var hasRun = tries.Failures > 0 || MessageError.Find(message.Body) is { IsRetryLater: true };
+            var hasRun = tries.Failures > 0 || message.Error is { IsRetryLater: true };
             if (context.Settings.HoldsReminders && hasRun)
             {
                 var recheckAt = context.Clock.GetUtcNow() + MailRules.HoldRecheckInterval;
@@ -325,7 +325,7 @@ internal sealed class MessageProcessor<TState>(
 
             if (step == MailStep.RunAlone)
             {
-                suspectGate.Announce($"the message '{StoredCall.GetMethod(message.Method)}' (number {message.Seq})", Key);
+                suspectGate.Announce($"the message '{message.Method}' (number {message.Seq})", Key);
             }
 
             var isRetry = hasRun || tries.All > 0;
@@ -372,11 +372,11 @@ internal sealed class MessageProcessor<TState>(
     }
 
     /// <summary>Returns whether a message may take its step now. Otherwise the key gets another mailbox turn later.</summary>
-    private bool TryBeginStep(StoredMessage message, MailStep step, bool hasReachedCrashLimit)
+    private bool TryBeginStep(DecodedMessage message, MailStep step, bool hasReachedCrashLimit)
     {
         // The message stays due during its grace period, so the sweep wakes the key again. A reminder that was converted into a message
         // has no grace period, because it was converted only to be parked.
-        if (hasReachedCrashLimit && ParkedReminder.FindCallName(message.Body) is null && parkGrace.MayStillRun(Key, message.Name))
+        if (hasReachedCrashLimit && message.ReminderCallName is null && parkGrace.MayStillRun(Key, message.Name))
         {
             return false;
         }
@@ -390,7 +390,7 @@ internal sealed class MessageProcessor<TState>(
         return true;
     }
 
-    private readonly record struct FailedAttempt(StoredMessage Message, DeliveryFailure Failure);
+    private readonly record struct FailedAttempt(DecodedMessage Message, DeliveryFailure Failure);
 
     /// <summary>A batch whose methods have run, and whose changes are not known to be stored.</summary>
     /// <param name="Message">A message of the batch. This state ends when that message is gone.</param>

@@ -30,7 +30,7 @@ internal sealed record ReminderChange(
 
     /// <summary>Returns whether Mesh has set a reminder for itself, such as the wake of a workflow. Operators cannot change those.</summary>
     public static bool IsProtected(StoredReminder reminder) =>
-        StoredCall.GetMethod(reminder.Method).StartsWith('$') && !reminder.IsDelayedMessage;
+        MessageCodec.IsSystemMethod(MessageCodec.GetMethod(reminder.Method)) && !reminder.IsDelayedMessage;
 
     public byte[] ToPayload() => [.. KeyCalls.ChangeReminders.Span, .. JsonSerializer.SerializeToUtf8Bytes(this)];
 

@@ -177,7 +177,7 @@ internal sealed class ReminderProcessor<TState>(
         if (named is { } later && RetryLaterRules.IsFree(now - (kept.Error is null ? started.Due : since)))
         {
             Counts.AddPostponed(key.Service);
-            context.Log.Of($"{key.Service} {StoredCall.GetMethod(started.Method)} postponed")
+            context.Log.Of($"{key.Service} {MessageCodec.GetMethod(started.Method)} postponed")
                 .WorkPostponed(key.Service, key.Key, name, later, failure.Detail);
             var postponed = kept with { Tries = failed.Tries - 1, Next = now + later };
             return (await ReplaceAsync(current, name, postponed).ConfigureAwait(false)).Result;
@@ -243,7 +243,7 @@ internal sealed class ReminderProcessor<TState>(
         }
 
         var key = context.Key;
-        var log = context.Log.Of($"{key.Service} {StoredCall.GetMethod(failed.Method)} given up");
+        var log = context.Log.Of($"{key.Service} {MessageCodec.GetMethod(failed.Method)} given up");
         if (next is null)
         {
             log.LastReminderAttemptFailed(failure.Exception, key.Service, key.Key, name, failed.Tries, failure.Detail);
@@ -292,7 +292,7 @@ internal sealed class ReminderProcessor<TState>(
     private void LogFailure(string name, StoredReminder reminder, in DeliveryFailure failure, TimeSpan retryAfter)
     {
         var key = context.Key;
-        var method = StoredCall.GetMethod(reminder.Method);
+        var method = MessageCodec.GetMethod(reminder.Method);
         context.Log.Of($"{key.Service} {method}")
             .ReminderFailed(failure.Exception, key.Service, method, key.Key, name, retryAfter, failure.Detail);
     }

@@ -25,7 +25,7 @@ internal static class SendMemory
 
     /// <summary>Renews the IDs if the attempt has asked for a later try. Returns the failure with the IDs that must be stored.</summary>
     public static async Task<DeliveryFailure> EndFailedAsync<TState>(
-        DurableKeyContext<TState> context, StoredMessage message, MessageSends sends, DeliveryFailure failure)
+        DurableKeyContext<TState> context, DecodedMessage message, MessageSends sends, DeliveryFailure failure)
         where TState : class, new()
     {
         var delay = failure.RetryAfter * (100 + RetryJitter.MaxPercent) / 100;
@@ -41,7 +41,7 @@ internal static class SendMemory
         }
 
         // This try may have ended before it has reached the sends of earlier tries.
-        Guid[] ids = [.. (MessageError.Find(message.Body)?.SentIds ?? []).Union(sends.Ids)];
+        Guid[] ids = [.. (message.Error?.SentIds ?? []).Union(sends.Ids)];
         if (ids.Length > MaxStoredIds || sends.HasOverflowed)
         {
             WarnOfExpiry(context, $"the message has sent with more than {MaxStoredIds} IDs");

@@ -70,18 +70,18 @@ internal sealed class StoredMailbox(
     }
 
     /// <summary>Returns the retry limits of a message. A reminder that was converted in order to be parked keeps its limit.</summary>
-    public MailRetries GetRetries(StoredMessage message)
+    public MailRetries GetRetries(DecodedMessage message)
     {
-        var retries = served.Definition.ReminderAttempts is not null && ParkedReminder.FindCallName(message.Body) is not null
+        var retries = served.Definition.ReminderAttempts is not null && message.ReminderCallName is not null
             ? MailRetries.ForReminders(served.Definition)
             : MailRetries.ForMessages(served.Definition);
-        return retries.With(Class?.FindOptions(message.Method));
+        return message.Kind == MessageKind.Call ? retries.With(Class?.FindOptions(message.Method)) : retries;
     }
 
     /// <summary>Returns the final failure of a message whose next step is the service's failure handler; null for any other message.</summary>
-    public FinalFailure? FindFinalFailure(StoredMessage message, MessageTries tries) =>
+    public FinalFailure? FindFinalFailure(DecodedMessage message, MessageTries tries) =>
         HasHandler(message) && FailureRules.IsHandlerDue(tries, GetRetries(message), CrashLimit)
-            && MessageError.Find(message.Body) is not { SkipsHandler: true } // a reminder whose access was denied
+            && message.Error is not { SkipsHandler: true } // a reminder whose access was denied
             ? FailureRules.Describe(message, tries, GetRetries(message), clock.GetUtcNow())
             : null;
 
@@ -103,7 +103,7 @@ internal sealed class StoredMailbox(
 
     /// <summary>Logs a failed attempt, and schedules the message's retry or its failure handler, or parks the message.</summary>
     /// <returns>The time for which the key must pause if the message keeps its position; otherwise null.</returns>
-    public async Task<TimeSpan?> RecordFailureAsync(StoredMessage message, DeliveryFailure failure)
+    public async Task<TimeSpan?> RecordFailureAsync(DecodedMessage message, DeliveryFailure failure)
     {
         var before = _taken.Find(message.Name) ?? message.Tried;
         if (failure.IsForbidden)
@@ -119,7 +119,7 @@ internal sealed class StoredMailbox(
         }
 
         var now = clock.GetUtcNow();
-        var method = StoredCall.GetMethod(message.Method);
+        var method = message.Method;
         if (failure.LacksSpace && HasStrictOrder) // these attempts exempt the message from the order
         {
             log.Of($"{key.Service} {method}").MessageParked(null, key.Service, method, key.Key, message.Seq, before.All + 1, failure.Detail);
@@ -128,7 +128,7 @@ internal sealed class StoredMailbox(
         }
 
         TimeSpan? named = failure.RetryAfter is { } asked ? RetryLaterRules.Clamp(Jitter.Lengthen(asked, key.Service, key.Key, name: "")) : null;
-        DateTimeOffset? postponedSince = named is null ? null : MessageError.Find(message.Body)?.PostponedSince ?? now;
+        DateTimeOffset? postponedSince = named is null ? null : message.Error?.PostponedSince ?? now;
         if (named is { } later && postponedSince is { } since && RetryLaterRules.IsFree(now - since))
         {
             Counts.AddPostponed(key.Service);
@@ -172,7 +172,7 @@ internal sealed class StoredMailbox(
     }
 
     /// <summary>Records the failure of an abandoned message. Under strict order, its retry waits until its method has returned.</summary>
-    public async Task RecordAbandonedAsync(StoredMessage message)
+    public async Task RecordAbandonedAsync(DecodedMessage message)
     {
         await RecordFailureAsync(message, DeliveryFailure.Abandoned).ConfigureAwait(false);
         if (HasStrictOrder && _lastReturned is (var tries, { } retryAt)) // a parked message needs no hold
@@ -272,20 +272,21 @@ internal sealed class StoredMailbox(
     /// Parks a forbidden message. A sender without access to the key must not be able to block its mailbox, so strict order ignores this
     /// message.
     /// </summary>
-    private Task ParkForbiddenAsync(StoredMessage message, DeliveryFailure failure)
+    private Task ParkForbiddenAsync(DecodedMessage message, DeliveryFailure failure)
     {
-        var method = StoredCall.GetMethod(message.Method);
+        var method = message.Method;
         log.Of($"{key.Service} {method}").MessageForbidden(message.Seq, key.Service, method, key.Key, failure.Detail);
         return ReturnAsync(message.Name, MessageTries.Forbidden, due: null, AddError(message, failure));
     }
 
-    private bool HasHandler(StoredMessage message) =>
-        Class is { HandlesFailures: true } && Class.FindCalledMethod(message.Method) is { IsSystem: false };
+    private bool HasHandler(DecodedMessage message) =>
+        Class is { HandlesFailures: true } && message.Kind == MessageKind.Call
+        && Class.FindCalledMethod(message.Method) is { IsSystem: false };
 
     /// <summary>Parks a message with both errors, unless its handler has to wait for another version of the service.</summary>
-    private Task RecordHandlerFailureAsync(StoredMessage message, MessageTries before, FinalFailure final, DeliveryFailure failure)
+    private Task RecordHandlerFailureAsync(DecodedMessage message, MessageTries before, FinalFailure final, DeliveryFailure failure)
     {
-        var (method, now) = (StoredCall.GetMethod(message.Method), clock.GetUtcNow());
+        var (method, now) = (message.Method, clock.GetUtcNow());
         var methodLog = log.Of($"{key.Service} {method} handler");
         if (failure.NeedsOtherVersion)
         {
@@ -295,14 +296,14 @@ internal sealed class StoredMailbox(
 
         var reason = $"its failure handler {(failure.SkipsHandler ? "could not run" : "has failed")}: {failure.Detail}";
         methodLog.MessageParked(failure.Exception, key.Service, method, key.Key, message.Seq, before.All, reason);
-        var body = MessageError.Set(message.Body, final.Error.WithHandlerFailure(failure.ToStored(now, StoresExceptions)));
+        var body = MessageCodec.SetError(message.Row.Body, final.Error.WithHandlerFailure(failure.ToStored(now, StoresExceptions)));
         return ReturnAsync(message.Name, new(before.All, UnknownEnds: 0), due: null, body);
     }
 
     /// <summary>Returns the body with the failure. A message that is parked without another attempt keeps the error that it has.</summary>
-    private byte[]? AddError(StoredMessage message, DeliveryFailure failure, DateTimeOffset? postponedSince = null)
+    private byte[]? AddError(DecodedMessage message, DeliveryFailure failure, DateTimeOffset? postponedSince = null)
     {
-        var earlier = MessageError.Find(message.Body);
+        var earlier = message.Error;
         if (failure == DeliveryFailure.NoAttemptsLeft && earlier is not null)
         {
             return null;
@@ -310,7 +311,7 @@ internal sealed class StoredMailbox(
 
         var hasUnknownEnd = (_taken.Find(message.Name) ?? message.Tried).UnknownEnds > 0;
         var error = failure.ToStored(clock.GetUtcNow(), StoresExceptions).After(earlier, hasUnknownEnd);
-        return MessageError.Set(message.Body, error with { PostponedSince = postponedSince, SentIds = failure.SentIds ?? earlier?.SentIds });
+        return MessageCodec.SetError(message.Row.Body, error with { PostponedSince = postponedSince, SentIds = failure.SentIds ?? earlier?.SentIds });
     }
 
     private async Task<IReadOnlyList<StoredMessage>> TakeInOrderAsync(StoreDeadline deadline)

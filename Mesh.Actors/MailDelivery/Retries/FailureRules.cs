@@ -16,9 +16,9 @@ internal static class FailureRules
         retries.IsExhausted(tries.Failures) ? tries.UnknownEnds < crashLimit : tries.UnknownEnds == crashLimit;
 
     /// <summary>Describes a message for which <see cref="IsHandlerDue"/> is true.</summary>
-    public static FinalFailure Describe(StoredMessage message, MessageTries tries, MailRetries retries, DateTimeOffset now)
+    public static FinalFailure Describe(DecodedMessage message, MessageTries tries, MailRetries retries, DateTimeOffset now)
     {
-        var stored = MessageError.Find(message.Body);
+        var stored = message.Error;
         if (!retries.IsExhausted(tries.Failures))
         {
             var crash = DeliveryFailure.CrashedProcesses;

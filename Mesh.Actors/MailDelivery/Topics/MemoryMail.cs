@@ -270,7 +270,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
 
     private void LogDropped(OutgoingMessage message, int tries, string reason) =>
         node.ThrottledLog.Of($"{message.To.Service} {message.Method} dropped")
-            .EventDropped(message.To.Service, StoredCall.GetMethod(message.Method), message.To.Key, tries, reason);
+            .EventDropped(message.To.Service, MessageCodec.GetMethod(message.Method), message.To.Key, tries, reason);
 
     /// <summary>Sends one request. Returns null if the node stops or is reset.</summary>
     private async ValueTask<RequestResult?> TrySendAsync(OutgoingMessage message, byte[] payload, string id, RequestContext? context)

@@ -64,7 +64,7 @@ internal sealed class MailNotices(CheckMailbox checkMailbox)
 
     /// <summary>Whether a message continues what a workflow has begun. Such a message never waits behind starts and signals.</summary>
     private static bool ContinuesWork(OutgoingMessage message) =>
-        StoredCall.GetMethod(message.Method) is "$grant" or "$askAgain" or "$answer" or "$watch" or "$cancel" or "$awaitEnd"
+        MessageCodec.GetMethod(message.Method) is "$grant" or "$askAgain" or "$answer" or "$watch" or "$cancel" or "$awaitEnd"
             or "$stopAwaiting";
 
     private (string Service, bool IsPaced) ChooseLane(OutgoingMessage message) =>

@@ -425,7 +425,7 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         // A node of release 1.6 makes the call without the prefix v2, and lets a message or a reminder wait after this answer.
         foreach (var (method, arguments) in new[] { delayed.ToStored(), Deferral.CreateCancellation("kept").ToStored() })
         {
-            foreach (var name in new[] { method, StoredCall.GetMethod(method), StoredCall.GetMethod(method).Split(':')[0] })
+            foreach (var name in new[] { method, MessageCodec.GetMethod(method), MessageCodec.GetMethod(method).Split(':')[0] })
             {
                 var result = await _cluster.Client.SendAsync("jobs", "a", TypedCall.ToPayload(name, arguments));
                 Assert.Equal(Reason.UnknownMethod, result.Reason);

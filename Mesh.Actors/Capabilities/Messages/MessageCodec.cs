@@ -1,0 +1,272 @@
+using System.Buffers;
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
+using System.Text;
+using System.Text.Json;
+using Mesh.Contracts;
+using Mesh.Storage;
+using Mesh.TypedServices;
+
+namespace Mesh.Capabilities;
+
+/// <summary>Reads and writes the method and the arguments of a message or a reminder. A stored format. Pure.</summary>
+/// <remarks>
+/// <para>
+/// The method has a prefix for each feature that a node must not ignore. A release without that feature finds no such method, and lets the
+/// call wait. Only the code that delivers stored calls reads this format, so a caller cannot forge a context with it.
+/// </para>
+/// <para>
+/// The arguments are <c>{"$error":…,"$mesh":{…},ARGUMENTS,"$reminder":"…"}</c>, and each addition is optional. No parameter can have such a
+/// name, so a release ignores the additions that it does not know. The error must be first. The reminder, or the span that
+/// <see cref="MessageTrace"/> appends, must be last.
+/// </para>
+/// </remarks>
+internal static class MessageCodec
+{
+    /// <summary>Begins the name of a reminder that holds a delayed message.</summary>
+    public const string DelayedReminderPrefix = DelayPrefix;
+
+    /// <summary>The call has the argument <c>$mesh</c>.</summary>
+    private const string ExtendedPrefix = "v2:";
+
+    /// <summary>The sender waits for an answer.</summary>
+    private const string AskPrefix = ExtendedPrefix + "ask:";
+
+    // These follow one of the prefixes above. If the message has a name, its hash is next, so the store can find the messages of one name.
+    private const string DelayPrefix = "$defer:";
+    private const string CancelPrefix = Deferral.CancelMethod + ":";
+
+    /// <summary>Has no depth limit. The application's options limited the depth when the arguments were written.</summary>
+    private static readonly JsonReaderOptions ReaderOptions = new() { MaxDepth = int.MaxValue };
+
+    private static ReadOnlySpan<byte> ErrorStart => "{\"$error\":"u8;
+
+    private static ReadOnlySpan<byte> ReminderStart => "\"$reminder\":"u8;
+
+    private static ReadOnlySpan<byte> Whitespace => " \t\r\n"u8;
+
+    /// <summary>Returns each name under which an immediate call of a method can be stored.</summary>
+    public static string[] GetStoredNames(string method) => [method, ExtendedPrefix + method, AskPrefix + method];
+
+    /// <summary>Returns the stored methods of all messages that set or cancel the delayed message with a name.</summary>
+    public static string[] GetDeferralMethods(string name) =>
+        [.. GetStoredNames(DelayPrefix + Hash(name)), .. GetStoredNames(CancelPrefix + Hash(name))];
+
+    public static MessageKind GetKind(string storedMethod)
+    {
+        var method = storedMethod.AsSpan(GetPrefixLength(storedMethod));
+        if (method.StartsWith(DelayPrefix))
+        {
+            return MessageKind.Delayed;
+        }
+
+        return method.StartsWith(CancelPrefix) ? MessageKind.Cancellation : MessageKind.Call;
+    }
+
+    /// <summary>Returns the method that a delivery runs. For a delayed message or a cancellation, no service has that method.</summary>
+    public static string GetMethod(string storedMethod) => storedMethod[GetPrefixLength(storedMethod)..];
+
+    /// <summary>Returns the method that the sender has named. A delayed message has that name in its arguments.</summary>
+    public static string ReadSentMethod(OutgoingMessage message) =>
+        GetKind(message.Method) != MessageKind.Call && ReadCall(message.Method, message.Body) is { } call
+            ? call.Method
+            : GetMethod(message.Method);
+
+    /// <summary>Returns whether a method is one of Mesh's own, such as the wake of a workflow.</summary>
+    public static bool IsSystemMethod(string method) => method.StartsWith('$');
+
+    /// <summary>
+    /// Reads a call. Returns null if its extra argument is missing or invalid, which happens only if the data was edited.
+    /// </summary>
+    public static StoredCall? ReadCall(string storedMethod, byte[] storedArguments)
+    {
+        storedArguments = RemoveError(storedArguments);
+        if (!storedMethod.StartsWith(ExtendedPrefix, StringComparison.Ordinal))
+        {
+            return new(storedMethod, storedArguments);
+        }
+
+        try
+        {
+            var (arguments, extra) = Split(storedArguments);
+            if (extra is not { } members)
+            {
+                return null;
+            }
+
+            var (method, context) = (GetMethod(storedMethod), FindMember(members, "context"));
+            var asks = storedMethod.StartsWith(AskPrefix, StringComparison.Ordinal);
+            var call = new StoredCall(method, arguments)
+            {
+                Context = context is null ? null : RequestContext.Parse(context),
+                Schedule = FindMember(members, "schedule"),
+                ReplyTo = asks && FindMember(members, "replyTo") is { } address ? ReplyAddress.Parse(address) : null,
+                Checks = members.TryGetProperty("checks", out var checks) ? PassedChecks.Parse(checks) : null,
+                DueTime = members.TryGetProperty("due", out var due) && due.TryGetDateTimeOffset(out var dueTime) ? dueTime : null,
+            };
+            if (GetKind(storedMethod) is MessageKind.Delayed or MessageKind.Cancellation)
+            {
+                if (FindMember(members, "defer") is not { } json || Deferral.Parse(json) is not { } deferral)
+                {
+                    return null;
+                }
+
+                call = call with { Method = deferral.Method, Deferral = deferral };
+            }
+
+            return (context is not null && call.Context is null) || (asks && call.ReplyTo is null) ? null : call;
+        }
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns the method name and the arguments as they are stored.</summary>
+    public static (string Method, byte[] Arguments) WriteCall(in StoredCall call)
+    {
+        if (call is { Context: null, Schedule: null, ReplyTo: null, Checks: null, Deferral: null, DueTime: null })
+        {
+            return (call.Method, call.Arguments);
+        }
+
+        var stored = new ArrayBufferWriter<byte>(call.Arguments.Length + 256);
+        stored.Write("{\"$mesh\":{"u8);
+        var start = stored.WrittenCount;
+        WriteMember("\"context\":"u8, call.Context is null ? default : call.Context.Json);
+        WriteMember("\"schedule\":"u8, call.Schedule);
+        WriteMember("\"replyTo\":"u8, call.ReplyTo?.ToJson());
+        WriteMember("\"checks\":"u8, call.Checks?.ToJson());
+        WriteMember("\"defer\":"u8, call.Deferral?.ToJson());
+        WriteMember("\"due\":"u8, call.DueTime is { } due ? JsonSerializer.SerializeToUtf8Bytes(due) : null);
+        stored.Write(call.Arguments.Length > "{}".Length ? "},"u8 : "}"u8);
+        stored.Write(call.Arguments.AsSpan(1));
+        var method = call.Deferral is { } deferral ? GetStoredMethod(deferral) : call.Method;
+        return ((call.ReplyTo is null ? ExtendedPrefix : AskPrefix) + method, stored.WrittenSpan.ToArray());
+
+        void WriteMember(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
+        {
+            if (!value.IsEmpty)
+            {
+                stored.Write(stored.WrittenCount > start ? ","u8 : default);
+                stored.Write(name);
+                stored.Write(value);
+            }
+        }
+    }
+
+    /// <summary>Returns the arguments with a failure, which replaces an earlier failure.</summary>
+    public static byte[] SetError(byte[] arguments, StoredFailure failure)
+    {
+        ReadOnlySpan<byte> own = RemoveError(arguments);
+        if (own.TrimStart(Whitespace) is not [(byte)'{', .. var members])
+        {
+            return arguments; // only an import can store arguments that are not an object
+        }
+
+        var separator = members.TrimStart(Whitespace).StartsWith("}"u8) ? default : ","u8;
+        return [.. ErrorStart, .. JsonSerializer.SerializeToUtf8Bytes(failure, ContractJson.Options), .. separator, .. members];
+    }
+
+    /// <summary>Returns the failure; null if the message has none.</summary>
+    public static StoredFailure? FindError(byte[] arguments)
+    {
+        try
+        {
+            var failure = FindErrorEnd(arguments) is { } end
+                ? JsonSerializer.Deserialize<StoredFailure>(arguments.AsSpan(ErrorStart.Length..end), ContractJson.Options)
+                : null;
+            return failure?.Summary is null ? null : failure;
+        }
+        catch (JsonException)
+        {
+            return null; // the value was edited
+        }
+    }
+
+    /// <summary>Returns the arguments as they were sent.</summary>
+    public static byte[] RemoveError(byte[] arguments) => FindErrorEnd(arguments) is { } end
+        ? [(byte)'{', .. arguments.AsSpan(end).TrimStart(Whitespace).TrimStart((byte)',')]
+        : arguments;
+
+    /// <summary>Returns the arguments of the message that a reminder becomes when it is parked.</summary>
+    public static byte[] AddReminderCallName(JsonElement arguments, string callName) =>
+    [
+        .. JsonMarshal.GetRawUtf8Value(arguments)[..^1], // without the closing brace
+        .. arguments.EnumerateObject().Any() ? ","u8 : default,
+        .. ReminderStart,
+        .. JsonSerializer.SerializeToUtf8Bytes(callName),
+        .. "}"u8,
+    ];
+
+    /// <summary>Returns the call name that a message had as a reminder; null for any other message.</summary>
+    public static string? FindReminderCallName(ReadOnlySpan<byte> arguments)
+    {
+        var start = arguments.EndsWith("\"}"u8) ? arguments.LastIndexOf(ReminderStart) : -1;
+        if (start < 0)
+        {
+            return null;
+        }
+
+        var value = arguments[(start + ReminderStart.Length)..^1];
+        var reader = new Utf8JsonReader(value);
+        return value[0] == '"' && reader.Read() && reader.BytesConsumed == value.Length ? reader.GetString() : null;
+    }
+
+    private static int GetPrefixLength(string storedMethod)
+    {
+        if (storedMethod.StartsWith(AskPrefix, StringComparison.Ordinal))
+        {
+            return AskPrefix.Length;
+        }
+
+        return storedMethod.StartsWith(ExtendedPrefix, StringComparison.Ordinal) ? ExtendedPrefix.Length : 0;
+    }
+
+    private static string GetStoredMethod(Deferral deferral) =>
+        (deferral.IsCancellation ? CancelPrefix : DelayPrefix) + (deferral.Name is null ? deferral.Method : Hash(deferral.Name));
+
+    private static string Hash(string name) => Convert.ToHexStringLower(XxHash64.Hash(Encoding.UTF8.GetBytes(name)));
+
+    private static int? FindErrorEnd(ReadOnlySpan<byte> arguments)
+    {
+        if (!arguments.StartsWith(ErrorStart))
+        {
+            return null;
+        }
+
+        var reader = new Utf8JsonReader(arguments[ErrorStart.Length..], ReaderOptions);
+        reader.Read();
+        reader.Skip();
+        return ErrorStart.Length + (int)reader.BytesConsumed;
+    }
+
+    private static byte[]? FindMember(JsonElement members, string name) =>
+        members.TryGetProperty(name, out var value) ? JsonMarshal.GetRawUtf8Value(value).ToArray() : null;
+
+    /// <summary>Separates the extra argument from the others, which keep their bytes and their order.</summary>
+    private static (byte[] Arguments, JsonElement? Extra) Split(ReadOnlySpan<byte> stored)
+    {
+        var arguments = new ArrayBufferWriter<byte>(stored.Length + 2);
+        JsonElement? extra = null;
+        var reader = new Utf8JsonReader(stored, ReaderOptions);
+        reader.Read();
+        arguments.Write("{"u8);
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            if (reader.ValueTextEquals("$mesh"u8))
+            {
+                extra = JsonElement.ParseValue(ref reader);
+                continue;
+            }
+
+            var start = (int)reader.TokenStartIndex;
+            reader.Skip();
+            arguments.Write(arguments.WrittenCount > 1 ? ","u8 : default);
+            arguments.Write(stored[start..(int)reader.BytesConsumed]);
+        }
+
+        arguments.Write("}"u8);
+        return (arguments.WrittenSpan.ToArray(), extra);
+    }
+}

@@ -277,71 +277,36 @@ internal sealed class MessageProcessor<TState>(
     private async ValueTask<bool> TryRunBatchAsync(
         IEnumerable<StoredMessage> messages, KeyChanges<TState> changes, List<FailedAttempt> failed, RunningTurn turn)
     {
-        var isBatchEmpty = true;
-        foreach (var message in messages.Select(row => new DecodedMessage(row)))
+        var hasMessages = false;
+        foreach (var row in messages)
         {
-            if (context.IsPaused)
-            {
-                break;
-            }
-
-            var tries = mailbox.Track(message.Row);
-            var unknownEnds = context.Service.IsTrusted ? 0 : tries.UnknownEnds;
-            var final = mailbox.FindFinalFailure(message, tries);
-            var step = final is null
-                ? crashes.ChooseStep(Key.Service, tries.Failures, unknownEnds, mailbox.GetRetries(message))
-                : crashes.ChooseHandlerStep(Key.Service, unknownEnds);
-            var hasRun = tries.Failures > 0 || message.Error is { IsRetryLater: true };
-            if (context.Settings.HoldsReminders && hasRun)
+            var message = new DecodedMessage(row);
+            var tries = mailbox.Track(row);
+            var attempt = PlanAttempt(message, tries);
+            var admission = MessageBatchRules.Admit(attempt, DescribeBatch(changes, turn, hasMessages));
+            if (admission is BatchAdmission.Hold or BatchAdmission.HoldAndEndBatch)
             {
                 var recheckAt = context.Clock.GetUtcNow() + MailRules.HoldRecheckInterval;
                 await mailbox.ReturnAsync(message.Name, tries, recheckAt).ConfigureAwait(false);
-                if (mailbox.HasStrictOrder)
-                {
-                    break;
-                }
+            }
 
+            if (admission == BatchAdmission.Hold)
+            {
                 continue;
             }
 
-            // An abandoned message takes the earlier messages of its batch with it. Under strict order, they return together with it.
-            var needsOwnBatch = step != MailStep.Run || final is not null || (mailbox.HasStrictOrder && hasRun);
-            if (!isBatchEmpty && (turn.MustCommit || needsOwnBatch || changes.SentBytes + changes.Collections.Bytes > MailRules.MaxSentBytes))
+            if (admission != BatchAdmission.Begin)
             {
                 break;
             }
 
-            if (!TryBeginStep(message, step, unknownEnds >= crashes.Limit))
+            if (!TryBeginStep(message, attempt))
             {
                 return false;
             }
 
-            isBatchEmpty = false;
-            if (step is MailStep.RunAsSuspect or MailStep.RunAlone)
-            {
-                await mailbox.RecordSuspectStartAsync(message.Name, tries, isAlone: step == MailStep.RunAlone).ConfigureAwait(false);
-                _suspect = message.Name;
-            }
-
-            if (step == MailStep.RunAlone)
-            {
-                suspectGate.Announce($"the message '{message.Method}' (number {message.Seq})", Key);
-            }
-
-            var isRetry = hasRun || tries.All > 0;
-            if (!isRetry && LastReminderDue is { } reminderDue)
-            {
-                MessageCall.WarnIfOvertaken(context, message, reminderDue);
-            }
-
-            _running = message;
-            var failure = step switch
-            {
-                MailStep.Park when unknownEnds < crashes.Limit => DeliveryFailure.NoAttemptsLeft,
-                MailStep.Park => DeliveryFailure.CrashedProcesses,
-                _ => await calls.RunAsync(context, message, changes, turn, isRetry, final).ConfigureAwait(false),
-            };
-            _running = null;
+            hasMessages = true;
+            var failure = await RunAttemptAsync(message, tries, attempt, changes, turn).ConfigureAwait(false);
             if (changes.Entries?.Failure is not null)
             {
                 break;
@@ -351,18 +316,17 @@ internal sealed class MessageProcessor<TState>(
             {
                 changes.Consume(message.Name);
             }
-            else if (step == MailStep.Park || !turn.WasInterrupted)
+            else if (MessageBatchRules.CountsFailure(attempt, turn.WasInterrupted))
             {
                 failed.Add(new(message, failure.Value));
             }
-            else // an interrupted attempt proves nothing, so a suspect stays a suspect
+            else
             {
                 var due = MailRules.GetImmediateDueTime(context.Clock.GetUtcNow());
                 await mailbox.ReturnAsync(message.Name, tries, due).ConfigureAwait(false);
             }
 
-            if (_suspect is not null || final is not null || message.Seq <= _commitSeparatelyUpTo || changes.HasParticipants
-                || context.UsesTables || (failure is not null && mailbox.HasStrictOrder))
+            if (MessageBatchRules.EndsBatch(attempt, DescribeBatch(changes, turn, hasMessages), hasFailed: failure is not null))
             {
                 break;
             }
@@ -371,17 +335,72 @@ internal sealed class MessageProcessor<TState>(
         return true;
     }
 
+    private MessageAttempt PlanAttempt(DecodedMessage message, MessageTries tries)
+    {
+        var unknownEnds = context.Service.IsTrusted ? 0 : tries.UnknownEnds;
+        var final = mailbox.FindFinalFailure(message, tries);
+        var step = final is null
+            ? crashes.ChooseStep(Key.Service, tries.Failures, unknownEnds, mailbox.GetRetries(message))
+            : crashes.ChooseHandlerStep(Key.Service, unknownEnds);
+        return new(step)
+        {
+            Final = final,
+            HasRun = tries.Failures > 0 || message.Error is { IsRetryLater: true },
+            HasReachedCrashLimit = unknownEnds >= crashes.Limit,
+            WasInRefusedCommit = message.Seq <= _commitSeparatelyUpTo,
+        };
+    }
+
+    private MessageBatchState DescribeBatch(KeyChanges<TState> changes, RunningTurn turn, bool hasMessages) => new()
+    {
+        HasMessages = hasMessages,
+        IsPaused = context.IsPaused,
+        HoldsRetries = context.Settings.HoldsReminders,
+        HasStrictOrder = mailbox.HasStrictOrder,
+        MustCommit = turn.MustCommit,
+        WrittenBytes = changes.SentBytes + changes.Collections.Bytes,
+        HasParticipants = changes.HasParticipants || context.UsesTables,
+    };
+
+    /// <summary>Takes the step of a message. Returns null if the message is done.</summary>
+    private async ValueTask<DeliveryFailure?> RunAttemptAsync(
+        DecodedMessage message, MessageTries tries, MessageAttempt attempt, KeyChanges<TState> changes, RunningTurn turn)
+    {
+        if (attempt.IsSuspect)
+        {
+            await mailbox.RecordSuspectStartAsync(message.Name, tries, isAlone: attempt.Step == MailStep.RunAlone).ConfigureAwait(false);
+            _suspect = message.Name;
+        }
+
+        if (attempt.Step == MailStep.RunAlone)
+        {
+            suspectGate.Announce($"the message '{message.Method}' (number {message.Seq})", Key);
+        }
+
+        var isRetry = attempt.HasRun || tries.All > 0;
+        if (!isRetry && LastReminderDue is { } reminderDue)
+        {
+            MessageCall.WarnIfOvertaken(context, message, reminderDue);
+        }
+
+        _running = message;
+        var failure = MessageBatchRules.FindParkReason(attempt)
+            ?? await calls.RunAsync(context, message, changes, turn, isRetry, attempt.Final).ConfigureAwait(false);
+        _running = null;
+        return failure;
+    }
+
     /// <summary>Returns whether a message may take its step now. Otherwise the key gets another mailbox turn later.</summary>
-    private bool TryBeginStep(DecodedMessage message, MailStep step, bool hasReachedCrashLimit)
+    private bool TryBeginStep(DecodedMessage message, in MessageAttempt attempt)
     {
         // The message stays due during its grace period, so the sweep wakes the key again. A reminder that was converted into a message
         // has no grace period, because it was converted only to be parked.
-        if (hasReachedCrashLimit && message.ReminderCallName is null && parkGrace.MayStillRun(Key, message.Name))
+        if (attempt.HasReachedCrashLimit && message.ReminderCallName is null && parkGrace.MayStillRun(Key, message.Name))
         {
             return false;
         }
 
-        if (step is MailStep.RunAsSuspect or MailStep.RunAlone && !suspectGate.TryEnter(step))
+        if (attempt.IsSuspect && !suspectGate.TryEnter(attempt.Step))
         {
             return false;
         }

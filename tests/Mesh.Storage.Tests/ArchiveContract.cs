@@ -212,6 +212,8 @@ public abstract class ArchiveContract : StoreTest
         Assert.Equal(numbers[2..4], await FindAsync(new("account") { Keys = TextRange.WithPrefix("ben") }));
         Assert.Equal(numbers[2..], await FindAsync(new("account") { Methods = ["other", messages[0].Message.Method] }));
         Assert.Empty(await FindAsync(new("account") { Methods = ["other"] }));
+        Assert.Equal(numbers[2..], await FindAsync(new("account") { MethodPrefixes = ["other", messages[0].Message.Method[..2]] }));
+        Assert.Empty(await FindAsync(new("account") { MethodPrefixes = ["%"] }));
         Assert.Equal((1, 2), (await Archive.Parked.RetryAsync(numbers[..3]), await Archive.Parked.DropAsync(numbers)));
 
         ValueTask<List<long>> FindAsync(ParkedFilter filter) => Archive.Parked.FindAsync(filter, 10, default).ToListAsync();

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Mesh.Capabilities;
 using Mesh.Inspection;
 using Mesh.Storage;
 
@@ -23,7 +22,7 @@ internal static class ParkedArguments
     public static bool HasFilter(CommandArguments arguments) => Filters.Any(filter => arguments.Has(filter.Name));
 
     /// <exception cref="CommandFailedException">The arguments are invalid.</exception>
-    public static ParkedFilter ParseFilter(CommandArguments arguments, string? service)
+    public static ParkedSearch ParseFilter(CommandArguments arguments, string? service)
     {
         if (service is null && HasFilter(arguments))
         {
@@ -38,7 +37,7 @@ internal static class ParkedArguments
             (null, { } prefix) => TextRange.WithPrefix(prefix),
             _ => throw new CommandFailedException("--key and --prefix cannot be combined. Use one of them."),
         };
-        return new(service) { Keys = keys, Methods = arguments.Value("method") is { } method ? MessageCodec.GetStoredNames(method) : [] };
+        return new(service) { Keys = keys, Method = arguments.Value("method") };
     }
 
     public static string DescribeNoMatch(CommandArguments arguments, string? service)

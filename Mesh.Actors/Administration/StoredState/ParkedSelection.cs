@@ -9,7 +9,7 @@ namespace Mesh.Administration;
 /// The messages are changed in ascending order of their numbers, up to the highest number that the first search has found. So each mailbox
 /// gets its messages back in order, and a message that is parked again meanwhile is not changed twice.
 /// </remarks>
-internal sealed class ParkedSelection(IParkedMessages parked, ParkedFilter filter, TimeProvider clock)
+internal sealed class ParkedSelection(IParkedMessages parked, ParkedSearch search, TimeProvider clock)
 {
     private readonly CommandProgress _progress = new(clock);
 
@@ -40,7 +40,7 @@ internal sealed class ParkedSelection(IParkedMessages parked, ParkedFilter filte
     {
         var (count, highest) = (0L, 0L);
         _numbers.Clear();
-        await foreach (var number in parked.FindAsync(filter, long.MaxValue, cancellationToken))
+        await foreach (var number in search.FindAsync(parked, limit: null, cancellationToken))
         {
             if (count >= PageSize && _progress.IsDue)
             {

@@ -6,7 +6,6 @@ namespace Mesh.Administration;
 internal static class StateParkedCommand
 {
     private const int MostMessages = 100_000;
-    private const int PageSize = 1_000;
 
     /// <summary>Up to this many parked messages, even a short list starts with the oldest. Sorting more would read all of them.</summary>
     private const int MinSorted = 1_000;
@@ -25,23 +24,18 @@ internal static class StateParkedCommand
     private static async IAsyncEnumerable<Output> RunAsync(CommandContext context)
     {
         var (service, count) = (context.Arguments.Value("service"), context.Arguments.ParseCount(MostMessages));
-        var filter = ParkedArguments.ParseFilter(context.Arguments, service);
+        var search = ParkedArguments.ParseFilter(context.Arguments, service);
         var parked = StoreAccess.GetStore(context).Archive.Parked;
         var limit = Math.Max(count, MinSorted) + 1; // one more, to know whether there are more
-        var numbers = await parked.FindAsync(filter, limit, context.Cancellation).Order().ToArrayAsync(context.Cancellation);
-        foreach (var page in numbers.Take(count).Chunk(PageSize))
+        var numbers = await search.FindAsync(parked, limit, context.Cancellation).Order().ToArrayAsync(context.Cancellation);
+        await foreach (var messages in ParkedSearch.ReadAsync(parked, numbers.Take(count), context.Cancellation))
         {
-            var unread = page; // large messages need several reads
-            while (unread.Length > 0 && await parked.ReadAsync(unread) is [.., var last] messages)
+            foreach (var message in messages)
             {
-                foreach (var message in messages)
-                {
-                    yield return new(MessageOutput.DocumentOf(message), []);
-                }
-
-                yield return new(null, [.. MessageOutput.Table(messages, hasKey: true)]);
-                unread = [.. unread.Where(number => number > last.Message.Seq)];
+                yield return new(MessageOutput.DocumentOf(message), []);
             }
+
+            yield return new(null, [.. MessageOutput.Table(messages, hasKey: true)]);
         }
 
         if (numbers.Length == 0)

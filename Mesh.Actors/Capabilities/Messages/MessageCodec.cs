@@ -52,6 +52,9 @@ internal static class MessageCodec
     public static string[] GetDeferralMethods(string name) =>
         [.. GetStoredNames(DelayPrefix + Hash(name)), .. GetStoredNames(CancelPrefix + Hash(name))];
 
+    /// <summary>Returns each text with which the stored method of a delayed message or a cancellation can begin.</summary>
+    public static string[] GetDeferralPrefixes() => [.. GetStoredNames(DelayPrefix), .. GetStoredNames(CancelPrefix)];
+
     public static MessageKind GetKind(string storedMethod)
     {
         var method = storedMethod.AsSpan(GetPrefixLength(storedMethod));

@@ -16,6 +16,9 @@ internal sealed record ParkedFilter(string? Service)
     /// <summary>The stored names of the methods; empty for all methods.</summary>
     public IReadOnlyList<string> Methods { get; init; } = [];
 
+    /// <summary>The ASCII texts of which one must begin the stored name of the method; empty for all methods.</summary>
+    public IReadOnlyList<string> MethodPrefixes { get; init; } = [];
+
     /// <summary>Returns the query for the numbers, for both databases, and the values of its parameters from <c>$1</c> on.</summary>
     public (string Sql, IReadOnlyList<string> Values) ToQuery(long limit)
     {
@@ -39,6 +42,12 @@ internal sealed record ParkedFilter(string? Service)
         if (Methods.Count > 0)
         {
             conditions.Add($"method in ({string.Join(", ", Methods.Select(Bind))})");
+        }
+
+        if (MethodPrefixes.Count > 0)
+        {
+            var matches = MethodPrefixes.Select(prefix => $"substr(method, 1, {prefix.Length}) = {Bind(prefix)}");
+            conditions.Add($"({string.Join(" or ", matches)})");
         }
 
         return ($"select seq from mesh_message where {string.Join(" and ", conditions)} order by service, key limit {limit}", values);

@@ -25,34 +25,26 @@ internal sealed class BulkInstanceCommand(
     InstanceChange change,
     TimeProvider clock)
 {
-    /// <summary>The number of concurrent calls. It lets the store group the commits, and leaves room for the application's calls.</summary>
-    private const int Concurrency = 32;
-
-    private const int MaxShownErrors = 10;
     private const int MaxDeferred = 100_000;
 
     private readonly CommandProgress _progress = new(clock);
-    private readonly List<string> _errors = [];
     private readonly ConcurrentQueue<KeyValuePair<string, WorkflowInfo>> _deferred = new();
     private long _matched;
-    private long _changed;
     private long _blocked;
-    private long _skipped;
-    private long _failed;
-    private int _unansweredInARow;
+    private bool _mayDefer; // for the current batch
 
     /// <summary>The number of instances that one query reads.</summary>
     public int PageSize { get; init; } = 512;
 
     /// <summary>The command stops after this many calls in a row have failed without a refusal, which indicates an outage.</summary>
-    public int MaxUnansweredInARow { get; init; } = 100;
+    public int MaxUnansweredInARow { get; init; } = BulkChange.DefaultMaxUnanswered;
 
     /// <summary>Limits the rate of the changes; null for no limit.</summary>
     public CommandPacer? Pacer { get; init; }
 
-    private int BatchSize => Math.Min(Concurrency, Pacer?.BatchSize ?? Concurrency);
+    private BulkChange Bulk => field ??= new(Pacer, MaxUnansweredInARow);
 
-    private bool HasGivenUp => _unansweredInARow >= MaxUnansweredInARow;
+    private int BatchSize => Bulk.GetBatchSize(BulkChange.CallsPerBatch);
 
     /// <exception cref="CommandFailedException">The command was not confirmed, or could not change some instances.</exception>
     /// <exception cref="MeshException">A query has failed.</exception>
@@ -84,51 +76,38 @@ internal sealed class BulkInstanceCommand(
         }
 
         yield return _progress.Report($"Found {Describe(_matched)} to {action.Verb}.");
-        await foreach (var (batch, mayDefer) in PlanAsync(latestStart, cancellationToken).ConfigureAwait(false))
+        var run = Bulk.RunAsync(PlanAsync(latestStart, cancellationToken), batch => ChangeAsync(batch, cancellationToken), cancellationToken);
+        await foreach (var _ in run.ConfigureAwait(false))
         {
-            if (Pacer is not null)
+            if (_progress.IsDue && !Bulk.HasStoppedEarly)
             {
-                await Pacer.WaitAsync(batch.Length, cancellationToken).ConfigureAwait(false);
-            }
-
-            var calls = batch.Select(instance => ChangeAsync(instance.Key, instance.Value, mayDefer, cancellationToken));
-            foreach (var result in (await Task.WhenAll(calls).ConfigureAwait(false)).OfType<CallResult>())
-            {
-                Record(result);
-            }
-
-            if (HasGivenUp)
-            {
-                break;
-            }
-
-            if (_progress.IsDue)
-            {
-                yield return _progress.Report($"Processed {_changed + _skipped + _failed:N0} of {_matched:N0} instances.");
+                yield return _progress.Report($"Processed {Bulk.Changed + Bulk.Skipped + Bulk.Failed:N0} of {_matched:N0} instances.");
             }
         }
 
         yield return new(CreateDocument(), [Output.LineOf(DescribeResult())]);
-        if (_failed > 0)
+        if (Bulk.Failed > 0)
         {
-            var summary = $"Failed to {action.Verb} {Describe(_failed)}."
-                + (HasGivenUp ? " The command stopped early, because too many calls in a row failed. Repeat it to continue." : "");
-            throw new CommandFailedException($"{summary} The first errors:\n{string.Join('\n', _errors)}") { Audited = summary };
+            var summary = $"Failed to {action.Verb} {Describe(Bulk.Failed)}."
+                + (Bulk.HasStoppedEarly ? " The command stopped early, because too many calls in a row failed. Repeat it to continue." : "");
+            throw new CommandFailedException($"{summary} The first errors:\n{string.Join('\n', Bulk.Errors)}") { Audited = summary };
         }
     }
 
     /// <summary>Ends instances with a running step last. Their workers would start queued jobs that the command has yet to end.</summary>
-    private async IAsyncEnumerable<(KeyValuePair<string, WorkflowInfo>[] Batch, bool MayDefer)> PlanAsync(
+    private async IAsyncEnumerable<KeyValuePair<string, WorkflowInfo>[]> PlanAsync(
         DateTimeOffset latestStart, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await foreach (var batch in FindAsync(latestStart, cancellationToken).ConfigureAwait(false))
         {
-            yield return (batch, action.IsDestructive && _deferred.Count < MaxDeferred);
+            _mayDefer = action.IsDestructive && _deferred.Count < MaxDeferred;
+            yield return batch;
         }
 
+        _mayDefer = false;
         foreach (var batch in _deferred.Chunk(BatchSize))
         {
-            yield return (batch, false);
+            yield return batch;
         }
     }
 
@@ -157,8 +136,14 @@ internal sealed class BulkInstanceCommand(
         }
     }
 
+    private async Task<BulkResult[]> ChangeAsync(KeyValuePair<string, WorkflowInfo>[] batch, CancellationToken cancellationToken)
+    {
+        var calls = batch.Select(instance => ChangeAsync(instance.Key, instance.Value, cancellationToken));
+        return [.. (await Task.WhenAll(calls).ConfigureAwait(false)).OfType<BulkResult>()];
+    }
+
     /// <summary>Returns null if the change is deferred.</summary>
-    private async Task<CallResult?> ChangeAsync(string key, WorkflowInfo found, bool mayDefer, CancellationToken cancellationToken)
+    private async Task<BulkResult?> ChangeAsync(string key, WorkflowInfo found, CancellationToken cancellationToken)
     {
         try
         {
@@ -166,22 +151,27 @@ internal sealed class BulkInstanceCommand(
             var before = await operations.GetStatusAsync(filter.Service, key, cancellationToken).ConfigureAwait(false);
             if (!filter.StillMatches(found, before) || HasNoEffect(before))
             {
-                return new(IsChanged: false);
+                return new(Items: 1, Changed: 0);
             }
 
-            if (mayDefer && before.Open.Any(operation => operation.IsRunning))
+            if (_mayDefer && before.Open.Any(operation => operation.IsRunning))
             {
                 _deferred.Enqueue(new(key, found));
                 return null;
             }
 
             var after = await change(filter.Service, key, cancellationToken).ConfigureAwait(false);
-            return new(IsChanged: true, IsBlocked: after.Phase == WorkflowPhase.Blocked);
+            if (after.Phase == WorkflowPhase.Blocked)
+            {
+                Interlocked.Increment(ref _blocked);
+            }
+
+            return new(Items: 1, Changed: 1);
         }
         catch (MeshException exception)
         {
             var hasMovedOn = exception.Code is "already-ended" or "not-started" or "not-ended";
-            return new(IsChanged: false, Error: hasMovedOn ? null : exception);
+            return new(Items: 1, Changed: 0, Error: hasMovedOn ? null : exception);
         }
     }
 
@@ -196,42 +186,18 @@ internal sealed class BulkInstanceCommand(
         return action == InstanceAction.Cancel && status.IsCancellationRequested;
     }
 
-    private void Record(CallResult result)
-    {
-        _unansweredInARow = result.Error is { Outcome: not Outcome.Refused } ? _unansweredInARow + 1 : 0;
-        if (result.IsChanged)
-        {
-            _changed++;
-            _blocked += result.IsBlocked ? 1 : 0;
-        }
-        else if (result.Error is null)
-        {
-            _skipped++;
-        }
-        else
-        {
-            _failed++;
-            if (_errors.Count < MaxShownErrors)
-            {
-                _errors.Add(result.Error.Message);
-            }
-        }
-    }
-
     private string Describe(long count) => $"{CommandProgress.FormatCount(count, "instance")} of {filter.Service}";
 
-    private string DescribeResult() => $"{action.PastTense} {Describe(_changed)}."
+    private string DescribeResult() => $"{action.PastTense} {Describe(Bulk.Changed)}."
         + (_blocked > 0 ? string.Create(CultureInfo.InvariantCulture, $" Blocked afterward: {_blocked:N0}.") : "")
-        + (_skipped > 0 ? string.Create(CultureInfo.InvariantCulture, $" Skipped {_skipped:N0} that had already changed.") : "");
+        + (Bulk.Skipped > 0 ? string.Create(CultureInfo.InvariantCulture, $" Skipped {Bulk.Skipped:N0} that had already changed.") : "");
 
     private JsonObject CreateDocument() => new()
     {
         ["matched"] = _matched,
-        ["changed"] = _changed,
+        ["changed"] = Bulk.Changed,
         ["blocked"] = _blocked,
-        ["skipped"] = _skipped,
-        ["failed"] = _failed,
+        ["skipped"] = Bulk.Skipped,
+        ["failed"] = Bulk.Failed,
     };
-
-    private sealed record CallResult(bool IsChanged, bool IsBlocked = false, MeshException? Error = null);
 }

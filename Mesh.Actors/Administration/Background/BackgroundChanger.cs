@@ -15,16 +15,6 @@ internal sealed class BackgroundChanger(
     /// <summary>Bounds the memory of a run. Further items need another run.</summary>
     public const int MaxSelected = 250_000;
 
-    private const int MessagesPerTransaction = 500;
-
-    /// <summary>The number of concurrent calls to keys. It lets the store group the commits, and leaves room for other calls.</summary>
-    private const int CallsPerBatch = 32;
-
-    private const int MaxErrors = 10;
-
-    /// <summary>A run stops after this many calls in a row have failed without a refusal, which indicates an outage.</summary>
-    private const int MaxUnansweredInARow = 100;
-
     public static BackgroundState[] GetStates(BackgroundAction action) => action switch
     {
         BackgroundAction.RunNow => [BackgroundState.Scheduled, BackgroundState.Retrying],
@@ -80,27 +70,21 @@ internal sealed class BackgroundChanger(
             yield break;
         }
 
-        var unanswered = 0;
+        var bulk = new BulkChange(pacer);
+        var batches = CreateBatches(selected.Values, bulk).ToAsyncEnumerable();
         try
         {
-            foreach (var batch in CreateBatches(selected.Values, pacer?.BatchSize ?? int.MaxValue))
+            var run = bulk.RunAsync(batches, batch => ChangeAsync(action, batch, cancellationToken), cancellationToken);
+            await foreach (var _ in run.ConfigureAwait(false))
             {
-                cancellationToken.ThrowIfCancellationRequested();
-                await (pacer?.WaitAsync(batch.Length, cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
-                var (changed, errors) = await ChangeAsync(action, batch, cancellationToken).ConfigureAwait(false);
-                unanswered = errors.Count(error => error.Outcome != Outcome.Refused) == batch.Length ? unanswered + batch.Length : 0;
                 yield return result = result with
                 {
-                    Changed = result.Changed + changed,
-                    Skipped = result.Skipped + batch.Length - changed - errors.Length,
-                    Failed = result.Failed + errors.Length,
-                    Errors = [.. result.Errors.Concat(errors.Select(error => error.Message)).Distinct().Take(MaxErrors)],
-                    HasMore = result.HasMore || unanswered >= MaxUnansweredInARow,
+                    Changed = bulk.Changed,
+                    Skipped = bulk.Skipped,
+                    Failed = bulk.Failed,
+                    Errors = [.. bulk.Errors],
+                    HasMore = result.HasMore || bulk.HasStoppedEarly,
                 };
-                if (unanswered >= MaxUnansweredInARow)
-                {
-                    break;
-                }
             }
         }
         finally
@@ -124,42 +108,40 @@ internal sealed class BackgroundChanger(
     }
 
     /// <summary>Each batch has items of one kind.</summary>
-    private static IEnumerable<BackgroundItem[]> CreateBatches(IReadOnlyCollection<BackgroundItem> items, int maxSize)
+    private static IEnumerable<BackgroundItem[]> CreateBatches(IReadOnlyCollection<BackgroundItem> items, BulkChange bulk)
     {
         var mail = items.Where(item => item.Kind == BackgroundItemKind.Message).OrderBy(item => item.Number);
         var timed = items.Where(item => item.Kind == BackgroundItemKind.Reminder).OrderBy(item => item.Key, StringComparer.Ordinal);
         var jobs = items.Where(item => item.Kind == BackgroundItemKind.Job);
-        var calls = Math.Min(CallsPerBatch, maxSize);
-        return mail.Chunk(Math.Min(MessagesPerTransaction, maxSize)).Concat(timed.Chunk(calls)).Concat(jobs.Chunk(calls));
+        var calls = bulk.GetBatchSize(BulkChange.CallsPerBatch);
+        return mail.Chunk(bulk.GetBatchSize(BulkChange.MessagesPerTransaction)).Concat(timed.Chunk(calls)).Concat(jobs.Chunk(calls));
     }
 
-    /// <summary>Returns the number of changed items, and an error for each item that has failed.</summary>
-    private async Task<(int Changed, MeshException[] Errors)> ChangeAsync(
-        BackgroundAction action, BackgroundItem[] batch, CancellationToken cancellationToken)
+    private async Task<BulkResult[]> ChangeAsync(BackgroundAction action, BackgroundItem[] batch, CancellationToken cancellationToken)
     {
         if (batch[0].Kind == BackgroundItemKind.Message)
         {
-            return (await messages.ChangeAsync(action, batch, cancellationToken).ConfigureAwait(false), []);
+            return [new(batch.Length, await messages.ChangeAsync(action, batch, cancellationToken).ConfigureAwait(false))];
         }
 
-        var results = await Task.WhenAll(batch.GroupBy(item => (item.Service, item.Key)).Select(key => ChangeKeyAsync([.. key])))
+        return await Task.WhenAll(batch.GroupBy(item => (item.Service, item.Key)).Select(key => ChangeKeyAsync([.. key])))
             .ConfigureAwait(false);
-        return (results.Sum(result => result.Changed), [.. results.SelectMany(result => result.Errors)]);
 
-        async Task<(int Changed, MeshException[] Errors)> ChangeKeyAsync(BackgroundItem[] items)
+        async Task<BulkResult> ChangeKeyAsync(BackgroundItem[] items)
         {
             try
             {
                 if (items[0].Kind == BackgroundItemKind.Reminder)
                 {
-                    return (await reminders.ChangeAsync(action, items, cancellationToken).ConfigureAwait(false), []);
+                    return new(items.Length, await reminders.ChangeAsync(action, items, cancellationToken).ConfigureAwait(false));
                 }
 
-                return (await findJobs()!.TryChangeAsync(action, items[0], cancellationToken).ConfigureAwait(false) ? 1 : 0, []);
+                var isChanged = await findJobs()!.TryChangeAsync(action, items[0], cancellationToken).ConfigureAwait(false);
+                return new(items.Length, isChanged ? 1 : 0);
             }
             catch (MeshException exception)
             {
-                return (0, [.. items.Select(_ => exception)]);
+                return new(items.Length, Changed: 0, exception);
             }
         }
     }

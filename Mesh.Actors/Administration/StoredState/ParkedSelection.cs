@@ -21,7 +21,7 @@ internal sealed class ParkedSelection(IParkedMessages parked, ParkedSearch searc
     private bool _hasMore;
 
     /// <summary>The number of messages in one transaction.</summary>
-    public int PageSize { get; init; } = 500;
+    public int PageSize { get; init; } = BulkChange.MessagesPerTransaction;
 
     /// <summary>How many numbers one search keeps. It bounds the memory, and further messages need another search.</summary>
     public int Capacity { get; init; } = 1_000_000;
@@ -33,7 +33,9 @@ internal sealed class ParkedSelection(IParkedMessages parked, ParkedSearch searc
     public long Count { get; private set; }
 
     /// <summary>The number of messages that were changed so far.</summary>
-    public long Changed { get; private set; }
+    public long Changed => Bulk.Changed;
+
+    private BulkChange Bulk => field ??= new(Pacer);
 
     /// <summary>Finds the messages that are left, and returns progress lines.</summary>
     public async IAsyncEnumerable<Output> FindAsync([EnumeratorCancellation] CancellationToken cancellationToken)
@@ -82,15 +84,9 @@ internal sealed class ParkedSelection(IParkedMessages parked, ParkedSearch searc
     {
         while (true)
         {
-            foreach (var page in _numbers.Chunk(Math.Min(PageSize, Pacer?.BatchSize ?? PageSize)))
+            var pages = _numbers.Chunk(Bulk.GetBatchSize(PageSize)).ToAsyncEnumerable();
+            await foreach (var page in Bulk.RunAsync(pages, async page => [new(page.Length, await change(page))], cancellationToken))
             {
-                cancellationToken.ThrowIfCancellationRequested();
-                if (Pacer is not null)
-                {
-                    await Pacer.WaitAsync(page.Length, cancellationToken);
-                }
-
-                Changed += await change(page);
                 _lastChanged = page[^1];
                 if (_progress.IsDue && _lastChanged < _highest)
                 {

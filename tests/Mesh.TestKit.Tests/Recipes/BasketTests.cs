@@ -65,7 +65,7 @@ public sealed class BasketTests(ITestOutputHelper output)
         await cluster.KillOwnerOf<IBasket>("anna");                                  // like SIGKILL
         Assert.Equal(["tea"], (await cluster.Get<IBasket>("anna").Show()).Lines);    // another node answers
 
-        clock.Advance(TimeSpan.FromMinutes(61));                                     // runs the reminder
+        await cluster.AdvanceAsync(TimeSpan.FromHours(1));                           // runs the reminder
         Assert.Empty((await cluster.Get<IBasket>("anna").Show()).Lines);
     }
 }

@@ -23,12 +23,10 @@ public sealed class MailJobTests
             new() { Services = services => services.AddSingleton<IMailer>(mailer) });
 
         await cluster.SendAsync(messages => messages.EnqueueAfter<IMailJobs>(TimeSpan.FromDays(3), jobs => jobs.SendTips("anna")));
-        await cluster.WaitUntilIdleAsync();
-        clock.Advance(TimeSpan.FromDays(3));
-        await cluster.WaitUntilIdleAsync();
+        await cluster.AdvanceAsync(TimeSpan.FromDays(3));
 
         await cluster.TriggerAsync("digest");   // in a test, a schedule does not run by itself
-        await cluster.WaitUntilIdleAsync();
+        await cluster.Settle();
 
         Assert.Equal(["Tips", "Digest of 2000-01-04"], subjects);
         Assert.Empty(await cluster.GetFailedWorkAsync());

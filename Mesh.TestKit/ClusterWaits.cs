@@ -31,7 +31,9 @@ internal sealed class ClusterWaits : IDisposable
         _quiet = new QuietWait(work, () => getNodes().Any(node => node.ExternalStore is { IsBusy: true }), log.Add);
         ClusterTime = new ClusterTime(clock.GetUtcNow());
         _run = new ClusterRun(ClusterTime, timeout => _quiet.Wait(timeout, Grace));
-        Clocks = new ClusterClocks(_clock, ClusterTime);
+
+        // A real timer reads the test's clock, and may then fire that clock's timers, so its thread must already be counted.
+        Clocks = new ClusterClocks(_clock, ClusterTime, new NodeTime(TimeProvider.System, _life, work));
         if (!work.IsExact)
         {
             log.Add("Waits can end too early, because .NET does not report the thread pool's work. Set EventSourceSupport to true.");

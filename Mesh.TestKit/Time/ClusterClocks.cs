@@ -3,7 +3,8 @@ namespace Mesh.TestKit.Time;
 /// <summary>The clocks of a test's cluster.</summary>
 /// <param name="services">The clock of services, which the test moves.</param>
 /// <param name="cluster">The clock of heartbeats, leases and elections.</param>
-internal sealed class ClusterClocks(TimeProvider services, TimeProvider cluster)
+/// <param name="real">The system's clock.</param>
+internal sealed class ClusterClocks(TimeProvider services, TimeProvider cluster, TimeProvider real)
 {
     /// <summary>The clock of services.</summary>
     public TimeProvider Services => services;
@@ -12,7 +13,7 @@ internal sealed class ClusterClocks(TimeProvider services, TimeProvider cluster)
     public TimeProvider Cluster => cluster;
 
     /// <summary>The clock of requests and their deadlines: they end in real time, too. Real time must not count twice.</summary>
-    public TimeProvider Requests { get; } = RunsInRealTime(services) ? services : new SummedTime(services, TimeProvider.System);
+    public TimeProvider Requests { get; } = RunsInRealTime(services) ? services : new SummedTime(services, real);
 
     /// <summary>The clock of the actors of keys: they wait for the cluster, too.</summary>
     public TimeProvider Keys { get; } = new SummedTime(services, cluster);

@@ -19,7 +19,7 @@ public sealed class RealTimeTests
     {
         foreach (var clock in new[] { TimeProvider.System, new OtherDate() })
         {
-            Assert.Same(clock, new ClusterClocks(clock, new FakeTimeProvider()).Requests);
+            Assert.Same(clock, new ClusterClocks(clock, new FakeTimeProvider(), TimeProvider.System).Requests);
         }
 
         Assert.False(ClusterClocks.RunsInRealTime(new FakeTimeProvider()));

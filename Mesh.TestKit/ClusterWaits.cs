@@ -138,6 +138,7 @@ internal sealed class ClusterWaits : IDisposable
     private bool RunDueWork(TimeSpan timeout, TimeSpan grace, bool awaitsBlockedKeys)
     {
         var began = TimeProvider.System.GetTimestamp();
+        SpinWait.SpinUntil(() => !_getNodes().Any(node => node.IsCheckingStore), timeout);
         _quiet.BeginSeries();
         for (var (commits, sweeps) = (-1L, 0); _quiet.Wait(timeout - TimeProvider.System.GetElapsedTime(began), grace, awaitsBlockedKeys); sweeps++)
         {

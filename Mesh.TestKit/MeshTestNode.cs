@@ -57,6 +57,9 @@ public sealed class MeshTestNode
     /// <summary>The node's search for due work; null if the node is not running.</summary>
     internal MailSweep? Sweep => _hasEnded == 0 ? _sweep : null;
 
+    /// <summary>Whether the node runs no messages yet, because it checks in real time whether another cluster uses its store.</summary>
+    internal bool IsCheckingStore => Store is not null && _connection!.Sharing.Status.MustWait;
+
     internal long Commits => _health?.Commits.All.Sum(commits => commits.Count) ?? 0;
 
     /// <summary>The services whose stored messages and reminders can run.</summary>

@@ -28,7 +28,7 @@ internal static class ClusterHealth
         }
 
         // The routing actor gets a view after the node has published it.
-        var routed = node.Runtime.Router.Routes.View?.Members.Where(member => member.Status == MemberStatus.Up).Select(member => member.Name);
+        var routed = node.Runtime.Router.Routes.View?.Members.Select(member => member.Status == MemberStatus.Up ? member.Name : null);
         if (routed?.SequenceEqual(names, StringComparer.Ordinal) != true)
         {
             return $"{node.Name} has no routes to the current members yet.";

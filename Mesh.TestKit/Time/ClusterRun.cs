@@ -1,7 +1,7 @@
 namespace Mesh.TestKit.Time;
 
 /// <summary>Advances the cluster's time as fast as the nodes complete the work that falls due. Thread-safe.</summary>
-internal sealed class ClusterRun(ClusterTime time, Action<TimeSpan> waitForWork) : IDisposable
+internal sealed class ClusterRun(ClusterTime time, Func<TimeSpan, bool> waitForWork) : IDisposable
 {
     /// <summary>What falls due within a step happens at once: below the shortest interval that nodes measure each other by.</summary>
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(50);
@@ -13,6 +13,9 @@ internal sealed class ClusterRun(ClusterTime time, Action<TimeSpan> waitForWork)
     /// that time never passes faster than a busy machine works.
     /// </summary>
     private static readonly TimeSpan StepTimeout = 2 * Step;
+
+    /// <summary>How long the last step of a change waits. A cluster under constant load never stops working.</summary>
+    private static readonly TimeSpan LastStepTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Lets time pass until nothing is missing.</summary>
     /// <param name="missing">Returns what is missing; null when nothing is.</param>
@@ -58,8 +61,16 @@ internal sealed class ClusterRun(ClusterTime time, Action<TimeSpan> waitForWork)
     {
         while (true)
         {
-            waitForWork(StepTimeout);
-            if (missing() is not { } left)
+            var isQuiet = waitForWork(StepTimeout);
+            var left = missing();
+            if (left is null && !isQuiet)
+            {
+                // A change can look complete while an actor, such as the owner of a service's keys, has not heard of it yet.
+                waitForWork(LastStepTimeout);
+                left = missing();
+            }
+
+            if (left is null)
             {
                 return null;
             }

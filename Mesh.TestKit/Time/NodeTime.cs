@@ -21,8 +21,10 @@ internal sealed class NodeTime(TimeProvider clock, NodeLife node, PendingWork wo
     {
         // Only Task.Delay passes a task without a result. Any other timer may be a timeout, so its method keeps the grace.
         var isDelay = state is Task && !state.GetType().IsGenericType;
-        var timer = new Timer(clock, node, timers, isDelay ? RunningMethods.Current : null, () =>
+        var method = timers is null ? null : RunningMethods.Current;
+        var timer = new Timer(clock, node, timers, isDelay ? method : null, () =>
         {
+            method?.Waited = TimeSpan.Zero; // the method may continue, and await something else
             using var scope = work.Enter();
             callback(state);
         });

@@ -70,7 +70,13 @@ internal sealed class ClusterNodes(NodeFactory factory, ClusterWaits waits, Mesh
         var node = Find(name);
         node.Kill();
         ImmutableInterlocked.Update(ref _killed, killed => killed.Add(node));
-        return WaitUntilHealthyAsync($"the crash of {name}");
+        return WaitAsync();
+
+        async Task WaitAsync()
+        {
+            await node.LeasesEnded.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // without a store, the leases expire in time
+            await WaitUntilHealthyAsync($"the crash of {name}").ConfigureAwait(false);
+        }
     }
 
     public async Task StopAllAsync()

@@ -19,6 +19,7 @@ public sealed class MeshTestNode
     private volatile StoreConnection? _connection;
     private volatile StoreHealth? _health;
     private volatile ServiceHosts? _hosts;
+    private volatile NodeWorkers? _workers;
     private int _hasEnded;
 
     internal MeshTestNode(string name, int port, IHost host, NodeParts parts, StartProgress progress) =>
@@ -38,6 +39,9 @@ public sealed class MeshTestNode
 
     /// <summary>Whether the node is running. The value is false after the node was stopped or killed, or has shut itself down.</summary>
     public bool IsRunning => _hasEnded == 0 && Runtime.Lifecycle.ShutdownReason is null;
+
+    /// <summary>Completes when the jobs of a killed node can run again. A test need not move its clock for that.</summary>
+    internal Task LeasesEnded { get; private set; } = Task.CompletedTask;
 
     internal int Port { get; }
 
@@ -60,7 +64,7 @@ public sealed class MeshTestNode
     /// <summary>Whether the node runs no messages yet, because it checks in real time whether another cluster uses its store.</summary>
     internal bool IsCheckingStore => Store is not null && _connection!.Sharing.Status.MustWait;
 
-    internal long Commits => _health?.Commits.All.Sum(commits => commits.Count) ?? 0;
+    internal long Commits => (_health?.Commits.All.Sum(commits => commits.Count) ?? 0) + (_workers?.EndedRuns ?? 0);
 
     /// <summary>The services whose stored messages and reminders can run.</summary>
     internal IEnumerable<string> StoredServices =>
@@ -76,6 +80,7 @@ public sealed class MeshTestNode
     {
         await _host.StartAsync().ConfigureAwait(false);
         (_connection, _hosts) = (Runtime.Connection, Runtime.Services);
+        _workers = Services.GetRequiredService<NodeWorkers>();
         (_sweep, _health) = (Services.GetRequiredService<MailSweep>(), Services.GetRequiredService<StoreHealth>());
     }
 
@@ -87,6 +92,7 @@ public sealed class MeshTestNode
     internal void Kill()
     {
         _hasEnded = 1;
+        LeasesEnded = _workers?.CrashAsync(_parts.RequestTime.GetUtcNow()) ?? Task.CompletedTask;
         Disconnect();
     }
 

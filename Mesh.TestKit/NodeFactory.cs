@@ -4,6 +4,7 @@ using System.Diagnostics;
 using Akka.Configuration;
 using Mesh.Contracts;
 using Mesh.Hosting;
+using Mesh.MailDelivery;
 using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage.Memory;
@@ -33,6 +34,8 @@ internal sealed class NodeFactory(
     MemoryNetwork network,
     ClusterClocks clocks)
 {
+    private readonly JobLeases _leases = new();
+
     private const string ClientName = "client";
     private const int ClientNumber = 0;
     private const int FirstPort = 4_053; // none is opened
@@ -83,7 +86,8 @@ internal sealed class NodeFactory(
             mesh.State = NamesStore(config) ? null : StateOptions.ForTest(database);
             mesh.HasSeedsOfTest = true;
             var progress = new StartProgress();
-            var host = NodeHost.Build(parts, config, nodeLog, options.Services, hasServices ? mesh : new MeshBuilder().AsCallerOf(mesh), progress);
+            var addServices = options.Services + (services => services.AddSingleton(_leases));
+            var host = NodeHost.Build(parts, config, nodeLog, addServices, hasServices ? mesh : new MeshBuilder().AsCallerOf(mesh), progress);
             return new MeshTestNode(name, PortOf(number), host, parts, progress);
         }
         catch

@@ -29,6 +29,7 @@ public interface IMeshSendFilter : IMeshFilter
     /// Runs inside <c>Enqueue</c>, <c>EnqueueAfter</c> and <c>EnqueueAt</c>, before <see cref="OnSend"/>, and only in the process that
     /// sends. The key is the job's ID, so <see cref="OnSend"/> sees the prefix when the job is enqueued and when it is canceled.
     /// </para>
+    /// <para>For <see cref="IMessages.Job"/>, the key is the chosen ID, and the method is null.</para>
     /// <para>
     /// It also runs for each run of a schedule, with the schedule's context. If it then returns null or throws, the prefix is
     /// <c>mesh:no-tenant/</c>.

@@ -12,7 +12,7 @@ internal readonly record struct SendCheck(IMeshSendFilter[]? Filters, string Sen
     public JsonSerializerOptions? Json { get; init; }
 
     /// <summary>Returns the first prefix that a filter chooses for a job's key; null for none. Throws what a filter throws.</summary>
-    public string? FindJobKeyPrefix(string service, string key, string method)
+    public string? FindJobKeyPrefix(string service, string key, string? method)
     {
         var send = new MeshSend(MeshSendKind.Message, service, key) { Method = method, SenderService = SenderService, SenderKey = SenderKey };
         try

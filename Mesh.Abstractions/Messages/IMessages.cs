@@ -44,7 +44,7 @@ public interface IMessages
     /// <remarks>
     /// <para>
     /// The job is stored, retried and parked like any other message. Mesh does not store a cancellation token in the lambda: the job
-    /// receives its own token. A job that leaves no state is forgotten when it has run.
+    /// receives its own token. The job's end is recorded for a day.
     /// </para>
     /// <para>
     /// A send that repeats a <see cref="SendOptions.MessageId"/> gets the same IDs for equal jobs, which are dropped as duplicates. Mesh
@@ -104,12 +104,23 @@ public interface IMessages
     string EnqueueAt<T>(DateTimeOffset dueTime, Func<T, Task> call)
         where T : class => EnqueueAt<T>(dueTime, service => new ValueTask(call(service)));
 
-    /// <summary>Cancels a delayed job. Does nothing if the job was not delayed, or is already queued.</summary>
+    /// <summary>Returns the job with an ID of your choice, such as <c>welcome/17</c>. The ID makes the job unique while it exists.</summary>
+    /// <typeparam name="T">The contract of the service, which must not be a workflow.</typeparam>
+    /// <param name="id">
+    /// 1 to 200 characters without control characters. It must not begin with <c>$</c>, or contain <c>mesh-job-</c>. Mesh puts the result
+    /// of <see cref="IMeshSendFilter.GetJobKeyPrefix"/> in front, unless the ID already begins with that prefix.
+    /// </param>
+    /// <exception cref="ArgumentException">The contract or the ID is invalid.</exception>
+    IMeshJobHandle<T> Job<T>(string id)
+        where T : class => throw new NotSupportedException($"{GetType()} does not implement Job.");
+
+    /// <summary>Cancels a job that is scheduled, queued, retrying or failed. Does nothing if the job has ended.</summary>
     /// <remarks>
-    /// The rules of <see cref="IMailbox{T}.CancelMessage"/> apply. A cancellation that is committed before the due time wins.
+    /// A cancellation wins if it is committed before an attempt is taken. A running attempt is not interrupted, but is not retried. The
+    /// rules of <see cref="IMailbox{T}.CancelMessage"/> for filters and authorization apply.
     /// </remarks>
     /// <typeparam name="T">The contract with which the job was enqueued.</typeparam>
-    /// <param name="jobId">The result of <c>EnqueueAfter</c> or <c>EnqueueAt</c>.</param>
+    /// <param name="jobId">The result of <c>Enqueue</c>, <c>EnqueueAfter</c> or <c>EnqueueAt</c>.</param>
     /// <exception cref="ArgumentException">The interface is not a valid contract, or the value is not the ID of one of its jobs.</exception>
     /// <exception cref="InvalidOperationException">
     /// The request has ended, its method is read-only, it sends too many messages, or the receiving service has no store.

@@ -46,6 +46,9 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
     /// <summary>Whether the service adds nothing to the key's commit, so that its code owns its transactions.</summary>
     public bool IsStateless { get; set; }
 
+    /// <summary>Whether the method belongs to a job, and has not canceled that job.</summary>
+    public bool HoldsJobId { get; set; }
+
     /// <summary>The sends of the message that a stateless service is running; null in any other call.</summary>
     public MessageSends? Sends { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 

@@ -8,6 +8,7 @@ using Mesh.Persistence;
 using Mesh.Querying;
 using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Mesh.Hosting;
 
@@ -63,6 +64,11 @@ internal static class KeyComponents
         services.AddSingleton<DelayedMessages>();
         services.AddSingleton<MessageCall>();
         services.AddSingleton<MailboxFactory>();
+        services.TryAddSingleton<JobLeases>();
+        services.AddSingleton<JobCounts>();
+        services.AddSingleton<JobDelivery>();
+        services.AddSingleton<JobSupport>();
+        services.AddSingleton(provider => new NodeWorkers(provider.GetRequiredService<JobSupport>(), bindView(provider)));
 
         // Querying and KeyHandlers
         services.AddSingleton<ServiceQueriesFactory>();

@@ -397,7 +397,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 IsTyped = service.Type!.IsAssignableTo(typeof(ITypedHost)),
                 Safeguards = Node.Safeguards,
                 Mailboxes = service.Mailboxes is { } keys
-                    ? new((KeyedHost)CreateHost(keys, pool), static payload => KeyCalls.Classify(payload.Span) is not null)
+                    ? new((KeyedHost)CreateHost(keys, pool), static payload => KeyCalls.Classify(payload.Span) is not null, KeyCalls.Job)
                     : null,
             };
 

@@ -106,6 +106,7 @@ internal sealed class ServiceStartup(
                     HideInternalMethods();
                     runtime.StartQueries(provider, lifetime.ApplicationStopping);
                     await CreateServicesAsync(stop.Token).ConfigureAwait(false);
+                    runtime.StartWorkers(provider.GetRequiredService<NodeWorkers>(), typed);
                     sweep.Start();
                     StartKeptKeySweeps();
                     StartEmptyKeySweep();

@@ -8,6 +8,7 @@ using Mesh.Membership;
 using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Schedules;
+using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Storage.Sqlite;
 using Mesh.TypedServices;
@@ -88,16 +89,26 @@ internal static class StateHosting
         services.AddSingleton(provider => CreateConnection(provider, postgres ?? new()));
         services.AddSingleton(provider => new CrashPolicy(GetRuntime(provider).Options.CrashLimit, BindView(provider)));
         services.AddSingleton(CreatePace);
-        services.AddSingleton(provider => new MailNotices(CreateNotifier(GetRuntime(provider)))
-        {
-            Pacing = new(BindView(provider)),
-            Log = GetRuntime(provider).Node.ThrottledLog,
-            Tracker = GetRuntime(provider).Node.Tracker,
-        });
+        services.AddSingleton(CreateNotices);
+        services.AddSingleton<IBackgroundWork>(provider => provider.GetRequiredService<NodeWorkers>());
         services.AddSingleton(CreateSweep);
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<PauseWatcher>(provider, BindView(provider)));
         services.AddSingleton(provider => new PauseControl(GetRuntime(provider).Connection, GetRuntime(provider).Node, provider));
         services.AddSingleton<IMeshBackground, MeshBackground>();
+    }
+
+    /// <summary>Gives each stateless service workers. With <c>mesh.state.hold-reminders</c>, the keys decide which jobs may run.</summary>
+    internal static void StartWorkers(this MeshRuntime runtime, NodeWorkers workers, TypedServiceSet typed)
+    {
+        foreach (var host in runtime.Options.HoldsReminders ? [] : runtime.Services.All.OfType<HandlerHost>())
+        {
+            if (host.Keyed is { } mailboxes && typed.Find(host.Definition.Name) is { } service)
+            {
+                workers.Add(mailboxes, service);
+            }
+        }
+
+        runtime.ManagedNode.Drain.Add(workers);
     }
 
     private static MeshRuntime GetRuntime(IServiceProvider provider) => provider.GetRequiredService<MeshRuntime>();
@@ -139,13 +150,29 @@ internal static class StateHosting
         return connection;
     }
 
+    private static MailNotices CreateNotices(IServiceProvider provider)
+    {
+        var (runtime, delays) = (GetRuntime(provider), provider.GetRequiredService<DelayCounts>());
+        var notify = CreateNotifier(runtime, KeyCalls.Mail);
+        var jobs = new JobNotices(
+            runtime.Services, provider.GetRequiredService<StoreConnection>(), notify, CreateNotifier(runtime, KeyCalls.Job), runtime.Node.RequestClock);
+        return new(notify)
+        {
+            Pacing = new(BindView(provider)),
+            NotifyJob = jobs.NotifyAsync,
+            OnScheduled = service => delays.Add(service, DelayOutcome.Scheduled),
+            Log = runtime.Node.ThrottledLog,
+            Tracker = runtime.Node.Tracker,
+        };
+    }
+
     private static MailSweep CreateSweep(IServiceProvider provider)
     {
         var runtime = GetRuntime(provider);
         var services = runtime.Options.Services.Where(service => service.ReceivesMessages).Select(service => service.Name).ToList();
 
         // In a test cluster, a pause would hide due work from a wait.
-        var notify = CreateNotifier(runtime, runtime.Node.Tracker is not null ? null : service => PauseSweepAsync(runtime, service));
+        var notify = CreateNotifier(runtime, KeyCalls.Mail, runtime.Node.Tracker is not null ? null : service => PauseSweepAsync(runtime, service));
         var sweep = ActivatorUtilities.CreateInstance<MailSweep>(provider, services, BindView(provider), notify);
         foreach (var retention in runtime.Node.Safeguards.IsOn(Safeguard.DeleteInBulk) ? provider.GetServices<IKeyRetention>() : [])
         {
@@ -166,8 +193,9 @@ internal static class StateHosting
 
     /// <summary>Notifies a key of its mail by an ordinary request, which goes to the owner of the key.</summary>
     /// <param name="runtime">The node that sends the request.</param>
+    /// <param name="payload">One of the <see cref="KeyCalls"/>.</param>
     /// <param name="onDelayed">Awaited if the key replies that it cannot check its mailbox soon.</param>
-    private static CheckMailbox CreateNotifier(MeshRuntime runtime, Func<string, Task>? onDelayed = null)
+    private static CheckMailbox CreateNotifier(MeshRuntime runtime, ReadOnlyMemory<byte> payload, Func<string, Task>? onDelayed = null)
     {
         var (router, limits) = (runtime.Router, runtime.Options.Requests);
         var options = new RequestOptions
@@ -180,7 +208,7 @@ internal static class StateHosting
         };
         return async key =>
         {
-            var result = await router.SendAsync(key.Service, key.Key, KeyCalls.Mail, options, CancellationToken.None).ConfigureAwait(false);
+            var result = await router.SendAsync(key.Service, key.Key, payload, options, CancellationToken.None).ConfigureAwait(false);
             var isDelayed = result.Payload.Span.SequenceEqual(KeyCalls.Delayed.Span);
             if (isDelayed || result.Outcome != Outcome.Replied)
             {

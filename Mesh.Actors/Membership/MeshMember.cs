@@ -78,6 +78,9 @@ public sealed record MeshMember(
     /// <summary>Whether the member reads the pauses and the changed limits from its store. Releases up to 1.6.0 do not.</summary>
     internal bool HonorsPauses => Roles.Contains(NodeRoles.Pauses);
 
+    /// <summary>Whether the keys of the member leave a job alone that a worker has leased.</summary>
+    internal bool HonorsJobLeases => Roles.Contains(NodeRoles.JobLeases);
+
     /// <summary>Whether the member runs in replica mode.</summary>
     internal bool IsReplica => Roles.Contains(NodeRoles.Replica);
 

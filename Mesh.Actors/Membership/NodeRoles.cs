@@ -76,6 +76,9 @@ public static class NodeRoles
     /// <summary>The role of a node with stored background work: see <see cref="MeshMember.HonorsPauses"/>.</summary>
     internal const string Pauses = "mesh-pauses:1";
 
+    /// <summary>The role of a node with stored background work: see <see cref="MeshMember.HonorsJobLeases"/>.</summary>
+    internal const string JobLeases = "mesh-jobs:1";
+
     /// <summary>The prefix of the role with a durable service's name, a colon, and the version of its state's type.</summary>
     internal const string StatePrefix = "state-version:";
 
@@ -117,7 +120,7 @@ public static class NodeRoles
 
     /// <summary>Returns whether a role is reserved for Mesh.</summary>
     public static bool IsReserved(string role) =>
-        role is Voter or ConfirmsReads or KeyMetadata or QueryTokens or Suspects or WorkflowQueues or Pauses or Replica
+        role is Voter or ConfirmsReads or KeyMetadata or QueryTokens or Suspects or WorkflowQueues or Pauses or JobLeases or Replica
         || Prefixes.Any(prefix => role.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>

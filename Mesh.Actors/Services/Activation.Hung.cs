@@ -32,6 +32,11 @@ internal sealed partial class Activation
             _method = _isAbandoned ? throw new MethodAbandonedException() : method;
             _overdueChecks = 0;
         }
+
+        if (_stopsJob)
+        {
+            method.Job?.Stop();
+        }
     }
 
     /// <summary>Called when the application's code has returned. If the result is false, the turn must not use the key's objects.</summary>
@@ -83,7 +88,11 @@ internal sealed partial class Activation
         }
     }
 
-    private TimeSpan GetMethodDeadline() => _method?.Deadline ?? _running!.Deadline;
+    private TimeSpan GetMethodDeadline()
+    {
+        var deadline = _method?.Deadline ?? _running!.Deadline;
+        return _method?.Job?.CanceledAt is { } canceledAt && canceledAt < deadline ? canceledAt : deadline;
+    }
 
     private void EnterHangWatch()
     {

@@ -25,11 +25,15 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     private bool _hasEnded;
     private volatile bool _isClosed;
     private volatile bool _isCancelled;
+    private volatile bool _stopsJob;
     private long _lastUsed = createdAt.Ticks;
 
     public string Key => key;
 
     public ulong Position => position;
+
+    /// <summary>Whether the activation runs one leased job, whichever node owns the key. The service's actor does not know it.</summary>
+    public bool IsDetached { get; init; }
 
     /// <summary>Handles the calls. Set before the first one.</summary>
     public IKeyHandler Handler { get; set; } = null!;
@@ -233,13 +237,20 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     }
 
     /// <summary>Cancels <see cref="Work"/> permanently; its callbacks run on the thread pool.</summary>
-    public void Cancel()
+    /// <param name="stopsJob">Whether a running job must end soon too.</param>
+    public void Cancel(bool stopsJob = true)
     {
         CancellationTokenSource? work;
         using (_gate.Enter())
         {
             _isCancelled = true;
+            _stopsJob |= stopsJob;
             work = _work;
+        }
+
+        if (stopsJob)
+        {
+            _method?.Job?.Stop();
         }
 
         if (work is not null)

@@ -17,6 +17,10 @@ internal sealed class BackgroundSlots(int limit, Action<IThreadPoolWorkItem> sch
     private readonly Lock _lock = new();
     private readonly Queue<(IThreadPoolWorkItem Work, TimeSpan Since)> _waiting = new();
     private int _running;
+    private int _contestedReleases;
+
+    /// <summary>The workers that share the slots; null if only keys run the service's jobs.</summary>
+    public IJobWorkers? Workers { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>The number of slots.</summary>
     public int Limit => limit;
@@ -69,11 +73,48 @@ internal sealed class BackgroundSlots(int limit, Action<IThreadPoolWorkItem> sch
 
     /// <summary>Tries to take a slot for work that is still being stored. After a success, <see cref="Release"/> must follow.</summary>
     /// <remarks>Half of the slots stay free, so that a commit that hangs cannot stop the service's other keys.</remarks>
-    public bool TryReserve()
+    public bool TryReserve() => TryAcquireBelow(limit / 2);
+
+    /// <summary>Takes a slot if one is free. After a success, <see cref="Release"/> must follow.</summary>
+    public bool TryAcquire() => TryAcquireBelow(limit);
+
+    /// <summary>Passes a slot to the key that has waited longest. While jobs wait too, they get every second slot.</summary>
+    public void Release()
+    {
+        if (Workers is { } workers && Count.Waiting > 0 && Interlocked.Increment(ref _contestedReleases) % 2 == 0 && workers.TryAdoptSlot())
+        {
+            return;
+        }
+
+        if (PassOn() is { } next)
+        {
+            schedule(next);
+        }
+        else
+        {
+            Workers?.OnSlotFreed();
+        }
+    }
+
+    private IThreadPoolWorkItem? PassOn()
     {
         lock (_lock)
         {
-            if (_running >= limit / 2)
+            if (_waiting.TryDequeue(out var next))
+            {
+                return next.Work;
+            }
+
+            _running--;
+            return null;
+        }
+    }
+
+    private bool TryAcquireBelow(int count)
+    {
+        lock (_lock)
+        {
+            if (_running >= count)
             {
                 return false;
             }
@@ -81,21 +122,5 @@ internal sealed class BackgroundSlots(int limit, Action<IThreadPoolWorkItem> sch
             _running++;
             return true;
         }
-    }
-
-    /// <summary>Passes a slot to the key that has waited longest.</summary>
-    public void Release()
-    {
-        (IThreadPoolWorkItem Work, TimeSpan Since) next;
-        lock (_lock)
-        {
-            if (!_waiting.TryDequeue(out next))
-            {
-                _running--;
-                return;
-            }
-        }
-
-        schedule(next.Work);
     }
 }

@@ -53,7 +53,7 @@ internal sealed class HandlerHost(
 
         if (Mailboxes?.Takes(request) == true)
         {
-            Mailboxes.Host.Accept(request);
+            Mailboxes.Accept(request);
             return;
         }
 

@@ -171,7 +171,10 @@ internal sealed class HangWatch(KeyedHost host)
         finally
         {
             turn.Call.Abandon();
-            host.Owner?.Tell(new KeyedServiceActor.Stopped(activation), ActorRefs.NoSender);
+            if (!activation.IsDetached)
+            {
+                host.Owner?.Tell(new KeyedServiceActor.Stopped(activation), ActorRefs.NoSender);
+            }
         }
     }
 

@@ -98,6 +98,7 @@ internal sealed partial class KeyedHost
     public AttemptReply? RefusalAtBegin(Activation activation) => Strict switch
     {
         null => null,
+        _ when activation.IsDetached => null,
         { HasLease: false } => NoLease,
         { } keys when activation.IsClosed || !keys.MayServeAt(activation.Position) => Moved,
         _ => null,

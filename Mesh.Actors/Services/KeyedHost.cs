@@ -154,6 +154,13 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
         }
     }
 
+    /// <summary>Runs the only request of an activation that <see cref="Activation.IsDetached"/>, on another thread.</summary>
+    public void StartDetached(Activation activation, in IncomingRequest request)
+    {
+        Interlocked.Increment(ref _unanswered);
+        TryDispatch(activation, request);
+    }
+
     /// <summary>Called by the sink of a timer turn when it gets its reply.</summary>
     public void OnTimerTurnEnded() => Interlocked.Decrement(ref _timerTurns);
 

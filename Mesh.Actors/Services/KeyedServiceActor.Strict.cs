@@ -134,6 +134,18 @@ internal sealed partial class KeyedServiceActor
         {
             Keys.ReportWorkStopped(_checkedRings, few);
         }
+        else
+        {
+            StopJobsOfMovedKeys(); // all moved keys would wait for the longest job
+        }
+    }
+
+    private void StopJobsOfMovedKeys()
+    {
+        foreach (var key in _stopping.Values.Where(key => key.Activation.StopReason == DeactivationReason.Moved))
+        {
+            key.Activation.Cancel();
+        }
     }
 
     /// <summary>Starts to check the leases, which goes on while something depends on them.</summary>

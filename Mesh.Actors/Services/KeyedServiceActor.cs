@@ -163,6 +163,7 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
     private void OnDrain(Drain drain)
     {
         _drains.Add(drain);
+        StopJobsOfMovedKeys();
         foreach (var (_, activation) in _host.Activations)
         {
             if (!drain.OnlyWithHooks || activation.HasDeactivationHook)
@@ -182,7 +183,7 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
     private void Stop(Activation activation, DeactivationReason reason)
     {
         var isIdle = activation.Close(reason);
-        activation.Cancel();
+        activation.Cancel(stopsJob: reason != DeactivationReason.Moved);
         Leave(activation);
         if (isIdle)
         {

@@ -136,6 +136,9 @@ public sealed record ServiceDefinition
     /// <summary>What happens when a retry repeats a send that has no message ID.</summary>
     internal RepeatedSends RepeatedSends { get; init; }
 
+    /// <summary>Whether the end of each job is recorded.</summary>
+    internal bool RecordsJobs { get; init; } = true;
+
     /// <summary>How many abandoned methods may still run on a node; null for the default.</summary>
     internal int? MaxAbandoned { get; init; }
 

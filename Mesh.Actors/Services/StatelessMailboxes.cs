@@ -10,7 +10,8 @@ namespace Mesh.Services;
 /// </summary>
 /// <param name="host">Hosts the keys, under the service's own name.</param>
 /// <param name="isSystemCall">Recognizes the payloads that are meant for a stored key, such as the notification of a message.</param>
-internal sealed class StatelessMailboxes(KeyedHost host, Func<ReadOnlyMemory<byte>, bool> isSystemCall)
+/// <param name="jobNotice">The payload that announces a job.</param>
+internal sealed class StatelessMailboxes(KeyedHost host, Func<ReadOnlyMemory<byte>, bool> isSystemCall, ReadOnlyMemory<byte> jobNotice)
 {
     public KeyedHost Host => host;
 
@@ -20,4 +21,17 @@ internal sealed class StatelessMailboxes(KeyedHost host, Func<ReadOnlyMemory<byt
         string.Create(CultureInfo.InvariantCulture, $"mesh-mail-{Ring.PositionOf(host.Definition.Name):x16}");
 
     public bool Takes(in IncomingRequest request) => isSystemCall(request.Payload) && request.Metadata is not { IsExternal: true };
+
+    public void Accept(in IncomingRequest request)
+    {
+        if (request.Payload.Span.SequenceEqual(jobNotice.Span) && host.Background.Workers is { IsEnabled: true } workers)
+        {
+            workers.OnEnqueued();
+            request.Answer(AttemptReply.Replied(ReadOnlyMemory<byte>.Empty));
+        }
+        else
+        {
+            host.Accept(request);
+        }
+    }
 }

@@ -89,6 +89,8 @@ public sealed class FakeMesh : IMesh
 
         string IMessages.EnqueueAt<T>(DateTimeOffset dueTime, Func<T, ValueTask> call) => messages.EnqueueAt(dueTime, call);
 
+        IMeshJobHandle<T> IMessages.Job<T>(string id) => messages.Job<T>(id);
+
         void IMessages.CancelJob<T>(string jobId) => messages.CancelJob<T>(jobId);
 
         void IOutgoingMessages.Publish<T>(string key, T value) => events.Publish(key, value);

@@ -63,6 +63,9 @@ public sealed class FakeMessages : IMessages
     string IMessages.EnqueueAt<T>(DateTimeOffset dueTime, Func<T, ValueTask> call) => _recorder.EnqueueAt(dueTime, call);
 
     /// <inheritdoc/>
+    IMeshJobHandle<T> IMessages.Job<T>(string id) => _recorder.Job<T>(id);
+
+    /// <inheritdoc/>
     void IMessages.CancelJob<T>(string jobId) => _recorder.CancelJob<T>(jobId);
 
     /// <summary>Returns the sent messages, one on each line, for example <c>account/ben deposit {"cents":100}</c>.</summary>
@@ -71,12 +74,20 @@ public sealed class FakeMessages : IMessages
     private static SentMessage Describe(OutgoingMessage sent) => StoredCall.Parse(sent.Method, sent.Body) is { Deferral: { } deferral } call
         ? new(sent.To.Service, sent.To.Key, call.Method, Encoding.UTF8.GetString(call.Arguments))
         {
-            Delay = deferral.Delay,
+            Delay = deferral.IsImmediate ? null : deferral.Delay,
             DueTime = deferral.Delay is null ? deferral.Due : null,
             Name = deferral.Name == Deferral.JobName ? null : deferral.Name,
             IsCancellation = deferral.IsCancellation,
         }
-        : new(sent.To.Service, sent.To.Key, sent.Method, Encoding.UTF8.GetString(sent.Body));
+        : DescribeImmediate(sent);
+
+    private static SentMessage DescribeImmediate(OutgoingMessage sent)
+    {
+        var (method, arguments) = StoredCall.Parse(sent.Method, sent.Body) is { IsFollowUp: true } call
+            ? (call with { IsFollowUp = false }).ToStored()
+            : (sent.Method, sent.Body);
+        return new(sent.To.Service, sent.To.Key, method, Encoding.UTF8.GetString(arguments));
+    }
 }
 
 /// <summary>A message that a service has sent through a <see cref="FakeMessages"/>.</summary>

@@ -34,7 +34,7 @@ internal static class IdleWait
     }
 
     private static long CountCommits(IServiceProvider node) =>
-        node.GetRequiredService<StoreHealth>().Commits.All.Sum(commits => commits.Count);
+        node.GetRequiredService<StoreHealth>().Commits.All.Sum(commits => commits.Count) + node.GetRequiredService<NodeWorkers>().EndedRuns;
 
     private static IEnumerable<KeyedHost> GetHosts(IServiceProvider node) =>
         node.GetRequiredService<MeshRuntime>().Services.Keyed;
@@ -48,7 +48,8 @@ internal static class IdleWait
         var running = GetHosts(node)
             .Where(host => host.Background.Count.Running > 0 || host.Activations.Any(key => key.Value.GetRunning() is not null))
             .Select(host => $"a method of '{host.Definition.Name}'")
-            .Concat(node.GetServices<IBackgroundWork>().SelectMany(work => work.DescribeRunning()));
+            .Concat(node.GetServices<IBackgroundWork>().SelectMany(work => work.DescribeRunning()))
+            .Distinct();
         return node.GetRequiredService<NodeTopics>() is { Mail.IsEmpty: false } or { Transient.HasUnsentEvents: true }
             ? running.Append("events in memory")
             : running;
@@ -89,13 +90,30 @@ internal static class IdleWait
             }
         }
 
-        keys.ForEach(key => storing.GetRequiredService<MailNotices>().TryAdd(key, isNewMessage: false));
+        await WakeAsync(nodes, keys, storing.GetRequiredService<MailNotices>(), cancellationToken).ConfigureAwait(false);
         return keys.DistinctBy(key => key.Service).Select(key => $"a message or reminder of {key}");
 
         bool IsStrict(string service) =>
             hosts.Any(host => host.Definition.Name == service && host.Definition.MessageOrder == MessageOrder.Strict);
 
         bool IsHeld(DurableKey key) => hosts.Any(host => host.Definition.Name == key.Service && host.HangWatch.HoldsMailbox(key.Key));
+    }
+
+    /// <summary>Leaves jobs to the workers, as the sweep does, and wakes the other keys.</summary>
+    private static async Task WakeAsync(IServiceProvider[] nodes, List<DurableKey> keys, MailNotices notices, CancellationToken cancellationToken)
+    {
+        foreach (var service in keys.GroupBy(key => key.Service))
+        {
+            var offering = nodes.Where(node => GetHosts(node).Any(host => host.Definition.Name == service.Key))
+                .Select(node => node.GetRequiredService<NodeWorkers>())
+                .ToList();
+            foreach (var key in await offering[0].SelectForOwnersAsync([.. service], cancellationToken).ConfigureAwait(false))
+            {
+                notices.TryAdd(key, isNewMessage: false);
+            }
+
+            offering.ForEach(workers => workers.StartRound(isForTest: true));
+        }
     }
 
     /// <summary>Returns whether a key is due only because of messages that wait behind a failed message, or for an abandoned method.</summary>

@@ -31,6 +31,7 @@ internal sealed class StateStore : IAsyncDisposable
     private readonly ReadQueue _reads;
     private readonly RowCleanup _rowCleanup;
     private readonly RowCleanup _inboxCleanup;
+    private readonly RowCleanup _recordCleanup;
     private readonly ITimer _removalTimer;
     private Task _removal = Task.CompletedTask;
     private ReplyPeriod? _period;
@@ -47,6 +48,8 @@ internal sealed class StateStore : IAsyncDisposable
         _reads = new(Readers, options);
         _rowCleanup = new(StoreJobs.RowCleanup, RemoveUnusedRowsAsync, Jobs, options.Clock);
         _inboxCleanup = new(StoreJobs.InboxCleanup, () => Inbox.RemoveExpiredAsync(DueClock.GetUtcNow()), Jobs, options.Clock);
+        BackgroundJobs = new(database.Jobs, database.Writers, options, _reads);
+        _recordCleanup = new(StoreJobs.JobRecordCleanup, () => database.Jobs.RemoveExpiredAsync(DueClock.GetUtcNow()), Jobs, options.Clock);
         _sends = new GroupRunner(
             group => SendEntry.RunAsync(Inbox, group, DueClock), Math.Min(Senders, database.Writers), options.MaxWaiting, options.Clock);
         _blockedSends = new GroupRunner(group => SendEntry.RunAsync(Inbox, group, DueClock), maxGroups: 1, options.MaxWaiting, options.Clock);
@@ -90,12 +93,14 @@ internal sealed class StateStore : IAsyncDisposable
     /// <summary>Whether a test is resetting the store. The store's statements wait meanwhile.</summary>
     public bool IsResetting => _isResetting;
 
-    /// <summary>The failures of background jobs.</summary>
+    /// <summary>The failures of the store's own maintenance.</summary>
     public JobMonitor Jobs { get; }
 
     public CollectionStore Collections { get; }
 
     public IndexStore Indexes { get; }
+
+    public JobStore BackgroundJobs { get; }
 
     /// <inheritdoc cref="IStateDatabase.CollectionTablesError"/>
     public string? CollectionTablesError => _database.CollectionTablesError;
@@ -112,7 +117,8 @@ internal sealed class StateStore : IAsyncDisposable
 
     /// <summary>Whether a claim, a commit, a send or a read is waiting or running.</summary>
     public bool IsBusy => _claims.IsBusy || _commits.IsBusy || _takes.IsBusy || _comparisons.IsBusy || _sends.IsBusy || _reads.IsBusy
-        || _blockedSends.IsBusy || _releases.IsBusy || Collections.IsBusy || Indexes.IsBusy || ApplicationTables is { IsBusy: true };
+        || _blockedSends.IsBusy || _releases.IsBusy || Collections.IsBusy || Indexes.IsBusy || BackgroundJobs.IsBusy
+        || ApplicationTables is { IsBusy: true };
 
     public TimeProvider DueClock => _options.DueClock ?? _options.Clock;
 
@@ -477,12 +483,14 @@ internal sealed class StateStore : IAsyncDisposable
         await _removal.ConfigureAwait(false);
         await _rowCleanup.DisposeAsync().ConfigureAwait(false);
         await _inboxCleanup.DisposeAsync().ConfigureAwait(false);
+        await _recordCleanup.DisposeAsync().ConfigureAwait(false);
+        await BackgroundJobs.DisposeAsync().ConfigureAwait(false);
         GroupRunner[] runners = [_claims, _commits, _takes, _comparisons, _sends, _blockedSends, _releases];
         await Task.WhenAll(runners.Select(runner => runner.DisposeAsync().AsTask())).ConfigureAwait(false);
         await _database.DisposeAsync().ConfigureAwait(false);
     }
 
-    private static async Task<T> RunAsync<T>(GroupRunner runner, GroupEntry entry, Task<T> result)
+    internal static async Task<T> RunAsync<T>(GroupRunner runner, GroupEntry entry, Task<T> result)
     {
         runner.Add(entry);
         using (entry.GiveUp.UnsafeRegister(_ => runner.GiveUp(entry), null))
@@ -517,6 +525,8 @@ internal sealed class StateStore : IAsyncDisposable
         {
             _inboxCleanup.Start();
         }
+
+        _recordCleanup.Start();
     }
 
     /// <summary>Deletes some rows of cleared collections or dropped indexes.</summary>

@@ -17,6 +17,8 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
 
     public IInboxTable? Inbox { get => field ?? database.Inbox; init; }
 
+    public IJobTables Jobs => database.Jobs;
+
     public ICollectionTables Collections => database.Collections;
 
     public IIndexTables Indexes => database.Indexes;

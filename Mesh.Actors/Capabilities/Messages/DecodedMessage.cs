@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Mesh.Contracts;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
 namespace Mesh.Capabilities;
 
@@ -24,6 +25,12 @@ internal sealed class DecodedMessage(StoredMessage row)
     public MessageTries Tried => row.Tried;
 
     public MessageKind Kind => MessageCodec.GetKind(row.Method);
+
+    /// <summary>Whether the message is a job that is delayed, or has a chosen ID.</summary>
+    public bool IsDeferredJob => row.Method == JobRows.DeferredMethod;
+
+    /// <summary>Whether the delivery runs <see cref="Method"/>, so that the method's options and the failure handler apply.</summary>
+    public bool RunsMethod => Kind == MessageKind.Call || IsDeferredJob;
 
     /// <summary>The method that the sender has named.</summary>
     public string Method => field ??= Kind != MessageKind.Call && Call is { } call ? call.Method : MessageCodec.GetMethod(row.Method);
@@ -51,6 +58,11 @@ internal sealed class DecodedMessage(StoredMessage row)
 
     private bool IsParked { get; }
 
+    /// <summary>Returns whether the message is an enqueued job, or the run of a schedule.</summary>
+    public bool IsJob(DurableKey key) => IsDeferredJob
+        || (Call is { Deferral: null, ReplyTo: null, IsFollowUp: false } call && JobKeys.BelongsToJob(key, call.Context)
+            && !IsSystem && ReminderCallName is null && EventMethod.TopicOf(call.Method) is null);
+
     public MessageState GetState(DateTimeOffset now)
     {
         if (IsParked)
@@ -72,7 +84,7 @@ internal enum MessageKind
     /// <summary>Runs a method. Events, and delayed messages that have become due, have this kind too.</summary>
     Call,
 
-    /// <summary>Sets the reminder that holds a call until it is due.</summary>
+    /// <summary>Sets the reminder that holds a call until it is due. A job waits in its row instead.</summary>
     Delayed,
 
     /// <summary>Removes a delayed message.</summary>

@@ -13,7 +13,7 @@ internal sealed record Deferral(
 {
     public const string CancelMethod = "$undefer";
 
-    /// <summary>The name of each delayed job. A job has its own key, so nothing can replace it.</summary>
+    /// <summary>The name of each job that is delayed, or has a chosen ID.</summary>
     public const string JobName = "$job";
 
     public const int MaxNameLength = 100;
@@ -30,6 +30,11 @@ internal sealed record Deferral(
     [JsonPropertyName("delay")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TimeSpan? Delay { get; init; }
+
+    /// <summary>Whether the job was not delayed, and is stored in this form only because it has a chosen ID.</summary>
+    [JsonPropertyName("immediate")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsImmediate { get; init; }
 
     [JsonIgnore]
     public bool IsCancellation => Due is null;
@@ -70,8 +75,9 @@ internal sealed record Deferral(
         if (call.Arguments.Length > MaxArgumentBytes || IsTooDeep(call.Arguments))
         {
             throw new ArgumentException(
-                $"Cannot delay {call.Method}: its arguments have {call.Arguments.Length} bytes as JSON. A delayed message can have at most "
-                + $"{MaxArgumentBytes} bytes and {StoredCall.MaxReminderDepth} levels. Store the data elsewhere, and pass its ID.",
+                $"Cannot store {call.Method}: its arguments have {call.Arguments.Length} bytes as JSON. A delayed message, or a job with a "
+                + $"chosen ID, can have at most {MaxArgumentBytes} bytes and {StoredCall.MaxReminderDepth} levels. Store the data elsewhere, "
+                + "and pass its ID.",
                 nameof(call));
         }
 

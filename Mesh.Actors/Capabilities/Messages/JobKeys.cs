@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Mesh.Contracts;
+using Mesh.Storage;
 
 namespace Mesh.Capabilities;
 
@@ -14,18 +15,44 @@ internal delegate string ChooseJobKey(string service, RecordedCall call, Request
 /// <remarks>The inbox compares an ID and a receiver, so it recognizes a repeated job only if that job gets the same key again.</remarks>
 internal static class JobKeys
 {
-    private const string Prefix = "mesh-job-";
+    public const int MaxChosenLength = 200;
+
+    private const string Prefix = JobRows.KeyMark;
     private const int IdBytes = 16;
     private const int ServiceBytes = 2;
-
-    private static readonly int Length = Prefix.Length + (2 * IdBytes);
 
     /// <summary>Chooses new keys. They begin with the time, so that the store adds them at the end of its indexes.</summary>
     public static ChooseJobKey Unique { get; } = static (_, _, _) => $"{Prefix}{Guid.CreateVersion7():N}";
 
-    /// <summary>Returns whether Mesh has chosen a key. A send filter may have put its own prefix in front.</summary>
-    public static bool IsJobKey(string key) =>
-        key.Length >= Length && key.AsSpan(key.Length - Length).StartsWith(Prefix, StringComparison.Ordinal);
+    /// <inheritdoc cref="JobRows.IsGeneratedKey"/>
+    public static bool IsJobKey(string key) => JobRows.IsGeneratedKey(key);
+
+    /// <summary>Returns whether Mesh has created a key for a job, or for the run of the schedule that a context names.</summary>
+    public static bool BelongsToJob(DurableKey key, RequestContext? context) =>
+        IsJobKey(key.Key) || ScheduledRuns.FindDueTime(context, key.Service, key.Key) is not null;
+
+    /// <summary>Returns the key of a job whose ID the application has chosen.</summary>
+    /// <param name="id">The ID, with or without the prefix.</param>
+    /// <param name="prefix">The prefix of the send filters; empty for none.</param>
+    /// <exception cref="ArgumentException">The ID is invalid.</exception>
+    public static string FromChosenId(string id, string prefix)
+    {
+        if (prefix is [.., var last] && char.IsLetterOrDigit(last))
+        {
+            throw new InvalidOperationException(
+                "Cannot choose a job's ID, because the result of GetJobKeyPrefix ends with a letter or a digit. The IDs of two tenants could "
+                + "then be equal. End the prefix with a separator, such as a slash.");
+        }
+
+        var own = id.StartsWith(prefix, StringComparison.Ordinal) ? id[prefix.Length..] : id;
+        var isValid = !string.IsNullOrWhiteSpace(own) && own.Length <= MaxChosenLength && own[0] != '$' && !own.Any(char.IsControl)
+            && RequestKey.FaultOf(own) is null && !own.Contains(Prefix, StringComparison.Ordinal);
+        return isValid ? prefix + own : throw new ArgumentException(
+            $"Invalid job ID ({own.Length} characters). Use 1 to {MaxChosenLength} characters of valid Unicode without control characters, "
+            + $"for example a hash of a longer value. The ID must not be blank, begin with $, or contain '{Prefix}'. To cancel a job "
+            + "whose ID Mesh has chosen, use CancelJob.",
+            nameof(id));
+    }
 
     /// <summary>Replaces the last digits of a key with a hash of its service, so that a cancellation can detect another service.</summary>
     public static string BindToService(string key, string service) =>

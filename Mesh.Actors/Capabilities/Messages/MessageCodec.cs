@@ -106,6 +106,7 @@ internal static class MessageCodec
                 ReplyTo = asks && FindMember(members, "replyTo") is { } address ? ReplyAddress.Parse(address) : null,
                 Checks = members.TryGetProperty("checks", out var checks) ? PassedChecks.Parse(checks) : null,
                 DueTime = members.TryGetProperty("due", out var due) && due.TryGetDateTimeOffset(out var dueTime) ? dueTime : null,
+                IsFollowUp = members.TryGetProperty("followUp", out _),
             };
             if (GetKind(storedMethod) is MessageKind.Delayed or MessageKind.Cancellation)
             {
@@ -128,7 +129,7 @@ internal static class MessageCodec
     /// <summary>Returns the method name and the arguments as they are stored.</summary>
     public static (string Method, byte[] Arguments) WriteCall(in StoredCall call)
     {
-        if (call is { Context: null, Schedule: null, ReplyTo: null, Checks: null, Deferral: null, DueTime: null })
+        if (call is { Context: null, Schedule: null, ReplyTo: null, Checks: null, Deferral: null, DueTime: null, IsFollowUp: false })
         {
             return (call.Method, call.Arguments);
         }
@@ -142,6 +143,7 @@ internal static class MessageCodec
         WriteMember("\"checks\":"u8, call.Checks?.ToJson());
         WriteMember("\"defer\":"u8, call.Deferral?.ToJson());
         WriteMember("\"due\":"u8, call.DueTime is { } due ? JsonSerializer.SerializeToUtf8Bytes(due) : null);
+        WriteMember("\"followUp\":"u8, call.IsFollowUp ? "true"u8 : default);
         stored.Write(call.Arguments.Length > "{}".Length ? "},"u8 : "}"u8);
         stored.Write(call.Arguments.AsSpan(1));
         var method = call.Deferral is { } deferral ? GetStoredMethod(deferral) : call.Method;

@@ -2,6 +2,7 @@ using Mesh.Broadcasting;
 using Mesh.Contracts;
 using Mesh.Storage;
 using Mesh.TypedServices;
+using Mesh.Workflows;
 
 namespace Mesh.Capabilities;
 
@@ -56,7 +57,7 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         where T : class
     {
         var (to, job) = RecordJob(call);
-        Send(to, job, Deferral.CreateAfter(job, Deferral.JobName, delay, Settings.Clock.GetUtcNow()));
+        Schedule<T>(to, job, Deferral.CreateAfter(job, Deferral.JobName, delay, Settings.Clock.GetUtcNow()));
         return to.Key;
     }
 
@@ -65,8 +66,24 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         where T : class
     {
         var (to, job) = RecordJob(call);
-        Send(to, job, Deferral.CreateAt(job, Deferral.JobName, dueTime, Settings.Clock.GetUtcNow()));
+        Schedule<T>(to, job, Deferral.CreateAt(job, Deferral.JobName, dueTime, Settings.Clock.GetUtcNow()));
         return to.Key;
+    }
+
+    /// <inheritdoc/>
+    public IMeshJobHandle<T> Job<T>(string id)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(id);
+        var service = GetContract<T>().Name;
+        if (WorkflowArguments.IsWorkflow(typeof(T)))
+        {
+            throw new ArgumentException(
+                $"Cannot choose a job's ID for the workflow '{service}'. Send StartAsync with To: the key makes an instance unique.", nameof(T));
+        }
+
+        var prefix = FindJobKeyPrefix(service, id, method: null, RequestContext.Merge(AmbientContext.Current, Context));
+        return new JobHandle<T>(this, ValidatePrefix(new(service, JobKeys.FromChosenId(id, prefix ?? ""))));
     }
 
     /// <inheritdoc/>
@@ -77,8 +94,8 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         if (!JobKeys.IsJobKey(jobId))
         {
             throw new ArgumentException(
-                "Cannot cancel a job, because its ID is invalid. Pass the result of EnqueueAfter or EnqueueAt. To cancel a message to a "
-                + "key of your choice, use CancelMessage.",
+                "Cannot cancel a job, because its ID is invalid. Pass the result of Enqueue, EnqueueAfter or EnqueueAt. If you have chosen "
+                + "the ID, use Job<T>(id).Cancel(). To cancel a message to a key of your choice, use CancelMessage.",
                 nameof(jobId));
         }
 
@@ -165,29 +182,49 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         var recorded = RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json) with { IsJob = true };
         var context = RequestContext.Merge(AmbientContext.Current, Context);
         var key = JobKeys.BindToService(ChooseJobKey(service, recorded, context), service);
-        if (Settings.GetSendFilters() is not { Length: > 0 } filters)
+        var prefix = FindJobKeyPrefix(service, key, recorded.Method, context);
+        return (prefix is null ? new(service, key) : ValidatePrefix(new(service, prefix + key)), recorded);
+    }
+
+    private string? FindJobKeyPrefix(string service, string key, string? method, RequestContext? context)
+    {
+        string? prefix = null;
+        if (Settings.GetSendFilters() is { Length: > 0 } filters)
         {
-            return (new(service, key), recorded);
+            var check = new SendCheck(filters, Sender?.Service ?? "", Sender?.Key ?? "") { Json = Settings.Json };
+            AmbientContext.Run(context, () => { prefix = check.FindJobKeyPrefix(service, key, method); });
         }
 
-        string? prefix = null;
-        var check = new SendCheck(filters, Sender?.Service ?? "", Sender?.Key ?? "") { Json = Settings.Json };
-        AmbientContext.Run(context, () => { prefix = check.FindJobKeyPrefix(service, key, recorded.Method); });
-        var to = new DurableKey(service, prefix + key);
-        return (RequestKey.FaultOf(to.Key) ?? to.Validate()) is { } error
-            ? throw new InvalidOperationException($"Cannot enqueue a job, because GetJobKeyPrefix of a filter makes its key invalid: {error}")
-            : (to, recorded);
+        return prefix;
     }
+
+    private static DurableKey ValidatePrefix(DurableKey job) => (RequestKey.FaultOf(job.Key) ?? job.Validate()) is { } error
+        ? throw new InvalidOperationException($"Cannot enqueue a job, because GetJobKeyPrefix of a filter makes its key invalid: {error}")
+        : job;
 
     private void Send<T>(DurableKey to, Func<T, ValueTask> call)
         where T : class => Send(to, RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json));
 
-    private void Send(DurableKey to, RecordedCall recorded, Deferral? deferral = null)
+    internal void Send(DurableKey to, RecordedCall recorded, Deferral? deferral = null, DateTimeOffset? postponedUntil = null)
     {
         ThrowIfNoReceiver(to);
         var context = RunFilters(MeshSendKind.Message, to.Service, to.Key, recorded.Method);
         recorded.ThrowIfReceiverRefuses();
-        Destination.Add(to, new(recorded.Method, recorded.Arguments) { Context = context, Deferral = deferral }, recorded);
+        var call = new StoredCall(recorded.Method, recorded.Arguments) { Context = context, Deferral = deferral, PostponedUntil = postponedUntil };
+        call = (recorded.IsJob, deferral?.Name) switch
+        {
+            (true, _) => call with { Audience = MessageAudience.Workers },
+            (_, Deferral.JobName) => call with { Audience = MessageAudience.WorkersIfAlone },
+            _ => call with { IsFollowUp = JobKeys.BelongsToJob(to, context) },
+        };
+        Destination.Add(to, call, recorded);
+    }
+
+    /// <summary>Stores a job as a row that waits for its time. A workflow needs its delayed start as a reminder.</summary>
+    private void Schedule<T>(DurableKey to, RecordedCall job, Deferral deferral)
+    {
+        var due = JobRows.ToMilliseconds(deferral.Due!.Value);
+        Send(to, job, deferral, due > Settings.Clock.GetUtcNow() && !WorkflowArguments.IsWorkflow(typeof(T)) ? due : null);
     }
 
     private void SendAfter<T>(DurableKey to, TimeSpan delay, Func<T, ValueTask> call, string? name)
@@ -204,7 +241,7 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         Send(to, recorded, Deferral.CreateAt(recorded, name, dueTime, Settings.Clock.GetUtcNow()));
     }
 
-    private void Cancel(DurableKey to, string name)
+    internal void Cancel(DurableKey to, string name)
     {
         ThrowIfNoReceiver(to);
         var context = RunFilters(MeshSendKind.Message, to.Service, to.Key, Deferral.CancelMethod);

@@ -32,6 +32,15 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
     /// <summary>The time for which a delayed message was due, after it has returned to the mailbox; otherwise null.</summary>
     public DateTimeOffset? DueTime { get; init; }
 
+    /// <summary>Whether the call is a plain message to the key of a job, and not that job.</summary>
+    public bool IsFollowUp { get; init; }
+
+    /// <inheritdoc cref="OutgoingMessage.Audience"/>
+    public MessageAudience Audience { get; init; }
+
+    /// <inheritdoc cref="OutgoingMessage.Due"/>
+    public DateTimeOffset? PostponedUntil { get; init; }
+
     /// <inheritdoc cref="MessageCodec.ReadCall"/>
     public static StoredCall? Parse(string storedMethod, byte[] storedArguments) => MessageCodec.ReadCall(storedMethod, storedArguments);
 
@@ -41,6 +50,6 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
     public OutgoingMessage ToMessage(DurableKey to)
     {
         var (method, arguments) = ToStored();
-        return new(to, method, arguments);
+        return new(to, method, arguments) { Audience = Audience, Due = PostponedUntil };
     }
 }

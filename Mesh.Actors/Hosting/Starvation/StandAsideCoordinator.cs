@@ -64,7 +64,7 @@ internal sealed class StandAsideCoordinator(ManagedNode node, bool isEnabled)
         var hashes =
             from host in node.Services.Keyed
             from key in host.HangWatch.ListBusy()
-            where key.GetRunning()?.Kind == RequestKind.MailboxTurn && host.Strict?.ServesAsOwnerAt(key.Position) == false
+            where !key.IsDetached && key.GetRunning()?.Kind == RequestKind.MailboxTurn && host.Strict?.ServesAsOwnerAt(key.Position) == false
             select StandAsideReport.GetHash(host.Definition.Name, key.Position);
         return [.. hashes.Take(StandAsideReport.MaxKeys).Order()];
     }

@@ -48,6 +48,11 @@ internal static class DelayRules
     public static OutgoingMessage ToMessage(DurableKey key, StoredReminder reminder, StoredCall call, DateTimeOffset now) =>
         (call with { Deferral = null, DueTime = call.Deferral?.Due }).ToMessage(key) with { SentAt = reminder.Due < now ? reminder.Due : now };
 
+    /// <summary>Returns the job that a reminder holds, as the message that it was; null without a reminder.</summary>
+    public static DecodedMessage? ToJob(StoredReminder? reminder) => reminder is null
+        ? null
+        : new(new StoredMessage(Seq: 0, reminder.Method, JsonMarshal.GetRawUtf8Value(reminder.Arguments).ToArray(), Tries: 0) { Id = reminder.Id });
+
     /// <summary>Returns whether a replacement may have been committed before a due time.</summary>
     public static bool IsInTime(MessageName change, DateTimeOffset due, DateTimeOffset now) =>
         !(MessageIds.GetUnixMilliseconds(change.Id, now) > due.ToUnixTimeMilliseconds());

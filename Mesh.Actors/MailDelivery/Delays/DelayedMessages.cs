@@ -11,7 +11,7 @@ namespace Mesh.MailDelivery;
 /// Two rules ensure this. A message removes the earlier messages of its name from the mailbox. A due message waits while the mailbox has a
 /// cancellation of its name, or a replacement that was sent in time.
 /// </remarks>
-internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCounts counts)
+internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCounts counts, JobCounts jobCounts)
 {
     /// <summary>Applies a message that has a <see cref="Deferral"/>. Returns null if the message is done.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
@@ -22,18 +22,13 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         var (key, deferral) = (context.Key, call.Deferral!);
         var name = DelayRules.GetReminderName(deferral, message);
         var existing = changes.Reminders.All.GetValueOrDefault(name);
-        var failure = DeliveryFilters.Run(changes.Settings, key, context.Service.Class?.Contract, call);
-        if (failure is null && !deferral.IsCancellation && call.Checks is { HasAuthorization: false })
-        {
-            failure = await AuthorizeAsync(context, call, call).ConfigureAwait(false);
-        }
-
+        var failure = await CheckSenderAsync(context, call, changes).ConfigureAwait(false);
         if (failure is null && existing?.ParseCall() is { } removed)
         {
             failure = await AuthorizeAsync(context, call, removed).ConfigureAwait(false);
         }
 
-        var overtaken = new List<MessageName>(0);
+        var overtaken = new Overtaken();
         failure ??= await FindOvertakenAsync(context, message, call, changes, overtaken).ConfigureAwait(false);
         failure ??= Change(changes, name, message, deferral, context.Clock.GetUtcNow());
         if (failure is not null)
@@ -41,8 +36,15 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
             return failure;
         }
 
-        changes.Supersede(overtaken);
-        if (existing is not null)
+        changes.Supersede(overtaken.Names);
+        if (message.Method == JobRows.CancelMethod && (overtaken.Job ?? DelayRules.ToJob(existing)) is { } job)
+        {
+            var outcome = new JobOutcome(MeshJobState.Canceled, job.Tried.Failures, Started: null, context.Clock.GetUtcNow());
+            changes.JobEnd = JobRules.CreateEnd(context.Served.Definition, key, job, outcome) with { DropsDuplicates = false };
+            changes.AfterCommit(() => jobCounts.Add(key.Service, outcome.State));
+        }
+
+        if (existing is not null || overtaken.Job is { Call.Deferral.IsImmediate: false })
         {
             Count(changes, key, deferral.IsCancellation ? DelayOutcome.Canceled : DelayOutcome.Replaced);
         }
@@ -51,12 +53,22 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         {
             Count(changes, key, DelayOutcome.Scheduled);
         }
-        else if (existing is null && overtaken.Count == 0)
+        else if (existing is null && overtaken.Names.Count == 0)
         {
             context.Log.Of($"{key.Service} nothing to cancel").NothingToCancel(key.Service, key.Key, deferral.Name);
         }
 
         return null;
+    }
+
+    /// <summary>Runs the checks that the sender of a delayed message or a cancellation has left to this node. Returns null if they pass.</summary>
+    public async ValueTask<DeliveryFailure?> CheckSenderAsync<TState>(DurableKeyContext<TState> context, StoredCall call, KeyChanges<TState> changes)
+        where TState : class, new()
+    {
+        var failure = DeliveryFilters.Run(changes.Settings, context.Key, context.Service.Class?.Contract, call);
+        return failure is null && call is { Deferral.IsCancellation: false, Checks.HasAuthorization: false }
+            ? await AuthorizeAsync(context, call, call).ConfigureAwait(false)
+            : failure;
     }
 
     /// <summary>Returns the changes that move a due message to its mailbox, or that postpone it until its cancellation has run.</summary>
@@ -140,7 +152,7 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
 
     /// <summary>Collects the earlier messages of the same name in the mailbox. Returns null if they may be removed.</summary>
     private async Task<DeliveryFailure?> FindOvertakenAsync<TState>(
-        DurableKeyContext<TState> context, StoredMessage message, StoredCall call, KeyChanges<TState> changes, List<MessageName> overtaken)
+        DurableKeyContext<TState> context, StoredMessage message, StoredCall call, KeyChanges<TState> changes, Overtaken overtaken)
         where TState : class, new()
     {
         if (call.Deferral is not { Name: { } name } deferral || deferral is { Name: Deferral.JobName, IsCancellation: false })
@@ -150,16 +162,18 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
 
         using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
         var mail = new NamedMail(context.Store, context.Key, name, deadline);
-        var earlier = (await mail.ListAsync(before: message.Seq).ConfigureAwait(false)).Except(changes.GetRemovedMessages());
+        var list = name == Deferral.JobName ? mail.ListJobsAsync(before: message.Seq) : mail.ListAsync(before: message.Seq);
+        var earlier = (await list.ConfigureAwait(false)).Except(changes.GetRemovedMessages());
         await foreach (var (other, otherCall) in mail.ReadAsync(earlier).ConfigureAwait(false))
         {
-            if (!otherCall.Deferral!.IsCancellation && !other.Tried.IsForbidden
-                && await AuthorizeAsync(context, call, otherCall).ConfigureAwait(false) is { } failure)
+            var isCall = otherCall.Deferral is not { IsCancellation: true };
+            if (isCall && !other.Tried.IsForbidden && await AuthorizeAsync(context, call, otherCall).ConfigureAwait(false) is { } failure)
             {
                 return failure;
             }
 
-            overtaken.Add(other.Name);
+            overtaken.Names.Add(other.Name);
+            overtaken.Job ??= isCall && name == Deferral.JobName ? new(other) : null;
         }
 
         return null;
@@ -171,4 +185,12 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
 
     private void Count(KeyState changes, DurableKey key, DelayOutcome outcome) =>
         changes.AfterCommit(() => counts.Add(key.Service, outcome));
+
+    /// <summary>The messages that a message removes from the mailbox, and the first job among them.</summary>
+    private sealed class Overtaken
+    {
+        public List<MessageName> Names { get; } = [];
+
+        public DecodedMessage? Job { get; set; }
+    }
 }

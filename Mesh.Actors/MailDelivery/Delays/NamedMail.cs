@@ -22,6 +22,11 @@ internal readonly struct NamedMail(StateStore store, DurableKey key, string name
         }
     }
 
+    /// <summary>Does the same as <see cref="ListAsync"/> for the name of jobs, and includes a job that was not delayed.</summary>
+    public async Task<IEnumerable<MessageName>> ListJobsAsync(long before) =>
+        (await store.BackgroundJobs.ListAsync(key, deadline.OrStopped).ConfigureAwait(false))
+        .Select(row => row.Message.Name).Where(message => message.Seq < before);
+
     /// <summary>Reads those of the listed messages that still exist. Only a page of them is in memory at a time.</summary>
     public async IAsyncEnumerable<(StoredMessage Message, StoredCall Call)> ReadAsync(IEnumerable<MessageName> messages)
     {
@@ -30,7 +35,8 @@ internal readonly struct NamedMail(StateStore store, DurableKey key, string name
         {
             foreach (var message in page.Select(item => item.Message))
             {
-                if (StoredCall.Parse(message.Method, message.Body) is { Deferral: { } deferral } call && deferral.Name == name)
+                var decoded = new DecodedMessage(message);
+                if (decoded.Call is { } call && (call.Deferral?.Name == name || (name == Deferral.JobName && decoded.IsJob(key))))
                 {
                     yield return (message, call);
                 }

@@ -13,6 +13,9 @@ internal static class KeyCalls
     /// <summary>Tells the key that it may have messages or reminders to run. The key replies after it has checked its mailbox.</summary>
     public static ReadOnlyMemory<byte> Mail { get; } = TypedCall.ToPayload("$mail", default);
 
+    /// <summary>Announces a job to the workers of the key's node. A node without workers reads this call as <see cref="Mail"/>.</summary>
+    public static ReadOnlyMemory<byte> Job { get; } = (byte[])[.. Mail.Span, .. """{"job":true}"""u8];
+
     /// <summary>
     /// Tells the key that a writer other than its owner may have changed it in the store. After the reply, no request sees older state.
     /// </summary>

@@ -8,6 +8,8 @@ internal sealed class MailboxFactory(
     NodeContext node,
     StoreConnection connection,
     MessageCall calls,
+    JobDelivery jobs,
+    JobCounts jobCounts,
     DelayedMessages delayed,
     MailNotices notices,
     ConnectionBudget budget,
@@ -32,17 +34,25 @@ internal sealed class MailboxFactory(
         where TState : class, new()
     {
         var gate = new SuspectGate(suspects, turns.RequestAsync, context.Clock, context.Store.Resumption, context.Stopping);
-        var mailbox = new StoredMailbox(connection, context.Key, context.Served, context.Clock, context.Log, context.Stopping)
+        var mailbox = CreateMailbox(context, turns.Ahead, lease: null);
+        var messages = new MessageProcessor<TState>(context, gate, mailbox, turns.Ahead, calls, jobs, crashes, parkGrace, versions);
+        return new(messages, new(context, gate, crashes, delayed) { Jitter = node.Jitter, Counts = node.Retries }, gate);
+    }
+
+    public StoredMailbox CreateMailbox<TState>(DurableKeyContext<TState> context, TakeAhead? ahead, JobLease? lease)
+        where TState : class, new()
+    {
+        return new(connection, context.Key, context.Served, context.Clock, context.Log, context.Stopping)
         {
-            Ahead = turns.Ahead,
+            Ahead = ahead,
+            Lease = lease,
             Jitter = node.Jitter,
             Counts = node.Retries,
+            JobCounts = jobCounts,
             Class = context.Service.Class,
             CrashLimit = crashes.Limit,
             StoresExceptions = context.Settings.StoresExceptions,
         };
-        var messages = new MessageProcessor<TState>(context, gate, mailbox, turns.Ahead, calls, crashes, parkGrace, versions);
-        return new(messages, new(context, gate, crashes, delayed) { Jitter = node.Jitter, Counts = node.Retries }, gate);
     }
 }
 

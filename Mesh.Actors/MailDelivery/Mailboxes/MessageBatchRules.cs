@@ -1,8 +1,14 @@
+using Mesh.Storage;
+
 namespace Mesh.MailDelivery;
 
 /// <summary>Decides which messages of a mailbox run, and which of them share a commit. Pure.</summary>
 internal static class MessageBatchRules
 {
+    /// <summary>Returns the messages that may run. The cancellation of a job runs first and alone, so that the job does not begin.</summary>
+    public static IEnumerable<StoredMessage> Select(IReadOnlyList<StoredMessage> batch, int count) =>
+        batch.FirstOrDefault(static message => message.Method == JobRows.CancelMethod) is { } cancellation ? [cancellation] : batch.Take(count);
+
     /// <summary>Decides what a batch does with its next message.</summary>
     public static BatchAdmission Admit(in MessageAttempt attempt, in MessageBatchState batch)
     {
@@ -17,7 +23,7 @@ internal static class MessageBatchRules
         }
 
         // An abandoned message takes the earlier messages of its batch with it. Under strict order, they return together with it.
-        var mustBeFirst = attempt.Step != MailStep.Run || attempt.Final is not null || (batch.HasStrictOrder && attempt.HasRun);
+        var mustBeFirst = attempt.Step != MailStep.Run || attempt.Final is not null || attempt.IsJob || (batch.HasStrictOrder && attempt.HasRun);
         var isFull = batch.MustCommit || batch.WrittenBytes > MailRules.MaxSentBytes;
         return batch.HasMessages && (mustBeFirst || isFull) ? BatchAdmission.EndBatch : BatchAdmission.Begin;
     }
@@ -38,7 +44,7 @@ internal static class MessageBatchRules
 
     /// <summary>Returns whether an attempt that has ended is the last of its batch.</summary>
     public static bool EndsBatch(in MessageAttempt attempt, in MessageBatchState batch, bool hasFailed) =>
-        attempt.IsSuspect || attempt.Final is not null || attempt.WasInRefusedCommit || batch.HasParticipants
+        attempt.IsSuspect || attempt.Final is not null || attempt.IsJob || attempt.WasInRefusedCommit || batch.HasParticipants
         || (hasFailed && batch.HasStrictOrder);
 }
 
@@ -66,6 +72,9 @@ internal readonly record struct MessageAttempt(MailStep Step)
 
     /// <summary>Whether an earlier attempt has failed, or has asked for a later try.</summary>
     public bool HasRun { get; init; }
+
+    /// <summary>Whether the message is a job, which has its own commit.</summary>
+    public bool IsJob { get; init; }
 
     public bool HasReachedCrashLimit { get; init; }
 

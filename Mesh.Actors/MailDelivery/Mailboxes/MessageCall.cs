@@ -2,6 +2,7 @@ using Mesh.Broadcasting;
 using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Persistence;
+using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
@@ -14,7 +15,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
     /// <summary>Calls a message's method, or the failure handler if the message has a final failure. Returns null if the message is done.</summary>
     public async Task<DeliveryFailure?> RunAsync<TState>(
         DurableKeyContext<TState> context, DecodedMessage message, KeyChanges<TState> changes, RunningTurn turn, bool isRetry,
-        FinalFailure? final)
+        FinalFailure? final, bool isJob = false)
         where TState : class, new()
     {
         var key = context.Key;
@@ -23,7 +24,11 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
             return DeliveryFailure.UnreadableCall;
         }
 
-        if (stored.Deferral is not null)
+        if (isJob && stored.Deferral is { } deferral)
+        {
+            stored = stored with { Deferral = null, DueTime = stored.DueTime ?? (deferral.IsImmediate ? null : deferral.Due) };
+        }
+        else if (stored.Deferral is not null)
         {
             return await delayed.ApplyAsync(context, message.Row, stored, changes).ConfigureAwait(false);
         }
@@ -46,11 +51,12 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         span?.SetTag(Labels.Topic, key.Service == TopicKey.Service ? TopicKey.Parse(key.Key)?.Topic : topic);
         span?.SetTag("messaging.message.id", $"{message.Seq}");
         var options = context.Service.Class?.FindOptions(stored.Method);
-        context.BeginBackgroundMethod(RequestKind.Message, stored.Method, options, message.Seq);
+        var job = isJob ? new RunningJob() : null;
+        context.BeginBackgroundMethod(RequestKind.Message, stored.Method, options, message.Seq, job);
         changes.IsRunningOneWayMessage = stored.ReplyTo is null;
         changes.RunningMessage = message.Name;
         var id = BackgroundCallIds.CreateForMessage(context.Store, message, isForHandler: final is not null);
-        var call = new BackgroundCall(RequestKind.Message, id, stored, stored.DueTime) { Options = options, Final = final };
+        var call = new BackgroundCall(RequestKind.Message, id, stored, stored.DueTime) { Options = options, Final = final, Job = job };
         var answer = changes.RunningAnswer = final is null && stored.ReplyTo is { } replyTo ? new(replyTo) : null;
         var outbox = ((IKeyOutbox)changes).Settings;
         var statelessCall = context.Service.Class is { IsStateless: true } ? RunningCall.Own : null;
@@ -60,10 +66,12 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         changes.RunningSentAt = key.Service == TopicKey.Service ? message.FindQueueTime(context.Clock.GetUtcNow()) : null;
         var retried = isRetry && final is null ? RunningCall.CurrentChain : null;
         retried?.IsRetry = true;
+        RunningCall.Own?.HoldsJobId = message.IsDeferredJob;
         var failure = DeliveryFilters.Run(outbox, key, context.Service.Class?.Contract, stored)
             ?? await turn.CallAsync(context.Service, changes, call, context.Settings.MaxPayloadBytes).ConfigureAwait(false);
         statelessCall?.Sends = null;
         retried?.IsRetry = false;
+        RunningCall.Own?.HoldsJobId = false;
         changes.RunningChecks = null;
         changes.RunningSentAt = null;
         changes.IsRunningOneWayMessage = false;

@@ -15,6 +15,7 @@ internal sealed class MessageProcessor<TState>(
     StoredMailbox mailbox,
     TakeAhead ahead,
     MessageCall calls,
+    JobDelivery jobs,
     CrashPolicy crashes,
     ParkGrace parkGrace,
     ServiceVersions versions)
@@ -24,6 +25,7 @@ internal sealed class MessageProcessor<TState>(
     private long _commitSeparatelyUpTo = long.MinValue;
     private MessageName? _suspect; // the suspect that the current batch has run
     private RetryState? _retry;
+    private IReadOnlyList<MessageItem> _jobRows = []; // of the current batch
     private DecodedMessage? _running; // stays set if its method is abandoned
 
     /// <inheritdoc cref="StoredMailbox.Limit"/>
@@ -81,8 +83,15 @@ internal sealed class MessageProcessor<TState>(
             return delayed;
         }
 
+        if (await jobs.ListRowsAsync(context, messages, deadline).ConfigureAwait(false) is not { } jobRows)
+        {
+            await mailbox.HandBackAsync().ConfigureAwait(false); // the sweep wakes the key when the worker has finished
+            return null;
+        }
+
         try
         {
+            _jobRows = jobRows;
             var result = await RunAndCommitAsync(messages, count, loaded, turn).ConfigureAwait(false);
             if (_suspect is { } suspect)
             {
@@ -93,7 +102,7 @@ internal sealed class MessageProcessor<TState>(
         }
         finally
         {
-            _suspect = null;
+            (_suspect, _jobRows) = (null, []);
             suspectGate.Exit();
         }
     }
@@ -153,7 +162,7 @@ internal sealed class MessageProcessor<TState>(
         var outage = OutageCheck.Begin(context);
         var changes = context.BeginChanges(loaded);
         var failed = new List<FailedAttempt>(0);
-        if (!await TryRunBatchAsync(messages.Take(count), changes, failed, turn).ConfigureAwait(false))
+        if (!await TryRunBatchAsync(MessageBatchRules.Select(messages, count), changes, failed, turn).ConfigureAwait(false))
         {
             return null;
         }
@@ -191,8 +200,8 @@ internal sealed class MessageProcessor<TState>(
 
         if (result.Outcome == CommitOutcome.Committed)
         {
-            turn.HasEmptiedMailbox = hasRunAll && !hasMore;
-            mailbox.OnConsumed(changes.Consumed, isSlow);
+            turn.HasEmptiedMailbox = hasRunAll && !hasMore && _jobRows.Count <= 1; // a canceled job may have blocked other messages
+            mailbox.OnConsumed(changes.GetRemovedMessages(), isSlow);
         }
         else if (result.Outcome == CommitOutcome.Refused)
         {
@@ -345,6 +354,7 @@ internal sealed class MessageProcessor<TState>(
         return new(step)
         {
             Final = final,
+            IsJob = JobDelivery.IsJob(context, message),
             HasRun = tries.Failures > 0 || message.Error is { IsRetryLater: true },
             HasReachedCrashLimit = unknownEnds >= crashes.Limit,
             WasInRefusedCommit = message.Seq <= _commitSeparatelyUpTo,
@@ -384,8 +394,9 @@ internal sealed class MessageProcessor<TState>(
         }
 
         _running = message;
-        var failure = MessageBatchRules.FindParkReason(attempt)
-            ?? await calls.RunAsync(context, message, changes, turn, isRetry, attempt.Final).ConfigureAwait(false);
+        var failure = MessageBatchRules.FindParkReason(attempt) ?? await (attempt.IsJob
+            ? jobs.RunAsync(context, new(message, tries, attempt.Final, _jobRows), changes, turn)
+            : calls.RunAsync(context, message, changes, turn, isRetry, attempt.Final)).ConfigureAwait(false);
         _running = null;
         return failure;
     }

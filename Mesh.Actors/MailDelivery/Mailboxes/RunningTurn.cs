@@ -3,6 +3,7 @@ using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Invoking;
 using Mesh.Primitives;
+using Mesh.Services;
 using Mesh.TypedServices;
 
 namespace Mesh.MailDelivery;
@@ -19,7 +20,7 @@ internal sealed class RunningTurn(
     private readonly TimeSpan _endsAt = clock.Monotonic() + MailRules.TurnTime;
     private TimeSpan? _batchEndsAt;
     private bool _lastCallTimedOut;
-    private bool _lastCallWasHandedOver; // cancelled because the key is moving
+    private bool _lastCallWasHandedOver; // cancelled because the key is moving, or the job is gone
 
     /// <summary>
     /// Whether the turn has processed every message that was ready at its last read of the mailbox. Another read is then unnecessary,
@@ -55,10 +56,10 @@ internal sealed class RunningTurn(
         var timeout = call.Options?.Timeout ?? settings.BackgroundTimeout;
         using var timeLimit = new CancellationTokenSource(timeout, clock);
         using var handover = timeout > MailRules.HandoverTime ? new CancellationTokenSource(Timeout.InfiniteTimeSpan, clock) : null;
-        using var onStopping = handover is null ? default : stopping.UnsafeRegister(StartHandoverTimer, handover);
-        using var linked = handover is null
+        using var onStopping = handover is null ? default : (call.Job?.Stopping ?? stopping).UnsafeRegister(StartHandoverTimer, handover);
+        using var linked = handover is null && call.Job is null
             ? CancellationTokenSource.CreateLinkedTokenSource(timeLimit.Token, cancellationToken)
-            : CancellationTokenSource.CreateLinkedTokenSource(timeLimit.Token, cancellationToken, handover.Token);
+            : CancellationTokenSource.CreateLinkedTokenSource(timeLimit.Token, cancellationToken, handover?.Token ?? default, call.Job?.Canceled ?? default);
         try
         {
             var request = turnRequest with
@@ -100,7 +101,7 @@ internal sealed class RunningTurn(
         finally
         {
             _lastCallTimedOut = timeLimit.IsCancellationRequested;
-            _lastCallWasHandedOver = handover is { IsCancellationRequested: true };
+            _lastCallWasHandedOver = handover is { IsCancellationRequested: true } || call.Job is { IsCanceled: true };
         }
     }
 
@@ -161,4 +162,7 @@ internal readonly record struct BackgroundCall(RequestKind Kind, string Id, Stor
 
     /// <summary>Set if the service's failure handler runs instead of the method.</summary>
     public FinalFailure? Final { get; init; }
+
+    /// <summary>Set if the message is a job.</summary>
+    public RunningJob? Job { get; init; }
 }

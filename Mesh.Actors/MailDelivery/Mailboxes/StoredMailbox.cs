@@ -29,7 +29,12 @@ internal sealed class StoredMailbox(
     private bool _wasBlocked; // under strict order: a failed message blocked the mailbox at the last check
 
     /// <inheritdoc cref="MailboxTurns.Ahead"/>
-    public required TakeAhead Ahead { private get; init; }
+    public required TakeAhead? Ahead { private get; init; }
+
+    /// <summary>Set for a worker, which has one message, and writes through its lease.</summary>
+    public JobLease? Lease { private get; init; }
+
+    public required JobCounts JobCounts { private get; init; }
 
     public RetryJitter Jitter { private get; init; }
 
@@ -75,7 +80,7 @@ internal sealed class StoredMailbox(
         var retries = served.Definition.ReminderAttempts is not null && message.ReminderCallName is not null
             ? MailRetries.ForReminders(served.Definition)
             : MailRetries.ForMessages(served.Definition);
-        return message.Kind == MessageKind.Call ? retries.With(Class?.FindOptions(message.Method)) : retries;
+        return message.RunsMethod ? retries.With(Class?.FindOptions(message.Method)) : retries;
     }
 
     /// <summary>Returns the final failure of a message whose next step is the service's failure handler; null for any other message.</summary>
@@ -106,6 +111,23 @@ internal sealed class StoredMailbox(
     public async Task<TimeSpan?> RecordFailureAsync(DecodedMessage message, DeliveryFailure failure)
     {
         var before = _taken.Find(message.Name) ?? message.Tried;
+        if (failure.WaitsUntil is { } time)
+        {
+            await ReturnAsync(message.Name, before with { UnknownEnds = 0 }, time).ConfigureAwait(false);
+            return null;
+        }
+
+        var pause = await RetryOrParkAsync(message, before, failure).ConfigureAwait(false);
+        if (_lastReturned.Due is null && message.IsJob(key))
+        {
+            JobCounts.Add(key.Service, MeshJobState.Failed);
+        }
+
+        return pause;
+    }
+
+    private async Task<TimeSpan?> RetryOrParkAsync(DecodedMessage message, MessageTries before, DeliveryFailure failure)
+    {
         if (failure.IsForbidden)
         {
             await ParkForbiddenAsync(message, failure).ConfigureAwait(false);
@@ -259,7 +281,7 @@ internal sealed class StoredMailbox(
 
     private async ValueTask<TakenBatch?> CollectAheadAsync(Func<CancellationToken> getToken)
     {
-        var batch = await Ahead.CollectAsync(getToken).ConfigureAwait(false);
+        var batch = Ahead is null ? null : await Ahead.CollectAsync(getToken).ConfigureAwait(false);
         foreach (var message in batch?.Messages ?? [])
         {
             _taken.Track(message);
@@ -280,7 +302,7 @@ internal sealed class StoredMailbox(
     }
 
     private bool HasHandler(DecodedMessage message) =>
-        Class is { HandlesFailures: true } && message.Kind == MessageKind.Call
+        Class is { HandlesFailures: true } && message.RunsMethod
         && Class.FindCalledMethod(message.Method) is { IsSystem: false };
 
     /// <summary>Parks a message with both errors, unless its handler has to wait for another version of the service.</summary>
@@ -318,7 +340,7 @@ internal sealed class StoredMailbox(
     {
         // Read the time first. A failed message that becomes due after the take is missing from the result, and must still block.
         var now = clock.GetUtcNow();
-        if (served.IsMailboxHeld || (_wasBlocked && await IsBlockedAsync(now, deadline).ConfigureAwait(false)))
+        if (served.IsMailboxHeld || (_wasBlocked && !JobKeys.IsJobKey(key.Key) && await IsBlockedAsync(now, deadline).ConfigureAwait(false)))
         {
             return [];
         }
@@ -330,7 +352,9 @@ internal sealed class StoredMailbox(
         }
 
         // Check after the take, because the key's previous owner may record a failure at any moment.
-        return messages.Count > 0 && await IsBlockedAsync(now, deadline).ConfigureAwait(false) ? [] : messages;
+        return messages.Count > 0 && await IsBlockedAsync(now, deadline).ConfigureAwait(false)
+            ? [.. messages.Where(message => message.Method == JobRows.CancelMethod)] // a failed job must not block its own cancellation
+            : messages;
     }
 
     private async Task<bool> IsBlockedAsync(DateTimeOffset now, StoreDeadline deadline)
@@ -348,6 +372,12 @@ internal sealed class StoredMailbox(
     /// <summary>Stores a message's attempts and its due time. A null due time parks the message.</summary>
     private async Task PostponeAsync(MessageName message, MessageTries tries, DateTimeOffset? due, bool isUrgent, byte[]? body = null)
     {
+        if (Lease is not null)
+        {
+            await Lease.ReleaseAsync(tries, due, body).ConfigureAwait(false);
+            return;
+        }
+
         using var deadline = new StoreDeadline(clock, BackgroundTimeouts.Commit, stopping);
         await store.Store.PostponeAsync(key, message, tries.Stored, due, body, isUrgent, deadline.Token).ConfigureAwait(false);
     }

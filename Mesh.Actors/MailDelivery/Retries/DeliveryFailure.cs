@@ -53,6 +53,11 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
     /// <summary>The delay of <see cref="MeshException.RetryLater"/>; null for any other failure.</summary>
     public TimeSpan? RetryAfter { get; private init; }
 
+    /// <summary>The time for which a job waits that has not run. The wait uses no attempt, and stores no error.</summary>
+    public DateTimeOffset? WaitsUntil { get; private init; }
+
+    public static DeliveryFailure FromWait(DateTimeOffset until) => new("the job has to wait.") { WaitsUntil = until };
+
     public static DeliveryFailure FromRetryLater(string reason, TimeSpan delay) =>
         new(StoredFailure.DescribeRetryLater(reason)) { RetryAfter = delay };
 

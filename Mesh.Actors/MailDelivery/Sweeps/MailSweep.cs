@@ -22,6 +22,7 @@ internal sealed class MailSweep(
     SweepTakeovers takeovers,
     ServiceVersions versions,
     FailingReminders failingReminders,
+    NodeWorkers workers,
     Suspects suspects) : IDisposable
 {
     /// <summary>
@@ -30,6 +31,9 @@ internal sealed class MailSweep(
     private static readonly TimeSpan LongRound = TimeSpan.FromSeconds(5);
 
     private const int RoundsPerMailSearch = 4; // a message counts as stranded when two searches have found it
+
+    /// <summary>A search continues in its next round when it has passed this many keys that belong to workers.</summary>
+    private const int MaxSkippedKeys = 1_000;
 
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _planning = new();
@@ -57,6 +61,7 @@ internal sealed class MailSweep(
             Array.ForEach(wakesAllMail ? _searches : [], search => search.Owners = null);
         }
 
+        workers.StartRound(isForTest: true);
         _ = StartRoundAsync(node.RequestClock.Monotonic());
     }
 
@@ -85,6 +90,7 @@ internal sealed class MailSweep(
             suspects.EndRecoveryIfQuiet();
             suspects.Pace.Observe();
             Interlocked.Increment(ref _round);
+            workers.StartRound(isForTest: false);
             _ = StartRoundAsync(startedAt);
         }
     }
@@ -219,14 +225,16 @@ internal sealed class MailSweep(
     /// <summary>Wakes keys with work that is overdue by a given time; returns whether there were any.</summary>
     private async Task<bool> WakeDueAsync(Search search, TimeSpan minOverdue)
     {
-        var hasFound = false;
+        var (hasFound, skipped) = (false, 0);
         do
         {
             var found = await connection.Store.FindDueAsync(search.Service, search.Due, minOverdue, _stop.Token).ConfigureAwait(false);
-            hasFound |= found.Keys.Count > 0;
+            var due = await workers.SelectForOwnersAsync(found.Keys, _stop.Token).ConfigureAwait(false);
+            hasFound |= due.Count > 0;
+            skipped += found.Keys.Count - due.Count;
             var keys = Deleters.TryGetValue(search.Service, out var deleter)
-                ? await deleter.DeleteExpiredAsync(found.Keys).ConfigureAwait(false)
-                : found.Keys;
+                ? await deleter.DeleteExpiredAsync(due).ConfigureAwait(false)
+                : due;
             if (!search.WakeDue(keys))
             {
                 return true;
@@ -234,7 +242,7 @@ internal sealed class MailSweep(
 
             search.Due = found.Next;
         }
-        while (search.Due is not null);
+        while (search.Due is not null && skipped < MaxSkippedKeys);
         return hasFound;
     }
 
@@ -249,12 +257,14 @@ internal sealed class MailSweep(
     /// <summary>Wakes keys with messages that the previous search already found: their owners are not processing them.</summary>
     private async Task<bool> WakeStrandedAsync(Search search)
     {
-        var hasFound = false;
+        var (hasFound, skipped) = (false, 0);
         do
         {
             var found = await connection.Store.FindMailAsync(search.Service, search.Mail, _stop.Token).ConfigureAwait(false);
-            DurableKey[] stranded = [.. found.Keys.Where(mail => mail.First <= search.NewestBefore).Select(mail => mail.Key)];
-            hasFound |= stranded.Length > 0;
+            DurableKey[] waiting = [.. found.Keys.Where(mail => mail.First <= search.NewestBefore).Select(mail => mail.Key)];
+            var stranded = await workers.SelectForOwnersAsync(waiting, _stop.Token).ConfigureAwait(false);
+            hasFound |= stranded.Count > 0;
+            skipped += waiting.Length - stranded.Count;
             if (!search.WakeStranded(stranded))
             {
                 return true;
@@ -263,8 +273,8 @@ internal sealed class MailSweep(
             search.Newest = found.Keys.Select(mail => mail.First).Append(search.Newest).Max();
             search.Mail = found.Next;
         }
-        while (search.Mail is not null);
-        search.NewestBefore = search.Newest;
+        while (search.Mail is not null && skipped < MaxSkippedKeys * RoundsPerMailSearch);
+        search.NewestBefore = search.Mail is null ? search.Newest : search.NewestBefore;
         return hasFound;
     }
 

@@ -18,10 +18,16 @@ internal sealed class MailNotices(CheckMailbox checkMailbox)
     /// <summary>The number of waiting notifications from which a paced workflow's backlog is logged.</summary>
     private const int LoggedBacklog = 1_000;
 
-    private readonly ConcurrentDictionary<(string Service, bool IsPaced), NoticeLane> _lanes = new();
+    private readonly ConcurrentDictionary<Lane, NoticeLane> _lanes = new();
 
     /// <summary>Null if no service is paced.</summary>
     public NoticePacing? Pacing { get; init; }
+
+    /// <summary>Announces a job; null to notify its key.</summary>
+    public Func<DurableKey, MessageAudience, Task>? NotifyJob { get; init; }
+
+    /// <summary>Called with the service of each job that waits for its time, and needs no notification.</summary>
+    public Action<string>? OnScheduled { get; init; }
 
     public ThrottledLog Log { get; init; } = ThrottledLog.None;
 
@@ -29,7 +35,7 @@ internal sealed class MailNotices(CheckMailbox checkMailbox)
     public WorkTracker? Tracker { get; init; }
 
     /// <summary>Returns the number of instances of a paced workflow that wait for their notification.</summary>
-    public int CountWaiting(string service) => _lanes.TryGetValue((service, true), out var lane) ? lane.Waiting : 0;
+    public int CountWaiting(string service) => _lanes.TryGetValue(new(service, IsPaced: true), out var lane) ? lane.Waiting : 0;
 
     /// <summary>Notifies the receivers of one send or one commit, except the keys that the commit has already woken.</summary>
     /// <returns>A task that completes when the send has had its first turn, if a paced workflow has a backlog; otherwise null.</returns>
@@ -40,11 +46,17 @@ internal sealed class MailNotices(CheckMailbox checkMailbox)
             return null;
         }
 
-        Task? firstTurn = null;
-        foreach (var group in messages.Where(message => wokenKeys?.Contains(message.To) != true).GroupBy(ChooseLane, message => message.To))
+        foreach (var scheduled in messages.Where(static message => message.Due is not null))
         {
-            var (service, isPaced) = group.Key;
-            var lane = GetLane(service, isPaced);
+            OnScheduled?.Invoke(scheduled.To.Service);
+        }
+
+        Task? firstTurn = null;
+        var ready = messages.Where(message => message.Due is null && wokenKeys?.Contains(message.To) != true);
+        foreach (var group in ready.GroupBy(ChooseLane, message => message.To))
+        {
+            var (service, isPaced, _) = group.Key;
+            var lane = GetLane(group.Key);
             var turn = lane.Add(group);
             if (isPaced)
             {
@@ -60,19 +72,24 @@ internal sealed class MailNotices(CheckMailbox checkMailbox)
     }
 
     /// <inheritdoc cref="NoticeLane.TryAdd"/>
-    public bool TryAdd(DurableKey key, bool isNewMessage) => GetLane(key.Service, isPaced: false).TryAdd(key, isNewMessage);
+    public bool TryAdd(DurableKey key, bool isNewMessage) => GetLane(new(key.Service, IsPaced: false)).TryAdd(key, isNewMessage);
 
     /// <summary>Whether a message continues what a workflow has begun. Such a message never waits behind starts and signals.</summary>
     private static bool ContinuesWork(OutgoingMessage message) =>
         MessageCodec.GetMethod(message.Method) is "$grant" or "$askAgain" or "$answer" or "$watch" or "$cancel" or "$awaitEnd"
             or "$stopAwaiting";
 
-    private (string Service, bool IsPaced) ChooseLane(OutgoingMessage message) =>
-        (message.To.Service, Pacing?.FindLimit(message.To.Service) is not null && !ContinuesWork(message));
+    private Lane ChooseLane(OutgoingMessage message) => Pacing?.FindLimit(message.To.Service) is not null && !ContinuesWork(message)
+        ? new(message.To.Service, IsPaced: true)
+        : new(message.To.Service, IsPaced: false, message.Audience);
 
-    private NoticeLane GetLane(string service, bool isPaced) => _lanes.GetOrAdd(
-        (service, isPaced), static (lane, notices) => notices.CreateLane(lane.Service, lane.IsPaced), this);
+    private NoticeLane GetLane(Lane lane) => _lanes.GetOrAdd(lane, static (lane, notices) => notices.CreateLane(lane), this);
 
-    private NoticeLane CreateLane(string service, bool isPaced) =>
-        new(checkMailbox, () => isPaced ? Pacing!.FindLimit(service) : null) { Tracker = Tracker };
+    private NoticeLane CreateLane(Lane lane)
+    {
+        var notify = lane.Audience == MessageAudience.Key || NotifyJob is null ? checkMailbox : key => NotifyJob(key, lane.Audience);
+        return new(notify, () => lane.IsPaced ? Pacing!.FindLimit(lane.Service) : null) { Tracker = Tracker };
+    }
+
+    private readonly record struct Lane(string Service, bool IsPaced, MessageAudience Audience = MessageAudience.Key);
 }

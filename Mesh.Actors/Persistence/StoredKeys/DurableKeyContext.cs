@@ -80,10 +80,10 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
     }
 
     /// <summary>Like <see cref="BeginMethod"/>, for a message or a reminder.</summary>
-    public void BeginBackgroundMethod(RequestKind kind, string name, MessageOptionsAttribute? options, long? number = null)
+    public void BeginBackgroundMethod(RequestKind kind, string name, MessageOptionsAttribute? options, long? number = null, RunningJob? job = null)
     {
         var timeout = options?.Timeout ?? Served.Definition.BackgroundTimeout;
-        BeginMethod(new(kind) { Name = name, Number = number, Timeout = timeout, Deadline = Clock.Monotonic() + timeout });
+        BeginMethod(new(kind) { Name = name, Number = number, Timeout = timeout, Deadline = Clock.Monotonic() + timeout, Job = job });
     }
 
     /// <inheritdoc cref="Activation.TryEndMethod"/>

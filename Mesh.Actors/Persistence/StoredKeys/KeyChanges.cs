@@ -88,6 +88,9 @@ internal sealed class KeyChanges<T>(
     /// <summary>Returns <see cref="Sent"/>, and the messages that the method has inserted in its own transaction.</summary>
     public IReadOnlyList<OutgoingMessage> GetOutgoing() => HasParticipants ? [.. Participants!.GetMessages(this), .. Sent] : Sent;
 
+    /// <inheritdoc cref="KeyCommit.JobEnd"/>
+    public JobEnd? JobEnd { get; set; }
+
     /// <summary>The total size of the sent messages.</summary>
     public long SentBytes { get; private set; }
 

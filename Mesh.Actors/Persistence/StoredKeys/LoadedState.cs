@@ -63,6 +63,7 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
             UncountedBytes = column.OverheadBytes,
             Wake = column.Wake,
             Consumed = changes.GetRemovedMessages(),
+            JobEnd = changes.JobEnd,
             Sent = changes.Sent,
             Reply = reply,
             Collections = changes.Collections.ToWrites(),

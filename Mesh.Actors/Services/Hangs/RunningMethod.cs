@@ -8,6 +8,9 @@ namespace Mesh.Services;
 /// <param name="kind">Why the code runs.</param>
 internal sealed class RunningMethod(RequestKind kind)
 {
+    /// <summary>Set if the code runs for a job, which can be canceled.</summary>
+    public RunningJob? Job { get; init; }
+
     /// <summary>The name of a message's method, or of a reminder; null for other kinds.</summary>
     public string? Name { get; init; }
 

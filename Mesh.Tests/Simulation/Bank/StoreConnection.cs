@@ -27,6 +27,9 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
 
     public ICollectionTables Collections => new StoreRows(this, server);
 
+    /// <summary>The simulated services have no jobs, so the cleanup of records needs no server.</summary>
+    public IJobTables Jobs { get; } = new Mesh.Storage.Memory.MemoryDatabase().Jobs;
+
     public IIndexTables Indexes => new StoreRows(this, server);
 
     public IPipelinedTakes? PipelinedTakes =>

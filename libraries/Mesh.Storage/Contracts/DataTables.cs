@@ -6,7 +6,7 @@ internal static class DataTables
     /// <summary>All tables except <c>mesh_schema</c>, <c>mesh_node</c> and <c>mesh_index</c>, which describe the store itself.</summary>
     public static IReadOnlyList<string> All { get; } =
     [
-        "mesh_state", "mesh_message", "mesh_answer", "mesh_origin", "mesh_inbox",
+        "mesh_state", "mesh_message", "mesh_answer", "mesh_origin", "mesh_inbox", "mesh_job_end",
         "mesh_collection", "mesh_entry", "mesh_cleared", "mesh_index_entry", "mesh_index_backlog",
         .. Enumerable.Range(0, 6).Select(slot => $"mesh_reply_{slot}"),
     ];

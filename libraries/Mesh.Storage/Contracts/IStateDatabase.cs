@@ -37,6 +37,9 @@ internal interface IStateDatabase : IAsyncDisposable
     /// <summary>The inbox for messages from outside a key's commit; null if the database has none. Available once it is open.</summary>
     IInboxTable? Inbox => null;
 
+    /// <summary>The leases and the records of jobs. Available once the database is open.</summary>
+    IJobTables Jobs { get; }
+
     /// <summary>Takes that share a round trip with a claim or a commit; null if the database is in this process.</summary>
     IPipelinedTakes? PipelinedTakes => null;
 
@@ -152,7 +155,7 @@ internal interface IStateDatabase : IAsyncDisposable
     Task NoteReminderAsync(Guid id, DurableKey key, string mark);
 
     /// <summary>Returns the number of a message to a key that is parked, or postponed beyond a time; null if there is none.</summary>
-    /// <remarks>Ignores messages that are <see cref="MessageTries.Forbidden"/>.</remarks>
+    /// <remarks>Ignores messages that are <see cref="MessageTries.Forbidden"/> or <see cref="JobRows.IsOutsideOrder"/>.</remarks>
     Task<long?> FindPostponedAsync(DurableKey key, DateTimeOffset now);
 
     /// <summary>Counts the messages to a key, including postponed and parked ones, up to a limit.</summary>

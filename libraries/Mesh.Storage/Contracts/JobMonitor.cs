@@ -73,7 +73,8 @@ internal static class StoreJobs
     public const string IndexBuild = "index-build";
     public const string InboxCleanup = "inbox-cleanup";
     public const string EmptyKeyCleanup = "empty-key-cleanup";
+    public const string JobRecordCleanup = "job-record-cleanup";
 
     public static IReadOnlyList<string> All { get; } =
-        [ReplyCleanup, ReminderSearch, MessageSearch, BacklogCount, NodeTable, RowCleanup, IndexBuild, InboxCleanup, EmptyKeyCleanup];
+        [ReplyCleanup, ReminderSearch, MessageSearch, BacklogCount, NodeTable, RowCleanup, IndexBuild, InboxCleanup, EmptyKeyCleanup, JobRecordCleanup];
 }

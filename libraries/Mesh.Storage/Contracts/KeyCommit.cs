@@ -31,6 +31,9 @@ internal sealed record KeyCommit
     /// </summary>
     public IReadOnlyList<MessageName> Consumed { get; init; } = [];
 
+    /// <summary>The job that ends with this commit; null for none. Its row is among <see cref="Consumed"/>.</summary>
+    public JobEnd? JobEnd { get; init; }
+
     /// <summary>The messages to other keys, in the order in which they were sent.</summary>
     public IReadOnlyList<OutgoingMessage> Sent { get; init; } = [];
 
@@ -102,6 +105,24 @@ internal sealed record OutgoingMessage(DurableKey To, string Method, byte[] Body
 
     /// <summary>The attempts that were made before the call became a message, in the form of <see cref="MessageTries"/>.</summary>
     public int Tries { get; init; }
+
+    /// <summary>The time until which the row of a delayed job is postponed; null for a ready row. The view of the outbox ignores it.</summary>
+    public DateTimeOffset? Due { get; init; }
+
+    /// <summary>Who must be notified of the message. This value is not stored.</summary>
+    public MessageAudience Audience { get; init; }
+}
+
+/// <summary>Who runs a new message.</summary>
+internal enum MessageAudience
+{
+    Key,
+
+    /// <summary>Any worker of the service, if it has workers. The message is a job under a new key.</summary>
+    Workers,
+
+    /// <summary>Any worker, unless the key has further messages. The message is a job with a chosen ID.</summary>
+    WorkersIfAlone,
 }
 
 /// <summary>The reply to a request that can be repeated. The reply is kept for at least five minutes.</summary>

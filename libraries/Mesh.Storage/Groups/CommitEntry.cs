@@ -112,7 +112,7 @@ internal sealed class CommitEntry(KeyCommit commit, TaskCreationOptions resumpti
 
         for (var index = 0; index < Commit.Sent.Count && takes.HasRoom; index++)
         {
-            takes.Add(Commit.ReserveReceiver?.Invoke(Commit.Sent[index].To));
+            takes.Add(Commit.Sent[index].Audience == MessageAudience.Key ? Commit.ReserveReceiver?.Invoke(Commit.Sent[index].To) : null);
         }
     }
 

@@ -49,6 +49,9 @@ internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateData
     public IInboxTable Inbox => new MemoryInbox(this);
 
     /// <inheritdoc/>
+    public IJobTables Jobs => new MemoryJobs(this);
+
+    /// <inheritdoc/>
     public Task OpenAsync(CancellationToken cancellation) => Task.CompletedTask;
 
     public async Task ResetAsync(Func<Task> resetDatabase, CancellationToken cancellationToken)

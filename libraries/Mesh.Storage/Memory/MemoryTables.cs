@@ -24,6 +24,10 @@ internal sealed partial record MemoryTables
 
     public ImmutableDictionary<Guid, InboxRow> Inbox { get; init; } = ImmutableDictionary<Guid, InboxRow>.Empty;
 
+    public ImmutableDictionary<DurableKey, JobRecord> JobRecords { get; init; } = ImmutableDictionary<DurableKey, JobRecord>.Empty;
+
+    public MemoryJobQueue JobQueue { get; private init; } = MemoryJobQueue.Empty;
+
     /// <summary>All rows, with their keys.</summary>
     public IEnumerable<KeyValuePair<DurableKey, StoredRow>> AllRows => Rows;
 
@@ -32,6 +36,8 @@ internal sealed partial record MemoryTables
 
     /// <inheritdoc cref="IStateDatabase.ReadAsync"/>
     public StoredRow? Read(DurableKey key) => Rows.GetValueOrDefault(key);
+
+    public ImmutableList<Mail> GetMailbox(DurableKey key) => Mailboxes.GetValueOrDefault(key) ?? [];
 
     /// <summary>Returns empty tables that continue the numbering, and have the same indexes.</summary>
     public MemoryTables WithoutData() => new()
@@ -93,6 +99,7 @@ internal sealed partial record MemoryTables
         var tables = commit.Consumed.Aggregate(this, (before, message) => before.Find(commit.Before.Key, message, safeguards) is { } found
             ? before.WithMail(found.Key, before.GetMailbox(found.Key).Remove(found.Mail))
             : before);
+        tables = commit.JobEnd is { } end ? MemoryJobs.Finish(tables, end) : tables;
         tables = commit.Sent.Aggregate(tables, (before, message) => before.Send(message));
         return commit.AllReplies.Aggregate(tables, (before, reply) => before.Keep(reply, safeguards));
     }
@@ -101,7 +108,9 @@ internal sealed partial record MemoryTables
     public MemoryTables Send(OutgoingMessage message)
     {
         var mail = new Mail(
-            new StoredMessage(LastSeq + 1, message.Method, message.Body, message.Tries) { Id = message.Id }, Due: null, IsParked: false);
+            new StoredMessage(LastSeq + 1, message.Method, message.Body, message.Tries) { Id = message.Id },
+            ToMilliseconds(message.Due),
+            IsParked: message.Due is not null);
         return WithMail(message.To, GetMailbox(message.To).Add(mail)) with { LastSeq = LastSeq + 1 };
     }
 
@@ -149,7 +158,8 @@ internal sealed partial record MemoryTables
 
     /// <inheritdoc cref="IStateDatabase.FindPostponedAsync"/>
     public long? FindPostponed(DurableKey key, DateTimeOffset now) =>
-        GetMailbox(key).Find(mail => mail.IsParked && (mail.Due is null || mail.Due > now) && !mail.Message.Tried.IsForbidden)?.Message.Seq;
+        GetMailbox(key).Find(mail => mail.IsParked && (mail.Due is null || mail.Due > now) && !mail.Message.Tried.IsForbidden
+            && !JobRows.IsOutsideOrder(key.Key, mail.Message))?.Message.Seq;
 
     /// <inheritdoc cref="IStateDatabase.CountMailAsync"/>
     public int CountMail(DurableKey key, int max) => Math.Min(GetMailbox(key).Count, max);
@@ -200,8 +210,6 @@ internal sealed partial record MemoryTables
     private static DateTimeOffset? ToMilliseconds(DateTimeOffset? time) =>
         time is { } exact ? DateTimeOffset.FromUnixTimeMilliseconds(exact.ToUnixTimeMilliseconds()) : null;
 
-    private ImmutableList<Mail> GetMailbox(DurableKey key) => Mailboxes.GetValueOrDefault(key) ?? [];
-
     /// <summary>Finds a message by its identity. If the safeguard is off, finds the message by its number alone, in any mailbox.</summary>
     private (DurableKey Key, Mail Mail)? Find(DurableKey key, MessageName name, Safeguards safeguards)
     {
@@ -213,8 +221,11 @@ internal sealed partial record MemoryTables
         return GetMailbox(key).Find(mail => mail.Message.Name == name) is { } own ? (key, own) : null;
     }
 
-    private MemoryTables WithMail(DurableKey key, ImmutableList<Mail> mailbox) =>
-        this with { Mailboxes = mailbox.IsEmpty ? Mailboxes.Remove(key) : Mailboxes.SetItem(key, mailbox) };
+    private MemoryTables WithMail(DurableKey key, ImmutableList<Mail> mailbox) => this with
+    {
+        Mailboxes = mailbox.IsEmpty ? Mailboxes.Remove(key) : Mailboxes.SetItem(key, mailbox),
+        JobQueue = JobQueue.Update(key, GetMailbox(key), mailbox),
+    };
 
     private MemoryTables Change(DurableKey key, long seq, Func<Mail, Mail> change)
     {

@@ -7,10 +7,11 @@ namespace Mesh.Storage.Postgres;
 internal static class CommitArrays
 {
     /// <summary>Classifies a group by its contents.</summary>
-    public static CommitGroup Of(IReadOnlyList<KeyCommit> commits)
+    public static CommitGroup Of(IReadOnlyList<KeyCommit> commits, bool hasJobRecords = false)
     {
         var group = commits.Count == 1 ? CommitGroup.One : CommitGroup.States;
         var repliesOrSends = false;
+        var jobs = CommitGroup.One;
         for (var index = 0; index < commits.Count; index++)
         {
             var commit = commits[index];
@@ -19,14 +20,16 @@ internal static class CommitArrays
             group |= commit.Collections is null ? 0 : CommitGroup.WithCollections;
             group |= commit.IndexValues.Count == 0 ? 0 : CommitGroup.WithIndexes;
             group |= commit.MoreReplies.Count == 0 ? 0 : CommitGroup.WithMoreReplies;
+            jobs |= commit.JobEnd is null ? 0 : CommitGroup.States | CommitGroup.WithJobEnds;
+            jobs |= hasJobRecords && commit.JobEnd?.Record is not null ? CommitGroup.WithJobRecords : 0;
         }
 
         if (!repliesOrSends && (group & ~CommitGroup.States) == CommitGroup.WithMessages)
         {
-            return commits is [{ Consumed.Count: 1 }] ? CommitGroup.OnlyConsumes : CommitGroup.OnlyConsumes | CommitGroup.States;
+            return CommitGroup.OnlyConsumes | jobs | (commits is [{ Consumed.Count: 1 }] ? 0 : CommitGroup.States);
         }
 
-        return group == CommitGroup.One ? group : group | CommitGroup.States;
+        return group == CommitGroup.One ? group : group | jobs | CommitGroup.States;
     }
 
     /// <summary>Adds a group to a command.</summary>
@@ -50,6 +53,7 @@ internal static class CommitArrays
         if (group.HasFlag(CommitGroup.OnlyConsumes))
         {
             ConsumeCommit.AddArrays(parameters, commits);
+            AddJobEnds(parameters, commits, group);
             return;
         }
 
@@ -59,6 +63,7 @@ internal static class CommitArrays
         if (group.HasFlag(CommitGroup.WithMessages))
         {
             AddMessages(parameters, commits);
+            AddJobEnds(parameters, commits, group);
         }
 
         if (group.HasFlag(CommitGroup.WithMoreReplies))
@@ -135,5 +140,14 @@ internal static class CommitArrays
         Add(parameters, NpgsqlDbType.Uuid, answers, one => one.Item.Id);
 
         Add(parameters, NpgsqlDbType.Smallint, sent, one => (short)one.Item.Tries);
+        Add(parameters, NpgsqlDbType.TimestampTz, sent, one => one.Item.Due?.UtcDateTime);
+    }
+
+    private static void AddJobEnds(NpgsqlParameterCollection parameters, IReadOnlyList<KeyCommit> commits, CommitGroup group)
+    {
+        if (group.HasFlag(CommitGroup.WithJobEnds))
+        {
+            JobEndCommit.AddParameters(parameters, [.. commits.Select(commit => commit.JobEnd)]);
+        }
     }
 }

@@ -13,7 +13,8 @@ internal static class ConsumeCommit
     /// <summary>Returns the statement. Its first eight parameters are those of every commit.</summary>
     /// <param name="hasArrays">False for one key with one message, whose parameters are values.</param>
     /// <param name="result">See <see cref="PostgresStatements.Commit"/>.</param>
-    public static string GetSql(bool hasArrays, string result) => hasArrays
+    /// <param name="jobEnds">The result of <see cref="JobEndCommit.GetSql"/>, which needs arrays; empty for none.</param>
+    public static string GetSql(bool hasArrays, string result, string jobEnds) => hasArrays
         ? $"""
           with won as (
             update mesh_state s
@@ -25,6 +26,7 @@ internal static class ConsumeCommit
             returning i.n
           )
           {GetDelete(first: 9)}
+          {jobEnds}
           select {result} from won
           """
         : $"""
@@ -55,6 +57,7 @@ internal static class ConsumeCommit
         , done as (
           delete from mesh_message m using {GetRows(first)}
            where d.n = any (array(select n from won)) and m.seq = any (array[d.seq]) and m.id is not distinct from d.id
+          returning 1
         )
         """;
 

@@ -39,6 +39,7 @@ internal static class PostgresAdditions
         },
         .. PostgresIndexFunctions.Additions,
         .. PostgresInboxSchema.Additions,
+        .. PostgresJobSchema.Additions,
         View("mesh_state_view", SelectStates, isCurrent: "true"),
         View(
             "mesh_entry_view",
@@ -54,6 +55,7 @@ internal static class PostgresAdditions
         PrimaryKey("mesh_origin", "id"),
         PrimaryKey("mesh_node", "id"),
         PrimaryKey("mesh_inbox", "id"),
+        PrimaryKey("mesh_job_end", "service, key"),
         PrimaryKey("mesh_collection", "service, key, name"),
         PrimaryKey("mesh_entry", "collection, entry"),
         PrimaryKey("mesh_cleared", "id"),
@@ -66,6 +68,7 @@ internal static class PostgresAdditions
         Index("mesh_answer_origin", "mesh_answer", "(origin, message)"),
         Index("mesh_origin_key", "mesh_origin", "(service, key)"),
         Index("mesh_inbox_expires", "mesh_inbox", "(expires)"),
+        Index("mesh_job_end_expires", "mesh_job_end", "(expires)"),
         Index("mesh_index_member", "mesh_index", "(service, member, encoding) where not dropped", kind: "unique index"),
         Index(
             "mesh_index_value",

@@ -13,6 +13,7 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     private readonly PostgresConnections _connections;
     private readonly PostgresMailboxes _mailboxes;
     private readonly PostgresInbox _inbox;
+    private readonly PostgresJobs _jobs;
     private readonly ConcurrentDictionary<(CommitGroup Group, bool HasOlder, string Result), string> _commits = new();
     private readonly PostgresReplies _replies;
     private readonly PostgresInspector _inspector;
@@ -29,6 +30,7 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
         _connections = new PostgresConnections(connectionString, access);
         _mailboxes = new PostgresMailboxes(_connections);
         _inbox = new PostgresInbox(_connections);
+        _jobs = new PostgresJobs(_connections);
         _replies = new PostgresReplies(_connections, Older);
         _inspector = new PostgresInspector(_connections);
         _applicationTables = new PostgresApplicationTables(this, _connections);
@@ -66,6 +68,9 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     public IInboxTable Inbox => _inbox;
 
     /// <inheritdoc/>
+    public IJobTables Jobs => _jobs;
+
+    /// <inheritdoc/>
     public IPipelinedTakes PipelinedTakes => this;
 
     /// <inheritdoc/>
@@ -100,6 +105,7 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
             await _applicationTables.ReadLimitAsync().ConfigureAwait(false);
         }
 
+        await _jobs.InspectAsync().ConfigureAwait(false);
         await _inbox.OpenAsync(Id).ConfigureAwait(false);
         await FindCollectionTablesAsync().ConfigureAwait(false);
     }
@@ -144,10 +150,11 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     /// <summary>Returns the statement for one commit, as part of a batch.</summary>
     /// <param name="commit">The commit.</param>
     /// <param name="result">See <see cref="PostgresStatements.Commit"/>.</param>
-    public NpgsqlBatchCommand CreateCommand(KeyCommit commit, string result)
+    /// <param name="mayRecordJobs">Whether the role of the connection can use the table of the records.</param>
+    public NpgsqlBatchCommand CreateCommand(KeyCommit commit, string result, bool mayRecordJobs)
     {
         KeyCommit[] commits = [commit];
-        var group = CommitArrays.Of(commits);
+        var group = CommitArrays.Of(commits, mayRecordJobs && _jobs.HasRecords);
         var command = new NpgsqlBatchCommand(GetCommitSql(group, result));
         CommitArrays.Add(command.Parameters, commits, group);
         return command;
@@ -228,6 +235,7 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     public async Task<long> RemoveOldRepliesAsync(long? passed, bool dropsOlder)
     {
         await _inspector.InspectAsync().ConfigureAwait(false);
+        await _jobs.InspectAsync().ConfigureAwait(false);
         await _applicationTables.ReadLimitAsync().ConfigureAwait(false);
         await FindCollectionTablesAsync().ConfigureAwait(false);
         return await _replies.RemoveOldAsync(passed, dropsOlder).ConfigureAwait(false);
@@ -262,7 +270,7 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     }
 
     /// <summary>Returns for each place of a group whether a row has its number, which starts at 1.</summary>
-    private static async Task<IReadOnlyList<bool>> ReadPlacesAsync(NpgsqlDataReader rows, int count)
+    internal static async Task<IReadOnlyList<bool>> ReadPlacesAsync(NpgsqlDataReader rows, int count)
     {
         var isListed = new bool[count];
         while (await rows.ReadAsync().ConfigureAwait(false))
@@ -325,7 +333,7 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
 
     private SqlStatement<IReadOnlyList<bool>> CreateCommit(IReadOnlyList<KeyCommit> commits)
     {
-        var group = CommitArrays.Of(commits);
+        var group = CommitArrays.Of(commits, _jobs.HasRecords);
         return new(
             GetCommitSql(group), parameters => CommitArrays.Add(parameters, commits, group), rows => ReadPlacesAsync(rows, commits.Count));
     }

@@ -56,9 +56,9 @@ internal sealed class PostgresInbox(PostgresConnections connections) : IInboxTab
               on conflict (id) do update set expires = greatest(i.expires, excluded.expires), repeats = i.repeats + 1
           returning i.id, i.repeats
         ), sent as (
-          insert into {prefix}mesh_message (service, key, method, body, id)
-          select o.service, o.key, o.method, o.body, o.id
-            from unnest($4, $5, $6, $7, $8, $9) with ordinality as o(item, service, key, method, body, id, nth)
+          insert into {prefix}mesh_message (service, key, method, body, id, due, parked)
+          select o.service, o.key, o.method, o.body, o.id, o.due, o.due is not null
+            from unnest($4, $5, $6, $7, $8, $9, $10) with ordinality as o(item, service, key, method, body, id, due, nth)
            where (o.item in (select id from noted where repeats = 0)) is true order by o.nth
         )
         select id from noted where repeats = 0
@@ -142,6 +142,7 @@ internal sealed class PostgresInbox(PostgresConnections connections) : IInboxTab
         CommitArrays.Add(parameters, NpgsqlDbType.Text, sent, one => one.Item.Method);
         CommitArrays.Add(parameters, NpgsqlDbType.Json, sent, one => one.Item.Body);
         CommitArrays.Add(parameters, NpgsqlDbType.Uuid, sent, one => one.Item.Id);
+        CommitArrays.Add(parameters, NpgsqlDbType.TimestampTz, sent, one => one.Item.Due?.UtcDateTime);
     }
 
     public static async Task<IReadOnlySet<Guid>> ReadIdsAsync(NpgsqlDataReader rows)

@@ -29,10 +29,12 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
         """;
 
     // 100 is MessageTries.StoredIfForbidden. Two searches skip the due messages; see Take for the pair.
-    public const string FindPostponed = """
+    public const string FindPostponed = $"""
         select seq from mesh_message where service = $1 and key = $2 and parked and (due, 0) > ($3, 0) and tries <> 100
+           and not {JobRows.IsOutsideOrderSql}
         union all
         select seq from mesh_message where service = $1 and key = $2 and parked and due is null and tries <> 100
+           and not {JobRows.IsOutsideOrderSql}
         limit 1
         """;
 
@@ -96,25 +98,28 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
 
     private const string TakeFrom = $"""
         {PostgresStatements.Unsynced}, found as materialized (
-          select k.n, m.seq, m.method, m.body, m.tries, m.id from unsynced,
+          select k.n, k.key, m.seq, m.method, m.body, m.tries, m.id, m.due from unsynced,
         """;
 
-    private const string TakeBatches = """
+    // A worker may lease a job after this statement's snapshot. The update then skips that row, and so does the result.
+    private const string TakeBatches = $"""
             cross join lateral (
               select *, row_number() over (order by seq) as place, sum(octet_length(body::text)) over (order by seq) as bytes
-                from ((select seq, method, body, tries, id from mesh_message
+                from ((select seq, method, body, tries, id, due from mesh_message
                         where service = k.service and key between k.key and k.key and not parked order by key, seq limit k.most)
                       union all
-                      (select * from (select seq, method, body, tries, id from mesh_message
+                      (select * from (select seq, method, body, tries, id, due from mesh_message
                         where service = k.service and key = k.key and parked and (due, 0) <= ($3, 0) order by due limit 256) as postponed
                         order by seq limit k.most)) as waiting
             ) m
            where m.place <= k.most and m.bytes - octet_length(m.body::text) < 262144
         ), counted as (
           update mesh_message m set tries = m.tries - 100 from found
-           where found.tries >= 0 and m.tries >= 0 and m.seq = any (array[found.seq])
+           where found.tries >= 0 and m.tries >= 0 and m.seq = any (array[found.seq]) and m.due is not distinct from found.due
+          returning m.seq
         )
-        select n, seq, method, body, tries::integer, id from found order by n, seq
+        select n, seq, method, body, tries::integer, id from found
+         where tries < 0 or not {JobRows.IsJobSql} or seq = any (array(select seq from counted)) order by n, seq
         """;
 
     /// <summary>Reads the columns <c>seq</c>, <c>method</c>, <c>body</c>, <c>tries</c> and <c>id</c>.</summary>

@@ -111,15 +111,15 @@ internal static class PostgresSchema
         -- The database role of the nodes needs these privileges:
         -- grant select, insert, update, delete, truncate
         --   on mesh_schema, mesh_state, mesh_message, mesh_reply, mesh_reply_0, mesh_reply_1, mesh_reply_2,
-        --      mesh_reply_3, mesh_reply_4, mesh_reply_5, mesh_answer, mesh_origin, mesh_node, mesh_inbox,
+        --      mesh_reply_3, mesh_reply_4, mesh_reply_5, mesh_answer, mesh_origin, mesh_node, mesh_inbox, mesh_job_end,
         --      {PostgresCollectionSchema.Tables} to ROLE;
         -- grant execute on function mesh_register_index to ROLE;
         -- A role that sends messages from its own transactions needs usage on the schema, and this privilege:
         -- grant insert on mesh_outbox to ROLE;
         --
-        -- To upgrade large tables of version 1, first run each of the following statements separately, outside a transaction.
+        -- To upgrade large tables, first run each of the following statements separately, outside a transaction.
         -- Otherwise this script blocks all writes while it builds the indexes.
-        {string.Join("\n", IndexesSince(1).Select(index => $"-- {index.Create(concurrently: true)};"))}
+        {string.Join("\n", IndexesSince(1).Append(PostgresJobSchema.Index).Select(index => $"-- {index.Create(concurrently: true)};"))}
         do $mesh$ begin
         set local lock_timeout = '2s'; -- waiting for a lock blocks all requests. If the script times out, run it again
         if to_regclass('mesh_schema') is null then

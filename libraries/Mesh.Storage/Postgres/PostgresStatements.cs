@@ -160,11 +160,17 @@ internal static class PostgresStatements
     {
         if (group.HasFlag(CommitGroup.OnlyConsumes))
         {
-            return ConsumeCommit.GetSql(hasArrays: group.HasFlag(CommitGroup.States), result);
+            return ConsumeCommit.GetSql(hasArrays: group.HasFlag(CommitGroup.States), result, GetJobEnds(group, first: 12));
         }
 
         var hasMessages = group.HasFlag(CommitGroup.WithMessages);
-        var (rest, nextParameter) = hasMessages ? (Replies + ConsumeCommit.GetDelete(first: 12) + Sent + Answers, 25) : (Replies, 12);
+        var (rest, nextParameter) = hasMessages ? (Replies + ConsumeCommit.GetDelete(first: 12) + Sent + Answers, 26) : (Replies, 12);
+        if (group.HasFlag(CommitGroup.WithJobEnds))
+        {
+            rest += GetJobEnds(group, nextParameter);
+            nextParameter += JobEndCommit.ParameterCount;
+        }
+
         var slotCondition = hasOlder ? "" : $" and k.{OfThisBuild}";
         var moreAreNew = "";
         if (group.HasFlag(CommitGroup.WithMoreReplies))
@@ -206,12 +212,18 @@ internal static class PostgresStatements
             """;
     }
 
+    /// <summary>Counting <c>done</c> first locks a job's row before its record, as every other statement does.</summary>
+    private static string GetJobEnds(CommitGroup group, int first) => group.HasFlag(CommitGroup.WithJobEnds)
+        ? JobEndCommit.GetSql(
+            first, group.HasFlag(CommitGroup.WithJobRecords), "(select count(*) from done) >= 0 and e.n = any (array(select n from won))")
+        : "";
+
     /// <summary>Stores the messages that the successful commits have sent.</summary>
     private const string Sent = """
         , sent as (
-          insert into mesh_message (service, key, method, body, id, tries)
-          select o.service, o.key, o.method, o.body, o.id, o.tries
-            from unnest($15, $16, $17, $18, $19, $20, $24) with ordinality as o(n, service, key, method, body, id, tries, nth)
+          insert into mesh_message (service, key, method, body, id, tries, due, parked)
+          select o.service, o.key, o.method, o.body, o.id, o.tries, o.due, o.due is not null
+            from unnest($15, $16, $17, $18, $19, $20, $24, $25) with ordinality as o(n, service, key, method, body, id, tries, due, nth)
            where o.n = any (array(select n from won)) order by o.nth
         )
         """;
@@ -239,4 +251,9 @@ internal enum CommitGroup
 
     /// <summary>Only states and consumed messages. Without <see cref="States"/>, the group has one key and one message.</summary>
     OnlyConsumes = 32,
+
+    WithJobEnds = 64,
+
+    /// <summary>The ends of jobs are recorded.</summary>
+    WithJobRecords = 128,
 }

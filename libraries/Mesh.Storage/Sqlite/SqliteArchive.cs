@@ -298,6 +298,6 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
         TimeOf(row, 7),
         IsParked: row.GetBoolean(8) && row.IsDBNull(7));
 
-    private static DateTimeOffset? TimeOf(SqliteDataReader row, int column) =>
+    internal static DateTimeOffset? TimeOf(SqliteDataReader row, int column) =>
         row.IsDBNull(column) ? null : DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(column));
 }

@@ -45,6 +45,9 @@ internal sealed class SqliteDatabase : IStateDatabase
     public IInboxTable Inbox => new SqliteInbox(_writer!, _queries!, WaitsForDisk);
 
     /// <inheritdoc/>
+    public IJobTables Jobs => new SqliteJobs(_writer!, _reader!, WaitsForDisk);
+
+    /// <inheritdoc/>
     public ICollectionTables Collections => new SqliteCollections(_writer!, _reader!);
 
     /// <inheritdoc/>

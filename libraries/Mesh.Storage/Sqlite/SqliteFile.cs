@@ -108,6 +108,7 @@ internal static class SqliteFile
         }
 
         session.ExecuteOnce(SqliteInbox.CreateIfMissing);
+        session.ExecuteOnce(SqliteJobs.CreateIfMissing);
         Repair(session, connection);
     }
 

@@ -12,8 +12,10 @@ internal static class SqliteMailboxes
         foreach (var message in messages)
         {
             session.Execute(
-                "insert into mesh_message (service, key, method, body, id, tries) values ($0, $1, $2, cast($3 as text), $4, $5)",
-                message.To.Service, message.To.Key, message.Method, message.Body, SqliteReplies.Bytes(message.Id), message.Tries);
+                "insert into mesh_message (service, key, method, body, id, tries, due, parked) "
+                + "values ($0, $1, $2, cast($3 as text), $4, $5, $6, $6 is not null)",
+                message.To.Service, message.To.Key, message.Method, message.Body, SqliteReplies.Bytes(message.Id), message.Tries,
+                message.Due?.ToUnixTimeMilliseconds());
         }
     }
 
@@ -58,7 +60,8 @@ internal static class SqliteMailboxes
 
     /// <inheritdoc cref="IStateDatabase.FindPostponedAsync"/>
     public static long? FindPostponed(SqliteSession session, DurableKey key, DateTimeOffset now) => session.First<long?>(
-        "select seq from mesh_message where service = $0 and key = $1 and parked and (due is null or due > $2) and tries <> $3 limit 1",
+        "select seq from mesh_message where service = $0 and key = $1 and parked and (due is null or due > $2) and tries <> $3 "
+        + $"and not {JobRows.IsOutsideOrderSql} limit 1",
         row => row.GetInt64(0),
         key.Service, key.Key, now.ToUnixTimeMilliseconds(), MessageTries.StoredIfForbidden);
 

@@ -67,6 +67,11 @@ internal sealed class SqliteStatements(SqliteReplies replies)
                 $"delete from mesh_message where {MessageCondition}", message.Seq, SqliteReplies.Bytes(message.Id), key.Service, key.Key);
         }
 
+        if (commit.JobEnd is { } end)
+        {
+            SqliteJobs.Finish(session, end);
+        }
+
         SqliteMailboxes.Add(session, commit.Sent);
         if (commit.Collections is { } writes)
         {

@@ -30,6 +30,8 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
 
     public ICollectionTables Collections => new CommonClaimCollections(inner.Collections, _claims);
 
+    public IJobTables Jobs => inner.Jobs;
+
     public IIndexTables Indexes => inner.Indexes;
 
     public string? CollectionTablesError => inner.CollectionTablesError;

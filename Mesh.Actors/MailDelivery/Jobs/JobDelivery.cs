@@ -1,0 +1,156 @@
+using Mesh.Capabilities;
+using Mesh.Persistence;
+using Mesh.Storage;
+using Mesh.Workflows;
+
+namespace Mesh.MailDelivery;
+
+/// <summary>Takes the next step of a job, for a key's mailbox turn and for a worker. Thread-safe.</summary>
+internal sealed class JobDelivery(MessageCall calls, DelayedMessages delayed, JobLeases leases, JobCounts counts, DelayCounts delays)
+{
+    private int _hasReportedSchema;
+
+    /// <summary>Returns whether a message runs as a job. A workflow keeps a delayed start as a reminder, where its cancellation finds it.</summary>
+    public static bool IsJob<TState>(DurableKeyContext<TState> context, DecodedMessage message)
+        where TState : class, new() =>
+        message.IsJob(context.Key) && context.Service.Class is { } service
+        && (!WorkflowArguments.IsWorkflow(service.Contract.Type) || (!message.IsDeferredJob && JobKeys.IsJobKey(context.Key.Key)));
+
+    /// <summary>Returns the jobs and the cancellations that matter for a batch. Returns null if the batch must not run now.</summary>
+    /// <remarks>A worker takes only the single row of a key, and only if it is not marked. So no lease begins after the key's take.</remarks>
+    public async ValueTask<IReadOnlyList<MessageItem>?> ListRowsAsync<TState>(
+        DurableKeyContext<TState> context, IReadOnlyList<StoredMessage> batch, StoreDeadline deadline)
+        where TState : class, new()
+    {
+        if (!NeedsRows(context.Key.Key, batch, isStateless: context.Service.Class is { IsStateless: true }))
+        {
+            return [];
+        }
+
+        var rows = await context.Store.BackgroundJobs.ListAsync(context.Key, deadline.OrStopped).ConfigureAwait(false);
+        var mustWait = leases.Holds(context.Key) || HasLease(rows, context.Clock.GetUtcNow()) || HasDeletedJob(context.Key, batch, rows);
+        return mustWait ? null : rows;
+    }
+
+    /// <summary>Runs a job or its failure handler, unless the job is a duplicate or has to wait. Returns null if the row is done.</summary>
+    public async Task<DeliveryFailure?> RunAsync<TState>(
+        DurableKeyContext<TState> context, JobAttempt attempt, KeyChanges<TState> changes, RunningTurn turn)
+        where TState : class, new()
+    {
+        var (key, job, started) = (context.Key, attempt.Job, context.Clock.GetUtcNow());
+        if (job.IsDeferredJob && JobRules.FindOriginal(attempt.Rows, job.Seq) is { } original)
+        {
+            changes.Supersede(JobRows.FindDuplicates(attempt.Rows, original.Message.Seq, from: job.Seq).Select(row => row.Message.Name));
+            LogDuplicate(context, original);
+            return null;
+        }
+
+        if (await FindWaitAsync(context, attempt, changes, started).ConfigureAwait(false) is { } wait)
+        {
+            return wait;
+        }
+
+        ReportMissingObjects(context);
+        var isRetry = attempt.Tries.All > 0 || job.Error is { IsRetryLater: true };
+        if (job is { Call.Deferral.IsImmediate: false, Error: null } && !isRetry)
+        {
+            delays.Add(key.Service, DelayOutcome.Due);
+        }
+
+        var failure = await calls.RunAsync(context, job, changes, turn, isRetry, attempt.Final, isJob: true).ConfigureAwait(false);
+        if (failure is null)
+        {
+            JobOutcome outcome = attempt.Final is { } final
+                ? new(MeshJobState.Discarded, final.Attempts, Started: null, context.Clock.GetUtcNow())
+                : new(MeshJobState.Succeeded, attempt.Tries.All + 1, started, context.Clock.GetUtcNow());
+            changes.JobEnd = JobRules.CreateEnd(context.Served.Definition, key, job, outcome);
+            changes.AfterCommit(() => counts.Add(key.Service, outcome.State));
+        }
+
+        return failure;
+    }
+
+    private static bool HasLease(IReadOnlyList<MessageItem> rows, DateTimeOffset now) => rows.Any(row => JobRows.IsLeased(row, now));
+
+    /// <summary>A worker may have ended its job since the take, which has deleted the duplicates in the batch.</summary>
+    private static bool HasDeletedJob(DurableKey key, IReadOnlyList<StoredMessage> batch, IReadOnlyList<MessageItem> rows) =>
+        batch.Where(message => JobRows.IsJob(key.Key, message.Method)).ExceptBy(rows.Select(row => row.Message.Seq), message => message.Seq).Any();
+
+    private static bool NeedsRows(string key, IReadOnlyList<StoredMessage> batch, bool isStateless)
+    {
+        if (!JobKeys.IsJobKey(key))
+        {
+            return batch.Any(static row => row.Method is JobRows.DeferredMethod or JobRows.CancelMethod);
+        }
+
+        return batch.Count > 0 && (isStateless || batch is not [{ Tries: 0, Method: not JobRows.DeferredMethod }]);
+    }
+
+    private static void LogDuplicate<TState>(DurableKeyContext<TState> context, MessageItem original)
+        where TState : class, new()
+    {
+        var key = context.Key;
+        if (original.IsParked)
+        {
+            context.Log.Of($"{key.Service} blocked ID").FailedJobBlocksId(key.Service, key.Key);
+        }
+        else
+        {
+            context.Log.Of($"{key.Service} duplicate").DuplicateJobDropped(key.Service, key.Key);
+        }
+    }
+
+    /// <summary>Returns why a job does not begin now; null if it begins.</summary>
+    private async ValueTask<DeliveryFailure?> FindWaitAsync<TState>(
+        DurableKeyContext<TState> context, JobAttempt attempt, KeyChanges<TState> changes, DateTimeOffset now)
+        where TState : class, new()
+    {
+        var (key, job) = (context.Key, attempt.Job);
+        if (JobRules.FindLaterTime(job, now) is { } due)
+        {
+            // A sender without access must not occupy the ID until then.
+            if (await delayed.CheckSenderAsync(context, job.Call!.Value, changes).ConfigureAwait(false) is { } refusal)
+            {
+                return refusal;
+            }
+
+            delays.Add(key.Service, DelayOutcome.Scheduled);
+            return DeliveryFailure.FromWait(due);
+        }
+
+        if (JobRules.FindCancellation(attempt.Rows, job.Seq) is { } cancellation)
+        {
+            if (cancellation.Message.Tried.Failures > 0)
+            {
+                context.Log.Of($"{key.Service} {job.Method} held").DelayedMessageHeld(job.Method, key.Service, key.Key, cancellation.Message.Seq);
+            }
+
+            return DeliveryFailure.FromWait(DelayRules.GetNextCheck(new DecodedMessage(cancellation).FindQueueTime(now) ?? now, now));
+        }
+
+        var isHeld = context.Settings.HoldsReminders && job.Call?.Deferral is { IsImmediate: false };
+        return isHeld ? DeliveryFailure.FromWait(now + MailRules.HoldRecheckInterval) : null;
+    }
+
+    private void ReportMissingObjects<TState>(DurableKeyContext<TState> context)
+        where TState : class, new()
+    {
+        var problem = context.Store.BackgroundJobs.Tables switch
+        {
+            { HasRecords: false } when context.Served.Definition.RecordsJobs => "without the table mesh_job_end, jobs leave no records",
+            { HasQueue: false } => $"without the index {JobRows.QueueIndex}, each job waits for the node that owns its ID",
+            _ => null,
+        };
+        if (problem is not null && Interlocked.Exchange(ref _hasReportedSchema, 1) == 0)
+        {
+            context.Log.Of("job tables").JobsLackObject(problem);
+        }
+    }
+}
+
+/// <summary>The next attempt of a job.</summary>
+/// <param name="Job">The job.</param>
+/// <param name="Tries">The earlier attempts.</param>
+/// <param name="Final">The failure for which the failure handler runs instead of the method; otherwise null.</param>
+/// <param name="Rows">The jobs and the cancellations of the key. The list can be empty if the job is the only row.</param>
+internal readonly record struct JobAttempt(DecodedMessage Job, MessageTries Tries, FinalFailure? Final, IReadOnlyList<MessageItem> Rows);

@@ -1,0 +1,132 @@
+using Mesh.Capabilities;
+using Mesh.Contracts;
+using Mesh.Invoking;
+using Mesh.Persistence;
+using Mesh.Primitives;
+using Mesh.Services;
+using Mesh.Storage;
+using Mesh.Telemetry;
+
+namespace Mesh.MailDelivery;
+
+/// <summary>The components with which the workers of a node run jobs.</summary>
+internal sealed record JobSupport(
+    NodeContext Node, StoreConnection Connection, StoreHealth Health, DurableKeyContextFactory Contexts, MailboxFactory Mailboxes,
+    JobDelivery Delivery, MessageCall Calls, JobLeases Leases);
+
+/// <summary>One attempt of a leased job. It has a slot of its service while it runs.</summary>
+/// <remarks>
+/// The attempt runs in an activation that is detached from the ring, and claims no key. It therefore has the same call, the same rules for
+/// failures, and the same watch for hung methods as a message.
+/// </remarks>
+internal sealed class JobRun : IKeyHandler, IReplySink
+{
+    private readonly JobSupport _support;
+    private readonly Activation _activation;
+    private readonly DurableKeyContext<NoState> _context;
+    private readonly DecodedMessage _job;
+    private readonly Action<JobRun> _onEnded;
+    private int _hasEnded;
+
+    public JobRun(JobLease lease, KeyedHost host, IKeyRequests service, JobSupport support, Action<JobRun> onEnded)
+    {
+        (Lease, _support, _onEnded, _job) = (lease, support, onEnded, new(lease.Row.Message));
+        _activation = new(lease.Row.Key.Key, position: 0, limit: 1, host.Now) { HangWatch = host.HangWatch, IsDetached = true, Handler = this };
+        _context = support.Contexts.Create<NoState>(service, lease.Row.Key, new(host, _activation), _activation.Work);
+    }
+
+    public JobLease Lease { get; }
+
+    public bool IsStored => true;
+
+    public bool AwaitsStore => !_context.IsRunningMethod;
+
+    private StoredMailbox Mailbox => field ??= _support.Mailboxes.CreateMailbox(_context, ahead: null, Lease);
+
+    private bool IsCanceled => Lease.IsLost || _activation.Method?.Job is { IsCanceled: true };
+
+    /// <summary>Starts the attempt. Called once the job has a slot.</summary>
+    public void Start()
+    {
+        var (key, host) = (_context.Key, _context.Served.Host);
+        var deadline = host.Now + MailRules.GetTurnTimeout(_context.LongestTimeout);
+        host.StartDetached(_activation, new(0, this, key.Service, key.Key, KeyCalls.Mail, deadline) { InternalKind = RequestKind.MailboxTurn });
+    }
+
+    /// <summary>Gives the method <see cref="MailRules.HandoverTime"/> to finish, because the node stops.</summary>
+    public void Stop() => _activation.Cancel();
+
+    public async Task RenewAsync(DateTimeOffset now)
+    {
+        if (!await Lease.RenewAsync(now).ConfigureAwait(false) && _activation.Method?.Job is { IsCanceled: false } running)
+        {
+            _context.Log.Of($"{_context.Key.Service} lease").JobLostLease(_context.Key.Key, _context.Key.Service);
+            running.Cancel(_context.Clock.Monotonic());
+        }
+    }
+
+    /// <summary>Returns the job to the store without using an attempt.</summary>
+    public Task HandBackAsync() => ReportOutageAsync(Lease.ReleaseAsync(_job.Tried, MailRules.GetImmediateDueTime(_context.Clock.GetUtcNow())));
+
+    public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    {
+        var turn = new RunningTurn(request, _context.Served.Definition, _context.Clock, _context.Stopping, cancellation);
+        var mayBegin = !turn.IsStopping && !_context.IsPaused && !Lease.IsLost;
+        await (mayBegin ? ReportOutageAsync(RunAsync(turn)) : HandBackAsync()).ConfigureAwait(false);
+        return Reply.Empty;
+    }
+
+    public Task AbandonAsync() => IsCanceled ? Task.CompletedTask : ReportOutageAsync(Mailbox.RecordAbandonedAsync(_job));
+
+    void IReplySink.Reply(ulong id, in AttemptReply answer)
+    {
+        if (Interlocked.Exchange(ref _hasEnded, 1) == 0)
+        {
+            _onEnded(this);
+        }
+    }
+
+    private async Task RunAsync(RunningTurn turn)
+    {
+        var empty = LoadedState<NoState>.Parse(_context.Key, new(0, StoredState.None), check: default, static () => false, _context.Settings.Json);
+        var changes = _context.BeginChanges(empty);
+        if (await CallAsync(changes, turn).ConfigureAwait(false) is { } failure)
+        {
+            await (turn.WasInterrupted ? HandBackAsync() : Mailbox.RecordFailureAsync(_job, failure)).ConfigureAwait(false);
+            return;
+        }
+
+        var startedAt = _context.Clock.Monotonic();
+        if (await Lease.EndAsync(changes.JobEnd ?? new(_context.Key, _job.Name, Record: null)).ConfigureAwait(false))
+        {
+            _support.Health.OnCommitted(_context.Key.Service, new(CommitOutcome.Committed), _context.Clock.Monotonic() - startedAt, bytes: 0);
+            changes.OnCommitted();
+        }
+    }
+
+    private Task<DeliveryFailure?> CallAsync(KeyChanges<NoState> changes, RunningTurn turn)
+    {
+        var tries = _job.Tried;
+        var final = tries.Failures == 0 ? null : Mailbox.FindFinalFailure(_job, tries);
+        if (tries.Failures > 0 && final is null && Mailbox.GetRetries(_job).IsExhausted(tries.Failures))
+        {
+            return Task.FromResult<DeliveryFailure?>(DeliveryFailure.NoAttemptsLeft);
+        }
+
+        return JobDelivery.IsJob(_context, _job)
+            ? _support.Delivery.RunAsync(_context, new(_job, tries, final, Rows: []), changes, turn)
+            : _support.Calls.RunAsync(_context, _job, changes, turn, isRetry: _job.Error is not null, final);
+    }
+
+    private async Task ReportOutageAsync(Task work)
+    {
+        try
+        {
+            await work.ConfigureAwait(false);
+        }
+        catch (Exception exception) when (exception is StoreRefusedException or StoreUnavailableException)
+        {
+            _context.ReportStoreNotReached(exception.Message); // the lease expires, and the job runs again
+        }
+    }
+}

@@ -1,0 +1,148 @@
+using Mesh.Invoking;
+using Mesh.Membership;
+using Mesh.Primitives;
+using Mesh.Services;
+using Mesh.Storage;
+
+namespace Mesh.MailDelivery;
+
+/// <summary>The <see cref="JobWorkers"/> of a node's stateless services: searches for their jobs, and renews their leases. Thread-safe.</summary>
+internal sealed class NodeWorkers(JobSupport support, Func<MeshView> getView) : IDrainParticipant, IBackgroundWork, IDisposable
+{
+    /// <summary>A search that passes many deleted rows is followed by a pause of this many times its duration.</summary>
+    private const int PauseFactor = 10;
+
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(3);
+
+    private readonly CancellationTokenSource _closing = new();
+    private readonly LeaseGrace _grace = new();
+    private volatile JobWorkers[] _services = [];
+    private int _isSearching;
+    private long _nextSearchAt; // monotonic time
+
+    /// <summary>The number of attempts that have ended. Each may have made work due.</summary>
+    public long EndedRuns => _services.Sum(workers => workers.EndedRuns);
+
+    private StateStore Store => support.Connection.Store;
+
+    private TimeProvider Clock => support.Node.RequestClock;
+
+    /// <summary>Gives a service workers. Called at startup, when the store is open.</summary>
+    public void Add(KeyedHost host, IKeyRequests service)
+    {
+        var workers = new JobWorkers(host, service, support, getView, _closing.Token);
+        _services = [.. _services, workers];
+        host.Background.Workers = workers;
+    }
+
+    /// <summary>Renews the leases, and searches for free jobs. Called in each round of the sweep.</summary>
+    /// <param name="isForTest">Whether the search ignores the pause after a slow search.</param>
+    public void StartRound(bool isForTest)
+    {
+        if (_services.Length == 0 || _closing.IsCancellationRequested)
+        {
+            return;
+        }
+
+        using var scope = support.Node.Tracker?.Enter();
+        var now = Clock.GetUtcNow();
+        foreach (var run in ListRuns())
+        {
+            _ = run.RenewAsync(now);
+        }
+
+        if ((isForTest || Clock.Monotonic().Ticks >= Volatile.Read(ref _nextSearchAt)) && Interlocked.Exchange(ref _isSearching, 1) == 0)
+        {
+            _ = SearchAsync();
+        }
+    }
+
+    /// <summary>Returns those of a service's keys whose work their owners must run.</summary>
+    /// <exception cref="StoreUnavailableException">The token was canceled before the store had answered.</exception>
+    public async Task<IReadOnlyList<DurableKey>> SelectForOwnersAsync(IReadOnlyList<DurableKey> keys, CancellationToken cancellationToken)
+    {
+        if (keys.Count == 0 || Array.Find(_services, workers => workers.Service == keys[0].Service) is not { IsEnabled: true })
+        {
+            return keys;
+        }
+
+        string[] names = [.. keys.Select(key => key.Key)];
+        var leaseLimit = GetLeaseLimit();
+        var skipped = await Store.BackgroundJobs
+            .RunAsync(tables => tables.FindWorkerKeysAsync(keys[0].Service, names, leaseLimit), cancellationToken)
+            .ConfigureAwait(false);
+        return [.. keys.ExceptBy(skipped, key => key.Key).Where(key => !support.Leases.Holds(key))];
+    }
+
+    public Task DrainAsync(TimeSpan timeLeft, CancellationToken cancellationToken)
+    {
+        var stopped = FlushAsync();
+        Array.ForEach(ListRuns(), run => run.Stop());
+        return stopped.WaitAsync(cancellationToken);
+    }
+
+    /// <summary>Lets the attempts that the drain has interrupted return their jobs, which would otherwise count as crashes.</summary>
+    public Task FlushAsync() => Task.WhenAll(_services.Select(workers => workers.StopAsync()));
+
+    /// <inheritdoc cref="JobLease.CrashAsync"/>
+    public Task CrashAsync(DateTimeOffset now)
+    {
+        _ = FlushAsync();
+        var leases = Array.ConvertAll(ListRuns(), run => run.Lease);
+        Array.ForEach(leases, support.Leases.Remove);
+        return Task.WhenAll(leases.Select(lease => lease.CrashAsync(now)));
+    }
+
+    public IEnumerable<string> DescribeRunning() =>
+        _services.Where(workers => workers.IsTaking || workers.ListRuns().Length > 0).Select(workers => $"a method of '{workers.Service}'");
+
+    public void Discard()
+    {
+        // A reset cancels the requests of each service, which include its jobs.
+    }
+
+    public void Dispose()
+    {
+        _ = FlushAsync();
+        _closing.Cancel(); // the source has no timer, so there is nothing to free
+    }
+
+    private JobRun[] ListRuns() => [.. _services.SelectMany(workers => workers.ListRuns())];
+
+    /// <summary>Returns the time after which a lease must end to count. A test cluster needs no grace, because it knows all leases.</summary>
+    private DateTimeOffset GetLeaseLimit()
+    {
+        var now = Clock.GetUtcNow();
+        return support.Node.Tracker is null ? _grace.Observe(now, Clock.Monotonic()) : now;
+    }
+
+    /// <summary>Checks all services in one statement, so that the load of an idle node does not grow with the number of services.</summary>
+    private async Task SearchAsync()
+    {
+        var startedAt = Clock.Monotonic();
+        var takers = Array.FindAll(_services, workers => workers.MayTake);
+        try
+        {
+            var names = Array.ConvertAll(takers, workers => workers.Service);
+            var found = names.Length == 0
+                ? []
+                : await Store.BackgroundJobs.RunAsync(tables => tables.FindFreeAsync(names, Clock.GetUtcNow()), _closing.Token).ConfigureAwait(false);
+            foreach (var (workers, cursor) in takers.Zip(found))
+            {
+                _grace.Observe(Clock.GetUtcNow(), Clock.Monotonic());
+                workers.OnFound(cursor);
+            }
+        }
+        catch (Exception exception) when (!_closing.IsCancellationRequested)
+        {
+            support.Health.OnNotReached(takers[0].Service, exception.Message);
+        }
+        catch (Exception)
+        {
+            // The store is closed.
+        }
+
+        Volatile.Write(ref _nextSearchAt, startedAt.Ticks + Math.Min(PauseFactor * (Clock.Monotonic() - startedAt).Ticks, MaxPause.Ticks));
+        Volatile.Write(ref _isSearching, 0);
+    }
+}

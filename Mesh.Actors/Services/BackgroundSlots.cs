@@ -14,8 +14,11 @@ internal sealed class BackgroundSlots(int limit, Action<IThreadPoolWorkItem> sch
     /// <summary>The maximum number of waiting keys. The work of further keys stays in the store, where a later sweep finds it.</summary>
     public const int MaxWaiting = 10_000;
 
+    private static readonly TimeSpan RecentWait = TimeSpan.FromSeconds(1);
+
     private readonly Lock _lock = new();
     private readonly Queue<(IThreadPoolWorkItem Work, TimeSpan Since)> _waiting = new();
+    private TimeSpan? _lastQueuedAt;
     private int _running;
     private int _contestedReleases;
 
@@ -37,14 +40,21 @@ internal sealed class BackgroundSlots(int limit, Action<IThreadPoolWorkItem> sch
         }
     }
 
-    /// <summary>How long the first key in the queue has been waiting; zero if no key waits.</summary>
+    /// <summary>How long the first key in the queue has been waiting; zero if no key has had to wait recently.</summary>
+    /// <remarks>A queue of short work is often empty for a moment. The time since its last key arrived then bounds that key's wait.</remarks>
     public TimeSpan LongestWait
     {
         get
         {
             lock (_lock)
             {
-                return _waiting.TryPeek(out var first) ? clock.Monotonic() - first.Since : TimeSpan.Zero;
+                var now = clock.Monotonic();
+                if (_waiting.TryPeek(out var first))
+                {
+                    return now - first.Since;
+                }
+
+                return now - _lastQueuedAt is { } wait && wait < RecentWait ? wait : TimeSpan.Zero;
             }
         }
     }
@@ -66,7 +76,8 @@ internal sealed class BackgroundSlots(int limit, Action<IThreadPoolWorkItem> sch
                 return Entry.Full;
             }
 
-            _waiting.Enqueue((work, clock.Monotonic()));
+            _lastQueuedAt = clock.Monotonic();
+            _waiting.Enqueue((work, _lastQueuedAt.Value));
             return Entry.Waits;
         }
     }

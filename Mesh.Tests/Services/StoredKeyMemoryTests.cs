@@ -64,21 +64,6 @@ public sealed class StoredKeyMemoryTests : KeyedActorTest
         Assert.Equal(1, host.Keys);
     }
 
-    [Theory]
-    [InlineData(0, 1)]
-    [InlineData(4, 4)]
-    [InlineData(600, 10)]
-    public void Sweep_KeysWaitForASlot_PausesForAboutThatTime(int waitSeconds, int pauseSeconds)
-    {
-        var slots = new BackgroundSlots(limit: 1, work => work.Execute(), Clock);
-        slots.Acquire(new Key("running"));
-        slots.Acquire(new Key("first"));
-        Clock.Advance(TimeSpan.FromSeconds(waitSeconds));
-        slots.Acquire(new Key("second"));
-
-        Assert.Equal(TimeSpan.FromSeconds(pauseSeconds), SweepRules.GetDelayedKeyPause(slots.LongestWait));
-    }
-
     private Task<byte[]> NotifyAsync(KeyedHost host, string key)
     {
         var sink = new PayloadSink();

@@ -138,7 +138,9 @@ internal sealed class MailSweep(
 
         if (minOverdue == TimeSpan.Zero || takeovers.IsActive(service))
         {
-            return new(search, TimeSpan.Zero, IncludesMail: IsDue(RoundsPerMailSearch));
+            // A search that has stopped at a full queue continues at once, so that the size of the queue does not limit the rate.
+            var continues = search is { Mail: not null, IsPaced: false };
+            return new(search, TimeSpan.Zero, IncludesMail: continues || IsDue(RoundsPerMailSearch));
         }
 
         return IsDue((int)(minOverdue / MailRules.SweepInterval)) ? new(search, minOverdue, IncludesMail: true) : null;
@@ -273,7 +275,7 @@ internal sealed class MailSweep(
             search.Newest = found.Keys.Select(mail => mail.First).Append(search.Newest).Max();
             search.Mail = found.Next;
         }
-        while (search.Mail is not null && skipped < MaxSkippedKeys * RoundsPerMailSearch);
+        while (search.Mail is not null && skipped < MaxSkippedKeys);
         search.NewestBefore = search.Mail is null ? search.Newest : search.NewestBefore;
         return hasFound;
     }

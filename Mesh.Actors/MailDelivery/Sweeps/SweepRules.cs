@@ -14,16 +14,35 @@ internal static class SweepRules
     public static readonly TimeSpan TakeoverDuration = TimeSpan.FromMinutes(1);
 
     private const int MaxRank = 5; // beyond that, many nodes would run the same search
+    private const int MinPauseMilliseconds = 50;
+    private const int MaxPauseMilliseconds = 10_000;
 
     private static readonly TimeSpan OverduePerRank = TimeSpan.FromSeconds(5);
 
+    /// <summary>Keeps an idle node from flooding busy nodes with notifications.</summary>
+    private static readonly TimeSpan PauseWithoutEstimate = TimeSpan.FromSeconds(1);
+
     /// <summary>Returns how long a notification keeps its place after its key has replied that its work is delayed.</summary>
     /// <remarks>
-    /// The sweep has a fixed number of places. If each place stays taken for as long as a key waits, only about that many keys wait, and
-    /// the sweep wakes keys at the rate at which they run. This node's queue is an estimate for the queues of all nodes.
+    /// The sweep has a fixed number of places. If the pause follows the wait of a key, the sweep wakes keys at the rate at which they run.
+    /// The pause is shorter than a long wait, because the queue would otherwise run empty before the places are free again.
     /// </remarks>
-    /// <param name="longestWait">How long keys of the service wait for a background slot on this node.</param>
-    public static TimeSpan GetDelayedKeyPause(TimeSpan longestWait) => TimeSpan.FromSeconds(Math.Clamp(longestWait.TotalSeconds, 1, 10));
+    /// <param name="longestWait">
+    /// How long keys of the service wait for a background slot on this node, which is an estimate for all nodes. Zero means that this node
+    /// has no queue from which to estimate.
+    /// </param>
+    public static TimeSpan GetDelayedKeyPause(TimeSpan longestWait)
+    {
+        if (longestWait == TimeSpan.Zero)
+        {
+            return PauseWithoutEstimate;
+        }
+
+        // Up to a second, the pause grows quickly, so that the first notifications of a backlog do not fill the queue.
+        var wait = longestWait.TotalMilliseconds;
+        var shortPause = Math.Min(MinPauseMilliseconds + (wait * 2 / 3), 1_000);
+        return TimeSpan.FromMilliseconds(Math.Clamp(wait / 2, shortPause, MaxPauseMilliseconds));
+    }
 
     /// <summary>
     /// Returns how overdue work must be before a node takes it over, which is also its polling interval: zero for the first node. Returns

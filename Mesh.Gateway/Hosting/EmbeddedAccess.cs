@@ -23,7 +23,9 @@ internal static class EmbeddedAccess
     /// <param name="gateway">The gateway's options.</param>
     /// <param name="prefix">Where the gateway is.</param>
     /// <param name="route">Finds the gateway's endpoint in the application.</param>
-    internal static void Judge(IServiceProvider host, GatewayAccess access, GatewayOptions gateway, string prefix, Func<Endpoint?> route)
+    /// <param name="admitsUsers">Whether the application's policies admit users to the dashboard.</param>
+    internal static void Judge(
+        IServiceProvider host, GatewayAccess access, GatewayOptions gateway, string prefix, Func<Endpoint?> route, bool admitsUsers = false)
     {
         var addresses = host.GetService<IServer>()?.Features.Get<IServerAddressesFeature>()?.Addresses ?? [];
         var reachable = FirstReachable(addresses);
@@ -48,7 +50,10 @@ internal static class EmbeddedAccess
         }
         else if (gateway.Jwt is null && !access.HasTokens)
         {
-            log.GatewayClosed(url);
+            if (!admitsUsers)
+            {
+                log.GatewayClosed(url);
+            }
         }
         else if (FirstReachable(addresses.Where(IsUnencrypted)) is { } unencrypted)
         {

@@ -48,7 +48,9 @@ internal sealed class EmbeddedGateway(WebApplication gateway, bool servicesOnly)
         (request.PathBase, request.Path) = (outerBase.Add(prefix), new PathString($"/{rest}"));
         try
         {
-            await _pipeline(ContextOf(host));
+            var context = ContextOf(host);
+            context.Features.Set(new HostRequest(host, outerBase, outerPath));
+            await _pipeline(context);
         }
         finally
         {

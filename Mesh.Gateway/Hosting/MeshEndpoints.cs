@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using Akka.Configuration;
 using Mesh.Gateway.Access;
 using Mesh.Gateway.Configuration;
+using Mesh.Gateway.Dashboard.Access;
+using Mesh.Gateway.Dashboard.Hosting;
 using Mesh.Gateway.Events;
 using Mesh.Gateway.Hosting;
 using Mesh.Gateway.Http;
@@ -50,9 +52,51 @@ public static class MeshEndpoints
         var tools = host.GetRequiredService<UpstreamTools>();
         tools.Prober = app.Services.GetRequiredService<IInstanceProber>;
         tools.Resolver = app.Services.GetRequiredService<INameResolver>;
-        host.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(() =>
-            EmbeddedAccess.Judge(host, app.Services.GetRequiredService<GatewayAccess>(), gateway, prefix, () => RouteOf(host, embedded)));
-        return Map(endpoints, prefix, embedded);
+        var dashboard = app.Services.GetRequiredService<DashboardHost>();
+        host.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(() => EmbeddedAccess.Judge(
+            host,
+            app.Services.GetRequiredService<GatewayAccess>(),
+            gateway,
+            prefix,
+            () => RouteOf(host, embedded),
+            admitsUsers: gateway.Dashboard && dashboard.Policies is not null));
+        return new MeshEndpointBuilder(Map(endpoints, prefix, embedded), host, dashboard);
+    }
+
+    /// <summary>Grants the dashboard's roles to the authenticated users who meet your application's authorization policies.</summary>
+    /// <param name="builder">The result of <see cref="MapMesh"/>.</param>
+    /// <param name="viewerPolicy">The name of the policy for users who can view the dashboard, or null for none.</param>
+    /// <param name="operatorPolicy">The name of the policy for users who can also read stored data and make changes, or null for none.</param>
+    /// <returns>The same builder.</returns>
+    /// <remarks>
+    /// Actions are audited under the user's name. Other users need a Mesh token for the dashboard, also in development. The policies do not
+    /// change who can use the HTTP API and the metrics.
+    /// </remarks>
+    /// <exception cref="ArgumentException">The builder is not the result of <see cref="MapMesh"/>, or both names are null.</exception>
+    /// <exception cref="InvalidOperationException">A policy does not exist, or the dashboard already has policies.</exception>
+    public static IEndpointConventionBuilder WithDashboardPolicies(
+        this IEndpointConventionBuilder builder, string? viewerPolicy = null, string? operatorPolicy = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        if (builder is not MeshEndpointBuilder mesh)
+        {
+            throw new ArgumentException("WithDashboardPolicies must be called on the result of MapMesh.", nameof(builder));
+        }
+
+        if (viewerPolicy is null && operatorPolicy is null)
+        {
+            throw new ArgumentException("WithDashboardPolicies requires a viewer policy, an operator policy or both.", nameof(viewerPolicy));
+        }
+
+        if (mesh.DashboardHost.Policies is not null)
+        {
+            throw new InvalidOperationException("WithDashboardPolicies was already called. Pass both policies in one call.");
+        }
+
+        var policies = new DashboardPolicies(viewerPolicy, operatorPolicy);
+        policies.Validate(mesh.HostServices);
+        mesh.DashboardHost.Policies = policies;
+        return builder;
     }
 
     /// <summary>

@@ -1,11 +1,17 @@
+using System.Security.Claims;
 using Bunit;
+using Bunit.TestDoubles;
 using Mesh.Administration;
 using Mesh.Gateway.Access;
 using Mesh.Gateway.Dashboard.Access;
 using Mesh.Gateway.Dashboard.Background;
 using Mesh.Gateway.Dashboard.Components;
 using Mesh.Tests.Support;
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Authorization.Policy;
 using Microsoft.AspNetCore.Components;
+using Microsoft.AspNetCore.Components.Authorization;
+using Microsoft.AspNetCore.Components.Server;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 
@@ -187,6 +193,30 @@ public sealed class PageTests : BunitContext
         page.Instance.Dispose();
 
         page.WaitForAssertion(() => Assert.Equal(0, _source.Watchers));
+    }
+
+    [Fact]
+    public async Task Page_GrantOfAPolicyExpires_ReloadsTheSameAddress()
+    {
+        var authentication = new ServerAuthenticationStateProvider();
+        Services.AddSingleton<AuthenticationStateProvider>(authentication);
+        var user = Services.GetRequiredService<DashboardAccess>().CreateApplicationUser(new PolicyDecision(
+            new AuthorizationPolicyBuilder().RequireAuthenticatedUser().Build(),
+            PolicyAuthorizationResult.Success(),
+            new ClaimsPrincipal(new ClaimsIdentity([new Claim(ClaimTypes.Name, "anna")], "test")),
+            "mesh.read"));
+        authentication.SetAuthenticationState(Task.FromResult(new AuthenticationState(user!)));
+        var page = At("/?service=echo");
+        Assert.Equal("anna", page.Find(".who").TextContent);
+        var navigation = (BunitNavigationManager)Services.GetRequiredService<NavigationManager>();
+        var navigated = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        navigation.LocationChanged += (_, change) => navigated.TrySetResult(change.Location);
+
+        ((FakeTimeProvider)Services.GetRequiredService<TimeProvider>()).Advance(DashboardAccess.GrantLifetime);
+        _source.Publish(SampleSnapshots.Of(3, number: 2));
+
+        Assert.EndsWith("/?service=echo", await navigated.Task.WaitAsync(DefaultWaitTimeout), StringComparison.Ordinal);
+        Assert.Contains(navigation.History, entry => entry.Options.ForceLoad);
     }
 
     private IRenderedComponent<Home> At(string address)

@@ -7,23 +7,32 @@ namespace Mesh.Gateway.Dashboard.Access;
 
 /// <summary>
 /// Determines what users may do on the dashboard. Thread-safe. Permissions follow the current state of the token that a user
-/// signed in with, and end with it.
+/// signed in with, and end with it. A user without a token can get permissions from the application's policies.
 /// </summary>
-internal sealed class DashboardAccess(GatewayAccess gateway, TokenStore tokens, TimeProvider clock)
+internal sealed class DashboardAccess(GatewayAccess gateway, TokenStore tokens, TimeProvider clock, DashboardPolicies? policies = null)
 {
     /// <summary>How long a user stays signed in.</summary>
     internal static readonly TimeSpan SessionLifetime = TimeSpan.FromHours(1);
 
+    /// <summary>How long a live page relies on the application's policies, which can be evaluated only for a request.</summary>
+    internal static readonly TimeSpan GrantLifetime = TimeSpan.FromMinutes(5);
+
+    private const string ApplicationScheme = "mesh-application";
     private const string Hash = "mesh-token-hash";
     private const string Until = "mesh-until";
 
     /// <summary>Whether users are not authenticated.</summary>
-    internal bool IsOpen => gateway.IsOpen;
+    internal bool IsOpen => gateway.IsOpen && policies is null;
 
     /// <summary>Returns what a user may do.</summary>
     internal Viewer Of(ClaimsPrincipal user)
     {
-        if (gateway.IsOpen)
+        if (user.Identity is CallerIdentity { AuthenticationType: ApplicationScheme } granted)
+        {
+            return clock.GetUtcNow() < granted.Until ? ViewerOf(granted.Caller) with { IsApplicationUser = true } : Viewer.Unauthenticated;
+        }
+
+        if (IsOpen)
         {
             return gateway.GuardsHosts ? Viewer.Local : Viewer.Anybody;
         }
@@ -59,6 +68,23 @@ internal sealed class DashboardAccess(GatewayAccess gateway, TokenStore tokens, 
         var until = (clock.GetUtcNow() + SessionLifetime).ToUnixTimeSeconds();
         return (new(new ClaimsIdentity(
             [new(Hash, Convert.ToHexString(TokenStore.HashOf(token).AsSpan())), new(Until, $"{until}")], scheme)), null);
+    }
+
+    /// <summary>Creates the dashboard's user for a user of the application; null if no claim identifies that user.</summary>
+    internal ClaimsPrincipal? CreateApplicationUser(PolicyDecision decision)
+    {
+        var id = new HostUser(decision.User).FindId()?.Value;
+        var name = decision.User.Identities.Where(identity => identity.IsAuthenticated).Select(identity => identity.Name).Append(id)
+            .FirstOrDefault(candidate => !string.IsNullOrWhiteSpace(candidate));
+        if (name is null)
+        {
+            return null;
+        }
+
+        string[] scopes = decision.Result.Succeeded ? [decision.Scope] : [];
+        var caller = new CallerIdentity(new(name, ScopeSet.Parse(scopes)), ApplicationScheme) { Until = clock.GetUtcNow() + GrantLifetime };
+        caller.AddClaim(new Claim(ClaimTypes.NameIdentifier, id ?? name)); // antiforgery binds its tokens to this claim
+        return new ClaimsPrincipal(caller);
     }
 
     private static Viewer ViewerOf(Caller caller)

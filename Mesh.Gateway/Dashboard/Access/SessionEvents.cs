@@ -41,7 +41,8 @@ internal sealed class SessionEvents : CookieAuthenticationEvents
         return Task.CompletedTask;
     }
 
-    private static bool IsPage(HttpRequest request) =>
+    /// <summary>Whether a sign-in can return to the request.</summary>
+    internal static bool IsPage(HttpRequest request) =>
         HttpMethods.IsGet(request.Method) && (request.Path == "/" || OperatorPaths.All.Any(path => request.Path == path));
 
     private static Task AnswerAsync(HttpResponse response, int status)

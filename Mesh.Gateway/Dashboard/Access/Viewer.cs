@@ -1,13 +1,16 @@
 namespace Mesh.Gateway.Dashboard.Access;
 
 /// <summary>A user of the dashboard, with permissions.</summary>
-/// <param name="Name">The name of the user's token; null without authentication.</param>
+/// <param name="Name">The name of the user's token, or of the application's user; null without authentication.</param>
 /// <param name="MayLook">Whether the user may see anything.</param>
 /// <param name="MayDrain">Whether the user may drain nodes.</param>
 public sealed record Viewer(string? Name, bool MayLook, bool MayDrain)
 {
     /// <summary>Whether the user may read the stored data of services, as an operator may with <c>pbm state show</c>.</summary>
     public bool MayReadStoredData { get; init; }
+
+    /// <summary>Whether a policy of the application has admitted the user, who then has no session of the dashboard.</summary>
+    internal bool IsApplicationUser { get; init; }
 
     /// <summary>Whether the user may resume, cancel and terminate workflow instances. Like a drain, that needs a signed-in operator.</summary>
     internal bool MayManageWorkflows => MayDrain;

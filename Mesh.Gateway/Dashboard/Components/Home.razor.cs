@@ -144,7 +144,14 @@ public sealed partial class Home : ComponentBase, IDisposable
             await foreach (var snapshot in Snapshots.WatchAsync(_lifetime.Token))
             {
                 _snapshot = snapshot;
+                var wasApplicationUser = Who.IsApplicationUser;
                 await AuthorizeAsync();
+                if (wasApplicationUser && !Who.MayLook)
+                {
+                    Navigation.Refresh(forceReload: true); // the application's policies decide again for the new request
+                    return;
+                }
+
                 Compose();
                 StateHasChanged();
                 if (!Who.MayLook)

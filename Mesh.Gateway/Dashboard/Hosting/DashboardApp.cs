@@ -29,7 +29,8 @@ internal static class DashboardApp
     /// <summary>Builds the application without starting it.</summary>
     /// <param name="node">The node's services, which the application shares but does not dispose.</param>
     /// <param name="server">The server that passes requests to the application.</param>
-    internal static WebApplication Build(IServiceProvider node, InnerServer server)
+    /// <param name="policies">The policies that grant roles without a token; null for none.</param>
+    internal static WebApplication Build(IServiceProvider node, InnerServer server, DashboardPolicies? policies)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ApplicationName = "Mesh.Node" });
         var services = builder.Services;
@@ -40,6 +41,12 @@ internal static class DashboardApp
         services.AddSingleton<DashboardAccess>();
         services.AddSingleton<SignInLimits>();
         services.AddSingleton<CircuitGate>();
+        if (policies is not null)
+        {
+            services.AddSingleton(policies);
+            services.AddSingleton<PolicySignIn>();
+        }
+
         AddPages(services);
         AddSessions(services, node.GetRequiredService<GatewayOptions>());
         services.RemoveAll<IHostedService>(); // the only one would create keys, and a file with them
@@ -133,6 +140,11 @@ internal static class DashboardApp
         app.Use(PageHeaders.AddAsync);
         app.UseRouting();
         app.UseAuthentication();
+        if (app.Services.GetService<PolicySignIn>() is { } signIn)
+        {
+            app.Use(signIn.PassAsync);
+        }
+
         app.UseAuthorization();
         app.Use(app.Services.GetRequiredService<CircuitGate>().PassAsync);
         app.UseAntiforgery();

@@ -1,3 +1,4 @@
+using Mesh.Gateway.Dashboard.Access;
 using Mesh.Gateway.Http;
 
 namespace Mesh.Gateway.Dashboard.Hosting;
@@ -13,6 +14,9 @@ internal sealed class DashboardHost(IServiceProvider node) : IAsyncDisposable
     private readonly Lock _gate = new();
     private Task<(WebApplication App, InnerServer Server)>? _built;
     private bool _stopped;
+
+    /// <summary>The policies of the application around an embedded gateway; null for none. Set before the first request.</summary>
+    internal DashboardPolicies? Policies { get; set; }
 
     /// <summary>Handles a request for one of the dashboard's pages.</summary>
     internal async Task AnswerAsync(HttpContext context)
@@ -64,7 +68,7 @@ internal sealed class DashboardHost(IServiceProvider node) : IAsyncDisposable
     private async Task<(WebApplication App, InnerServer Server)> BuildAsync()
     {
         var server = new InnerServer();
-        var app = DashboardApp.Build(node, server);
+        var app = DashboardApp.Build(node, server, Policies);
         await app.StartAsync();
         return (app, server);
     }

@@ -168,7 +168,7 @@ public interface IMailbox<out T>
     /// With strict order, that message is parked at once, and does not block the mailbox.
     /// Delayed messages keep their key from expiring. <c>DeleteKey</c> cancels those that the key has scheduled, but the deletion of a
     /// workflow instance does not. A message that is still in the mailbox runs after <c>DeleteKey</c>, unless you call
-    /// <see cref="CancelMessage"/>.
+    /// <see cref="CancelMessage"/>, or the service has <c>strict-deletion</c>.
     /// </para>
     /// </remarks>
     /// <param name="delay">The delay, from zero to 3,650 days. It counts from this call, and not from the commit.</param>

@@ -16,7 +16,10 @@ public interface IWorkflow<TInput, TResult>
     ValueTask StartAsync(TInput input);
 
     /// <summary>Cancels the token of the workflow's method, which can then compensate. Has no effect on an instance that has ended.</summary>
-    /// <remarks>Starts that were sent before this call, and are still waiting, run no step. Later starts are not affected.</remarks>
+    /// <remarks>
+    /// Starts that were sent before this call, and are still waiting, run no step. Later starts are not affected, except with
+    /// <c>mesh.workflows.strict-cancellation</c>, where they need <see cref="WorkflowRestart"/> even if no run had begun.
+    /// </remarks>
     /// <exception cref="MeshException">The instance does not exist, and no start is waiting (<c>not-started</c>).</exception>
     ValueTask CancelAsync();
 

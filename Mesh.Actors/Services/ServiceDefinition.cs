@@ -133,6 +133,9 @@ public sealed record ServiceDefinition
     /// </summary>
     internal TimeSpan? AbandonAfter { get; init; }
 
+    /// <summary>Whether the deletion of a key also cancels the delayed messages and the job in its mailbox.</summary>
+    internal bool HasStrictDeletion { get; init; }
+
     /// <summary>What happens when a retry repeats a send that has no message ID.</summary>
     internal RepeatedSends RepeatedSends { get; init; }
 

@@ -14,6 +14,7 @@ public sealed class WorkflowHttpTests(WorkflowNode node) : IClassFixture<Workflo
     [
         "$wake", "$report", "$answer", "$watch", "$cancel", "$resume", "$terminate", "$status", "$history",
         "$checkpoint", "$grant", "$askAgain", "$request", "$awaitAnswer", "$retry", "$delete", "$awaitEnd", "$stopAwaiting",
+        "$withdraw",
     ];
 
     [Fact]

@@ -16,6 +16,10 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
 
     public static string HashInput(RawJson? input) => Convert.ToHexStringLower(XxHash128.Hash(input?.ToUtf8() ?? []));
 
+    /// <summary>Compares the hashes. A run that was stopped before its start arrived has no input, so no input conflicts with it.</summary>
+    public static bool HasOtherInput(Instance instance, RawJson input) =>
+        instance.InputHash != HashInput(input) && instance.InputHash != HashInput(null);
+
     public static StoredError CreateTermination(string who, string? reason) => StoredError.Create(
         "workflow-terminated", $"{who} terminated the workflow{(string.IsNullOrWhiteSpace(reason) ? "." : $": {reason}")}");
 

@@ -371,13 +371,25 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
         {
             if (!open.IsChildStarted)
             {
-                return open;
+                return Withdraw(execution, open);
             }
 
             execution.Send(SystemCalls.ParseTarget(open.Target!), SystemCalls.Cancel); // new code may name another key
         }
 
         return open with { IsCancelling = true };
+    }
+
+    /// <summary>Tells a child not to begin. The cancellation still follows the child's confirmation, in case the child has begun.</summary>
+    private static OpenOperation Withdraw(Execution execution, OpenOperation child)
+    {
+        if (!execution.Definition.Settings.HasStrictCancellation || child.WithdrawnAttempt == child.Attempt)
+        {
+            return child;
+        }
+
+        execution.Send(SystemCalls.ParseTarget(child.Target!), SystemCalls.CreateWithdrawal(child.Attempt!));
+        return child with { WithdrawnAttempt = child.Attempt };
     }
 
     private TurnResult CreateResult(Execution execution, bool hasEnded = false)

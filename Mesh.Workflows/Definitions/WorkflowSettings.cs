@@ -43,6 +43,9 @@ internal sealed record WorkflowSettings(TimeSpan KeepFor, int Steps, TimeSpan St
     /// <summary>The value of <c>inspect-tasks</c>.</summary>
     public bool AllowsInspection { get; init; } = true;
 
+    /// <summary>The value of <c>strict-cancellation</c>.</summary>
+    public bool HasStrictCancellation { get; init; }
+
     /// <summary>Whether decisions may depend on what the workflow's code does with its tasks.</summary>
     public bool InspectsTasks => AllowsInspection && TaskProbe.IsSupported && Safeguards.IsOn(Safeguard.SignalsWaitForAnAwait);
 
@@ -61,6 +64,7 @@ internal sealed record WorkflowSettings(TimeSpan KeepFor, int Steps, TimeSpan St
             MethodTimeout = reader.Duration("mesh.workflows.method-timeout", TimeSpan.FromSeconds(1), TimeSpan.FromHours(1)),
             AlwaysReplay = reader.FlagOr("auto", "mesh.workflows.always-replay"),
             AllowsInspection = reader.Flag("mesh.workflows.inspect-tasks"),
+            HasStrictCancellation = reader.Flag("mesh.workflows.strict-cancellation"),
             StoresExceptions = reader.Flag("mesh.state.store-exceptions"),
         };
         return reader.Faults.IsEmpty ? settings : throw new MeshConfigurationException(reader.Faults);

@@ -115,6 +115,7 @@ internal sealed class WorkflowHosting : IMeshExtension
             Hangs = keys.Hangs,
             Pools = provider.GetRequiredService<ApplicationPools>(),
             ListStartsAsync = mailboxes.ListStartsAsync,
+            IsWithdrawnAsync = mailboxes.IsWithdrawnAsync,
             Pauses = runtime.Pauses,
         };
 

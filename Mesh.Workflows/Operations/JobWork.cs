@@ -55,8 +55,8 @@ internal sealed class JobWork(IEnumerable<WorkflowEngine> engines, WorkflowOpera
 
             if (!isLimit && await HasOutdatedPlacesAsync(engine, cancellationToken).ConfigureAwait(false))
             {
-                counts.Warning = $"Some scheduled or retrying jobs of {name} are counted as waiting until they next change, because a "
-                    + "release before Mesh 1.7.0 has stored them. Run now and delete still find those jobs.";
+                counts.Warning = $"Some scheduled or retrying instances of {name} are counted as waiting until they next change, because a "
+                    + "release before Mesh 1.7.0 has stored them. Run now and delete still find those instances.";
             }
 
             var limited = await index.ListOldestOfLimitsAsync(cancellationToken).ConfigureAwait(false);

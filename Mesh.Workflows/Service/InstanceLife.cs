@@ -22,6 +22,7 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
     {
         var json = Definition.Values.WriteArgument(input, "input");
         WorkflowArguments.ThrowIfInvalid(options);
+        var isWithdrawn = await Starts.IsWithdrawnAsync().ConfigureAwait(false);
         await store.HoldStartAsync().ConfigureAwait(false);
         var existing = EndIfTimedOut();
         var restart = options?.Restart ?? default;
@@ -39,11 +40,16 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
             ThrowIfBeingCancelled();
         }
 
-        if (InstanceEvents.MayStart(existing, restart))
+        var mayStart = InstanceEvents.MayStart(existing, restart);
+        if (mayStart && isWithdrawn)
+        {
+            store.EndAtStart(Events.Stop(store.CreateRun(json), InstanceEvents.Cancellation), json);
+        }
+        else if (mayStart)
         {
             await BeginAsync(store.CreateRun(json, options?.Timeout), json).ConfigureAwait(false);
         }
-        else if (existing.InputHash != InstanceEvents.HashInput(json) && !await HasEquivalentInputAsync<T>(json).ConfigureAwait(false))
+        else if (InstanceEvents.HasOtherInput(existing, json) && !await HasEquivalentInputAsync<T>(json).ConfigureAwait(false))
         {
             throw MeshException.Refused(
                 "already-started", $"The workflow instance {Name} already exists with another input. Use a new key for each instance.");
@@ -138,7 +144,7 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
 
         if (store.Instance.IsActive)
         {
-            await TerminateAsync("An operator", "the job was deleted.").ConfigureAwait(false);
+            await TerminateAsync("An operator", "the instance was deleted.").ConfigureAwait(false);
         }
         else
         {

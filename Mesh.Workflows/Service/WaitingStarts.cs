@@ -21,7 +21,8 @@ internal readonly struct WaitingStarts(WorkflowEngine engine, string key, Instan
         if (starts.Count > 0 && instance.Phase == WorkflowPhase.NotStarted)
         {
             var run = store.CreateRun(input: null);
-            store.End(Events.Stop(run, error) with { IsPlaceholder = true, Stopped = stopped with { Run = run.Id } });
+            var isPlaceholder = !engine.Definition.Settings.HasStrictCancellation;
+            store.End(Events.Stop(run, error) with { IsPlaceholder = isPlaceholder, Stopped = stopped with { Run = run.Id } });
         }
         else if (starts.Count > 0 || instance is { IsActive: true, CancelledAt: not null, Starts: not null })
         {
@@ -29,6 +30,10 @@ internal readonly struct WaitingStarts(WorkflowEngine engine, string key, Instan
             store.Update(StartingSignals.Disarm(instance) with { Stopped = starts.Count > 0 ? stopped : null });
         }
     }
+
+    /// <summary>Returns whether the current message starts a child that its parent has canceled since.</summary>
+    public async ValueTask<bool> IsWithdrawnAsync() => engine.Definition.Settings.HasStrictCancellation
+        && store.MessageAnswer is { } parent && await engine.Host.IsWithdrawnAsync(key, parent.Address.Id).ConfigureAwait(false);
 
     /// <summary>If the current message is a stopped start, removes it from the record, and returns the record as it was.</summary>
     public StoppedStarts? TakeCurrent()

@@ -118,6 +118,8 @@ internal class WorkflowService<TContract, TInput, TResult, TState> : IWorkflow<T
         return default;
     }
 
+    ValueTask IWorkflowSystem.WithdrawAsync(string id) => default;
+
     ValueTask IWorkflowSystem.AwaitEndAsync(RawJson waiter)
     {
         Requests.AddWaiter(waiter.ToRecord<EndWaiter>());

@@ -46,6 +46,9 @@ internal sealed record OpenOperation(string Name, WorkflowOperationKind Kind, Da
     /// <summary>Whether the child has confirmed its start, so that the next answer is its result.</summary>
     public bool IsChildStarted { get; init; }
 
+    /// <summary>The start of a child for which <c>$withdraw</c> was sent. Releases up to 1.7 drop it.</summary>
+    public string? WithdrawnAttempt { get; init; }
+
     /// <summary>For an operation that is being caught up, the number of the entry after which it belongs.</summary>
     public long? LateAfter { get; init; }
 

@@ -8,6 +8,8 @@ namespace Mesh.Workflows;
 /// <summary>The stored calls that instances make to Mesh's own methods of a workflow. A stored format.</summary>
 internal static class SystemCalls
 {
+    public const string WithdrawMethod = "$withdraw";
+
     public static StoredCall Wake { get; } = new("$wake", "{}"u8.ToArray());
 
     public static StoredCall Remind { get; } = new("$remind", "{}"u8.ToArray());
@@ -15,6 +17,12 @@ internal static class SystemCalls
     public static StoredCall Prepare { get; } = new("$prepare", "{}"u8.ToArray());
 
     public static StoredCall Cancel { get; } = new("$cancel", "{}"u8.ToArray());
+
+    /// <summary>Withdraws the start whose reply address has an ID.</summary>
+    public static StoredCall CreateWithdrawal(string id) => new(WithdrawMethod, RawJson.ToArguments("id", id));
+
+    public static string? ReadWithdrawnId(StoredMessage withdrawal) =>
+        new DecodedMessage(withdrawal).Call is { } call ? JsonElement.Parse(call.Arguments).GetProperty("id").GetString() : null;
 
     public static ReplyAddress CreateReplyAddress(string service, string key, string id, int maxBytes) =>
         new(service, key, "$answer", id, maxBytes);

@@ -33,6 +33,9 @@ internal sealed record EngineHost(WaitIndex Index, IInstancePlacement Placement,
     public Func<string, Task<IReadOnlyList<MessageName>>> ListStartsAsync { get; init; } =
         static _ => Task.FromResult<IReadOnlyList<MessageName>>([]);
 
+    /// <inheritdoc cref="MailboxReader.IsWithdrawnAsync"/>
+    public Func<string, string, Task<bool>> IsWithdrawnAsync { get; init; } = static (_, _) => Task.FromResult(false);
+
     /// <inheritdoc cref="MailboxReader.IsLimitBehindAsync"/>
     public Func<string, Task<bool>> IsLimitBehindAsync { get; init; } = static _ => Task.FromResult(false);
 

@@ -1,3 +1,4 @@
+using Mesh.Capabilities;
 using Mesh.Invoking;
 using Mesh.Persistence;
 using Mesh.Storage;
@@ -25,6 +26,32 @@ internal sealed class MailboxReader(WorkflowDefinition definition, StoreConnecti
         catch (Exception) // the node may have stopped, and the commits report a failure of the store
         {
             return false;
+        }
+    }
+
+    /// <summary>Returns whether the mailbox of a key has the withdrawal of a start.</summary>
+    /// <exception cref="PostponedException">The store is unavailable.</exception>
+    public async Task<bool> IsWithdrawnAsync(string key, string id)
+    {
+        using var deadline = new StoreDeadline(clock, Timeout, CancellationToken.None);
+        try
+        {
+            var (store, methods) = (connection.Store, MessageCodec.GetStoredNames(SystemCalls.WithdrawMethod));
+            var found = await store.ListMailAsync(new(definition.Service, key), methods, WorkflowLimits.MaxParents, deadline.OrStopped)
+                .ConfigureAwait(false);
+            if (found.Count == 0)
+            {
+                return false;
+            }
+
+            long[] numbers = [.. found.Select(name => name.Seq)];
+            var rows = await store.Work!.ReadAsync(numbers).WaitAsync(deadline.OrStopped).ConfigureAwait(false);
+            return rows.Any(row => SystemCalls.ReadWithdrawnId(row.Message) == id);
+        }
+        catch (Exception exception)
+            when (exception is StoreUnavailableException or StoreRefusedException or DatabaseException or OperationCanceledException)
+        {
+            throw new PostponedException($"cannot read the waiting messages of {definition.Service}/{key}: {exception.Message}");
         }
     }
 

@@ -177,6 +177,40 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
         Assert.Equal(("workflow-cancelled", 0), ((await Cluster.RunToEnd(parent)).Error?.Code, Effects.Length));
     }
 
+    [Theory]
+    [InlineData(WorkflowPhase.Cancelled)]
+    [InlineData(WorkflowPhase.Terminated)]
+    public async Task StrictCancellation_TheStartIsRepeated_RunsOnlyARestart(WorkflowPhase phase)
+    {
+        await HoldMessagesAsync(strictCancellation: "on");
+        await SendAsync(instance => instance.StartAsync("now"));
+        await (phase == WorkflowPhase.Cancelled ? Case.CancelAsync() : Case.TerminateAsync());
+
+        await Case.StartAsync("now");
+        await ReleaseAsync();
+        await Case.StartAsync("now");
+
+        Assert.Equal((phase, 0), ((await Case.GetStatusAsync()).Phase, Effects.Length));
+        await Case.StartAsync("now", Restart);
+        Assert.Equal(WorkflowPhase.Completed, (await Cluster.RunToEnd(Case)).Phase);
+    }
+
+    [Theory]
+    [InlineData("on", 0)]
+    [InlineData("off", 1)]
+    public async Task Cancel_OfAParentWhileItsChildsStartWaits_RunsNoStepIfStrict(string strictCancellation, int steps)
+    {
+        await HoldMessagesAsync(strictCancellation);
+        var parent = Cluster.Get<ICase>("parent");
+        await parent.StartAsync("parent");
+
+        await parent.CancelAsync();
+
+        await ReleaseAsync();
+        var phase = steps == 0 ? WorkflowPhase.Cancelled : WorkflowPhase.Completed;
+        Assert.Equal((phase, steps), ((await Cluster.RunToEnd(parent)).Phase, Effects.Length));
+    }
+
     [Fact]
     public async Task Cancel_WithMoreStartsThanTheLimit_Warns()
     {
@@ -244,11 +278,12 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
         Cluster.SendAsync(messages => messages.To<ICase>(key).Send(call));
 
     /// <summary>Starts a cluster in which a message of another key occupies the workflow's only slot for background work.</summary>
-    private async Task HoldMessagesAsync()
+    private async Task HoldMessagesAsync(string strictCancellation = "off")
     {
         ConfigureMore = mesh => mesh.AddFilter<HoldMessage>();
         AddServices = services => services.AddSingleton(new Gate(_isHeld, _release.Task, () => _refusesStart, () => _failsStart));
-        await StartClusterAsync(DelayedJobAsync, hocon: "mesh.services.case.background-limit = 1");
+        await StartClusterAsync(
+            DelayedJobAsync, hocon: $"mesh.services.case.background-limit = 1\nmesh.workflows.strict-cancellation = {strictCancellation}");
         await SendAsync(job => job.StartAsync("quick"), "busy");
         await _isHeld.Task.WaitAsync(Timeout);
     }

@@ -16,6 +16,9 @@ internal sealed record Deferral(
     /// <summary>The name of each job that is delayed, or has a chosen ID.</summary>
     public const string JobName = "$job";
 
+    /// <summary>The name of the cancellation that applies to all earlier delayed messages of a deleted key.</summary>
+    public const string AllName = "$all";
+
     public const int MaxNameLength = 100;
     public const int MaxArgumentBytes = 64 * 1024;
 
@@ -36,6 +39,11 @@ internal sealed record Deferral(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsImmediate { get; init; }
 
+    /// <summary>Limits a cancellation to a job that is due after this time; null for no limit.</summary>
+    [JsonPropertyName("dueAfter")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? DueAfter { get; init; }
+
     [JsonIgnore]
     public bool IsCancellation => Due is null;
 
@@ -47,8 +55,8 @@ internal sealed record Deferral(
     public static Deferral? Parse(byte[] json) => JsonSerializer.Deserialize<Deferral>(json) is { Method: not null } read ? read : null;
 
     /// <summary>Returns the call that cancels the delayed message with a name.</summary>
-    public static StoredCall CreateCancellation(string name) =>
-        new(CancelMethod, JsonSerializer.SerializeToUtf8Bytes(new { name })) { Deferral = new(CancelMethod, name) };
+    public static StoredCall CreateCancellation(string name, DateTimeOffset? dueAfter = null) =>
+        new(CancelMethod, JsonSerializer.SerializeToUtf8Bytes(new { name })) { Deferral = new(CancelMethod, name) { DueAfter = dueAfter } };
 
     /// <summary>Validates a message that is sent after a delay.</summary>
     public static Deferral CreateAfter(RecordedCall call, string? name, TimeSpan delay, DateTimeOffset now) =>

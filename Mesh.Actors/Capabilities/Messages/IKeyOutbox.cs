@@ -28,6 +28,9 @@ internal interface IKeyOutbox
     /// <summary>On a topic key, when the running message was sent; null if that is unknown.</summary>
     DateTimeOffset? RunningSentAt => null;
 
+    /// <summary>Returns the messages with which a deleted key cancels the work that waits in its mailbox.</summary>
+    OutgoingMessage[] CreateCancellations() => [];
+
     /// <summary>Sends messages, in their order.</summary>
     void Send(IEnumerable<OutgoingMessage> messages);
 }

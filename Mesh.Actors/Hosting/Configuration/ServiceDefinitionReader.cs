@@ -123,6 +123,7 @@ internal static class ServiceDefinitionReader
         ForgetAfter = settings.Duration(
             $"{section}.forget-after", TimeSpan.Zero, TimeSpan.FromDays(365), $"{Defaults}.forget-after"),
         ExpireAfter = settings.Duration($"{section}.expire-after", TimeSpan.Zero, TimeSpan.FromDays(3_650), $"{Defaults}.expire-after"),
+        HasStrictDeletion = settings.Flag($"{section}.strict-deletion", $"{Defaults}.strict-deletion"),
         BackgroundTimeout = settings.DurationOr(
             "auto", $"{section}.background-timeout", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1), $"{Defaults}.background-timeout")
             ?? GetAutomaticBackgroundTimeout(requests),

@@ -20,6 +20,12 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         where TState : class, new()
     {
         var (key, deferral) = (context.Key, call.Deferral!);
+        if (deferral.Name == Deferral.AllName)
+        {
+            CancelAll(changes, key, before: message.Seq);
+            return null;
+        }
+
         var name = DelayRules.GetReminderName(deferral, message);
         var existing = changes.Reminders.All.GetValueOrDefault(name);
         var failure = await CheckSenderAsync(context, call, changes).ConfigureAwait(false);
@@ -130,12 +136,21 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         DurableKeyContext<TState> context, Deferral deferral, DateTimeOffset due)
         where TState : class, new()
     {
+        using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
+        if (context.Served.Definition.HasStrictDeletion)
+        {
+            var deletions = await new NamedMail(context.Store, context.Key, Deferral.AllName, deadline).ListAsync().ConfigureAwait(false);
+            if (deletions.ToArray() is [var deletion, ..])
+            {
+                return deletion.Seq;
+            }
+        }
+
         if (deferral.Name is null)
         {
             return null;
         }
 
-        using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
         var (mail, now) = (new NamedMail(context.Store, context.Key, deferral.Name, deadline), context.Clock.GetUtcNow());
         var changes = await mail.ListAsync().ConfigureAwait(false);
         await foreach (var (message, call) in mail.ReadAsync(changes).ConfigureAwait(false))
@@ -166,6 +181,11 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         var earlier = (await list.ConfigureAwait(false)).Except(changes.GetRemovedMessages());
         await foreach (var (other, otherCall) in mail.ReadAsync(earlier).ConfigureAwait(false))
         {
+            if (deferral.DueAfter is { } deletedAt && (otherCall.Deferral?.Due ?? deletedAt) <= deletedAt)
+            {
+                continue;
+            }
+
             var isCall = otherCall.Deferral is not { IsCancellation: true };
             if (isCall && !other.Tried.IsForbidden && await AuthorizeAsync(context, call, otherCall).ConfigureAwait(false) is { } failure)
             {
@@ -182,6 +202,17 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
     private ValueTask<DeliveryFailure?> AuthorizeAsync<TState>(DurableKeyContext<TState> context, StoredCall sender, StoredCall call)
         where TState : class, new() => authorization.CheckAsync(
             context.Service.Class, context.Key, sender, call, context.Served.Definition.BackgroundTimeout, context.Clock);
+
+    /// <summary>Removes the delayed messages that were still in the mailbox when their key was deleted.</summary>
+    private void CancelAll<TState>(KeyChanges<TState> changes, DurableKey key, long before)
+        where TState : class, new()
+    {
+        foreach (var (name, _) in changes.Reminders.OnlyDelayedMessages().All.Where(entry => entry.Value.SetIn < before))
+        {
+            changes.Reminders = changes.Reminders.Remove(name);
+            Count(changes, key, DelayOutcome.Canceled);
+        }
+    }
 
     private void Count(KeyState changes, DurableKey key, DelayOutcome outcome) =>
         changes.AfterCommit(() => counts.Add(key.Service, outcome));

@@ -77,7 +77,7 @@ internal sealed class MailNotices(CheckMailbox checkMailbox)
     /// <summary>Whether a message continues what a workflow has begun. Such a message never waits behind starts and signals.</summary>
     private static bool ContinuesWork(OutgoingMessage message) =>
         MessageCodec.GetMethod(message.Method) is "$grant" or "$askAgain" or "$answer" or "$watch" or "$cancel" or "$awaitEnd"
-            or "$stopAwaiting";
+            or "$stopAwaiting" or "$withdraw";
 
     private Lane ChooseLane(OutgoingMessage message) => Pacing?.FindLimit(message.To.Service) is not null && !ContinuesWork(message)
         ? new(message.To.Service, IsPaced: true)

@@ -2,6 +2,7 @@ using Mesh.Capabilities;
 using Mesh.Invoking;
 using Mesh.Storage;
 using Mesh.TypedServices;
+using Mesh.Workflows;
 
 namespace Mesh.Persistence;
 
@@ -91,6 +92,9 @@ internal sealed class KeyChanges<T>(
     /// <inheritdoc cref="KeyCommit.JobEnd"/>
     public JobEnd? JobEnd { get; set; }
 
+    /// <summary>The service's <c>strict-deletion</c>.</summary>
+    public bool HasStrictDeletion { get; set; }
+
     /// <summary>The total size of the sent messages.</summary>
     public long SentBytes { get; private set; }
 
@@ -158,6 +162,7 @@ internal sealed class KeyChanges<T>(
     public KeyChanges<T> Continue() => new(service, support, version, state.Copy(), GetColumn(), loadNumber)
     {
         Collections = Collections,
+        HasStrictDeletion = HasStrictDeletion,
         _previous = this,
     };
 
@@ -229,6 +234,22 @@ internal sealed class KeyChanges<T>(
 
     /// <summary>Runs the callbacks of <see cref="AfterUnknownOutcome"/>.</summary>
     public void OnUnknownOutcome() => _afterUnknownOutcome?.Invoke();
+
+    /// <inheritdoc/>
+    /// <remarks>A workflow instance cancels nothing, because its delayed messages may start the next instance.</remarks>
+    public OutgoingMessage[] CreateCancellations()
+    {
+        var key = version.Key;
+        var mayHaveWork = HasStrictDeletion || JobKeys.IsJobKey(key.Key);
+        if (!mayHaveWork || service is null || WorkflowArguments.IsWorkflow(service.Contract.Type))
+        {
+            return [];
+        }
+
+        return HasStrictDeletion
+            ? [Deferral.CreateCancellation(Deferral.JobName).ToMessage(key), Deferral.CreateCancellation(Deferral.AllName).ToMessage(key)]
+            : [Deferral.CreateCancellation(Deferral.JobName, dueAfter: Settings.Clock.GetUtcNow()).ToMessage(key)];
+    }
 
     /// <summary>Deletes the key outside a request, with the same effect as <see cref="IState{T}.DeleteKey"/>.</summary>
     public void DeleteKey()

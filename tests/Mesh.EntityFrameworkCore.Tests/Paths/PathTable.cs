@@ -249,6 +249,18 @@ internal static class PathTable
             Deduplication = OncePerSender,
             Timeout = TimesOut,
         },
+        new(
+            "job with a chosen ID",
+            trial => trial.SendAsync(messages => messages.Job<IStateless>(trial.Key).Enqueue(jobs => jobs.Write(trial.Text))),
+            "IMessages.Job", "IMeshJobHandle.Enqueue", "IMeshJobHandle.EnqueueAfter", "IMeshJobHandle.EnqueueAt")
+        {
+            Authorization = Authorized,
+            Filters = FilteredAs(MeshSendKind.Message, MeshCallKind.Message),
+            Context = Carried,
+            Size = LimitedTo(64),
+            Deduplication = OncePerId,
+            Timeout = TimesOut,
+        },
         new("delayed job from SendAsync", trial => trial.SendAsync(trial.EnqueueDelayed), "IMessages.EnqueueAfter", "IMessages.EnqueueAt")
         {
             Authorization = Authorized,
@@ -281,7 +293,7 @@ internal static class PathTable
             Deduplication = BelongsToATransaction,
             Timeout = RunsNoMethod,
         },
-        new("cancellation of a job", PathSteps.CancelJobAsync, "IMessages.CancelJob")
+        new("cancellation of a job", PathSteps.CancelJobAsync, "IMessages.CancelJob", "IMeshJobHandle.Cancel")
         {
             Authorization = SentByAKey,
             Filters = FilteredAs(MeshSendKind.Message),

@@ -78,6 +78,10 @@ public sealed class AccessPathTests(SecuredApp app)
             "Send.Message errand from ",
             user => user.SendErrandAsync(jobs => jobs.EnqueueAt<IErrand>(TimeProvider.System.GetUtcNow().AddDays(1), errand => errand.Run())),
             "IMessages.EnqueueAt"),
+        ["job with a chosen ID"] = Checked(
+            "Send.Message errand from ",
+            user => user.SendErrandAsync(jobs => jobs.Job<IErrand>(user.Key).Enqueue(errand => errand.Run())),
+            "IMessages.Job"),
 
         // Only the receiver knows the call that is canceled, so it applies [Authorize] after the send. DelayedAccessTests covers that.
         ["job cancellation"] = FilteredOnly(

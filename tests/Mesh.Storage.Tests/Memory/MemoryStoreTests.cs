@@ -15,3 +15,5 @@ public sealed class MemoryCollectionTests() : CollectionContract(new MemoryTestD
 public sealed class MemoryIndexTests() : IndexContract(new MemoryTestDatabase());
 
 public sealed class MemoryInboxTests() : InboxContract(new MemoryTestDatabase());
+
+public sealed class MemoryJobTests() : JobContract(new MemoryTestDatabase());

@@ -45,7 +45,8 @@ public sealed partial class PostgresPlanTests : StoreTest
             await AssertAsync(
                 $"{Period} mesh_answer_pkey mesh_message_pkey {Replies} mesh_state_pkey",
                 PostgresStatements.Commit(CommitGroup.WithMessages, hasOlder: false),
-                $"{states}, bigint[], bigint[], uuid[], bigint[], text[], text[], text[], json[], uuid[], bigint[], bigint[], uuid[], smallint[]");
+                $"{states}, bigint[], bigint[], uuid[], bigint[], text[], text[], text[], json[], uuid[], bigint[], bigint[], uuid[], "
+                + "smallint[], timestamptz[]");
             await AssertAsync(
                 $"{Period} {Period} mesh_schema_1 mesh_answer_pkey {Replies} mesh_state_pkey",
                 PostgresStatements.Commit(CommitGroup.States | CommitGroup.WithMoreReplies, hasOlder: false),

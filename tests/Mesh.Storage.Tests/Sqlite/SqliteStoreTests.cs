@@ -25,3 +25,5 @@ public sealed class SqliteCollectionTests() : SqlCollectionContract(new SqliteTe
 public sealed class SqliteIndexTests() : IndexContract(new SqliteTestDatabase());
 
 public sealed class SqliteInboxTests() : InboxContract(new SqliteTestDatabase());
+
+public sealed class SqliteJobTests() : JobContract(new SqliteTestDatabase());

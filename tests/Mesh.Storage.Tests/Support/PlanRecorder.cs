@@ -14,6 +14,9 @@ internal sealed class PlanRecorder(PostgresDatabase database)
 {
     private readonly List<string> _notices = [];
 
+    /// <summary>The statements and the plans of the last operation.</summary>
+    public string LastText => string.Join('\n', _notices);
+
     public async Task StartAsync()
     {
         await using var session = await database.BorrowSessionAsync();

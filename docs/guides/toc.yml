@@ -30,7 +30,7 @@
   href: workflow-control.md
 - name: Long steps, limits and filters
   href: workflow-steps.md
-- name: Workflow jobs
+- name: Workflows as background work
   href: workflow-jobs.md
 - name: Change a workflow
   href: workflow-changes.md

@@ -172,3 +172,5 @@
     href: decisions/0053-load-shedding.md
   - name: 54. A starved replica stands aside
     href: decisions/0054-standing-aside.md
+  - name: 55. A job is one row
+    href: decisions/0055-jobs.md

@@ -245,7 +245,7 @@ public interface IMailer
     Task SendAsync(Mail mail, string idempotencyKey, CancellationToken cancellationToken);
 }
 
-public sealed class SendMailJob : IWorkflowDefinition<Mail>
+public sealed class SendMailWorkflow : IWorkflowDefinition<Mail>
 {
     public async Task RunAsync(IWorkflowContext context, Mail mail, CancellationToken cancellationToken)
     {

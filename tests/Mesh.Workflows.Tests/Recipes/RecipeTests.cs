@@ -244,14 +244,14 @@ public sealed class RecipeTests : IAsyncLifetime
     [Fact]
     public async Task Job_EnqueuedTwice_RunsOnce()
     {
-        await StartAsync(node => node.AddWorkflow<ISendMail, SendMailJob>().AddLimit("mail", limit => limit.Concurrency = 20));
+        await StartAsync(node => node.AddWorkflow<ISendMail, SendMailWorkflow>().AddLimit("mail", limit => limit.Concurrency = 20));
         var mesh = _cluster.Nodes[0].Services.GetRequiredService<IMesh>();
 
         for (var sends = 0; sends < 2; sends++)
         {
             // recipe: docs/guides/workflow-jobs.md
             var mail = new Mail("shop", "ann@example.com", "Welcome!");
-            await mesh.SendAsync(messages => messages.To<ISendMail>("welcome/ann").Send(job => job.StartAsync(mail)));
+            await mesh.SendAsync(messages => messages.To<ISendMail>("welcome/ann").Send(instance => instance.StartAsync(mail)));
             // end recipe
             await _cluster.RunToEnd(_cluster.Get<ISendMail>("welcome/ann"));
         }
@@ -262,7 +262,7 @@ public sealed class RecipeTests : IAsyncLifetime
     [Fact]
     public async Task RetryOfAllJobs_BesideATerminatedJob_RunsThoseThatFailedOrTimedOut()
     {
-        await StartAsync(node => node.AddWorkflow<ISendMail, SendMailJob>().AddLimit("mail", limit => limit.Concurrency = 20));
+        await StartAsync(node => node.AddWorkflow<ISendMail, SendMailWorkflow>().AddLimit("mail", limit => limit.Concurrency = 20));
         _systems.Failure = call => call == 1 ? MeshException.Refused("full", "The mailbox is full.") : null;
         var (mesh, notBefore) = (_cluster.Nodes[0].Services.GetRequiredService<IMesh>(), _clock.GetUtcNow() + (3 * Day));
         var (terminated, failed, late) = (_cluster.Get<ISendMail>("a"), _cluster.Get<ISendMail>("b"), _cluster.Get<ISendMail>("c"));
@@ -275,7 +275,7 @@ public sealed class RecipeTests : IAsyncLifetime
 
         // recipe: docs/guides/workflow-jobs.md
         WorkflowPhase[] unsuccessful = [WorkflowPhase.Failed, WorkflowPhase.Terminated];
-        await foreach (var (key, _) in mesh.Query<ISendMail, WorkflowInfo>().Where(job => unsuccessful.Contains(job.Phase)))
+        await foreach (var (key, _) in mesh.Query<ISendMail, WorkflowInfo>().Where(instance => unsuccessful.Contains(instance.Phase)))
         {
             try
             {
@@ -283,7 +283,7 @@ public sealed class RecipeTests : IAsyncLifetime
             }
             catch (MeshException refusal) when (refusal.Code is "not-retryable" or "not-started")
             {
-                // Somebody has terminated, cancelled, retried or deleted this job.
+                // Somebody has terminated, cancelled, retried or deleted this instance.
             }
         }
         // end recipe

@@ -33,6 +33,40 @@ public sealed class MailJobTests
         // end recipe
     }
 
+    [Fact]
+    public async Task ChosenId_JobIsReplaced_RunsOnceAndIsFound()
+    {
+        var mailer = new FakeMailer();
+        await using var cluster = await MeshTestCluster.StartAsync(
+            nodes: 1,
+            new FakeTimeProvider(),
+            builder => builder.AddService<IMailJobs, MailJobs>(),
+            new() { Services = services => services.AddSingleton<IMailer>(mailer) });
+        var mesh = cluster.Nodes[0].Services.GetRequiredService<IMesh>();
+
+        // recipe: docs/guides/background-jobs.md
+        await mesh.SendAsync(messages => messages.Job<IMailJobs>("tips/anna").EnqueueAfter(TimeSpan.FromDays(3), jobs => jobs.SendTips("anna")));
+
+        // To replace a job, cancel it first.
+        await mesh.SendAsync(messages =>
+        {
+            var tips = messages.Job<IMailJobs>("tips/anna");
+            tips.Cancel();
+            tips.EnqueueAfter(TimeSpan.FromHours(1), jobs => jobs.SendTips("anna"));
+        });
+        // end recipe
+
+        await cluster.AdvanceAsync(TimeSpan.FromHours(2));
+
+        // recipe: docs/guides/background-jobs.md
+        var job = await mesh.FindJobAsync<IMailJobs>("tips/anna");
+        var wasSent = job?.State == MeshJobState.Succeeded;
+        // end recipe
+
+        Assert.True(wasSent);
+        Assert.Single(mailer.Subjects);
+    }
+
     [Theory]
     [InlineData(HttpStatusCode.InternalServerError, 3)]
     [InlineData(HttpStatusCode.TooManyRequests, 6)]

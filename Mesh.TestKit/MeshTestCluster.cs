@@ -182,6 +182,13 @@ public sealed class MeshTestCluster : IAsyncDisposable
         Action<IOutgoingMessages> write, SendOptions options = default, CancellationToken cancellationToken = default) =>
         ClientMesh.SendAsync(write, options, cancellationToken);
 
+    /// <summary>Finds a job through the first running node, like <see cref="MeshJobLookupExtensions.FindJobAsync"/>.</summary>
+    /// <typeparam name="T">The contract with which the job was enqueued.</typeparam>
+    /// <param name="id">The job's ID.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public ValueTask<MeshJob?> FindJobAsync<T>(string id, CancellationToken cancellationToken = default)
+        where T : class => ClientMesh.FindJobAsync<T>(id, cancellationToken);
+
     /// <summary>Listens to the events of a topic key, starting with the oldest event that the key's node still has in memory.</summary>
     /// <remarks>
     /// A test can therefore publish first and listen afterward. The enumeration waits for further events until you cancel it.

@@ -87,8 +87,8 @@ public static class MeshTestExtensions
     }
 
     /// <summary>
-    /// Returns the messages, reminders and jobs that are <see cref="BackgroundState.Failed"/> or <see cref="BackgroundState.Retrying"/>,
-    /// with their errors. The method does not wait for running work, so wait until Mesh is idle first.
+    /// Returns the background work that is <see cref="BackgroundState.Failed"/> or <see cref="BackgroundState.Retrying"/>,
+    /// with its errors. The method does not wait for running work, so wait until Mesh is idle first.
     /// </summary>
     /// <param name="services">The factory's <c>Services</c>.</param>
     /// <exception cref="InvalidOperationException">The node does not belong to a <c>WebApplicationFactory</c>.</exception>

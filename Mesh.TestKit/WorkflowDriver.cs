@@ -125,7 +125,8 @@ internal sealed class WorkflowDriver(MeshTestCluster cluster, TimeProvider clock
             plan.Add(resume);
         }
 
-        if (reminders.Concat(tables.AllMail.Select(message => message.Mail.Due)).Where(due => due > plan.Now).Min() is { } earliest)
+        var waiting = tables.AllMail.Where(message => message.Mail.Message.Tries >= 0); // the end of a lease is no reason to move the clock
+        if (reminders.Concat(waiting.Select(message => message.Mail.Due)).Where(due => due > plan.Now).Min() is { } earliest)
         {
             plan.Add(earliest);
         }

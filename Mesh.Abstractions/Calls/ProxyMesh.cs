@@ -4,7 +4,7 @@ using Mesh.Contracts;
 namespace Mesh.TypedServices;
 
 /// <summary>The base of the implementations of <see cref="IMesh"/>. Creates proxies whose calls the derived class sends.</summary>
-internal abstract class ProxyMesh : IMesh, ICallSender
+internal abstract class ProxyMesh : IMesh, ICallSender, IJobSource
 {
     public abstract JsonSerializerOptions Json { get; }
 
@@ -42,6 +42,9 @@ internal abstract class ProxyMesh : IMesh, ICallSender
 
     ValueTask IMesh.SendAsync(Action<IOutgoingMessages> write, SendOptions options, CancellationToken cancellationToken) =>
         SendMessagesAsync(write, options, Context, cancellationToken);
+
+    ValueTask<object?> IJobSource.ReadJobAsync(string service, string id, CancellationToken cancellationToken) =>
+        ReadJobAsync(service, id, Context, cancellationToken);
 
     public MeshQuery<TState> Query<TContract, TState>()
         where TContract : class
@@ -96,6 +99,10 @@ internal abstract class ProxyMesh : IMesh, ICallSender
         throw new NotSupportedException(
             "Cannot send durable messages from a client outside the cluster. Call a method of a service that sends the messages.");
 
+    /// <summary>Finds a job. The send filters see the values of <paramref name="context"/>.</summary>
+    public virtual ValueTask<object?> ReadJobAsync(string service, string id, RequestContext? context, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("Cannot find a job from a client outside the cluster. Call a method of a service that finds the job.");
+
     /// <summary>Sends a <see cref="QueryDocument"/> as JSON.</summary>
     public abstract ValueTask<RequestResult> SendQueryAsync(
         string service, ReadOnlyMemory<byte> query, RequestOptions options, CancellationToken cancellationToken);
@@ -139,6 +146,9 @@ internal abstract class DelegatingMesh(ProxyMesh inner) : ProxyMesh
     public override ValueTask SendMessagesAsync(
         Action<IOutgoingMessages> write, SendOptions options, RequestContext? context, CancellationToken cancellationToken) =>
         inner.SendMessagesAsync(write, options, context, cancellationToken);
+
+    public override ValueTask<object?> ReadJobAsync(string service, string id, RequestContext? context, CancellationToken cancellationToken) =>
+        inner.ReadJobAsync(service, id, context, cancellationToken);
 
     public override ValueTask<RequestResult> SendQueryAsync(
         string service, ReadOnlyMemory<byte> query, RequestOptions options, CancellationToken cancellationToken) =>

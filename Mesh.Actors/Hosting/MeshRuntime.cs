@@ -139,6 +139,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 options.Json)
                 .Append(NodeQueryHandler.Handler.Of(NodeQueryKinds.Pauses, (_, _) => ConfirmPauses()))
                 .Append(NodeQueryHandler.Handler.Of(
+                    NodeQueryKinds.CancelJob, (query, _) => provider.GetRequiredService<JobCanceler>().Signal(query)))
+                .Append(NodeQueryHandler.Handler.Of(
                     NodeQueryKinds.RunningWork, (query, _) => provider.GetRequiredService<RunningWorkReader>().Answer(query))));
         Plane.Batches.ChecksItself = true;
         Plane.States.NodeReceived += OnPeerState;

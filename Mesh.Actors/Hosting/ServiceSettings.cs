@@ -75,6 +75,9 @@ public sealed class ServiceSettings
     /// <summary>The maximum number of keys that can run messages, events and reminders on one node at the same time.</summary>
     public int? BackgroundLimit { get; set; }
 
+    /// <summary>Whether the end of each job is recorded. Without a record, a job that has ended is unknown.</summary>
+    public bool? JobRecords { get; set; }
+
     /// <summary>Whether a failed message or event blocks later messages and events for the same key.</summary>
     public MessageOrder? MessageOrder { get; set; }
 
@@ -132,6 +135,7 @@ public sealed class ServiceSettings
         ("background-timeout", Text(BackgroundTimeout)),
         ("abandon-after", AbandonAfter == Timeout.InfiniteTimeSpan ? "off" : Text(AbandonAfter)),
         ("background-limit", BackgroundLimit?.ToString(CultureInfo.InvariantCulture)),
+        ("job-records", Text(JobRecords)),
         ("message-order", MessageOrder?.ToString()),
         ("repeated-sends", RepeatedSends?.ToString()),
         ("message-attempts", FormatAttempts(MessageAttempts)),

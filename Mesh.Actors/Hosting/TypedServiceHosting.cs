@@ -30,8 +30,10 @@ internal static class TypedServiceHosting
             TransientEvents = provider.GetRequiredService<TransientPublisher>(),
             SendQuery = provider.GetRequiredService<QueryDispatcher>().SendAsync,
             SendMessages = provider.GetRequiredService<InboxSender>().SendAsync,
+            ReadJob = (service, id, context, token) => provider.GetRequiredService<JobLookup>().FindAsync(service, id, context, token),
             Pipeline = provider.GetRequiredService<CallPipeline>(),
         });
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<JobLookup>(provider, classes));
         services.AddSingleton(provider => new QueryDispatcher(
             provider.GetRequiredService<MeshClient>(), provider.GetRequiredService<MeshRuntime>().Node.RequestClock, limits.MaxPayloadBytes));
         services.AddSingleton<OperatorQueries>();

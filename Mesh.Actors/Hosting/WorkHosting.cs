@@ -1,5 +1,8 @@
 using Mesh.Administration;
+using Mesh.Invoking;
+using Mesh.MailDelivery;
 using Mesh.Telemetry;
+using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Hosting;
@@ -12,12 +15,20 @@ internal static class WorkHosting
         services.AddSingleton<Func<IJobWork?>>(provider => provider.GetService<IJobWork>);
         services.AddSingleton<WorkStore>();
         services.AddSingleton<MessageWork>();
-        services.AddSingleton(provider => new ReminderWork(provider.GetRequiredService<WorkStore>(), provider.GetRequiredService<MeshClient>));
+        services.AddSingleton(provider => new ReminderWork(
+            provider.GetRequiredService<WorkStore>(), provider.GetRequiredService<JobCounts>(), provider.GetRequiredService<MeshClient>));
         services.AddSingleton(provider => new RunningWorkReader(
             provider.GetRequiredService<NodeContext>(),
             provider.GetRequiredService<MeshRuntime>().Services,
             provider.GetRequiredService<INodeQueryClient>,
             provider.GetService<IJobWork>));
+        services.AddSingleton<JobRowChanger>();
+        services.AddSingleton<JobReader>();
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<JobCanceler>(
+            provider, provider.GetRequiredService<MeshRuntime>().Services, new Func<INodeQueryClient>(provider.GetRequiredService<INodeQueryClient>)));
+
+        // The contracts are resolved on use, because a filter can depend on IMeshBackground.
+        services.AddSingleton<Func<string, ServiceContract?>>(provider => name => provider.GetRequiredService<TypedServiceSet>().Find(name)?.Contract);
         services.AddSingleton<BackgroundReader>();
         services.AddSingleton<BackgroundChanger>();
         services.AddSingleton<WorkExplainer>();

@@ -10,8 +10,9 @@ namespace Mesh;
 /// <remarks>
 /// The fake ignores request contexts, transactions and <see cref="SendOptions"/>, so it also records a duplicate, and a send that is
 /// rolled back. To test those cases, or code that calls a service, use <see cref="MeshTestCluster"/> or a <c>WebApplicationFactory</c>.
+/// <c>FindJobAsync</c> reports the last recorded call to an ID as queued, scheduled or canceled.
 /// </remarks>
-public sealed class FakeMesh : IMesh
+public sealed class FakeMesh : IMesh, IJobSource
 {
     private readonly Lock _lock = new();
     private readonly List<SentMessage> _sent = [];
@@ -47,6 +48,24 @@ public sealed class FakeMesh : IMesh
                 return [.. _published];
             }
         }
+    }
+
+    /// <inheritdoc/>
+    JsonSerializerOptions IJobSource.Json => _json;
+
+    /// <inheritdoc/>
+    ValueTask<object?> IJobSource.ReadJobAsync(string service, string id, CancellationToken cancellationToken)
+    {
+        var sent = Sent.Where(message => message.Service == service && message.Key == id && message.Name is null).ToList();
+        if (sent.FindLast(message => !message.IsCancellation) is not { } call)
+        {
+            return default;
+        }
+
+        var state = call is { Delay: null, DueTime: null } ? MeshJobState.Queued : MeshJobState.Scheduled;
+        var job = new MeshJob { Service = service, Id = id, Method = call.Method, State = MeshJobState.Canceled };
+        return ValueTask.FromResult<object?>(
+            sent[^1].IsCancellation ? job : job with { State = state, Arguments = call.Arguments, DueAt = call.DueTime });
     }
 
     /// <inheritdoc/>

@@ -6,7 +6,7 @@ namespace Mesh.TestKit.Fixtures;
 /// <summary>Finds the background work that has failed, for tests.</summary>
 internal static class FailedWork
 {
-    /// <summary>Asks each node, because a node lists only the jobs of its own workflows.</summary>
+    /// <summary>Asks each node, because a node lists only the instances of its own workflows.</summary>
     public static async Task<IReadOnlyList<BackgroundItem>> ListAsync(IEnumerable<IServiceProvider> nodes)
     {
         var items = new List<BackgroundItem>();

@@ -36,6 +36,7 @@ internal static class TestServices
             Listeners = new((_, _, _, _, _) => throw CreateNoNodeError(), Deadline, node, new()),
             TransientEvents = CreatePublisher(node),
             SendQuery = (_, _, _, _) => throw CreateNoNodeError(),
+            ReadJob = (_, _, _, _) => throw CreateNoNodeError(),
             SendMessages = (_, _, _, _) => throw CreateNoNodeError(),
         };
         return new(service, provider, client, clock, node.Log);

@@ -38,9 +38,36 @@ public abstract class WorkContract : StoreTest
         await PostponeAsync("a", messages[3..6], null);
 
         Assert.Equal(new MessageCounts(4, 1, 2, 3, messages[0].Id), await Work.CountAsync(Service, Noon, 100));
-        Assert.Equal(new MessageCounts(2, 0, 2, 2, messages[6].Id), await Work.CountAsync(Service, Noon.AddSeconds(-1), 2));
+        Assert.Equal(new MessageCounts(4, 1, 2, 3, messages[7].Id), await Work.CountAsync(Service, Noon, 100, messages[0].Seq, messages[6].Seq));
+        Assert.Equal(
+            new MessageCounts(2, 0, 2, 2, messages[6].Id) { CountedUntil = Noon.AddSeconds(1) }, await Work.CountAsync(Service, Noon.AddSeconds(-1), 2));
         Assert.Equal(new MessageCounts(0, 0, 0, 0, null), await Work.CountAsync("other", Noon, 100));
         Assert.Equal([Service], await Work.ListServicesAsync());
+    }
+
+    [StoreFact]
+    public async Task Count_PostponedJobs_SeparatesScheduledLeasedAndRetrying()
+    {
+        var (earlier, later) = (Noon.AddSeconds(-5), Noon.AddSeconds(30));
+        (string Key, int Tries, DateTimeOffset Due, string Body)[] jobs =
+        [
+            ("due", 0, earlier, "{}"), ("scheduled", 0, later, "{}"), ("leased", -100, later, "{}"), ("failed", 1, later, "{}"),
+            ("retry-later", 0, later, """{"$error":{}}"""),
+        ];
+        foreach (var job in jobs)
+        {
+            var message = (await SendAsync(job.Key, 1, JobRows.DeferredMethod))[0];
+            await Database.PostponeAsync(Key(job.Key), message.Name, job.Tries, job.Due, Json(job.Body));
+            Assert.Equal(message.Seq, await Work.FindFirstAsync(Key(job.Key)));
+        }
+
+        Assert.Null(await Work.FindFirstAsync(Key("none")));
+        Assert.Equal(
+            new MessageCounts(0, 1, 4, 0, null) { Scheduled = 1, Leased = 1, OldestJobDue = earlier }, await Work.CountAsync(Service, Noon, 100));
+        if (Store.HasArchive)
+        {
+            Assert.Equal(new Backlog(Service, 3, 0, 0) { MessageAge = Noon - earlier }, Assert.Single(await Store.Archive.CountAsync(Noon)));
+        }
     }
 
     [StoreFact]
@@ -121,9 +148,9 @@ public abstract class WorkContract : StoreTest
     }
 
     /// <summary>Sends messages, and takes them.</summary>
-    private async Task<StoredMessage[]> SendAsync(string key, int count)
+    private async Task<StoredMessage[]> SendAsync(string key, int count, string method = "add")
     {
-        var sent = Enumerable.Range(0, count).Select(_ => new OutgoingMessage(Key(key), "add", Json("{}")) { Id = Guid.NewGuid() });
+        var sent = Enumerable.Range(0, count).Select(_ => new OutgoingMessage(Key(key), method, Json("{}")) { Id = Guid.NewGuid() });
         await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("sender"), Sent = [.. sent] }, default);
         return [.. (await Database.TakeAsync([Key(key)], Noon, [count]))[0]];
     }

@@ -1,6 +1,6 @@
 namespace Mesh;
 
-/// <summary>Specifies a change of messages, reminders or jobs.</summary>
+/// <summary>Specifies a change of jobs, messages, reminders or workflow instances.</summary>
 public enum BackgroundAction
 {
     /// <summary>Ends the delay of scheduled or retrying work. A recurring reminder runs its next occurrence early.</summary>
@@ -10,7 +10,7 @@ public enum BackgroundAction
     Retry,
 
     /// <summary>
-    /// Permanently deletes scheduled, queued, retrying or failed work. A job that has not ended is terminated first. A recurring reminder
+    /// Permanently deletes scheduled, queued, retrying or failed work. An instance that has not ended is terminated first. A recurring reminder
     /// loses its whole schedule.
     /// </summary>
     Delete,
@@ -31,7 +31,7 @@ public sealed record BackgroundActionResult
     /// <summary>Gets the number of items that were left alone, because they had begun to run or had left their state.</summary>
     public long Skipped { get; init; }
 
-    /// <summary>Gets the number of reminders and jobs whose owners refused the action, or did not answer.</summary>
+    /// <summary>Gets the number of reminders and instances whose owners refused the action, or did not answer.</summary>
     public long Failed { get; init; }
 
     /// <summary>Gets the reasons of the first ten failures.</summary>

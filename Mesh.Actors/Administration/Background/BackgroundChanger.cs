@@ -107,11 +107,12 @@ internal sealed class BackgroundChanger(
         }
     }
 
-    /// <summary>Each batch has items of one kind.</summary>
+    /// <summary>Each batch has items of one kind. A scheduled job with a row is changed like a message.</summary>
     private static IEnumerable<BackgroundItem[]> CreateBatches(IReadOnlyCollection<BackgroundItem> items, BulkChange bulk)
     {
-        var mail = items.Where(item => item.Kind == BackgroundItemKind.Message).OrderBy(item => item.Number);
-        var timed = items.Where(item => item.Kind == BackgroundItemKind.Reminder).OrderBy(item => item.Key, StringComparer.Ordinal);
+        var mail = items.Where(item => item.Number > 0).OrderBy(item => item.Number);
+        var timed = items.Where(item => item is { Kind: BackgroundItemKind.Reminder, Number: 0 })
+            .OrderBy(item => item.Key, StringComparer.Ordinal);
         var jobs = items.Where(item => item.Kind == BackgroundItemKind.Job);
         var calls = bulk.GetBatchSize(BulkChange.CallsPerBatch);
         return mail.Chunk(bulk.GetBatchSize(BulkChange.MessagesPerTransaction)).Concat(timed.Chunk(calls)).Concat(jobs.Chunk(calls));
@@ -119,7 +120,7 @@ internal sealed class BackgroundChanger(
 
     private async Task<BulkResult[]> ChangeAsync(BackgroundAction action, BackgroundItem[] batch, CancellationToken cancellationToken)
     {
-        if (batch[0].Kind == BackgroundItemKind.Message)
+        if (batch[0].Number > 0)
         {
             return [new(batch.Length, await messages.ChangeAsync(action, batch, cancellationToken).ConfigureAwait(false))];
         }

@@ -3,13 +3,14 @@ using Mesh.Storage;
 namespace Mesh;
 
 /// <summary>Selects the background work of one service, workflow or limit in one state. An item must match all conditions.</summary>
+/// <remarks>A running message or reminder also matches by the arguments, the error and the time that it had while it was queued.</remarks>
 public sealed record BackgroundFilter
 {
     /// <summary>The group of the items that have no stored error, such as messages that release 1.6 has parked.</summary>
     internal const string NoErrorGroup = "(no stored error)";
 
     /// <summary>Names the items that <see cref="Keeps"/> protects, at the start of a sentence.</summary>
-    internal const string KeptWork = "Workflow jobs that have begun, signals, recurring reminders and delayed messages that are not due";
+    internal const string KeptWork = "Workflow instances that have begun, signals, recurring reminders and delayed messages that are not due";
 
     /// <summary>Gets the name of the service or the workflow, or that of a limit if <see cref="IsLimit"/> is set.</summary>
     public required string Name { get; init; }
@@ -27,6 +28,7 @@ public sealed record BackgroundFilter
     public string? KeyPrefix { get; init; }
 
     /// <summary>Gets the only <see cref="BackgroundItem.Method"/>. Null means all methods.</summary>
+    /// <remarks>A message also matches the C# name of its method, if this node offers the service.</remarks>
     public string? Method { get; init; }
 
     /// <summary>Gets a text that the error's summary or details must contain, ignoring case. Null means any error, or none.</summary>
@@ -41,7 +43,7 @@ public sealed record BackgroundFilter
     /// <summary>Gets a text that <see cref="BackgroundItem.Arguments"/> must contain, with the same case. Null means all items.</summary>
     public string? ArgumentText { get; init; }
 
-    /// <summary>Gets the only partition. It selects jobs that wait for a limit, or have its slot and wait for a worker.</summary>
+    /// <summary>Gets the only partition. It selects instances that wait for a limit, or have its slot and wait for a worker.</summary>
     public string? Partition { get; init; }
 
     /// <summary>Gets the earliest <see cref="BackgroundItem.CreatedAt"/>. An item without that time does not match.</summary>
@@ -51,14 +53,20 @@ public sealed record BackgroundFilter
     public DateTimeOffset? CreatedBefore { get; init; }
 
     /// <summary>
-    /// Gets a value that indicates whether a deletion of queued work includes jobs that have completed a step or another operation,
-    /// signals to jobs, recurring reminders, and delayed messages that are not due. By default, such items are deleted only if
+    /// Gets a value that indicates whether a deletion of queued work includes instances that have completed a step or another operation,
+    /// signals to instances, recurring reminders, and delayed messages that are not due. By default, such items are deleted only if
     /// <see cref="Ids"/> names them.
     /// </summary>
     public bool IncludesBegun { get; init; }
 
-    /// <summary>Whether to also search where release 1.6 has indexed jobs. An action must miss no job, and a list must be quick.</summary>
+    /// <summary>Whether to also search where release 1.6 has indexed instances. An action must miss no instance, and a list must be quick.</summary>
     internal bool IsExhaustive { get; init; }
+
+    /// <summary>The names that messages have for the C# method that <see cref="Method"/> names; null until they are resolved.</summary>
+    internal IReadOnlyList<string>? MethodAliases { get; init; }
+
+    /// <summary>Whether a condition needs what only the store knows of running work.</summary>
+    internal bool NeedsStoredDetails => (ArgumentText ?? ErrorText ?? ErrorGroup) is not null || (CreatedFrom ?? CreatedBefore) is not null;
 
     internal TextRange Keys => Key is null ? TextRange.WithPrefix(KeyPrefix ?? "") : TextRange.Only(Key);
 
@@ -73,7 +81,7 @@ public sealed record BackgroundFilter
         (IsLimit ? item.Limit : item.Service) == Name
         && (Key is null || item.Key == Key)
         && (KeyPrefix is null || item.Key.StartsWith(KeyPrefix, StringComparison.Ordinal))
-        && (Method is null || item.Method == Method)
+        && (Method is null || item.Method == Method || (item.IsMessage && MethodAliases?.Contains(item.Method) == true))
         && (ArgumentText is null || item.Arguments?.Contains(ArgumentText, StringComparison.Ordinal) == true)
         && (Partition is null || item.Partition == Partition)
         && (CreatedFrom is null || item.CreatedAt >= CreatedFrom)

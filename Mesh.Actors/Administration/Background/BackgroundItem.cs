@@ -1,6 +1,6 @@
 namespace Mesh;
 
-/// <summary>Represents a message, a reminder or a job. Its key, arguments and error are data of the application's users.</summary>
+/// <summary>Represents a job, a message, a reminder or a workflow instance. Its key, arguments and error are data of the application's users.</summary>
 public sealed record BackgroundItem
 {
     /// <summary>Gets the ID, which selects the item in <see cref="BackgroundFilter.Ids"/>. The ID of a message is its number.</summary>
@@ -18,31 +18,34 @@ public sealed record BackgroundItem
     /// <summary>Gets the key.</summary>
     public required string Key { get; init; }
 
-    /// <summary>Gets the method of a message, the name of a reminder, or the step or wait of a job. Null means none is known.</summary>
+    /// <summary>Gets the ID for <see cref="IMeshBackground.FindJobAsync"/>. Null means that the item is not a job.</summary>
+    public string? JobId { get; init; }
+
+    /// <summary>Gets the method of a message, the name of a reminder, or the step or wait of an instance. Null means none is known.</summary>
     public string? Method { get; init; }
 
-    /// <summary>Gets the first 1,000 characters of the arguments as JSON. The value is null for jobs and for running work.</summary>
+    /// <summary>Gets the first 1,000 characters of the arguments as JSON. The value is null for instances, and if <see cref="Node"/> is set.</summary>
     public string? Arguments { get; init; }
 
-    /// <summary>Gets the number of failed attempts. The value is zero for failed jobs and for running work.</summary>
+    /// <summary>Gets the number of failed attempts. The value is zero for failed instances, and if <see cref="Node"/> is set.</summary>
     public int FailedAttempts { get; init; }
 
     /// <summary>Gets the time since which the item has been in its state. For a queued message, that is when it was sent.</summary>
     public DateTimeOffset? Since { get; init; }
 
     /// <summary>
-    /// Gets the time at which a message was sent, or a job was started. The value is null for reminders, for running work, for a
-    /// delayed message that has become due, and for a message whose ID has no time.
+    /// Gets the time at which a job was enqueued, a message was sent, or an instance was started. The value is null if <see cref="Node"/>
+    /// is set, for a key's reminders, for a delayed message that has become due, and for a message whose ID has no time.
     /// </summary>
     public DateTimeOffset? CreatedAt { get; init; }
 
     /// <summary>Gets the time at which delayed or retrying work runs next, or at which a wait times out.</summary>
     public DateTimeOffset? DueAt { get; init; }
 
-    /// <summary>Gets the node that runs the item. The value is null unless the item is running.</summary>
+    /// <summary>Gets the node that runs the item. The value is null unless the item is running, and its node has answered.</summary>
     public string? Node { get; init; }
 
-    /// <summary>Gets the limit that a job waits for, or that a step runs under.</summary>
+    /// <summary>Gets the limit that an instance waits for, or that a step runs under.</summary>
     public string? Limit { get; init; }
 
     /// <summary>Gets what queued or waiting work waits for, in words, such as <c>a worker</c>.</summary>
@@ -51,25 +54,28 @@ public sealed record BackgroundItem
     /// <summary>Gets the pause that keeps the item from beginning. Null means that no pause applies.</summary>
     public BackgroundPause? Pause { get; init; }
 
-    /// <summary>Gets the last error. The error stays while the item is retried. The value is null for running work.</summary>
+    /// <summary>Gets the last error. The error stays while the item is retried. The value is null if <see cref="Node"/> is set.</summary>
     public BackgroundError? Error { get; init; }
 
     /// <summary>Gets the actions that the item accepts in its state.</summary>
     public IReadOnlyList<BackgroundAction> Actions { get; init; } = [];
 
-    /// <summary>The number of a message.</summary>
+    /// <summary>The number of a message or a job; zero for an item without a row of its own.</summary>
     internal long Number { get; init; }
 
     /// <summary>The stored name of a reminder. It differs from <see cref="Method"/> for a delayed message.</summary>
     internal string? ReminderName { get; init; }
 
-    /// <summary>Whether a job has more in its history than its start, or a message to a workflow is not a start.</summary>
+    /// <summary>Whether the item is a message, or a reminder that holds a delayed message.</summary>
+    internal bool IsMessage => Kind == BackgroundItemKind.Message || (ReminderName is not null && ReminderName != Method);
+
+    /// <summary>Whether an instance has more in its history than its start, or a message to a workflow is not a start.</summary>
     internal bool HasBegun { get; init; }
 
     /// <summary>Whether the item has a run that is not due yet. It is then a recurring reminder, or a delayed message.</summary>
     internal bool RunsLater { get; init; }
 
-    /// <summary>The ID of a job's run or of a reminder's occurrence, so that an action leaves a later one alone.</summary>
+    /// <summary>The ID of an instance's run or of a reminder's occurrence, so that an action leaves a later one alone.</summary>
     internal string? Run { get; init; }
 
     internal bool IsBlocked { get; init; }
@@ -80,13 +86,13 @@ public sealed record BackgroundItem
 /// <summary>Specifies the kind of a <see cref="BackgroundItem"/>.</summary>
 public enum BackgroundItemKind
 {
-    /// <summary>A message or an event.</summary>
+    /// <summary>A message, an event, or a job that is not scheduled.</summary>
     Message,
 
-    /// <summary>A reminder, or a delayed message until it is due.</summary>
+    /// <summary>A reminder, or a delayed message or a job until it is due.</summary>
     Reminder,
 
-    /// <summary>An instance of a workflow.</summary>
+    /// <summary>An instance of a workflow. An enqueued job has a <see cref="BackgroundItem.JobId"/> instead.</summary>
     Job,
 }
 

@@ -37,13 +37,13 @@ public sealed record BackgroundSummary
 /// <summary>Specifies what a <see cref="BackgroundSummary"/> describes.</summary>
 public enum BackgroundSummaryKind
 {
-    /// <summary>The messages and reminders of a service.</summary>
+    /// <summary>The jobs, messages and reminders of a service.</summary>
     Service,
 
-    /// <summary>The jobs of a workflow, and the messages to them, such as starts and signals.</summary>
+    /// <summary>The instances of a workflow, and the messages to them, such as starts and signals.</summary>
     Workflow,
 
-    /// <summary>The jobs that wait for a limit, and the steps that run under it. Their workflows count them too.</summary>
+    /// <summary>The instances that wait for a limit, and the steps that run under it. Their workflows count them too.</summary>
     Limit,
 }
 

@@ -2,10 +2,10 @@ using Mesh.Inspection;
 
 namespace Mesh.Administration;
 
-/// <summary>The <c>background</c> palette: the messages, reminders and jobs of the whole cluster.</summary>
+/// <summary>The <c>background</c> palette: the jobs, messages, reminders and workflows of the whole cluster.</summary>
 internal static class BackgroundPalette
 {
-    public static Palette Create() => new("background", "Controls the messages, reminders and jobs of the whole cluster.",
+    public static Palette Create() => new("background", "Controls the background work of the whole cluster.",
     [
         WorkCommands.Status,
         WorkCommands.Show,
@@ -13,6 +13,8 @@ internal static class BackgroundPalette
         WorkActionCommands.RunNow,
         WorkActionCommands.Retry,
         WorkActionCommands.Delete,
+        JobCommands.Show,
+        JobCommands.Cancel,
         PauseCommands.Pause,
         PauseCommands.Resume,
         PauseCommands.Limit,

@@ -1,14 +1,16 @@
 using System.Runtime.CompilerServices;
 using Mesh.Contracts;
 using Mesh.Membership;
+using Mesh.TypedServices;
 using Mesh.Workflows;
 
 namespace Mesh.Administration;
 
-/// <summary>Counts and lists the messages, reminders and jobs of the whole cluster. Thread-safe.</summary>
-/// <remarks>The jobs are resolved on use, because a step filter can depend on <see cref="IMeshBackground"/>.</remarks>
+/// <summary>Counts and lists the messages, reminders and instances of the whole cluster. Thread-safe.</summary>
+/// <remarks>The instances are resolved on use, because a step filter can depend on <see cref="IMeshBackground"/>.</remarks>
 internal sealed class BackgroundReader(
-    WorkStore store, IMeshState state, MessageWork messages, ReminderWork reminders, RunningWorkReader running, Func<IJobWork?> findJobs)
+    WorkStore store, IMeshState state, MessageWork messages, ReminderWork reminders, RunningWorkReader running, Func<IJobWork?> findJobs,
+    Func<string, ServiceContract?> findContract)
 {
     public const int MaxPageSize = 1_000;
 
@@ -41,28 +43,28 @@ internal sealed class BackgroundReader(
     public async Task<BackgroundOverview> GetOverviewAsync(CancellationToken cancellationToken)
     {
         var (names, warnings) = (await ListNamesAsync().ConfigureAwait(false), new List<string>());
-        var asking = running.CountAsync(warnings, cancellationToken);
+        var answers = await running.CountAsync(warnings, cancellationToken).ConfigureAwait(false);
+        var runningIds = answers.SelectMany(answer => answer.Value!.Items, (answer, work) => RunningWorkReader.CreateItem(work, answer.Node))
+            .ToLookup(item => item.Service, item => item.Id);
         var counts = names.ConvertAll(_ => new WorkCounts(store.Now));
         await Parallel.ForAsync(
             0,
             names.Count,
             new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = cancellationToken },
-            (index, token) => CountAsync(names[index].Name, names[index].Kind, counts[index], token)).ConfigureAwait(false);
+            (index, token) => CountAsync(names[index].Name, names[index].Kind, [.. runningIds[names[index].Name]], counts[index], token))
+            .ConfigureAwait(false);
 
-        var answers = await asking.ConfigureAwait(false);
         warnings.AddRange(counts.Select(own => own.Warning).OfType<string>());
         var runs = answers.SelectMany(answer => answer.Value!.Counts).ToList();
         foreach (var ((name, kind), own) in names.Zip(counts))
         {
-            var matches = runs.FindAll(run => (kind == BackgroundSummaryKind.Limit ? run.Limit : run.Service) == name);
-            own.Add(BackgroundState.Running, matches.Sum(run => run.Count));
-            own.Add(BackgroundState.Queued, -matches.Where(run => !run.IsStep).Sum(run => run.Count));
+            own.AddRunning(runs.FindAll(run => (kind == BackgroundSummaryKind.Limit ? run.Limit : run.Service) == name));
         }
 
         var foreign = answers.SelectMany(answer => answer.Value!.Workflows, (answer, workflow) => (answer.Node, Name: workflow))
             .ExceptBy(findJobs()?.Workflows ?? [], workflow => workflow.Name);
         warnings.AddRange(foreign.Select(workflow =>
-            $"The jobs of {workflow.Name} are missing, because {state.NodeName} does not have that workflow. Use {workflow.Node}."));
+            $"The instances of {workflow.Name} are missing, because {state.NodeName} does not have that workflow. Use {workflow.Node}."));
         var summaries = names.Zip(
             counts, (name, own) => own.ToSummary(name.Name, name.Kind) with { Pauses = FindPauses(name.Name, name.Kind) });
         var pausedSchedules = ScheduleRoles.ListNames(state.View.Members)
@@ -122,28 +124,76 @@ internal sealed class BackgroundReader(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await ValidateAsync(filter).ConfigureAwait(false);
+        filter = ResolveMethod(filter, warnings);
         var executing = filter is { State: BackgroundState.Running } or { State: BackgroundState.Queued, IsLimit: false }
             ? await running.ListAsync(filter.Name, filter.IsLimit, warnings, cancellationToken).ConfigureAwait(false)
             : [];
 
-        // The store cannot tell a running message or reminder from a queued one.
-        var hidden = executing.Select(entry => entry.Item!)
-            .Where(item => filter.State == BackgroundState.Queued && item.Kind != BackgroundItemKind.Job)
-            .Select(item => item.Id)
-            .ToHashSet();
-        IEnumerable<WorkRange> ranges = filter.State == BackgroundState.Running ? [ReadExecuting] : GetRanges(filter);
+        // The store has the messages and reminders that the nodes have reported, too: as queued, or under a lease.
+        var mail = executing.Select(entry => entry.Item!).Where(item => item.Kind != BackgroundItemKind.Job).ToList();
+        var reported = mail.Select(item => item.Id).ToHashSet();
+        var storedMatches = filter is { State: BackgroundState.Running, NeedsStoredDetails: true }
+            ? await FindStoredMatchesAsync(filter, mail, cancellationToken).ConfigureAwait(false)
+            : [];
+        IEnumerable<WorkRange> ranges = filter switch
+        {
+            { State: BackgroundState.Running, IsLimit: true } => [ReadExecuting],
+            { State: BackgroundState.Running } => [ReadExecuting, .. messages.GetRanges(filter)],
+            _ => GetRanges(filter),
+        };
         foreach (var (index, range) in ranges.Index().Skip(after?.Range ?? 0))
         {
             var entries = range(after?.Range == index ? after : null, pageSize, cancellationToken);
             await foreach (var (item, position) in entries.ConfigureAwait(false))
             {
-                var isMatch = item is not null && filter.Matches(item) && !hidden.Contains(item.Id);
+                var isMatch = item is not null && (filter.Matches(item) || storedMatches.Contains(item.Id))
+                    && (item.Node is not null || !reported.Contains(item.Id));
                 yield return new(isMatch ? AddPause(MarkSignal(item!)) : null, position with { Range = index });
             }
         }
 
         IAsyncEnumerable<WorkEntry> ReadExecuting(WorkPosition? last, int size, CancellationToken token) =>
             executing.Where(entry => string.CompareOrdinal(entry.Position.Key, last?.Key) > 0).ToAsyncEnumerable();
+    }
+
+    private BackgroundFilter ResolveMethod(BackgroundFilter filter, List<string> warnings)
+    {
+        if (filter is not { Method: { } method, IsLimit: false })
+        {
+            return filter;
+        }
+
+        if (findContract(filter.Name) is { } contract)
+        {
+            return filter with { MethodAliases = MethodAliases.Find(method, contract) };
+        }
+
+        if (char.IsUpper(method[0]))
+        {
+            warnings.Add($"C# method names select nothing, because {state.NodeName} does not offer {filter.Name}. Use the name that lists show.");
+        }
+
+        return filter;
+    }
+
+    /// <summary>Returns the IDs of the running messages and reminders whose rows match a filter.</summary>
+    private async Task<HashSet<string>> FindStoredMatchesAsync(
+        BackgroundFilter filter, List<BackgroundItem> mail, CancellationToken cancellationToken)
+    {
+        var matches = new HashSet<string>();
+        foreach (var page in mail.Chunk(ScanPageSize))
+        {
+            var stored = (await messages.ReadItemsAsync([.. page.Select(item => item.Number)]).ConfigureAwait(false)).Values.ToList();
+            foreach (var range in reminders.GetRanges(filter with { State = BackgroundState.Queued, Ids = [.. page.Select(item => item.Id)] }))
+            {
+                var rows = await range(after: null, ScanPageSize, cancellationToken).ToListAsync(cancellationToken).ConfigureAwait(false);
+                stored.AddRange(rows.Select(row => row.Item).OfType<BackgroundItem>());
+            }
+
+            matches.UnionWith(stored.Where(filter.Matches).Select(item => item.Id));
+        }
+
+        return matches;
     }
 
     private BackgroundPause[] FindPauses(string name, BackgroundSummaryKind kind)
@@ -157,7 +207,7 @@ internal sealed class BackgroundReader(
             ? item with { HasBegun = true }
             : item;
 
-    /// <summary>The pause of a workflow holds only its steps, and not the messages to its jobs.</summary>
+    /// <summary>The pause of a workflow holds only its steps, and not the messages to its instances.</summary>
     private BackgroundItem AddPause(BackgroundItem item)
     {
         if (store.Pauses.Pauses.IsEmpty || item.State is BackgroundState.Running or BackgroundState.Waiting or BackgroundState.Failed
@@ -179,7 +229,7 @@ internal sealed class BackgroundReader(
 
     private bool IsWorkflow(string name) => findJobs()?.Workflows.Contains(name) == true;
 
-    /// <summary>Messages come first, so that a deletion removes the waiting starts of jobs before it removes the jobs.</summary>
+    /// <summary>Messages come first, so that a deletion removes the waiting starts of instances before it removes the instances.</summary>
     private IEnumerable<WorkRange> GetRanges(BackgroundFilter filter)
     {
         if (filter.IsLimit)
@@ -189,19 +239,23 @@ internal sealed class BackgroundReader(
 
         // The only reminders of a workflow that are listed hold delayed messages, and those are never retried.
         var isWorkflow = IsWorkflow(filter.Name);
-        return messages.GetRanges(filter)
-            .Concat(isWorkflow ? findJobs()!.GetRanges(filter) : [])
-            .Concat(isWorkflow && filter.State == BackgroundState.Retrying ? [] : reminders.GetRanges(filter));
+        var instances = isWorkflow ? findJobs()!.GetRanges(filter) : [];
+        var others = instances.Concat(isWorkflow && filter.State == BackgroundState.Retrying ? [] : reminders.GetRanges(filter));
+
+        // Scheduled jobs share their index with retries, which must not hide the reminders.
+        return filter.State == BackgroundState.Scheduled ? others.Concat(messages.GetRanges(filter)) : messages.GetRanges(filter).Concat(others);
     }
 
-    private async ValueTask CountAsync(string name, BackgroundSummaryKind kind, WorkCounts counts, CancellationToken cancellationToken)
+    private async ValueTask CountAsync(
+        string name, BackgroundSummaryKind kind, HashSet<string> runningIds, WorkCounts counts, CancellationToken cancellationToken)
     {
         try
         {
             if (kind != BackgroundSummaryKind.Limit)
             {
-                await messages.CountAsync(name, counts).ConfigureAwait(false);
-                await reminders.CountAsync(name, kind == BackgroundSummaryKind.Workflow, counts, cancellationToken).ConfigureAwait(false);
+                await messages.CountAsync(name, runningIds, counts).ConfigureAwait(false);
+                await reminders.CountAsync(name, kind == BackgroundSummaryKind.Workflow, runningIds, counts, cancellationToken)
+                    .ConfigureAwait(false);
             }
 
             if (kind != BackgroundSummaryKind.Service)

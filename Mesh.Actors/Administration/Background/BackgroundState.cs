@@ -1,6 +1,6 @@
 namespace Mesh;
 
-/// <summary>Specifies the state of a message, a reminder or a job. A job is an instance of a workflow.</summary>
+/// <summary>Specifies the state of a job, a message, a reminder or a workflow instance.</summary>
 public enum BackgroundState
 {
     /// <summary>The work is due at a later time.</summary>
@@ -12,12 +12,12 @@ public enum BackgroundState
     /// <summary>A method or a step is executing.</summary>
     Running,
 
-    /// <summary>A job waits for a signal, a call or a child.</summary>
+    /// <summary>An instance waits for a signal, a call or a child.</summary>
     Waiting,
 
     /// <summary>The work has failed, and will run again.</summary>
     Retrying,
 
-    /// <summary>A message is parked, or a job has failed, has timed out or is blocked.</summary>
+    /// <summary>A job or a message is parked, or an instance has failed, has timed out or is blocked.</summary>
     Failed,
 }

@@ -12,3 +12,10 @@ internal static partial class BackgroundWorkLog
         2871, LogLevel.Warning, "Failed to count background work. Its metrics are missing until a count succeeds. Cause: {Why}")]
     public static partial void BackgroundCountFailed(this ILogger log, string why);
 }
+
+/// <summary>Log events about operators' changes of jobs: 3410 to 3419 of <c>docs/reference/log-events.md</c>.</summary>
+internal static partial class JobControlLog
+{
+    [LoggerMessage(3410, LogLevel.Information, "Job canceled: an operator or IMeshBackground has ended the job {Key} of {Service}.")]
+    public static partial void JobCanceled(this ILogger log, string key, string service);
+}

@@ -1,6 +1,6 @@
 namespace Mesh;
 
-/// <summary>Shows and controls the background work of the whole cluster: messages, events, reminders and the steps of workflows.</summary>
+/// <summary>Shows and controls the background work of the whole cluster: jobs, messages, events, reminders and workflow instances.</summary>
 /// <remarks>
 /// <para>This service is a singleton, and needs a node with a store. It checks no permissions, so authorize its callers yourself.</para>
 /// <para>
@@ -39,7 +39,7 @@ public interface IMeshBackground
     Task<BackgroundCount> CountMatchesAsync(
         BackgroundAction action, BackgroundFilter filter, CancellationToken cancellationToken = default);
 
-    /// <summary>Runs, retries or deletes all messages and jobs that match a filter, up to 250,000. Running work is never changed.</summary>
+    /// <summary>Runs, retries or deletes all items that match a filter, up to 250,000. Running work is never changed.</summary>
     /// <param name="action">The change.</param>
     /// <param name="filter">The work to change. To change single items, set <see cref="BackgroundFilter.Ids"/>.</param>
     /// <param name="maxPerSecond">The maximum number of items to change in a second; null for no limit.</param>
@@ -48,6 +48,25 @@ public interface IMeshBackground
     /// <exception cref="MeshException">The filter is invalid for the action, or the store is unavailable.</exception>
     Task<BackgroundActionResult> ChangeAsync(
         BackgroundAction action, BackgroundFilter filter, int? maxPerSecond = null, CancellationToken cancellationToken = default);
+
+    /// <summary>Finds a job, or the record of its end. Show the result only to people who may see stored state.</summary>
+    /// <param name="service">The name of the job's service.</param>
+    /// <param name="id">The job's ID, including the prefix of a send filter.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The job, or null if it is unknown. An unknown job may have run: its record may have expired, or was never written.</returns>
+    /// <exception cref="MeshException">The store is unavailable.</exception>
+    Task<MeshJob?> FindJobAsync(string service, string id, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType()} does not implement FindJobAsync.");
+
+    /// <summary>Ends a job in any state, and signals the token of its running attempt. The job is not retried.</summary>
+    /// <remarks>The task does not wait for the method to return. The attempt's commit fails, but its external side effects stay.</remarks>
+    /// <param name="service">The name of the job's service.</param>
+    /// <param name="id">The job's ID, including the prefix of a send filter.</param>
+    /// <param name="cancellationToken">Cancels the wait. The job may still be canceled.</param>
+    /// <returns>False if the job is unknown, or has already ended.</returns>
+    /// <exception cref="MeshException">The store is unavailable.</exception>
+    Task<bool> CancelJobAsync(string service, string id, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType()} does not implement CancelJobAsync.");
 
     /// <summary>
     /// Stops work from beginning. Running work ends normally, new work is stored, and no attempt is used. The pause survives restarts.

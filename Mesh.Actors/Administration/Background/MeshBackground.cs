@@ -4,7 +4,8 @@ namespace Mesh.Administration;
 
 /// <summary>Checks the arguments of <see cref="IMeshBackground"/>, and passes each call to the component that does the work.</summary>
 internal sealed class MeshBackground(
-    PauseControl pauses, BackgroundReader reader, BackgroundChanger changer, ScheduleControl schedules, NodeContext node) : IMeshBackground
+    PauseControl pauses, BackgroundReader reader, BackgroundChanger changer, ScheduleControl schedules, JobReader jobs, JobCanceler canceler,
+    NodeContext node) : IMeshBackground
 {
     public Task<BackgroundOverview> GetOverviewAsync(CancellationToken cancellationToken = default) =>
         reader.GetOverviewAsync(cancellationToken);
@@ -40,6 +41,20 @@ internal sealed class MeshBackground(
         ArgumentOutOfRangeException.ThrowIfLessThan(maxPerSecond ?? 1, 1, nameof(maxPerSecond));
         var pacer = maxPerSecond is { } rate ? new CommandPacer(rate, node.RequestClock) : null;
         return changer.RunAsync(action, filter, pacer, onlyCounts: false, cancellationToken).LastAsync(cancellationToken).AsTask();
+    }
+
+    public Task<MeshJob?> FindJobAsync(string service, string id, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(service);
+        ArgumentNullException.ThrowIfNull(id);
+        return jobs.FindAsync(new(service, id), cancellationToken);
+    }
+
+    public Task<bool> CancelJobAsync(string service, string id, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(service);
+        ArgumentNullException.ThrowIfNull(id);
+        return canceler.CancelAsync(new(service, id), cancellationToken);
     }
 
     public Task<BackgroundChange> PauseAsync(

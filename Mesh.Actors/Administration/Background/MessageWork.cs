@@ -1,35 +1,54 @@
 using System.Runtime.CompilerServices;
 using Mesh.Capabilities;
 using Mesh.Configuration;
+using Mesh.Contracts;
+using Mesh.MailDelivery;
 using Mesh.Storage;
 using Mesh.Storage.Queries;
 
 namespace Mesh.Administration;
 
-/// <summary>Counts, lists and changes stored messages. Running messages count as queued here. Thread-safe.</summary>
-internal sealed class MessageWork(WorkStore store, IMeshState state, PauseControl pauses, RunningWorkReader running)
+/// <summary>Counts, lists and changes stored messages and jobs. Running messages without a lease count as queued here. Thread-safe.</summary>
+internal sealed class MessageWork(WorkStore store, IMeshState state, PauseControl pauses, RunningWorkReader running, JobRowChanger jobs)
 {
+    // No lease and no retry is due later than this, even by another node's clock. So their lists need not read all scheduled jobs.
+    private static readonly TimeSpan LeaseHorizon = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RetryHorizon = RetryLaterRules.MaxDelay + TimeSpan.FromHours(1);
+
     private delegate Task<IReadOnlyList<MessagePlace>> FindPage(MessagePages pages, MessagePlace? after);
 
-    public async Task CountAsync(string service, WorkCounts counts)
+    public async Task CountAsync(string service, IReadOnlySet<string> runningIds, WorkCounts counts)
     {
         var now = store.Now;
-        var messages = await store.RunAsync(tables => tables.CountAsync(service, now, WorkCounts.Max)).ConfigureAwait(false);
+        long[] numbers = [.. runningIds.Select(ParkedArguments.ParseNumber).OfType<long>()];
+        var messages = await store.RunAsync(tables => tables.CountAsync(service, now, WorkCounts.Max, numbers)).ConfigureAwait(false);
         counts.Add(BackgroundState.Queued, messages.Ready);
         counts.Add(BackgroundState.Queued, messages.Due);
-        counts.Add(BackgroundState.Retrying, messages.Postponed);
+        counts.Add(BackgroundState.Retrying, messages.Postponed - messages.Scheduled - messages.Leased);
+        counts.Add(BackgroundState.Scheduled, messages.Scheduled);
+        counts.Add(BackgroundState.Running, messages.Leased);
         counts.Add(BackgroundState.Failed, messages.Parked);
         counts.AddWait(now - MessageIds.GetAge(messages.OldestId, now));
+        counts.AddWait(messages.OldestJobDue);
+        BackgroundState[] later = [BackgroundState.Scheduled, BackgroundState.Retrying, BackgroundState.Running];
+        Array.ForEach([.. later.Where(own => messages.CountedUntil <= GetLatestDue(own, now))], counts.MarkCapped);
     }
 
     public IEnumerable<WorkRange> GetRanges(BackgroundFilter filter)
     {
         var now = store.Now;
+        var latest = GetLatestDue(filter.Key is null ? filter.State : BackgroundState.Scheduled, now);
         FindPage[] ranges = (filter.Ids, filter.State) switch
         {
+            ({ } ids, BackgroundState.Scheduled) =>
+            [
+                .. ids.Select(WorkIds.FindReminderKey).OfType<string>().Distinct()
+                    .Select(key => (FindPage)((pages, after) => pages.ListPostponedAsync(key, now, latest, after))),
+            ],
             ({ } ids, _) => [(_, after) => Task.FromResult(SelectNumbers(ids, after))],
             (_, BackgroundState.Failed) => [(pages, after) => pages.ListParkedAsync(filter.Keys, after)],
-            (_, BackgroundState.Retrying) => [(pages, after) => pages.ListPostponedAsync(filter.Key, now, now.AddYears(100), after)],
+            (_, BackgroundState.Scheduled or BackgroundState.Retrying or BackgroundState.Running) =>
+                [(pages, after) => pages.ListPostponedAsync(filter.Key, now, latest, after)],
             (_, BackgroundState.Queued) =>
             [
                 (pages, after) => pages.ListPostponedAsync(filter.Key, KeyWake.Earliest, now, after),
@@ -49,13 +68,18 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
     /// <summary>Changes messages of one service that were found in one state. Returns how many were still in that state.</summary>
     public async Task<int> ChangeAsync(BackgroundAction action, BackgroundItem[] messages, CancellationToken cancellationToken)
     {
-        var service = messages[0].Service;
-        var change = (action, messages[0].State) switch
+        var (service, found) = (messages[0].Service, messages[0].State);
+        if (action == BackgroundAction.RunNow && found == BackgroundState.Scheduled)
+        {
+            return await store.UseAsync(open => jobs.RunNowAsync(open, GetNumbers(messages), IsUnchanged)).ConfigureAwait(false);
+        }
+
+        var change = (action, found) switch
         {
             (BackgroundAction.Retry, _) => MessageChange.RetryParked,
             (BackgroundAction.RunNow, _) => MessageChange.RunPostponed,
             (_, BackgroundState.Failed) => MessageChange.DeleteParked,
-            (_, BackgroundState.Retrying) => MessageChange.DeletePostponed,
+            (_, BackgroundState.Retrying or BackgroundState.Scheduled) => MessageChange.DeletePostponed,
             _ => MessageChange.DeleteQueued,
         };
         var count = await ApplyAsync(change, messages).ConfigureAwait(false);
@@ -69,9 +93,37 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
         var idle = Array.FindAll(messages, item => idleKeys.Contains(item.Key));
         return idle.Length == 0 ? count : count + await ApplyAsync(MessageChange.DeleteBlocked, idle).ConfigureAwait(false);
 
-        Task<int> ApplyAsync(MessageChange kind, IEnumerable<BackgroundItem> items) =>
-            store.RunAsync(tables => tables.ChangeAsync(service, kind, [.. items.Select(item => item.Number)], store.Now));
+        bool IsUnchanged(MessageItem row) => GetState(row, store.Now) == found;
+
+        async Task<int> ApplyAsync(MessageChange kind, BackgroundItem[] items)
+        {
+            var ending = GetNumbers(items.Where(item => action == BackgroundAction.Delete && item.JobId is not null));
+            long[] others = [.. GetNumbers(items).Except(ending)];
+            var ended = await store.UseAsync(open => jobs.DiscardAsync(open, ending, IsUnchanged, kind == MessageChange.DeleteBlocked))
+                .ConfigureAwait(false);
+            return others.Length == 0
+                ? ended
+                : ended + await store.RunAsync(tables => tables.ChangeAsync(service, kind, others, store.Now)).ConfigureAwait(false);
+        }
     }
+
+    private static long[] GetNumbers(IEnumerable<BackgroundItem> items) => [.. items.Select(item => item.Number)];
+
+    private static DateTimeOffset GetLatestDue(BackgroundState own, DateTimeOffset now) => own switch
+    {
+        BackgroundState.Running => now + LeaseHorizon,
+        BackgroundState.Retrying => now + RetryHorizon,
+        _ => now.AddYears(100),
+    };
+
+    /// <summary>Agrees with the counts of the store. A delayed job that no node has postponed yet is therefore queued.</summary>
+    private static BackgroundState GetState(MessageItem row, DateTimeOffset now) => new DecodedMessage(row).GetState(now) switch
+    {
+        MessageState.Failed => BackgroundState.Failed,
+        MessageState.Queued => BackgroundState.Queued,
+        _ when JobRows.IsLeased(row, now) => BackgroundState.Running,
+        _ => PostponedRows.IsScheduled(row.Message) ? BackgroundState.Scheduled : BackgroundState.Retrying,
+    };
 
     private static IReadOnlyList<MessagePlace> SelectNumbers(IEnumerable<string> ids, MessagePlace? after) =>
     [
@@ -84,26 +136,27 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
         var message = new DecodedMessage(item);
         var call = message.DisplayedCall;
         var error = BackgroundError.From(message.Error);
-        var own = message.GetState(now) switch
-        {
-            MessageState.Failed => BackgroundState.Failed,
-            MessageState.Retrying => BackgroundState.Retrying,
-            _ => BackgroundState.Queued,
-        };
+        var own = GetState(item, now);
+        var isScheduled = own == BackgroundState.Scheduled; // release 1.7 has reported such a job as a reminder
+        var queuedAt = (message.IsDeferredJob ? item.Due : null) ?? (now - MessageIds.GetAge(message.Name.Id, now));
         var delayedUntil = own == BackgroundState.Queued && call.Deferral?.Due > now ? call.Deferral?.Due : null;
         return new()
         {
-            Id = WorkIds.ForMessage(message.Seq),
-            Kind = BackgroundItemKind.Message,
+            Id = isScheduled ? WorkIds.ForReminder(item.Key.Key, ReminderChange.JobReminder) : WorkIds.ForMessage(message.Seq),
+            Kind = isScheduled ? BackgroundItemKind.Reminder : BackgroundItemKind.Message,
+            ReminderName = isScheduled ? ReminderChange.JobReminder : null,
+            JobId = message.IsJob(item.Key) ? item.Key.Key : null,
             State = own,
             Service = item.Key.Service,
             Key = item.Key.Key,
             Method = call.Method,
             Arguments = Excerpts.FromValue(call.Arguments),
             FailedAttempts = message.Tried.Failures,
-            Since = own == BackgroundState.Queued ? now - MessageIds.GetAge(message.Name.Id, now) : error?.FailedAt,
-            CreatedAt = call.DueTime is null ? message.FindQueueTime(now) : null, // a due message has lost the time of its send
-            DueAt = own == BackgroundState.Retrying ? message.RetryAt : delayedUntil,
+            Since = own switch { BackgroundState.Queued => queuedAt, BackgroundState.Running => null, _ => error?.FailedAt },
+
+            // A delayed message loses the time of its send when it becomes due.
+            CreatedAt = call.DueTime is null || message.IsDeferredJob ? message.FindQueueTime(now) : null,
+            DueAt = own is BackgroundState.Retrying or BackgroundState.Scheduled ? message.RetryAt : delayedUntil,
             WaitsFor = own == BackgroundState.Queued ? "its key or a worker" : null,
             Error = error,
 
@@ -111,7 +164,8 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
             Actions = (own, message.IsSystem) switch
             {
                 (BackgroundState.Failed, _) => [BackgroundAction.Retry, BackgroundAction.Delete],
-                (BackgroundState.Retrying, false) => [BackgroundAction.RunNow, BackgroundAction.Delete],
+                (BackgroundState.Running, _) => [],
+                (BackgroundState.Retrying or BackgroundState.Scheduled, false) => [BackgroundAction.RunNow, BackgroundAction.Delete],
                 (BackgroundState.Retrying, true) => [BackgroundAction.RunNow],
                 (_, false) => [BackgroundAction.Delete],
                 _ => [],
@@ -162,10 +216,11 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
             }
 
             last = end;
+            pageSize = Math.Max(pageSize, BackgroundReader.ScanPageSize); // most rows were of other states, or the caller would have stopped
         }
     }
 
-    private async Task<Dictionary<long, BackgroundItem>> ReadItemsAsync(long[] unread)
+    public async Task<Dictionary<long, BackgroundItem>> ReadItemsAsync(long[] unread)
     {
         var items = new Dictionary<long, BackgroundItem>();
         while (unread.Length > 0 && await store.RunAsync(tables => tables.ReadAsync(unread)).ConfigureAwait(false) is [.., var last] read)

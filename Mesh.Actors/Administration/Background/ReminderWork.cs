@@ -10,7 +10,7 @@ namespace Mesh.Administration;
 
 /// <summary>Counts, lists and changes reminders. Running reminders count as queued here. Thread-safe.</summary>
 /// <remarks>An index has only the next wake time of each key, so the state of a reminder is known only after its key is read.</remarks>
-internal sealed class ReminderWork(WorkStore store, Func<MeshClient> getClient)
+internal sealed class ReminderWork(WorkStore store, JobCounts jobCounts, Func<MeshClient> getClient)
 {
     /// <summary>A count reads the reminders of this many keys, which are due first. Of further keys, it counts one reminder each.</summary>
     public const int MaxCountedKeys = 1_000;
@@ -20,7 +20,8 @@ internal sealed class ReminderWork(WorkStore store, Func<MeshClient> getClient)
     private static readonly RequestOptions ChangeOptions = new() { Idempotent = true, IsForOwner = true, IsSystemRequest = true };
 
     /// <remarks>Each instance of a workflow has a wake time, so its counts are marked as capped only if it has delayed messages.</remarks>
-    public async Task CountAsync(string service, bool isWorkflow, WorkCounts counts, CancellationToken cancellationToken)
+    public async Task CountAsync(
+        string service, bool isWorkflow, IReadOnlySet<string> runningIds, WorkCounts counts, CancellationToken cancellationToken)
     {
         var (now, mayHaveMore) = (store.Now, !isWorkflow);
 
@@ -55,12 +56,13 @@ internal sealed class ReminderWork(WorkStore store, Func<MeshClient> getClient)
                     return row.Place;
                 }
 
-                foreach (var (_, reminder) in Parse(row.Reminders))
+                foreach (var (name, reminder) in Parse(row.Reminders))
                 {
                     var own = GetState(reminder, now);
                     mayHaveMore = true;
                     counts.Add(own, 1);
-                    counts.AddWait(own == BackgroundState.Queued ? reminder.Next ?? reminder.Due : null);
+                    var isWaiting = own == BackgroundState.Queued && !runningIds.Contains(WorkIds.ForReminder(row.Place.Key, name));
+                    counts.AddWait(isWaiting ? reminder.Next ?? reminder.Due : null);
                 }
             }
 
@@ -85,17 +87,29 @@ internal sealed class ReminderWork(WorkStore store, Func<MeshClient> getClient)
 
     /// <summary>Has the owner of one key change its reminders in one commit. Returns how many reminders it has changed.</summary>
     /// <exception cref="MeshException">The owner has not confirmed the change.</exception>
-    public async Task<int> ChangeAsync(BackgroundAction action, BackgroundItem[] reminders, CancellationToken cancellationToken)
+    public Task<int> ChangeAsync(BackgroundAction action, BackgroundItem[] reminders, CancellationToken cancellationToken)
     {
         var key = new DurableKey(reminders[0].Service, reminders[0].Key);
         var change = new ReminderChange(
             action == BackgroundAction.Delete, reminders.ToDictionary(item => item.ReminderName!, item => item.Run!));
+        return ChangeAsync(key, change, cancellationToken);
+    }
+
+    /// <summary>Sends a change to the key's owner. Returns how many reminders the owner has changed.</summary>
+    public async Task<int> ChangeAsync(DurableKey key, ReminderChange change, CancellationToken cancellationToken)
+    {
         var result = await getClient().SendAsync(key.Service, key.Key, change.ToPayload(), ChangeOptions, cancellationToken)
             .ConfigureAwait(false);
         var reply = TypedReply.From(result);
         if (reply.IsReplied)
         {
-            return JsonSerializer.Deserialize<int>(reply.Json.Span);
+            var count = JsonSerializer.Deserialize<int>(reply.Json.Span);
+            if (count > 0 && change.Deletes && change.Reminders.ContainsKey(ReminderChange.JobReminder))
+            {
+                jobCounts.Add(key.Service, change.JobState);
+            }
+
+            return count;
         }
 
         var why = result.Reason == Reason.UnknownMethod
@@ -115,7 +129,7 @@ internal sealed class ReminderWork(WorkStore store, Func<MeshClient> getClient)
         return reminder.Tries > 0 || reminder.Error is not null ? BackgroundState.Retrying : BackgroundState.Scheduled;
     }
 
-    /// <summary>Returns the application's reminders. Workflows and limits show their own times as the states of jobs.</summary>
+    /// <summary>Returns the application's reminders. Workflows and limits show their own times as the states of instances.</summary>
     private static IEnumerable<KeyValuePair<string, StoredReminder>> Parse(byte[]? json) =>
         StoredKeyOutput.TryParseReminders(StoredState.None with { Reminders = json })?.Reminders.All
             .Where(entry => !ReminderChange.IsProtected(entry.Value)) ?? [];
@@ -129,6 +143,7 @@ internal sealed class ReminderWork(WorkStore store, Func<MeshClient> getClient)
         Key = key,
         Method = reminder.IsDelayedMessage ? reminder.ParseCall()?.Method ?? name : name,
         ReminderName = name,
+        JobId = name == ReminderChange.JobReminder ? key : null,
         Arguments = Excerpts.FromValue(reminder.ParseCall()?.Arguments ?? StoredKeyOutput.GetArguments(reminder)),
         FailedAttempts = Math.Max(0, reminder.Tries - reminder.UnknownEnds),
         Since = own == BackgroundState.Queued ? GetQueuedAt(reminder) : reminder.Error?.At,

@@ -60,7 +60,7 @@ internal sealed class RunningWorkReader(NodeContext node, ServiceHosts hosts, Fu
 
     private static string DescribeGap(string peer, string? why) => $"Running work of {peer} is missing: {why}";
 
-    private static BackgroundItem CreateItem(RunningWork work, string peer)
+    public static BackgroundItem CreateItem(RunningWork work, string peer)
     {
         var (kind, id) = work switch
         {
@@ -79,10 +79,12 @@ internal sealed class RunningWorkReader(NodeContext node, ServiceHosts hosts, Fu
             Since = work.Since,
             Node = peer,
             Limit = work.Limit,
+            JobId = work.IsJob ? work.Key : null,
+            Number = work.Number ?? 0,
         };
     }
 
-    /// <summary>Leaves out the reminders of workflows, which no list shows.</summary>
+    /// <summary>Leaves out the reminders of workflows, which no list shows, and the attempts of jobs that have been canceled.</summary>
     private IEnumerable<RunningWork> ListMail()
     {
         var (now, monotonic, workflows) = (node.RequestClock.GetUtcNow(), node.RequestClock.Monotonic(), findJobs()?.Workflows ?? []);
@@ -91,11 +93,13 @@ internal sealed class RunningWorkReader(NodeContext node, ServiceHosts hosts, Fu
             var service = host.Definition;
             foreach (var activation in host.HangWatch.ListBusy())
             {
-                if (activation.Method is { Name: { } name, Deadline: { } deadline } method
+                if (activation.Method is { Name: { } name, Deadline: { } deadline, Job: not { IsCanceled: true } } method
                     && (method.Number is not null || !workflows.Contains(service.Name)))
                 {
                     var since = now - (monotonic - (deadline - method.Timeout));
-                    yield return new(service.Name, activation.Key, name, since, method.Number, IsStep: false, Limit: null);
+                    yield return new(
+                        service.Name, activation.Key, name, since, method.Number, IsStep: false, Limit: null,
+                        IsJob: method.Job is not null, IsLeased: activation.IsDetached);
                 }
             }
         }

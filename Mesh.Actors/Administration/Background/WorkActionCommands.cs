@@ -11,7 +11,7 @@ internal static class WorkActionCommands
     public static CommandDefinition RunNow { get; } =
         Create(BackgroundAction.RunNow, "Ends the delay of the scheduled or retrying work that matches.");
 
-    public static CommandDefinition Retry { get; } = Create(BackgroundAction.Retry, "Retries the failed messages and jobs that match.");
+    public static CommandDefinition Retry { get; } = Create(BackgroundAction.Retry, "Retries the failed work that matches.");
 
     public static CommandDefinition Delete { get; } =
         Create(BackgroundAction.Delete, "Permanently deletes the work that matches. Nothing is compensated.");
@@ -26,7 +26,7 @@ internal static class WorkActionCommands
             BackgroundAction.Delete =>
             [
                 ArgumentDefinition.FlagOf(
-                    "begun", "also delete queued jobs that have begun, signals, recurring reminders and delayed messages",
+                    "begun", "also delete queued workflow instances that have begun, signals, recurring reminders and delayed messages",
                     "--include-begun"),
                 ArgumentDefinition.FlagOf("yes", "confirm the deletion; without this flag, the command only counts", "-y", "--yes"),
             ],

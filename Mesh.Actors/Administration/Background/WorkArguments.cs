@@ -16,13 +16,13 @@ internal static class WorkArguments
     [
         ArgumentDefinition.FlagOf("limit", "the name is that of a limit", "--limit"),
         ArgumentDefinition.Switch("id", "only the item with this ID; can be repeated", null, "--id") with { AllowMultiple = true },
-        ArgumentDefinition.Switch("key", "only the work of this key", null, "--key"),
+        ArgumentDefinition.Switch("key", "only the work of this key, or the job with this ID", null, "--key"),
         ArgumentDefinition.Switch("prefix", "only keys that start with this text", null, "--prefix"),
         ArgumentDefinition.Switch("method", "only this method, reminder or step", null, "--method"),
         ArgumentDefinition.Switch("error", "only errors that contain this text", null, "--error") with { IsPayload = true },
         ArgumentDefinition.Switch("group", "only this group of \"background errors\"", null, "--group") with { IsPayload = true },
         ArgumentDefinition.Switch("argument", "only arguments that contain this text", null, "--argument") with { IsPayload = true },
-        ArgumentDefinition.Switch("partition", "only jobs that wait in this partition of a limit", null, "--partition"),
+        ArgumentDefinition.Switch("partition", "only workflow instances that wait in this partition of a limit", null, "--partition"),
         ArgumentDefinition.Switch("from", "only work that was sent or started at this time or later", null, "--from"),
         ArgumentDefinition.Switch("before", "only work that was sent or started before this time", null, "--before"),
     ];

@@ -16,7 +16,7 @@ internal static class WorkCommands
 
     public static CommandDefinition Show { get; } = new(
         "show",
-        "Lists the messages, reminders and jobs in one state.",
+        "Lists the work in one state.",
         [
             WorkArguments.Name,
             WorkArguments.CreateState(Enum.GetValues<BackgroundState>()),

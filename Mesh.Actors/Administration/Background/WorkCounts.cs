@@ -3,7 +3,7 @@ namespace Mesh.Administration;
 /// <summary>Adds up the counts of one service, workflow or limit. Not thread-safe.</summary>
 internal sealed class WorkCounts(DateTimeOffset now)
 {
-    /// <summary>Each count of messages or jobs stops at this number.</summary>
+    /// <summary>Each count of messages or instances stops at this number.</summary>
     public const int Max = 100_000;
 
     private readonly Dictionary<BackgroundState, BackgroundCount> _counts =
@@ -17,6 +17,15 @@ internal sealed class WorkCounts(DateTimeOffset now)
     /// <summary>Adds the result of a count that stops at <see cref="Max"/>.</summary>
     public void Add(BackgroundState state, long count) =>
         _counts[state] = new() { Value = Math.Max(0, _counts[state].Value + count), IsCapped = _counts[state].IsCapped || count >= Max };
+
+    /// <summary>Adds what the nodes run, after the counts of the store. The store has counted each message without a lease as queued.</summary>
+    public void AddRunning(List<RunningCount> runs)
+    {
+        var expiredLeases = Math.Max(0, runs.Where(run => run.IsLeased).Sum(run => run.Count) - _counts[BackgroundState.Running].Value);
+        var mail = expiredLeases + runs.Where(run => !run.IsLeased && !run.IsStep).Sum(run => run.Count);
+        Add(BackgroundState.Running, mail + runs.Where(run => run.IsStep).Sum(run => run.Count));
+        Add(BackgroundState.Queued, -mail);
+    }
 
     public void MarkCapped(BackgroundState state) => _counts[state] = _counts[state] with { IsCapped = true };
 

@@ -64,23 +64,27 @@ internal sealed class WorkExplainer(WorkStore store, BackgroundReader reader, Me
     private static WorkReason Describe(BackgroundItem item, long? blocker)
     {
         var (service, key, word) = (item.Service, Quote(item.Key), EnumNames.Of(item.State));
-        var isJob = item.Kind == BackgroundItemKind.Job;
+        var isInstance = item.Kind == BackgroundItemKind.Job;
         var subject = item.Kind switch
         {
+            _ when item.JobId is not null => $"The job ({item.Method})",
             BackgroundItemKind.Message => $"Message {item.Id} ({item.Method})",
-            BackgroundItemKind.Reminder when item.ReminderName is { } name && name != item.Method => $"A delayed message ({item.Method})",
+            BackgroundItemKind.Reminder when item.IsMessage => $"A delayed message ({item.Method})",
             BackgroundItemKind.Reminder => $"The reminder '{item.Method}'",
-            _ => item.Method is null ? "The job" : $"The job ('{item.Method}')",
+            _ => item.Method is null ? "The instance" : $"The instance ('{item.Method}')",
         };
+        var node = item.Node ?? "a node that has not answered";
         var id = Quote(item.Id);
         var since = item.Since is { } time ? $" since {Format(time)}" : "";
         var cause = $"pbm background show {service} {word} --id {id} --details";
         string[] runNow = item.Actions.Contains(BackgroundAction.RunNow) ? [$"pbm background run-now {service} {word} --id {id}"] : [];
-        string[] show = isJob ? [$"pbm workflows show {service} {key}"] : [];
+        string[] show = isInstance ? [$"pbm workflows show {service} {key}"] : [];
         return item.State switch
         {
+            BackgroundState.Running when item.JobId is not null => new(
+                word, $"{subject} has been running on {node}{since}.", $"pbm background cancel {service} {key}"),
             BackgroundState.Running => new(
-                word, $"{subject} has been running on {item.Node}{since}.", isJob ? show : [$"pbm background pause {service}"]),
+                word, $"{subject} has been running on {node}{since}.", isInstance ? show : [$"pbm background pause {service}"]),
             BackgroundState.Failed => new(
                 word,
                 item.IsBlocked ? $"{subject} has been blocked{since}." : $"{subject} has failed, and waits for an operator.",

@@ -87,6 +87,30 @@ internal static class WorkOutput
             [.. groups.Count == 0 ? [Output.LineOf("No item matches.")] : table, .. Warn(warnings.OfType<string>())]);
     }
 
+    public static Output Describe(MeshJob job)
+    {
+        var interrupted = job.IsInterrupted ? ", interrupted" : "";
+        var cancellation = job.IsCancellationRequested ? ", cancellation requested" : "";
+        (string Label, string? Value)[] facts =
+        [
+            ("Method", $"{job.Service}.{job.Method}"),
+            ("ID", job.Id),
+            ("State", EnumNames.Of(job.State) + interrupted + cancellation),
+            ("Attempts", Format(job.Attempts)),
+            ("Enqueued (UTC)", Format(job.EnqueuedAt)),
+            ("Due (UTC)", Format(job.DueAt)),
+            ("Started (UTC)", Format(job.StartedAt)),
+            ("Ended (UTC)", Format(job.EndedAt)),
+            ("Duration", job.Duration is { } duration ? $"{Format((long)duration.TotalMilliseconds)} ms" : null),
+            ("Node", job.Node),
+            ("Arguments", job.Arguments),
+            ("Error", job.Error?.Summary),
+        ];
+        var lines = facts.Where(fact => !string.IsNullOrEmpty(fact.Value)).Select(fact => $"{fact.Label,-16}{fact.Value}")
+            .Concat(job.Error?.Details.Split('\n') ?? []);
+        return new(ToNode(job), [.. lines.Select(line => Output.LineOf(line))]);
+    }
+
     public static string Format(long count) => count.ToString("N0", CultureInfo.InvariantCulture);
 
     private static string Format(DateTimeOffset? time) => time is { } known ? StoredKeyOutput.TimeOf(known) : "";

@@ -31,7 +31,7 @@ internal sealed class WorkStore(StoreConnection connection, NodeContext node)
         return await UseAsync(store => store.FindPostponedAsync(key, Now, deadline.OrStopped)).ConfigureAwait(false);
     }
 
-    private async Task<T> UseAsync<T>(Func<StateStore, Task<T>> operation)
+    public async Task<T> UseAsync<T>(Func<StateStore, Task<T>> operation)
     {
         if (!IsOpen)
         {

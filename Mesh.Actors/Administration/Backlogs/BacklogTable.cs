@@ -32,7 +32,7 @@ internal sealed record BacklogTable(string Title, ImmutableArray<string> Columns
                 ["Service", "Waiting messages", "Oldest", "Parked", "Late reminders", "Overdue by"],
                 [.. serviceRows]),
             new(
-                "Backlog of workflows and jobs",
+                "Backlog of workflows",
                 ["Workflow", "Scheduled", "Queued for a worker", "Oldest", "Queued for a limit", "Oldest", "Running"],
                 [.. workflowRows]),
         ];

@@ -25,12 +25,12 @@ internal sealed class WorkMeter(NodeContext node, WorkStore store, BackgroundRea
             () => GetRecent().SelectMany(summary => summary.Counts, (summary, count) =>
                 new Measurement<long>(count.Value.Value, CreateLabels(summary).Append(new(Labels.State, EnumNames.Of(count.Key))))),
             "{item}",
-            "Messages, reminders and jobs in the cluster, by state.");
+            "Jobs, messages, reminders and workflow instances in the cluster, by state.");
         meter.CreateObservableGauge(
             "mesh.background.wait",
             () => GetRecent().Select(summary => new Measurement<double>(summary.OldestWait.TotalSeconds, CreateLabels(summary))),
             "s",
-            "The longest wait among the queued messages, reminders and jobs in the cluster.");
+            "The longest wait among the queued background work in the cluster.");
     }
 
     private static KeyValuePair<string, object?>[] CreateLabels(BackgroundSummary summary) =>

@@ -20,6 +20,7 @@ namespace Mesh.Administration;
 [JsonSerializable(typeof(OpinionsAnswer))]
 [JsonSerializable(typeof(RunningWorkQuery))]
 [JsonSerializable(typeof(RunningWorkAnswer))]
+[JsonSerializable(typeof(CancelJobQuery))]
 [JsonSerializable(typeof(ServicesAnswer))]
 [JsonSerializable(typeof(OwnersQuery))]
 [JsonSerializable(typeof(OwnersAnswer))]

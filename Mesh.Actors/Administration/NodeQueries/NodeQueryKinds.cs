@@ -29,6 +29,9 @@ internal static class NodeQueryKinds
     /// <summary>Returns the background work that the node runs. The timeout is short, because each overview waits for it.</summary>
     public static NodeQueryKind<RunningWorkQuery, RunningWorkAnswer> RunningWork { get; } = new("running-work-1", TimeSpan.FromSeconds(1));
 
+    /// <summary>Signals the token of a job, if the node runs that job.</summary>
+    public static NodeQueryKind<CancelJobQuery, Nothing> CancelJob { get; } = new("cancel-job-1", TimeSpan.FromSeconds(1));
+
     /// <summary>Returns the methods of a typed service.</summary>
     public static NodeQueryKind<MethodsQuery, MethodsAnswer> Methods { get; } = new("methods-1", DefaultTimeout);
 

@@ -11,7 +11,7 @@ internal sealed record RunningWorkQuery(string? Name, bool IsLimit, string After
 /// <summary>The work that a node runs.</summary>
 /// <param name="Counts">The counts of all work, if the query has no name.</param>
 /// <param name="Workflows">The node's workflows, if the query has no name.</param>
-/// <param name="Items">A page of the list.</param>
+/// <param name="Items">A page of the list. If the query has no name, the messages and reminders that have run longest.</param>
 /// <param name="HasMore">Whether the list continues.</param>
 internal sealed record RunningWorkAnswer(RunningCount[] Counts, string[] Workflows, RunningWork[] Items, bool HasMore)
 {
@@ -21,9 +21,11 @@ internal sealed record RunningWorkAnswer(RunningCount[] Counts, string[] Workflo
     {
         if (query.Name is null)
         {
-            var counts = running.CountBy(work => (work.Service, work.Limit, work.IsStep))
-                .Select(count => new RunningCount(count.Key.Service, count.Key.Limit, count.Key.IsStep, count.Value));
-            return new([.. counts], [.. workflows], [], HasMore: false);
+            var all = running.ToList();
+            var counts = all.CountBy(work => (work.Service, work.Limit, work.IsStep, work.IsLeased))
+                .Select(count => new RunningCount(count.Key.Service, count.Key.Limit, count.Key.IsStep, count.Value, count.Key.IsLeased));
+            var longest = all.Where(work => !work.IsStep).OrderBy(work => work.IsLeased).ThenBy(work => work.Since); // the store knows leases
+            return new([.. counts], [.. workflows], TakePage(longest, NodeQueryFormat.MaxBodyBytes / 2), HasMore: false);
         }
 
         var matches = running
@@ -31,16 +33,21 @@ internal sealed record RunningWorkAnswer(RunningCount[] Counts, string[] Workflo
             .Where(work => string.CompareOrdinal(work.GetPosition(), query.After) > 0)
             .OrderBy(work => work.GetPosition(), StringComparer.Ordinal)
             .ToList();
-        var bytes = 0;
-        RunningWork[] page = [.. matches.TakeWhile(work => (bytes += Measure(work)) <= MaxPageBytes)];
+        var page = TakePage(matches, MaxPageBytes);
         return new([], [], page, HasMore: page.Length < matches.Count);
+    }
+
+    private static RunningWork[] TakePage(IEnumerable<RunningWork> running, int maxBytes)
+    {
+        var bytes = 0;
+        return [.. running.TakeWhile(work => (bytes += Measure(work)) <= maxBytes)];
     }
 
     private static int Measure(RunningWork work) => JsonSerializer.SerializeToUtf8Bytes(work, NodeQueryJson.Of<RunningWork>()).Length;
 }
 
 /// <summary>The number of steps, or of messages and reminders, that a node runs for one service and under one limit.</summary>
-internal sealed record RunningCount(string Service, string? Limit, bool IsStep, int Count);
+internal sealed record RunningCount(string Service, string? Limit, bool IsStep, int Count, bool IsLeased = false);
 
 /// <summary>A message, a reminder or a step that is executing.</summary>
 /// <param name="Service">The service or the workflow.</param>
@@ -50,8 +57,15 @@ internal sealed record RunningCount(string Service, string? Limit, bool IsStep, 
 /// <param name="Number">The number of a message; otherwise null.</param>
 /// <param name="IsStep">Whether this is a step.</param>
 /// <param name="Limit">The limit of a step; null for none.</param>
-internal sealed record RunningWork(string Service, string Key, string Name, DateTimeOffset Since, long? Number, bool IsStep, string? Limit)
+/// <param name="IsJob">Whether the message is a job.</param>
+/// <param name="IsLeased">Whether a worker runs the message under a lease.</param>
+internal sealed record RunningWork(
+    string Service, string Key, string Name, DateTimeOffset Since, long? Number, bool IsStep, string? Limit, bool IsJob = false,
+    bool IsLeased = false)
 {
     /// <summary>Returns the text by which a list is ordered. No key contains U+0000.</summary>
     public string GetPosition() => $"{Service}\0{Key}\0{IsStep}\0{Name}";
 }
+
+/// <summary>Names the row of a job that an operator has canceled. A later job with the same ID has another number.</summary>
+internal sealed record CancelJobQuery(string Service, string Key, long Number);

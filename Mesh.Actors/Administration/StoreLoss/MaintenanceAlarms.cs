@@ -4,12 +4,12 @@ using Mesh.Telemetry;
 
 namespace Mesh.Administration;
 
-/// <summary>Reports the background jobs of a store that keep failing.</summary>
+/// <summary>Reports the maintenance tasks of a store that keep failing.</summary>
 internal static class MaintenanceAlarms
 {
     private const string AlarmKind = "store-maintenance";
 
-    /// <summary>Raises or clears the alarm of each job, and logs the changes.</summary>
+    /// <summary>Raises or clears the alarm of each task, and logs the changes.</summary>
     public static void Update(NodeContext node, JobMonitor jobs)
     {
         foreach (var job in StoreJobs.All)

@@ -5,6 +5,7 @@ using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Inspection;
 using Mesh.Storage;
+using Mesh.Storage.Queries;
 
 namespace Mesh.Administration;
 
@@ -84,6 +85,16 @@ internal static class MessageOutput
         if (message.IsParked)
         {
             return new($"parked{cause}", Tone.Bad);
+        }
+
+        if (message.Due is not null && message.Message.Tries < 0 && JobRows.IsJob(message.Key.Key, message.Message.Method))
+        {
+            return new($"started{cause}");
+        }
+
+        if (message.Due is { } time && PostponedRows.IsScheduled(message.Message))
+        {
+            return new($"due at {StoredKeyOutput.TimeOf(time)}");
         }
 
         return message.Due is { } due ? new($"retry at {StoredKeyOutput.TimeOf(due)}{cause}", Tone.Doubtful) : new($"waiting{cause}");

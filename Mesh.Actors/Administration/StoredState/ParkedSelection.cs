@@ -29,6 +29,9 @@ internal sealed class ParkedSelection(IParkedMessages parked, ParkedSearch searc
     /// <summary>Limits the rate of the changes; null for no limit.</summary>
     public CommandPacer? Pacer { get; init; }
 
+    /// <summary>Deletes a page instead of the store's own method; null for that method.</summary>
+    public Func<long[], Task<int>>? Drop { get; init; }
+
     /// <summary>The number of messages that the first search has found.</summary>
     public long Count { get; private set; }
 
@@ -77,7 +80,7 @@ internal sealed class ParkedSelection(IParkedMessages parked, ParkedSearch searc
 
     /// <summary>Deletes the messages after <see cref="FindAsync"/>, and returns progress lines.</summary>
     public IAsyncEnumerable<Output> DropAsync(CancellationToken cancellationToken) =>
-        ChangeAsync("Deleted", parked.DropAsync, cancellationToken);
+        ChangeAsync("Deleted", Drop ?? parked.DropAsync, cancellationToken);
 
     private async IAsyncEnumerable<Output> ChangeAsync(
         string verb, Func<long[], Task<int>> change, [EnumeratorCancellation] CancellationToken cancellationToken)

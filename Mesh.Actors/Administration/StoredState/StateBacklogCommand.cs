@@ -14,7 +14,7 @@ internal static class StateBacklogCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "backlog",
-        "Shows how many messages, reminders and jobs wait in the cluster, and for how long.",
+        "Shows how much background work waits in the cluster, and for how long.",
         [],
         context => RunAsync(context).ExplainFailuresAsync());
 

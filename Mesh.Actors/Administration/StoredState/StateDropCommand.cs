@@ -88,7 +88,7 @@ internal static class StateDropCommand
 
         var call = new DecodedMessage(message).DisplayedCall;
         Confirm(context, $"{call.Method} {StoredJson.OneLine(call.Arguments)}, to {message.Key}");
-        return await context.AskStoreAsync(store => store.Parked.DropAsync([number])) > 0
+        return await context.DropParkedAsync([number]) > 0
             ? new(MessageOutput.DocumentOf(message), [Output.LineOf($"Message {number} to {message.Key} was deleted.")])
             : throw new CommandFailedException($"Message {number} was not deleted, because it is no longer parked.");
     }

@@ -51,8 +51,16 @@ internal static class StoreAccess
         return new(GetStore(context).Archive.Parked, ParkedArguments.ParseFilter(context.Arguments, service), clock)
         {
             Pacer = acceptsRate ? CommandPacer.Parse(context.Arguments, clock) : null,
+            Drop = context.DropParkedAsync,
         };
     }
+
+    /// <summary>Deletes parked messages, and records the jobs among them as discarded. Returns the number of deleted messages.</summary>
+    public static Task<int> DropParkedAsync(this CommandContext context, long[] numbers) => context.UseStoreAsync(async store =>
+    {
+        var jobs = await context.Services.GetRequiredService<JobRowChanger>().DiscardAsync(store, numbers, row => row.IsParked, includesTaken: false);
+        return jobs + await store.Archive.Parked.DropAsync(numbers);
+    });
 
     /// <summary>Converts the store's failures during an enumeration into errors of the command.</summary>
     public static async IAsyncEnumerable<T> ExplainFailuresAsync<T>(this IAsyncEnumerable<T> source)

@@ -41,6 +41,7 @@ internal static class IneffectiveSettings
             (service, _) => service.AbandonAfter is not null
                 && !(service.ReceivesMessages && service.Type!.IsAssignableTo(typeof(ITypedHost))),
             "it applies only to typed services whose state or messages are in a store. Configure a store, or remove the setting."),
+        new("job-records", (service, _) => !HasBackgroundWork(service), OnlyBackground),
         new("message-attempts", (service, _) => !HasBackgroundWork(service), OnlyBackground),
         new("max-retry-delay", (service, _) => !HasBackgroundWork(service), OnlyBackground),
         new("reminder-attempts", (service, _) => service.ReminderAttempts is not null && !service.IsDurable, OnlyStored),

@@ -130,6 +130,7 @@ internal static class ServiceDefinitionReader
         AbandonAfter = settings.DurationOr(
             "auto", $"{section}.abandon-after", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1), $"{Defaults}.abandon-after", allowsOff: true),
         BackgroundLimit = settings.NumberOr("auto", $"{section}.background-limit", 1, MaxQueue, $"{Defaults}.background-limit"),
+        RecordsJobs = settings.Flag($"{section}.job-records", $"{Defaults}.job-records"),
         MessageOrder = settings.Choice($"{section}.message-order", ["relaxed", "strict"], $"{Defaults}.message-order") == "strict"
             ? MessageOrder.Strict
             : MessageOrder.Relaxed,

@@ -30,6 +30,9 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
     /// <summary>Stores durable messages. The test kit's client stores them through another node.</summary>
     public required Func<Action<IOutgoingMessages>, SendOptions, RequestContext?, CancellationToken, ValueTask> SendMessages { get; set; }
 
+    /// <summary>Finds a job. The test kit's client finds it through another node.</summary>
+    public required Func<string, string, RequestContext?, CancellationToken, ValueTask<object?>> ReadJob { get; set; }
+
     /// <summary>The node's filters and context types.</summary>
     public CallPipeline Pipeline { get; init; } = CallPipeline.Empty;
 
@@ -79,6 +82,9 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
     public override ValueTask SendMessagesAsync(
         Action<IOutgoingMessages> write, SendOptions options, RequestContext? context, CancellationToken cancellationToken) =>
         SendMessages(write, options, context, cancellationToken);
+
+    public override ValueTask<object?> ReadJobAsync(string service, string id, RequestContext? context, CancellationToken cancellationToken) =>
+        ReadJob(service, id, context, cancellationToken);
 
     /// <summary>Makes a nested call end by the deadline of the request that makes it.</summary>
     /// <param name="options">The settings of the nested call.</param>

@@ -33,6 +33,13 @@ internal readonly struct ReminderChangeProcessor<TState>(DurableKeyContext<TStat
 
         var changes = context.BeginChanges(loaded);
         changes.Reminders = reminders;
+        if (!reminders.All.ContainsKey(ReminderChange.JobReminder)
+            && DelayRules.ToJob(loaded.Reminders.All.GetValueOrDefault(ReminderChange.JobReminder)) is { } job)
+        {
+            var outcome = new JobOutcome(change.JobState, Attempts: 0, Started: null, context.Clock.GetUtcNow());
+            changes.JobEnd = JobRules.CreateEnd(context.Served.Definition, context.Key, job, outcome) with { DropsDuplicates = false };
+        }
+
         var result = await context.Committer.CommitBackgroundAsync(loaded, changes, CommitOutcome.Refused).ConfigureAwait(false);
         if (!change.Deletes)
         {

@@ -14,6 +14,17 @@ internal sealed record ReminderChange(
     [property: JsonPropertyName("deletes"), JsonRequired] bool Deletes,
     [property: JsonPropertyName("reminders")] Dictionary<string, string> Reminders)
 {
+    /// <summary>The name of the reminder in which release 1.7, or a workflow, keeps a delayed job.</summary>
+    public const string JobReminder = MessageCodec.DelayedReminderPrefix + Deferral.JobName;
+
+    /// <summary>Whether a deleted job is recorded as canceled, and not as discarded. Release 1.7 ignores this value.</summary>
+    [JsonPropertyName("cancels")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Cancels { get; init; }
+
+    [JsonIgnore]
+    public MeshJobState JobState => Cancels ? MeshJobState.Canceled : MeshJobState.Discarded;
+
     /// <summary>Returns null if the payload is invalid.</summary>
     public static ReminderChange? Parse(ReadOnlySpan<byte> payload)
     {

@@ -82,6 +82,8 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
     [InlineData("trigger nightly")]
     [InlineData("show echo failed")]
     [InlineData("errors echo")]
+    [InlineData("job echo 17")]
+    [InlineData("cancel echo 17")]
     [InlineData("run-now echo retrying")]
     [InlineData("retry echo --error secret")]
     [InlineData("delete echo failed --group secret --yes")]
@@ -194,7 +196,8 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
 
         Assert.Equal(
             [
-                "background delete", "background errors", "background limit", "background list", "background pause", "background resume",
+                "background cancel", "background delete", "background errors", "background job",
+                "background limit", "background list", "background pause", "background resume",
                 "background retry", "background run-now", "background show", "background trigger",
                 "cluster down", "cluster down-unreachable", "cluster join", "cluster leave", "log level", "mesh call", "mesh drain",
                 "mesh listen", "mesh route", "mesh voters",

@@ -14,6 +14,7 @@ internal sealed record Backlog(string Service, long Waiting, long Parked, long L
 
     /// <summary>
     /// The time since the oldest counted waiting message was sent. Zero if no message waits, and null if the message's ID has no time.
+    /// A delayed job counts from the due time of its row, and has no age before that time.
     /// </summary>
     public TimeSpan? MessageAge { get; init; } = TimeSpan.Zero;
 

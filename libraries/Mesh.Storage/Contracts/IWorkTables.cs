@@ -7,8 +7,8 @@ internal interface IWorkTables
     /// <summary>Returns the services that have messages.</summary>
     Task<IReadOnlyList<string>> ListServicesAsync();
 
-    /// <summary>Counts messages. Each count stops at the limit.</summary>
-    Task<MessageCounts> CountAsync(string service, DateTimeOffset now, int limit);
+    /// <summary>Counts messages. Each count stops at the limit. The running messages are counted, but none of them is the oldest.</summary>
+    Task<MessageCounts> CountAsync(string service, DateTimeOffset now, int limit, params long[] running);
 
     /// <summary>Finds the messages that are neither postponed nor parked, by key and number, after a key and a number.</summary>
     Task<IReadOnlyList<MessagePlace>> FindReadyAsync(string service, string key, long number, int limit);
@@ -21,6 +21,9 @@ internal interface IWorkTables
 
     /// <summary>Finds all postponed and parked messages of one key, in no order.</summary>
     Task<IReadOnlyList<MessagePlace>> FindSetAsideAsync(DurableKey key);
+
+    /// <summary>Returns the lowest number among all messages of a key, from one snapshot; null if the key has no message.</summary>
+    Task<long?> FindFirstAsync(DurableKey key);
 
     /// <summary>Reads messages, ordered by number. The result ends at 1 MiB, unless its first message is larger.</summary>
     Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers);
@@ -44,10 +47,21 @@ internal sealed record MessagePlace(string Key, long Number, DateTimeOffset? Due
 /// <summary>The messages of a service.</summary>
 /// <param name="Ready">The messages that are neither postponed nor parked.</param>
 /// <param name="Due">The postponed messages whose time has come.</param>
-/// <param name="Postponed">The other postponed messages.</param>
+/// <param name="Postponed">The other postponed messages, including scheduled and leased jobs.</param>
 /// <param name="Parked">The parked messages.</param>
-/// <param name="OldestId">The ID of the oldest message that was counted as ready or due.</param>
-internal sealed record MessageCounts(long Ready, long Due, long Postponed, long Parked, Guid? OldestId);
+/// <param name="OldestId">The ID of the oldest message that was counted as ready or due, and is not running.</param>
+internal sealed record MessageCounts(long Ready, long Due, long Postponed, long Parked, Guid? OldestId)
+{
+    public long Scheduled { get; init; }
+
+    public long Leased { get; init; }
+
+    /// <summary>The earliest time of a delayed job that is due, and is not running. <see cref="OldestId"/> ignores such jobs.</summary>
+    public DateTimeOffset? OldestJobDue { get; init; }
+
+    /// <summary>The due time at which the count of the postponed messages has stopped; null if that count is complete.</summary>
+    public DateTimeOffset? CountedUntil { get; init; }
+}
 
 /// <summary>The stored reminders of a key; null if the key has only a wake time.</summary>
 internal sealed record ReminderRow(DuePlace Place, byte[]? Reminders);

@@ -1,3 +1,4 @@
+using Mesh.Storage.Queries;
 using Mail = Mesh.Storage.Memory.MemoryTables.Mail;
 
 namespace Mesh.Storage.Memory;
@@ -8,13 +9,26 @@ internal sealed class MemoryWorkTables(MemoryDatabase database) : IWorkTables
     public Task<IReadOnlyList<string>> ListServicesAsync() =>
         database.ReadAsync<IReadOnlyList<string>>(tables => [.. tables.AllMail.Select(entry => entry.Key.Service).Distinct()]);
 
-    public Task<MessageCounts> CountAsync(string service, DateTimeOffset now, int limit) => database.ReadAsync(tables =>
+    public Task<MessageCounts> CountAsync(
+        string service, DateTimeOffset now, int limit, params long[] running) => database.ReadAsync(tables =>
     {
         var all = tables.AllMail.Where(entry => entry.Key.Service == service).Select(entry => entry.Mail).ToList();
-        var oldest = all.Where(mail => !mail.IsParked || mail.Due <= now).MinBy(mail => mail.Message.Seq);
-        return new MessageCounts(
-            Count(mail => !mail.IsParked), Count(mail => mail.Due <= now), Count(mail => mail.Due > now),
-            Count(IsParked), oldest?.Message.Id);
+        var waiting = all.Where(mail => !mail.IsParked || mail.Due <= now)
+            .ExceptBy(running, mail => mail.Message.Seq)
+            .ToLookup(mail => mail is { IsParked: true, Message.Method: JobRows.DeferredMethod });
+        var (dueJobs, oldest) = (waiting[true], waiting[false].MinBy(mail => mail.Message.Seq));
+        var later = tables.AllMail.Where(entry => entry.Key.Service == service && entry.Mail.Due > now)
+            .Select(entry => new MessageItem(entry.Key, entry.Mail.Message, entry.Mail.Due, IsParked: false))
+            .OrderBy(row => row.Due)
+            .Take(limit)
+            .ToList();
+        return new MessageCounts(Count(mail => !mail.IsParked), Count(mail => mail.Due <= now), later.Count, Count(IsParked), oldest?.Message.Id)
+        {
+            Scheduled = later.Count(row => PostponedRows.IsScheduled(row.Message)),
+            Leased = later.Count(row => JobRows.IsLeased(row, now)),
+            OldestJobDue = dueJobs.Min(mail => mail.Due),
+            CountedUntil = later.Count == limit ? later[^1].Due : null,
+        };
 
         long Count(Func<Mail, bool> matches) => Math.Min(all.Count(matches), limit);
     });
@@ -30,6 +44,8 @@ internal sealed class MemoryWorkTables(MemoryDatabase database) : IWorkTables
 
     public Task<IReadOnlyList<MessagePlace>> FindSetAsideAsync(DurableKey key) =>
         FindAsync(key.Service, int.MaxValue, (own, mail) => own == key.Key && mail.IsParked);
+
+    public Task<long?> FindFirstAsync(DurableKey key) => database.ReadAsync(tables => tables.GetMailbox(key).Min(mail => (long?)mail.Message.Seq));
 
     public Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers) => database.ReadAsync<IReadOnlyList<MessageItem>>(tables =>
     [

@@ -40,6 +40,11 @@ internal static class PostgresAdditions
         .. PostgresIndexFunctions.Additions,
         .. PostgresInboxSchema.Additions,
         .. PostgresJobSchema.Additions,
+        Index(PostponedRows.FailedIndex, "mesh_message", PostponedRows.FailedColumns) with
+        {
+            IsAllowed = $"{SchemaAddition.MayCreateAsOwner} and {PostgresJobSchema.IsSmall}",
+            Name = null, // it only saves time
+        },
         View("mesh_state_view", SelectStates, isCurrent: "true"),
         View(
             "mesh_entry_view",

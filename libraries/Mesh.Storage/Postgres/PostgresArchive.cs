@@ -135,18 +135,20 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<Backlog>> CountAsync(DateTimeOffset now) => connections.RunAsync<IReadOnlyList<Backlog>>(
-        BacklogSql.Create("$1", "$2"),
+        BacklogSql.Create("$1", "$2", "$3"),
         parameters =>
         {
             parameters.Add(Nullable((now - Backlog.LateAfter).UtcDateTime, NpgsqlDbType.TimestampTz));
             parameters.Add(Nullable(KeyWake.Earliest.UtcDateTime, NpgsqlDbType.TimestampTz));
+            parameters.Add(Nullable(now.UtcDateTime, NpgsqlDbType.TimestampTz));
         },
         async rows =>
         {
             var services = new List<Backlog>();
             while (await rows.ReadAsync().ConfigureAwait(false))
             {
-                services.Add(BacklogSql.Read(rows, rows.GetFieldValue<Guid?>(4), rows.GetFieldValue<DateTimeOffset?>(5), now));
+                services.Add(BacklogSql.Read(
+                    rows, rows.GetFieldValue<Guid?>(4), rows.GetFieldValue<DateTimeOffset?>(5), rows.GetFieldValue<DateTimeOffset?>(6), now));
             }
 
             return services;

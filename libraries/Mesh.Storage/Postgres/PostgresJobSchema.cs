@@ -14,7 +14,7 @@ internal static class PostgresJobSchema
         """;
 
     /// <summary>Building the index blocks writes to the table, so the operator chooses the time if the table has more than 64 MiB.</summary>
-    private const string IsSmall = "pg_relation_size('mesh_message') < 67108864";
+    public const string IsSmall = "pg_relation_size('mesh_message') < 67108864";
 
     /// <summary>Returns whether the index exists, and whether the role can use the table.</summary>
     public static string ReadAccess { get; } = $"select {HasIndex}, {CanUse($"(select oid {FromTable})")}";

@@ -1,8 +1,12 @@
+using Mesh.Storage.Queries;
+
 namespace Mesh.Storage.Postgres;
 
 /// <summary>The tables in PostgreSQL. What is stored must open in every later version: change them only by a further step.</summary>
 internal static class PostgresSchema
 {
+    private static SchemaIndex FailedIndex => new(PostponedRows.FailedIndex, "mesh_message", PostponedRows.FailedColumns);
+
     /// <summary>The tables that version 3 has added.</summary>
     public const string TablesOfVersion3 = "mesh_reply_3, mesh_reply_4, mesh_reply_5, mesh_answer, mesh_origin";
 
@@ -119,7 +123,7 @@ internal static class PostgresSchema
         --
         -- To upgrade large tables, first run each of the following statements separately, outside a transaction.
         -- Otherwise this script blocks all writes while it builds the indexes.
-        {string.Join("\n", IndexesSince(1).Append(PostgresJobSchema.Index).Select(index => $"-- {index.Create(concurrently: true)};"))}
+        {string.Join("\n", IndexesSince(1).Append(PostgresJobSchema.Index).Append(FailedIndex).Select(index => $"-- {index.Create(concurrently: true)};"))}
         do $mesh$ begin
         set local lock_timeout = '2s'; -- waiting for a lock blocks all requests. If the script times out, run it again
         if to_regclass('mesh_schema') is null then

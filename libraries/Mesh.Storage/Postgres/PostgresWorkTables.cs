@@ -8,6 +8,8 @@ internal sealed class PostgresWorkTables(PostgresConnections connections) : SqlW
 {
     protected override string IsAmongNumbers => "seq = any ($1)";
 
+    protected override string RunningNumbers => "select unnest($4)";
+
     public override async Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers) => await connections.QueryAsync(
         $"{PostgresParkedMessages.ReadWhere} {IsAmongNumbers} {PostgresParkedMessages.WithinSize}", [numbers], PostgresArchive.ReadMessage)
         .ConfigureAwait(false);

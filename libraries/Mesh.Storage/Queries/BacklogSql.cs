@@ -5,19 +5,22 @@ namespace Mesh.Storage.Queries;
 /// <summary>The query for the <see cref="Backlog"/> of each service, in SQL that both databases accept.</summary>
 /// <remarks>
 /// The query finds the services through the indexes, and has a limit for each service, so that one service's backlog cannot hide
-/// another's. No index has only the parked messages, so their count also passes the index entries of messages that wait for a retry.
+/// another's. Scheduled and leased jobs do not wait, but count toward the limit of the postponed messages.
 /// </remarks>
 internal static class BacklogSql
 {
-    /// <summary>Returns the query. Its last two columns are the ID of the oldest message and the time of the oldest reminder.</summary>
+    /// <summary>Returns the query. It ends with the ID of the oldest message, and the times of the oldest reminder and delayed job.</summary>
     /// <param name="late">The parameter with the time before which reminders are late.</param>
     /// <param name="earliest">The parameter with <see cref="KeyWake.Earliest"/>.</param>
+    /// <param name="now">The parameter with the current time.</param>
     /// <param name="limit">The number at which each count stops.</param>
-    public static string Create(string late, string earliest, int limit = Backlog.MaxCount)
+    public static string Create(string late, string earliest, string now, int limit = Backlog.MaxCount)
     {
         // These stay separate, because SQLite would evaluate their union only for the first service.
         var ready = $"from ({Rows("seq", "mesh_message", "not parked", "key, seq", limit)}) as few";
-        var postponed = $"from ({Rows("seq", "mesh_message", "parked and due is not null", "due, key", limit)}) as few";
+        var postponed = $"from ({Rows("seq, key, method, tries, due", "mesh_message", "due is not null", "due, key", limit)}) as few "
+            + $"where (due <= {now} or not ({PostponedRows.IsUntriedSql} or {PostponedRows.IsLeasedSql}))";
+        var retryLater = PostponedRows.CountRetryLater("s.service", now, $"{Math.Min(limit, PostponedRows.MaxInspected)}");
         var isLate = $"wake between {earliest} and {late}";
         return $"""
             with recursive
@@ -25,24 +28,28 @@ internal static class BacklogSql
               {Services("aside", "mesh_message", "parked", "key")},
               {Services("reminded", "mesh_state", "wake is not null", "wake")}
             select service,
-              (select count(*) {ready}) + (select count(*) {postponed}),
+              (select count(*) {ready}) + (select count(*) {postponed}) + {retryLater},
               (select count(*) from ({Rows("1", "mesh_message", "parked and due is null", "key", limit)}) as few),
               (select count(*) from ({Rows("1", "mesh_state", isLate, "wake, key", limit)}) as few),
-              (select id from mesh_message where seq in ((select min(seq) {ready}), (select min(seq) {postponed}))
+              (select id from mesh_message
+                where seq in ((select min(seq) {ready}), (select min(seq) {postponed} and not {PostponedRows.IsDeferredSql}))
                 order by seq limit 1),
-              ({Rows("wake", "mesh_state", isLate, "wake, key", 1)})
+              ({Rows("wake", "mesh_state", isLate, "wake, key", 1)}),
+              (select min(due) from ({Rows("method, due", "mesh_message", $"due <= {now}", "due, key", limit)}) as few
+                where {PostponedRows.IsDeferredSql})
               from (select service from waiting union select service from aside union select service from reminded) as s
              where service is not null order by service
             """;
     }
 
-    /// <summary>Reads a row. The caller reads the last two columns, because their types depend on the database.</summary>
-    public static Backlog Read(DbDataReader row, Guid? oldestMessage, DateTimeOffset? oldestReminder, DateTimeOffset now)
+    /// <summary>Reads a row. The caller reads the last three columns, because their types depend on the database.</summary>
+    public static Backlog Read(DbDataReader row, Guid? oldestMessage, DateTimeOffset? oldestReminder, DateTimeOffset? oldestJob, DateTimeOffset now)
     {
         var waiting = Math.Min(row.GetInt64(1), Backlog.MaxCount);
+        TimeSpan?[] ages = [MessageIds.GetAge(oldestMessage, now), now - oldestJob];
         return new(row.GetString(0), waiting, row.GetInt64(2), row.GetInt64(3))
         {
-            MessageAge = waiting == 0 ? TimeSpan.Zero : MessageIds.GetAge(oldestMessage, now),
+            MessageAge = waiting == 0 ? TimeSpan.Zero : ages.Max(),
             ReminderAge = now - (oldestReminder ?? now),
         };
     }

@@ -3,24 +3,34 @@ using System.Data.Common;
 namespace Mesh.Storage.Queries;
 
 /// <summary>The statements of <see cref="IWorkTables"/>, in SQL that both databases accept. Parameters start at <c>$1</c>.</summary>
-/// <remarks>No index has only the parked messages, so their statements also pass the index entries of postponed messages.</remarks>
 internal abstract class SqlWorkTables : IWorkTables
 {
     private const string Places = "select key, seq, due from mesh_message where service = $1";
-    private const string Numbers = "select seq from mesh_message where service = $1";
-    private const string Ready = $"from ({Numbers} and not parked order by key, seq limit $3) as few";
-    private const string Due = $"from ({Numbers} and due <= $2 order by due, key limit $3) as few";
+    private const string Rows = "select seq, key, method, tries, due from mesh_message where service = $1";
 
-    private const string Count = $"""
-        select r.n, d.n,
-          (select count(*) from (select 1 from mesh_message where service = $1 and due > $2 order by due, key limit $3) as few),
+    private string IsWaiting => $"seq not in ({RunningNumbers})";
+
+    private string Count => $"""
+        select r.n, d.n, l.n,
           (select count(*) from (select 1 from mesh_message where service = $1 and parked and due is null order by key limit $3) as few),
-          (select id from mesh_message where seq = case when d.oldest is null or r.oldest < d.oldest then r.oldest else d.oldest end)
-          from (select count(*) as n, min(seq) as oldest {Ready}) as r, (select count(*) as n, min(seq) as oldest {Due}) as d
+          (select id from mesh_message where seq = case when d.oldest is null or r.oldest < d.oldest then r.oldest else d.oldest end),
+          l.untried - {PostponedRows.CountRetryLater("$1", "$2", "$5")},
+          l.leased, d.earliest, case when l.n = $3 then l.latest end
+          from (select count(*) as n, min(case when {IsWaiting} then seq end) as oldest
+                  from (select seq from mesh_message where service = $1 and not parked order by key, seq limit $3) as few) as r,
+               (select count(*) as n, min(case when {IsWaiting} and not {PostponedRows.IsDeferredSql} then seq end) as oldest,
+                       min(case when {IsWaiting} and {PostponedRows.IsDeferredSql} then due end) as earliest
+                  from ({Rows} and due <= $2 order by due, key limit $3) as few) as d,
+               (select count(*) as n, count(case when {PostponedRows.IsUntriedSql} then 1 end) as untried,
+                       count(case when {PostponedRows.IsLeasedSql} then 1 end) as leased, max(due) as latest
+                  from ({Rows} and due > $2 order by due, key limit $3) as few) as l
         """;
 
     /// <summary>The condition that <c>seq</c> is among the numbers in <c>$1</c>.</summary>
     protected abstract string IsAmongNumbers { get; }
+
+    /// <summary>A query for the numbers in <c>$4</c>. The database hashes its result, but would search an array for each row.</summary>
+    protected abstract string RunningNumbers { get; }
 
     public Task<IReadOnlyList<string>> ListServicesAsync() => QueryAsync(
         $"""
@@ -32,13 +42,18 @@ internal abstract class SqlWorkTables : IWorkTables
         [],
         row => row.GetString(0));
 
-    public async Task<MessageCounts> CountAsync(string service, DateTimeOffset now, int limit)
+    public async Task<MessageCounts> CountAsync(string service, DateTimeOffset now, int limit, params long[] running)
     {
         var rows = await QueryAsync(
             Count,
-            [service, now, (long)limit],
-            row => new MessageCounts(row.GetInt64(0), row.GetInt64(1), row.GetInt64(2), row.GetInt64(3), ReadId(row, 4)))
-            .ConfigureAwait(false);
+            [service, now, (long)limit, running, (long)Math.Min(limit, PostponedRows.MaxInspected)],
+            row => new MessageCounts(row.GetInt64(0), row.GetInt64(1), row.GetInt64(2), row.GetInt64(3), ReadId(row, 4))
+            {
+                Scheduled = row.GetInt64(5),
+                Leased = row.GetInt64(6),
+                OldestJobDue = row.IsDBNull(7) ? null : ReadTime(row, 7),
+                CountedUntil = row.IsDBNull(8) ? null : ReadTime(row, 8),
+            }).ConfigureAwait(false);
         return rows[0];
     }
 
@@ -56,6 +71,14 @@ internal abstract class SqlWorkTables : IWorkTables
 
     public Task<IReadOnlyList<MessagePlace>> FindSetAsideAsync(DurableKey key) =>
         QueryAsync($"{Places} and key = $2 and parked", [key.Service, key.Key], ReadPlace);
+
+    public async Task<long?> FindFirstAsync(DurableKey key)
+    {
+        var rows = await QueryAsync<long?>(
+            $"select min(seq) from {JobSql.RowsOfKey("$1", "$2")} as m", [key.Service, key.Key], row => row.IsDBNull(0) ? null : row.GetInt64(0))
+            .ConfigureAwait(false);
+        return rows[0];
+    }
 
     public abstract Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers);
 

@@ -147,14 +147,16 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<Backlog>> CountAsync(DateTimeOffset now) => reader.RunAsync<IReadOnlyList<Backlog>>(session => session.All(
-        BacklogSql.Create("$0", "$1"),
+        BacklogSql.Create("$0", "$1", "$2"),
         row => BacklogSql.Read(
             row,
             SqliteStatements.Bytes(row, 4) is { } id ? new Guid(id, bigEndian: true) : null,
-            row.IsDBNull(5) ? null : DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(5)),
+            TimeOf(row, 5),
+            TimeOf(row, 6),
             now),
         (now - Backlog.LateAfter).ToUnixTimeMilliseconds(),
-        KeyWake.Earliest.ToUnixTimeMilliseconds()));
+        KeyWake.Earliest.ToUnixTimeMilliseconds(),
+        now.ToUnixTimeMilliseconds()));
 
     /// <inheritdoc/>
     public async Task PingAsync(CancellationToken cancellation)

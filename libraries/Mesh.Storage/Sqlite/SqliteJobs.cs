@@ -16,6 +16,7 @@ internal sealed class SqliteJobs(SqliteSession writer, SqliteSession reader, Fun
           enqueued integer, started integer, ended integer not null, expires integer not null, primary key (service, key));
         create index if not exists mesh_job_end_expires on mesh_job_end (expires);
         create index if not exists {JobRows.QueueIndex} on mesh_message {JobRows.QueueColumns};
+        create index if not exists {PostponedRows.FailedIndex} on mesh_message {PostponedRows.FailedColumns};
         """;
 
     private const string Select = $"select {SqliteArchive.Columns} from mesh_message m where service = $0 and {JobSql.IsFree}";

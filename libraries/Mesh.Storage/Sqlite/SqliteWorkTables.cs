@@ -8,6 +8,8 @@ internal sealed class SqliteWorkTables(SqliteSession writer, SqliteSession reade
 {
     protected override string IsAmongNumbers => "seq in (select value from json_each($1))";
 
+    protected override string RunningNumbers => "select value from json_each($4)";
+
     public override Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers) => reader.RunAsync<IReadOnlyList<MessageItem>>(
         session => session.All(
             $"{SqliteParkedMessages.ReadWhere} {IsAmongNumbers} {SqliteParkedMessages.WithinSize}",

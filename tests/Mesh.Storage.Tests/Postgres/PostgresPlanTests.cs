@@ -70,7 +70,7 @@ public sealed partial class PostgresPlanTests : StoreTest
                 "text[], text[], timestamptz, bigint[], bigint[]");
             await AssertAsync("mesh_message_pkey", PostgresMailboxes.Postpone, "bigint, smallint, timestamptz, uuid, text, text, json");
             await AssertAsync("mesh_message_key mesh_message_parked", PostgresMailboxes.Count, "text, text, bigint");
-            await AssertAsync("mesh_message_parked", PostgresMailboxes.FindPostponed, "text, text, timestamptz");
+            await AssertAsync("mesh_message_failed mesh_message_parked", PostgresMailboxes.FindPostponed, "text, text, timestamptz");
             await AssertAsync("mesh_message_key", PostgresMailboxes.FindMail, "text, text");
             await AssertAsync("mesh_message_pkey", PostgresMailboxes.FindNewestMail, "text, bigint");
             await AssertAsync("mesh_answer_pkey mesh_message_pkey mesh_origin_pkey", PostgresReplies.RemoveAnswers, "uuid");

@@ -180,7 +180,7 @@ internal sealed class SkewedLoad(PostgresTestDatabase tables, PostgresDatabase d
         await measure("RemoveDropped", database.Indexes.RemoveDroppedAsync);
         await measure("RemoveExpired", () => database.Inbox.RemoveExpiredAsync(Now));
         await measure("Check", () => ExecuteAsync(PostgresStatements.Check, Guid.NewGuid()));
-        await measure("Count the backlog", () => ExecuteAsync(BacklogSql.Create("$1", "$2", limit: 100), Now, KeyWake.Earliest));
+        await measure("Count the backlog", () => ExecuteAsync(BacklogSql.Create("$1", "$2", "$1", limit: 100), Now, KeyWake.Earliest));
     }
 
     private async Task RunQueriesAsync(Func<string, Func<Task>, Task> measure)

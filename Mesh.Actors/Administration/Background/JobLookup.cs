@@ -1,0 +1,55 @@
+using Mesh.Capabilities;
+using Mesh.Contracts;
+using Mesh.Invoking;
+using Mesh.MailDelivery;
+using Mesh.Storage;
+using Mesh.Telemetry;
+using Mesh.TypedServices;
+
+namespace Mesh.Administration;
+
+/// <summary>Finds a job for a caller of the application, who sees less than an operator. Thread-safe.</summary>
+internal sealed class JobLookup(
+    IReadOnlyList<ServiceClass> classes, JobReader reader, OutboxSettings settings, DelayAuthorization authorization, NodeContext node)
+{
+    private const string Method = "$findJob";
+
+    private static readonly TimeSpan AuthorizationTimeout = TimeSpan.FromSeconds(15);
+
+    /// <summary>Returns a <see cref="MeshJob"/>; null if the job is unknown.</summary>
+    public async ValueTask<object?> FindAsync(string service, string id, RequestContext? added, CancellationToken cancellationToken)
+    {
+        var context = RequestContext.Merge(AmbientContext.Current, added);
+        var key = RunFilters(service, id, context);
+        var stored = await reader.LocateAsync(key, cancellationToken).ConfigureAwait(false);
+        if (await reader.DescribeAsync(key, stored).ConfigureAwait(false) is not { } job)
+        {
+            return null;
+        }
+
+        var showsArguments = stored?.Job.Call is { } call && await MaySendAsync(key, call, context).ConfigureAwait(false);
+        return job with { Arguments = showsArguments ? job.Arguments : null, Error = null };
+    }
+
+    /// <summary>Returns the job's key. A stateful method is the sender, as in its <see cref="IMessages"/>, so it gets the same prefix.</summary>
+    private DurableKey RunFilters(string service, string id, RequestContext? context)
+    {
+        var sender = RunningCall.Own is { IsStateless: false } own ? own : null;
+        var check = new SendCheck(settings.GetSendFilters(), sender?.Service ?? "", sender?.Key ?? "") { Json = settings.Json };
+        var key = id;
+        AmbientContext.Run(context, () =>
+        {
+            key = JobKeys.IsJobKey(id) ? id : JobKeys.FromChosenId(id, check.FindJobKeyPrefix(service, id, method: null) ?? "");
+            check.Run(MeshSendKind.Message, service, key, Method);
+        });
+        return new(service, key);
+    }
+
+    /// <summary>Without the service's class, this node does not know the method's policies.</summary>
+    private async ValueTask<bool> MaySendAsync(DurableKey key, StoredCall call, RequestContext? context)
+    {
+        var caller = call with { Context = context, Checks = PassedChecks.None };
+        return classes.FirstOrDefault(known => known.Contract.Name == key.Service) is { } service
+            && await authorization.CheckAsync(service, key, caller, call, AuthorizationTimeout, node.RequestClock).ConfigureAwait(false) is null;
+    }
+}

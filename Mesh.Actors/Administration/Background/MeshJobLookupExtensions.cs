@@ -1,0 +1,34 @@
+using Mesh.TypedServices;
+
+namespace Mesh;
+
+/// <summary>Finds jobs on behalf of the application's callers.</summary>
+public static class MeshJobLookupExtensions
+{
+    /// <summary>Finds a job, or the record of its end, in the store.</summary>
+    /// <remarks>
+    /// <para>A chosen ID gets the caller's prefix. The send filters then see a message to the job's key, with the method <c>$findJob</c>.</para>
+    /// <para>
+    /// The result has no <see cref="MeshJob.Error"/> and no <see cref="MeshJob.Node"/>. It has <see cref="MeshJob.Arguments"/> only if this
+    /// node offers the service, and the caller passes the method's <c>[Authorize]</c>.
+    /// </para>
+    /// </remarks>
+    /// <typeparam name="T">The contract with which the job was enqueued.</typeparam>
+    /// <param name="mesh">The <see cref="IMesh"/> of a node.</param>
+    /// <param name="id">The ID that you have chosen, or that <c>Enqueue</c> has returned.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The job, or null if it is unknown. An unknown job may have run: its record may have expired, or was never written.</returns>
+    /// <exception cref="ArgumentException">The contract or the ID is invalid.</exception>
+    /// <exception cref="MeshException">A filter refuses the key, or the store is unavailable.</exception>
+    /// <exception cref="NotSupportedException">This is a client outside the cluster, or your own implementation.</exception>
+    public static async ValueTask<MeshJob?> FindJobAsync<T>(this IMesh mesh, string id, CancellationToken cancellationToken = default)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(mesh);
+        ArgumentNullException.ThrowIfNull(id);
+        var source = mesh as IJobSource ?? throw new NotSupportedException($"{mesh.GetType()} does not implement FindJobAsync.");
+        var (contract, errors) = ServiceContract.Of(typeof(T), source.Json);
+        var service = contract?.Name ?? throw new ArgumentException(string.Join(Environment.NewLine, errors), nameof(T));
+        return (MeshJob?)await source.ReadJobAsync(service, id, cancellationToken).ConfigureAwait(false);
+    }
+}

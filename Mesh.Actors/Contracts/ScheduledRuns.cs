@@ -19,8 +19,20 @@ internal static class ScheduledRuns
     public const string NoTenantPrefix = "mesh:no-tenant/";
 
     /// <summary>Returns the key of an occurrence, or of the manual run that has an ID, without a prefix.</summary>
+    /// <remarks>The stores recognize this format by the patterns of <c>RunKeyRange</c>.</remarks>
     public static string CreateKey(string schedule, DateTimeOffset dueTime, string? manualId = null) =>
         string.Create(CultureInfo.InvariantCulture, $"{schedule}/{dueTime.UtcDateTime:s}Z{(manualId is null ? "" : "/manual-")}{manualId}");
+
+    /// <summary>Returns the part of a run's key that precedes the due time; null if the key has another format.</summary>
+    public static string? FindKeyPrefix(string schedule, DateTimeOffset dueTime, string key)
+    {
+        var index = key.LastIndexOf(CreateKey(schedule, dueTime), StringComparison.Ordinal);
+        return index < 0 ? null : $"{key[..index]}{schedule}/";
+    }
+
+    /// <summary>Reads the due time that follows the result of <see cref="FindKeyPrefix"/>. A key has only whole seconds.</summary>
+    public static bool TryParseDueTime(string key, string prefix, out DateTimeOffset dueTime) =>
+        DateTimeOffset.TryParse(key[prefix.Length..].Split('/')[0], CultureInfo.InvariantCulture, out dueTime);
 
     /// <exception cref="ArgumentException">The context would be too large.</exception>
     public static RequestContext AddDueTime(RequestContext? context, string service, string key, DateTimeOffset dueTime)

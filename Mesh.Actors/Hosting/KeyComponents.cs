@@ -65,7 +65,7 @@ internal static class KeyComponents
         services.AddSingleton<MessageCall>();
         services.AddSingleton<MailboxFactory>();
         services.TryAddSingleton<JobLeases>();
-        services.AddSingleton<JobCounts>();
+        services.AddSingleton(provider => new JobCounts(GetNode(provider).RequestClock));
         services.AddSingleton<JobDelivery>();
         services.AddSingleton<JobSupport>();
         services.AddSingleton(provider => new NodeWorkers(provider.GetRequiredService<JobSupport>(), bindView(provider)));

@@ -137,6 +137,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 DescribeStore,
                 provider.GetRequiredService<SuspectPace>,
                 options.Json)
+                .Append(NodeQueryHandler.Handler.Of(NodeQueryKinds.EndedJobs, (_, _) => provider.GetRequiredService<JobCounts>().GetHistory()))
                 .Append(NodeQueryHandler.Handler.Of(NodeQueryKinds.Pauses, (_, _) => ConfirmPauses()))
                 .Append(NodeQueryHandler.Handler.Of(
                     NodeQueryKinds.CancelJob, (query, _) => provider.GetRequiredService<JobCanceler>().Signal(query)))

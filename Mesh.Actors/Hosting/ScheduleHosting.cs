@@ -56,6 +56,7 @@ internal static class ScheduleHosting
         services.AddSingleton<ScheduleReports>();
         services.AddSingleton<ScheduleClient>();
         services.AddSingleton<ScheduleDeclarer>();
+        services.AddSingleton<ScheduleRunReader>();
         services.AddSingleton<ScheduleControl>();
     }
 

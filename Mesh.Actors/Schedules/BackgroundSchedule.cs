@@ -30,6 +30,9 @@ public sealed record BackgroundSchedule
     /// <summary>Whether the last run is queued, running, waiting, retrying or blocked.</summary>
     public bool IsRunning { get; init; }
 
+    /// <summary>The last run and up to four other runs that the store still has, with their outcomes. The latest due time is first.</summary>
+    public IReadOnlyList<BackgroundScheduleRun> RecentRuns { get; init; } = [];
+
     /// <summary>The number of occurrences that have started no run, because of an overlap, a pause or an outage.</summary>
     public long SkipCount { get; init; }
 

@@ -86,6 +86,7 @@ public sealed class DashboardPolicyTests : IDisposable
 
         Mentions.All(html, "<span class=\"who\">anna</span>", "All 3 nodes are healthy.");
         Assert.DoesNotMatch("action=\"(drain|sign-out)\"", html);
+        Assert.Contains("ask your administrator", html, StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.OK, await PostAsync(host, Negotiate));
         Assert.Equal(HttpStatusCode.Forbidden, (await host.GetAsync("/mesh/state?service=echo")).Status);
     }

@@ -33,7 +33,8 @@ public sealed class SchedulePageTests
         var resumed = await PostAsync(ops, ("verb", "resume"));
 
         Assert.Equal("forbidden", refused.ErrorCode);
-        Mentions.All(triggered.Text, "Triggered the schedule 'yearly'", "webhooks.post", "7 7 7 29 2 *", "Europe/Berlin", "06:07:07", "Not ended");
+        Mentions.All(triggered.Text, "Triggered the schedule 'yearly'", "webhooks.post", "7 7 7 29 2 *", "Europe/Berlin", "06:07:07", "queued");
+        Assert.Contains("background/job?service=webhooks&id=yearly", WebUtility.HtmlDecode(triggered.Html), StringComparison.Ordinal);
         Assert.Equal((HttpStatusCode.Conflict, "still-running"), (overlapping.Status, overlapping.ErrorCode));
         Mentions.All(paused.Text, "Paused the schedule 'yearly'", "UTC: audit", "Resume");
         Assert.Contains("Some background work is paused", first, StringComparison.Ordinal);

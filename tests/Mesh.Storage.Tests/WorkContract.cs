@@ -135,6 +135,30 @@ public abstract class WorkContract : StoreTest
         Assert.Equal(2, await Work.CountWakesAsync(Service, new(KeyWake.Earliest, ""), Noon.AddYears(100), 2));
     }
 
+    [StoreFact]
+    public async Task ListRunKeys_AmongChildrenAndOtherKeys_ReturnsTheLastRunsOfAllTables()
+    {
+        const string Prefix = "é[%/sweep/", Instance = $"{Prefix}2030-01-04T00:00:00Z", Ready = $"{Prefix}2030-01-03T00:00:00Z";
+        const string Parked = $"{Prefix}2030-01-02T00:00:00Z", Ended = $"{Prefix}2030-01-01T00:00:00Z";
+        var manual = $"{Instance}/manual-{Guid.NewGuid():N}";
+        string[] others = [$"{Instance}/ship/1", $"{Instance}/manual-check/1", $"{manual}/ship/1", $"{Prefix}9", "sweep/2031-01-01T00:00:00Z"];
+        foreach (var key in others.Append(Instance).Append(manual))
+        {
+            await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync(key), State = Json("1") }, default);
+        }
+
+        await ClaimAsync($"{Prefix}2030-01-05T00:00:00Z"); // a row without state
+        await SendAsync(manual, 6);
+        await SendAsync(Ready, 1);
+        await PostponeAsync(Parked, await SendAsync(Parked, 1), null);
+        var message = (await SendAsync(Ended, 1))[0];
+        await Database.Jobs.EndAsync([new(Key(Ended), message.Name, new("add", "succeeded", 1, Noon, Noon, Noon, Noon.AddDays(1)))]);
+
+        Assert.Equal([manual, Instance, Ready, Parked, Ended], await Database.Jobs.ListRunKeysAsync(new(Service, Prefix, 5)));
+        Assert.Equal([manual, Instance], await Database.Jobs.ListRunKeysAsync(new(Service, Prefix, 2)));
+        Assert.Empty(await Database.Jobs.ListRunKeysAsync(new("other", Prefix, 5)));
+    }
+
     private async Task AssertPagesAsync(StoredMessage[] expected, Func<MessagePages, MessagePlace?, Task<IReadOnlyList<MessagePlace>>> list)
     {
         var (pages, found) = (new MessagePages(Work, Service, limit: 3), new List<MessagePlace>());

@@ -37,6 +37,7 @@ internal static class ScheduleCommands
         OutputColumn[] columns =
         [
             new("NAME"), new("CALLS"), new("EXPRESSION"), new("TIME ZONE"), new("NEXT"), new("LAST RUN"), new("SKIPPED", ToTheRight: true),
+            new("OUTCOMES, NEWEST FIRST"),
         ];
         yield return new(
             new JsonObject { ["schedules"] = new JsonArray([.. schedules.Select(CreateDocument)]) },
@@ -77,7 +78,21 @@ internal static class ScheduleCommands
         ["running"] = schedule.IsRunning,
         ["skipped"] = schedule.SkipCount,
         ["paused"] = schedule.Pause is not null,
+        ["recentRuns"] = new JsonArray([.. schedule.RecentRuns.Select(CreateRunDocument)]),
     };
+
+    private static JsonObject CreateRunDocument(BackgroundScheduleRun run) => new()
+    {
+        ["service"] = run.Service,
+        ["key"] = run.Key,
+        ["dueTime"] = UtcText.Iso(run.DueTime),
+        ["outcome"] = run.OutcomeName,
+        ["durationSeconds"] = run.Duration?.TotalSeconds,
+    };
+
+    private static string DescribeRun(BackgroundScheduleRun run) => run.Duration is { } duration
+        ? string.Create(CultureInfo.InvariantCulture, $"{run.OutcomeName} ({duration.TotalSeconds:0.##} s)")
+        : run.OutcomeName;
 
     private static ImmutableArray<OutputSpan> CreateRow(BackgroundSchedule schedule) =>
     [
@@ -93,5 +108,6 @@ internal static class ScheduleCommands
         },
         schedule.LastDueTime is { } last ? $"{UtcText.DateAndMinute(last)}, {(schedule.IsRunning ? "not ended" : "ended")}" : "-",
         schedule.SkipCount.ToString(CultureInfo.InvariantCulture),
+        string.Join(", ", schedule.RecentRuns.Select(DescribeRun).DefaultIfEmpty("-")),
     ];
 }

@@ -5,7 +5,7 @@ using Mesh.Telemetry;
 namespace Mesh.Administration;
 
 /// <summary>Lists and triggers the schedules of the whole cluster, on any node. Thread-safe.</summary>
-internal sealed class ScheduleControl(NodeSchedules schedules, ScheduleClient client)
+internal sealed class ScheduleControl(NodeSchedules schedules, ScheduleClient client, ScheduleRunReader runs)
 {
     private const int Concurrency = 4;
 
@@ -74,6 +74,7 @@ internal sealed class ScheduleControl(NodeSchedules schedules, ScheduleClient cl
             LastRunKey = state.LastRun?.Key,
             LastDueTime = state.LastRun?.DueTime.ToUniversalTime(),
             IsRunning = isRunning,
+            RecentRuns = await runs.ListAsync(name, state.LastRun, cancellationToken).ConfigureAwait(false),
             SkipCount = state.SkipCount,
             Pause = schedules.Pauses.Table.Find(PauseTarget.Schedule(name), Now),
         };

@@ -6,11 +6,16 @@ using Mesh.Telemetry;
 
 namespace Mesh.Administration;
 
-/// <summary>Metrics of delayed messages, and of the limits that all background work of a node shares.</summary>
+/// <summary>Metrics of jobs, of delayed messages, and of the limits that all background work of a node shares.</summary>
 internal static class BackgroundMeter
 {
-    public static void Create(Meter meter, Suspects suspects, ConnectionBudget budget, DelayCounts delays)
+    public static void Create(Meter meter, Suspects suspects, ConnectionBudget budget, DelayCounts delays, JobCounts jobs)
     {
+        meter.CreateObservableCounter(
+            "mesh.background.jobs",
+            () => jobs.All.Select(entry => Labels.Of(entry.Count, Labels.Service, entry.Service, Labels.State, EnumNames.Of(entry.State))),
+            "{job}",
+            "Jobs that have succeeded or failed on this node, or were canceled or discarded there.");
         meter.CreateObservableCounter(
             "mesh.state.delayed.messages",
             () => delays.All.Select(

@@ -24,6 +24,7 @@ internal sealed class MeshInstruments : IHostedService
         StoreHealth health,
         SendCounts sends,
         DelayCounts delays,
+        JobCounts jobs,
         TopicCounts topics,
         Suspects suspects,
         ConnectionBudget budget,
@@ -38,7 +39,7 @@ internal sealed class MeshInstruments : IHostedService
         ServiceMeter.Create(meters.Create(MeshMeters.Services), node.Services, node.Context.Retries);
         StateMeter.Create(meters.Create(MeshMeters.Services), connection, health, sends, backlog);
         TopicMeter.Create(meters.Create(MeshMeters.Services), topics);
-        BackgroundMeter.Create(meters.Create(MeshMeters.Services), suspects, budget, delays);
+        BackgroundMeter.Create(meters.Create(MeshMeters.Services), suspects, budget, delays, jobs);
         work.Create(meters.Create(MeshMeters.Services));
         schedules.CreateMetrics(meters.Create(MeshMeters.Services));
         LiveMeter.Create(meters.Create(MeshMeters.Services), typedServices);

@@ -34,6 +34,7 @@ namespace Mesh.Administration;
 [JsonSerializable(typeof(CertificatesAnswer))]
 [JsonSerializable(typeof(StoreAnswer))]
 [JsonSerializable(typeof(PaceStatus))]
+[JsonSerializable(typeof(JobHistory))]
 [JsonSerializable(typeof(PausesAnswer))]
 [JsonSerializable(typeof(VoterQuery))]
 [JsonSerializable(typeof(VoterAnswer))]

@@ -47,6 +47,9 @@ internal static class NodeQueryKinds
     /// <summary>Returns whether the node objects to another node running the suspects of a crash.</summary>
     public static NodeQueryKind<Nothing, PaceStatus> Suspects { get; } = new("suspects-1", TimeSpan.FromSeconds(1));
 
+    /// <summary>Returns how many jobs have ended or failed on the node in each minute of the last hour.</summary>
+    public static NodeQueryKind<Nothing, JobHistory> EndedJobs { get; } = new("ended-jobs-1", TimeSpan.FromSeconds(1));
+
     /// <summary>Makes the node read the pauses, and returns the background work that still runs there.</summary>
     public static NodeQueryKind<Nothing, PausesAnswer> Pauses { get; } = new("pauses-1", DefaultTimeout);
 

@@ -20,14 +20,15 @@ internal static class DrainPages
             return;
         }
 
-        if (!context.RequestServices.GetRequiredService<DashboardAccess>().Of(context.User).MayDrain)
+        var viewer = context.RequestServices.GetRequiredService<DashboardAccess>().Of(context.User);
+        if (!viewer.MayDrain)
         {
             GatewayAudit.Refused(context, "the caller does not have the scope mesh.operator");
             await ShowAsync(
                 context,
                 StatusCodes.Status403Forbidden,
                 "",
-                "The node was not drained. Draining requires a token with the scope mesh.operator.",
+                $"The node was not drained. To drain a node, {viewer.OperatorHint}.",
                 false);
             return;
         }

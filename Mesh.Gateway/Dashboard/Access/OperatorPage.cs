@@ -27,7 +27,7 @@ internal static class OperatorPage
             await ShowErrorAsync(context, "Access denied", new(StatusCodes.Status403Forbidden, "forbidden", access.IsOpen
                 ? "This page shows stored data, which is not available with mesh.gateway.anonymous = on. Use pbm, or configure tokens and "
                     + "sign in with a token that has the scope mesh.operator."
-                : "This page shows stored data. Sign in with a token that has the scope mesh.operator."));
+                : $"This page shows stored data. To see it, {access.Of(context.User).OperatorHint}."));
             return;
         }
 

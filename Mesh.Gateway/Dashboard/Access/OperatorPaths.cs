@@ -13,16 +13,18 @@ internal static class OperatorPaths
     internal const string Background = "/background";
     internal const string BackgroundList = "/background/list";
     internal const string BackgroundSettings = "/background/settings";
+    internal const string BackgroundJob = "/background/job";
+    internal const string BackgroundCancel = "/background/cancel";
     internal const string BackgroundAction = "/background/action";
     internal const string BackgroundStop = "/background/stop";
     internal const string BackgroundControl = "/background/control";
 
     /// <summary>The gateway passes GET requests for these paths to the dashboard, and a sign-in can return to them.</summary>
     internal static ImmutableArray<string> All { get; } =
-        [KeyList, Key, WorkflowList, WorkflowInstance, WorkflowLimit, Background, BackgroundList, BackgroundSettings];
+        [KeyList, Key, WorkflowList, WorkflowInstance, WorkflowLimit, Background, BackgroundList, BackgroundSettings, BackgroundJob];
 
     /// <summary>The paths of the forms that change background work.</summary>
-    internal static ImmutableArray<string> BackgroundForms { get; } = [BackgroundAction, BackgroundStop, BackgroundControl];
+    internal static ImmutableArray<string> BackgroundForms { get; } = [BackgroundAction, BackgroundStop, BackgroundControl, BackgroundCancel];
 
     /// <summary>Returns an address relative to the dashboard's root. Parameters whose value is null are left out.</summary>
     /// <remarks>Keys belong in the query, because servers and proxies normalize slashes and dots in a path.</remarks>

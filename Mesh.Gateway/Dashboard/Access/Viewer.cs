@@ -12,6 +12,11 @@ public sealed record Viewer(string? Name, bool MayLook, bool MayDrain)
     /// <summary>Whether a policy of the application has admitted the user, who then has no session of the dashboard.</summary>
     internal bool IsApplicationUser { get; init; }
 
+    /// <summary>Tells the user how to become an operator. The text continues a sentence.</summary>
+    internal string OperatorHint => IsApplicationUser
+        ? "ask your administrator for the operator role of this dashboard"
+        : "sign in with a token that has the scope mesh.operator";
+
     /// <summary>Whether the user may resume, cancel and terminate workflow instances. Like a drain, that needs a signed-in operator.</summary>
     internal bool MayManageWorkflows => MayDrain;
 

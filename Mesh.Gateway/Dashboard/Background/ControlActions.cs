@@ -14,11 +14,17 @@ internal static class ControlActions
             return;
         }
 
-        var services = context.RequestServices;
         var (request, invalid) = ControlRequest.Parse(context.Request.Query, form);
-        if (request is null || services.GetRequiredService<RecentWork>().Background is not { } background)
+        await (request is null ? WorkForms.ShowErrorAsync(context, invalid!) : RunAsync(context, request, WorkAddress.OverviewUrl));
+    }
+
+    /// <summary>Makes a change, and leads to the page that shows its result. The caller must have checked the form and the user.</summary>
+    internal static async Task RunAsync(HttpContext context, ControlRequest request, string resultUrl)
+    {
+        var services = context.RequestServices;
+        if (services.GetRequiredService<RecentWork>().Background is not { } background)
         {
-            await WorkForms.ShowErrorAsync(context, invalid ?? WorkPageErrors.NoStore);
+            await WorkForms.ShowErrorAsync(context, WorkPageErrors.NoStore);
             return;
         }
 
@@ -51,6 +57,6 @@ internal static class ControlActions
 
         audited.End("done", null);
         var notice = WorkNotice.ForChange(request.Describe(result.Change!), result.Change!);
-        WorkForms.Redirect(context, WorkAddress.OverviewUrl, services.GetRequiredService<WorkRuns>().Keep(notice));
+        WorkForms.Redirect(context, resultUrl, services.GetRequiredService<WorkRuns>().Keep(notice));
     }
 }

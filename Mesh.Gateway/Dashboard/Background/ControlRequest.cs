@@ -5,7 +5,7 @@ using Mesh.Primitives;
 
 namespace Mesh.Gateway.Dashboard.Background;
 
-/// <summary>A pause, a resume, a change of a limit or a trigger, as an operator has requested it.</summary>
+/// <summary>A pause, a resume, a change of a limit, a trigger or a job's cancellation, as an operator has requested it.</summary>
 /// <param name="Command">The corresponding <c>pbm</c> command, for the audit log.</param>
 /// <param name="RunAsync">Makes the change in the name of an operator.</param>
 /// <param name="Describe">Returns the first sentence of the result.</param>
@@ -57,6 +57,11 @@ internal sealed record ControlRequest(
             return (null, WorkPageErrors.CreateInvalid(exception.Message.Split(" (Parameter")[0]));
         }
     }
+
+    public static ControlRequest CreateCancellation(string service, string id) => new(
+        $"background cancel {service} {id}",
+        async (background, _, token) => new BackgroundChange { IsChanged = await background.CancelJobAsync(service, id, token) },
+        change => change.IsChanged ? "Canceled the job." : "Nothing was changed: the job has already ended, or is unknown.");
 
     private static ControlRequest ParseForSchedule(PauseTarget schedule, IFormCollection form) => $"{form["verb"]}" switch
     {

@@ -1,11 +1,13 @@
 using Mesh.Gateway.Dashboard.Access;
+using Mesh.Gateway.Dashboard.Views;
 
 namespace Mesh.Gateway.Dashboard.Background;
 
 /// <summary>Shares one count of the background work among all open pages. Counts only while a page asks. Thread-safe.</summary>
 /// <param name="findBackground">Returns null if the node has no store.</param>
 /// <param name="clock">The node's clock.</param>
-internal sealed class RecentWork(Func<IMeshBackground?> findBackground, TimeProvider clock)
+/// <param name="drawJobs">Asks the nodes for the chart of jobs; null for no chart.</param>
+internal sealed class RecentWork(Func<IMeshBackground?> findBackground, TimeProvider clock, Func<CancellationToken, Task<Chart>>? drawJobs = null)
 {
     /// <summary>After a slow count, the next count waits this many times as long as the slow count took.</summary>
     private const int RestFactor = 3;
@@ -62,8 +64,10 @@ internal sealed class RecentWork(Func<IMeshBackground?> findBackground, TimeProv
         }
 
         var (number, startedAt) = (Interlocked.Increment(ref _lastNumber), clock.GetTimestamp());
+        var drawing = drawJobs?.Invoke(cancellationToken); // concurrently, because both wait for a silent node
         var (overview, error) = await WorkPageErrors.CatchAsync(background.GetOverviewAsync, clock, cancellationToken);
-        var (sample, rest) = (new WorkSample(overview, error), clock.GetElapsedTime(startedAt) * RestFactor);
+        var chart = overview is null || drawing is null ? null : await drawing;
+        var (sample, rest) = (new WorkSample(overview, error, chart), clock.GetElapsedTime(startedAt) * RestFactor);
         Publish(sample, number, rest > Interval ? rest : Interval);
         return sample;
     }
@@ -103,4 +107,4 @@ internal sealed class RecentWork(Func<IMeshBackground?> findBackground, TimeProv
 }
 
 /// <summary>The result of a count: either the overview, or the error.</summary>
-internal sealed record WorkSample(BackgroundOverview? Overview, PageError? Error);
+internal sealed record WorkSample(BackgroundOverview? Overview, PageError? Error, Chart? EndedJobs = null);

@@ -19,7 +19,8 @@ internal static class WorkForms
             return null;
         }
 
-        if (context.RequestServices.GetRequiredService<DashboardAccess>().Of(context.User).MayManageBackground)
+        var viewer = context.RequestServices.GetRequiredService<DashboardAccess>().Of(context.User);
+        if (viewer.MayManageBackground)
         {
             return form;
         }
@@ -28,7 +29,7 @@ internal static class WorkForms
         await OperatorPage.ShowErrorAsync(context, "Access denied", new(
             StatusCodes.Status403Forbidden,
             "forbidden",
-            "Nothing was changed. Sign in with a token that has the scope mesh.operator, or use pbm background."));
+            $"Nothing was changed. Use pbm background, or {viewer.OperatorHint}."));
         return null;
     }
 

@@ -13,7 +13,7 @@ internal sealed record WorkKind(BackgroundSummaryKind Value, string Title, Func<
 {
     public static ImmutableArray<WorkKind> All { get; } =
     [
-        new(BackgroundSummaryKind.Service, "Services", PauseTarget.Service, "Messages, events and reminders wait. Calls and queries continue."),
+        new(BackgroundSummaryKind.Service, "Services", PauseTarget.Service, "Jobs, messages, events and reminders wait. Calls and queries continue."),
         new(BackgroundSummaryKind.Workflow, "Workflows", PauseTarget.Workflow, "Steps wait. Starts, signals, sleeps and timeouts continue."),
         new(BackgroundSummaryKind.Limit, "Limits", PauseTarget.Limit, "The steps that use the limit wait, in all workflows. Timeouts continue.")
         {

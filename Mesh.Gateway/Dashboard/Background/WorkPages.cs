@@ -1,4 +1,5 @@
 using Mesh.Gateway.Dashboard.Access;
+using Mesh.Gateway.Dashboard.Views;
 using Mesh.Primitives;
 using Mesh.Workflows;
 using Microsoft.AspNetCore.Components;
@@ -30,12 +31,13 @@ internal static class WorkPages
             return;
         }
 
-        var overview = (await recent.GetAsync(context.RequestAborted))?.Overview;
+        var shared = await recent.GetAsync(context.RequestAborted);
+        var overview = shared?.Overview;
         var notCounted = new PageError(
             StatusCodes.Status503ServiceUnavailable, "not-counted", "The work has not been counted. Reload the page, or sign in as an operator to see why.");
         var error = recent.Background is null ? WorkPageErrors.NoStore : notCounted;
         await OperatorPage.RenderAsync<WorkOverviewPage>(
-            context, overview is null ? error : null, new() { ["Model"] = model with { Overview = overview } });
+            context, overview is null ? error : null, new() { ["Model"] = model with { Overview = overview, EndedJobs = shared?.EndedJobs } });
 
         async Task<(object, PageError?)> ReadAsync(CancellationToken cancellationToken)
         {
@@ -43,7 +45,7 @@ internal static class WorkPages
             var (changes, failure) = sample.Error is null
                 ? await CatchAsync(context, (background, token) => background.ListLimitChangesAsync(token))
                 : (null, sample.Error);
-            var read = model with { Overview = sample.Overview, LimitChanges = changes ?? [] };
+            var read = model with { Overview = sample.Overview, EndedJobs = sample.EndedJobs, LimitChanges = changes ?? [] };
             if (failure is not null)
             {
                 return (read, failure);
@@ -108,7 +110,7 @@ internal static class WorkPages
             : OperatorPage.ShowAsync<TPage>(context, getCommand(address), _ => read(address));
     }
 
-    private static async Task<(T? Value, PageError? Error)> CatchAsync<T>(HttpContext context, Func<IMeshBackground, CancellationToken, Task<T>> read)
+    internal static async Task<(T? Value, PageError? Error)> CatchAsync<T>(HttpContext context, Func<IMeshBackground, CancellationToken, Task<T>> read)
         where T : class
     {
         if (context.RequestServices.GetRequiredService<RecentWork>().Background is not { } background)
@@ -120,13 +122,15 @@ internal static class WorkPages
         return await WorkPageErrors.CatchAsync(token => read(background, token), clock, context.RequestAborted);
     }
 
-    private static Viewer GetViewer(HttpContext context) => context.RequestServices.GetRequiredService<DashboardAccess>().Of(context.User);
+    internal static Viewer GetViewer(HttpContext context) => context.RequestServices.GetRequiredService<DashboardAccess>().Of(context.User);
 }
 
 /// <summary>What the page "Background work" shows. The overview is null if it could not be read.</summary>
 internal sealed record WorkOverviewModel(Viewer Viewer)
 {
     public BackgroundOverview? Overview { get; init; }
+
+    public Chart? EndedJobs { get; init; }
 
     public IReadOnlyList<LimitChange> LimitChanges { get; init; } = [];
 

@@ -1,4 +1,5 @@
 using Mesh.Administration;
+using Mesh.Gateway.Dashboard.Views;
 using Mesh.Persistence;
 
 namespace Mesh.Gateway.Dashboard.Background;
@@ -12,6 +13,12 @@ internal sealed class WorkServices(IServiceProvider node)
     public BackgroundReader Reader => node.GetRequiredService<BackgroundReader>();
 
     public BackgroundChanger Changer => node.GetRequiredService<BackgroundChanger>();
+
+    public async Task<Chart> DrawJobsAsync(CancellationToken cancellationToken)
+    {
+        var answers = await node.GetRequiredService<INodeQueryClient>().AskAllAsync(NodeQueryKinds.EndedJobs, Nothing.Instance, cancellationToken);
+        return JobChart.Draw(answers, node.GetRequiredService<WorkStore>().Now);
+    }
 
     /// <summary>Returns null if the node has no store. A node that waits for its store has one, and must say that it cannot count.</summary>
     public IMeshBackground? FindBackground()

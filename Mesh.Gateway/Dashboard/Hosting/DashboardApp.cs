@@ -82,7 +82,7 @@ internal static class DashboardApp
     {
         var work = node.GetRequiredService<WorkServices>();
         services.AddSingleton(work);
-        services.AddSingleton(new RecentWork(work.FindBackground, node.GetRequiredService<TimeProvider>()));
+        services.AddSingleton(new RecentWork(work.FindBackground, node.GetRequiredService<TimeProvider>(), work.DrawJobsAsync));
         services.AddSingleton<WorkRuns>();
         if (work.Jobs is { } jobs)
         {
@@ -155,6 +155,7 @@ internal static class DashboardApp
         WorkflowPages.Map(app);
         WorkflowActions.Map(app);
         WorkPages.Map(app);
+        JobPages.Map(app);
         ItemActions.Map(app);
         ControlActions.Map(app);
         app.MapRazorComponents<App>().AddInteractiveServerRenderMode(pages =>

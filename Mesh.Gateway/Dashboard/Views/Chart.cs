@@ -29,7 +29,7 @@ public sealed record Chart(
 /// <param name="Style">Its name in the style sheet.</param>
 /// <param name="Path">The outline of an area, or a line.</param>
 /// <param name="IsArea">Whether it is an area.</param>
-/// <param name="Now">Its latest value.</param>
+/// <param name="Now">Its value in the legend: the latest value, or the total.</param>
 public sealed record ChartSeries(string Name, string Style, string Path, bool IsArea, string Now);
 
 /// <summary>A mark of an axis.</summary>

@@ -5,7 +5,7 @@ namespace Mesh.Gateway.Dashboard.Views;
 
 /// <summary>Converts the values of a chart to coordinates. Pure.</summary>
 /// <param name="Top">The value at the upper edge; above 0.</param>
-/// <param name="Seconds">Number of seconds shown.</param>
+/// <param name="Seconds">Number of values shown. Only <see cref="Times"/> requires that they are seconds.</param>
 internal sealed record ChartScale(double Top, int Seconds)
 {
     private static readonly double[] Steps = [1, 2, 2.5, 5, 10];

@@ -19,6 +19,19 @@ internal static class WorkLook
         _ => ("tone-ended", "□"),
     };
 
+    /// <summary>Returns the CSS class and the symbol of a job's state.</summary>
+    public static (string Tone, string Sign) Get(MeshJobState state) => state switch
+    {
+        MeshJobState.Scheduled => Get(BackgroundState.Scheduled),
+        MeshJobState.Queued => Get(BackgroundState.Queued),
+        MeshJobState.Running => ("tone-passing", "◐"),
+        MeshJobState.Retrying => Get(BackgroundState.Retrying),
+        MeshJobState.Failed => Get(BackgroundState.Failed),
+        MeshJobState.Succeeded => ("tone-well", "●"),
+        MeshJobState.Discarded => ("tone-doubtful", "■"),
+        _ => ("tone-ended", "■"),
+    };
+
     /// <summary>Formats a count. A count that has stopped early ends with a plus sign, or is a question mark if it has found nothing.</summary>
     public static string Format(BackgroundCount count) => count is { IsCapped: true, Value: 0 }
         ? "?"

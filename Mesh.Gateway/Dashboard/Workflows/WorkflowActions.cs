@@ -26,13 +26,14 @@ internal static class WorkflowActions
             return;
         }
 
-        if (!context.RequestServices.GetRequiredService<DashboardAccess>().Of(context.User).MayManageWorkflows)
+        var viewer = context.RequestServices.GetRequiredService<DashboardAccess>().Of(context.User);
+        if (!viewer.MayManageWorkflows)
         {
             GatewayAudit.Refused(context, "the caller does not have the scope mesh.operator");
             await OperatorPage.ShowErrorAsync(context, "Access denied", new(
                 StatusCodes.Status403Forbidden,
                 "forbidden",
-                "The instance was not changed. Sign in with a token that has the scope mesh.operator, or use pbm workflows."));
+                $"The instance was not changed. Use pbm workflows, or {viewer.OperatorHint}."));
             return;
         }
 

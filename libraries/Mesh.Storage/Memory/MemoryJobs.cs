@@ -62,6 +62,13 @@ internal sealed class MemoryJobs(MemoryDatabase database) : IJobTables
     public Task<JobRecord?> FindRecordAsync(DurableKey key) =>
         database.ReadAsync(tables => tables.JobRecords.TryGetValue(key, out var record) ? record : null);
 
+    public Task<IReadOnlyList<string>> ListRunKeysAsync(RunKeyRange range) => database.ReadAsync(tables => range.Merge(
+        tables.JobRecords.Keys
+            .Concat(tables.AllMail.Select(mail => mail.Key))
+            .Concat(tables.AllRows.Where(row => row.Value.Stored.State is not null).Select(row => row.Key))
+            .Where(range.Contains)
+            .Select(key => key.Key)));
+
     public Task<bool> RemoveExpiredAsync(DateTimeOffset now) => database.RunAsync(tables =>
     {
         DurableKey[] expired = [.. tables.JobRecords.Where(row => row.Value.Expires <= now).Select(row => row.Key).Take(IJobTables.RemovalBatch)];

@@ -102,6 +102,13 @@ internal sealed class PostgresJobs(PostgresConnections connections) : IJobTables
         return _hasRecords ? (await connections.QueryAsync(Find, [key.Service, key.Key], ReadRecord).ConfigureAwait(false)).FirstOrDefault() : null;
     }
 
+    public async Task<IReadOnlyList<string>> ListRunKeysAsync(RunKeyRange range)
+    {
+        var sql = JobSql.ListRunKeys("$1", "$2", "$3", $"substr(key, length($2) + 1) ~ '{RunKeyRange.Pattern}'", _hasRecords);
+        return range.Merge(
+            await connections.QueryAsync(sql, [range.Service, range.Prefix, (long)range.Limit], row => row.GetString(0)).ConfigureAwait(false));
+    }
+
     public async Task<bool> RemoveExpiredAsync(DateTimeOffset now) => _hasRecords
         && await connections.QueryAsync(RemoveExpired, [now.UtcDateTime, (long)IJobTables.RemovalBatch], row => row.GetInt64(0))
             .ConfigureAwait(false) is [IJobTables.RemovalBatch];

@@ -37,6 +37,23 @@ internal static class JobSql
          where {JobRows.IsJobSql} or method = '{JobRows.CancelMethod}' order by seq
         """;
 
+    /// <summary>Selects the last keys of each index for <see cref="IJobTables.ListRunKeysAsync"/>.</summary>
+    /// <remarks>A due time begins with a digit, and the colon follows the digits.</remarks>
+    public static string ListRunKeys(string service, string prefix, string limit, string isRunKey, bool hasRecords)
+    {
+        List<string> sources = ["mesh_message where not parked and", "mesh_message where parked and", "mesh_state where state is not null and"];
+        if (hasRecords)
+        {
+            sources.Add("mesh_job_end where");
+        }
+
+        return string.Join(" union all ", sources.Select(source => $"""
+            select key from (
+              select distinct key from {source} service = {service} and key >= ({prefix} || '0') and key < ({prefix} || ':') and ({isRunKey})
+               order by key desc limit {limit}) as runs
+            """));
+    }
+
     /// <summary>The condition of <see cref="IJobTables.FindWorkerKeysAsync"/>. A reminder from release 1.7 needs the key's owner.</summary>
     public static string IsWorkerKey(string service, string key, string leasesAfter) => $"""
         ((select 1 from mesh_message

@@ -77,6 +77,14 @@ internal sealed class SqliteJobs(SqliteSession writer, SqliteSession reader, Fun
     public Task<JobRecord?> FindRecordAsync(DurableKey key) => reader.RunAsync(session =>
         session.First($"select {JobSql.RecordColumns} from mesh_job_end where service = $0 and key = $1", ReadRecord, key.Service, key.Key));
 
+    public Task<IReadOnlyList<string>> ListRunKeysAsync(RunKeyRange range)
+    {
+        const string Suffix = "substr(key, length($1) + 1)";
+        var isRunKey = $"{Suffix} glob '{RunKeyRange.OccurrencePattern}' or {Suffix} glob '{RunKeyRange.ManualPattern}'";
+        var sql = JobSql.ListRunKeys("$0", "$1", "$2", isRunKey, hasRecords: true);
+        return reader.RunAsync(session => range.Merge(session.All(sql, row => row.GetString(0), range.Service, range.Prefix, range.Limit)));
+    }
+
     public Task<bool> RemoveExpiredAsync(DateTimeOffset now) => writer.WriteAsync(isDurable: false, session => session.Execute(
         "delete from mesh_job_end where rowid in (select rowid from mesh_job_end where expires <= $0 order by expires limit $1)",
         now.ToUnixTimeMilliseconds(), IJobTables.RemovalBatch) == IJobTables.RemovalBatch);

@@ -184,6 +184,7 @@ public sealed class MetricsTableTests : IAsyncLifetime
         _nodes[0].Services.GetRequiredService<StoreHealth>().Commits.AddShared("vault", calls: 2); // real sharing depends on timing
         _nodes[0].Services.GetRequiredService<ScheduleReports>().Count("nightly", OccurrenceOutcome.Started, 1);
         _nodes[0].Services.GetRequiredService<DelayCounts>().Add("vault", DelayOutcome.Scheduled);
+        _nodes[0].Services.GetRequiredService<JobCounts>().Add("vault", MeshJobState.Succeeded);
         _nodes[0].Runtime.Node.Alarms.Raise("test", "node1", "for the count of alarms");
         GC.Collect();
         try

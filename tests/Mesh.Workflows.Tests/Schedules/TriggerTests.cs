@@ -92,6 +92,7 @@ public sealed class TriggerTests(ITestOutputHelper output) : ScheduleTest(output
         Assert.Equal(
             $"chores.sweep 0 * * * * 2030-01-01T01:00:00.000Z {key} true",
             $"{listed["service"]}.{listed["method"]} {listed["expression"]} {listed["nextDueTime"]} {listed["lastRunKey"]} {listed["paused"]}");
+        Assert.Equal("succeeded", listed["recentRuns"]![0]!["outcome"]!.ToString());
         Assert.Equal("sweep", (await RunCommandAsync("list"))["pauses"]![0]!["schedule"]!.ToString());
         Assert.True((bool)(await RunCommandAsync("resume", "schedule=sweep"))["changed"]!);
         Assert.Equal(PbmRole.Operator, ScheduleCommands.Trigger.Role);

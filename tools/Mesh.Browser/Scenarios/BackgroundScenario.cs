@@ -41,7 +41,7 @@ internal static class BackgroundScenario
         }
 
         await report.CheckAsync(
-            "an operator finds a failed job from the first page, reads its cause, and retries all",
+            "an operator finds a failed workflow instance from the first page, reads its cause, and retries all",
             () => RetryAllAsync(view, work, "ship-order", 3, "order-4101", GetScreenshotPath));
         await report.CheckAsync(
             "an operator finds a parked message from the first page, reads its cause, and retries all",

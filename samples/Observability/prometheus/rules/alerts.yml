@@ -159,9 +159,9 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} messages to {{ $labels.mesh_service }} are parked (dead letters)"
+          summary: "{{ $value }} jobs or messages of {{ $labels.mesh_service }} have failed and are parked (dead letters)"
           description: >-
-            These messages failed ten times or crashed their process, and are not retried automatically. `pbm state parked` lists them, and
+            They used all their attempts or crashed their process, and are not retried automatically. `pbm state parked` lists them, and
             log event 2307 has the cause. Fix the cause, and then run `pbm state retry SERVICE`.
 
       # With the default retries, a single failing message is parked before this alert fires.
@@ -170,18 +170,19 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The oldest message to {{ $labels.mesh_service }} has waited for {{ $value | humanizeDuration }}"
+          summary: "The oldest job or message of {{ $labels.mesh_service }} has waited for {{ $value | humanizeDuration }}"
           description: >-
-            Messages arrive faster than they run, or they are failing. `pbm state backlog` shows how many wait. Look for the log events
+            Jobs or messages arrive faster than they run, or they are failing. `pbm state backlog` shows how many wait. Look for the log events
             2306 (failures), 2380 (background-limit), 2382 (strict order), 2385 (recovery from a crash) and 2387 (database connections).
 
-      # If jobs are meant to queue behind a limit, add mesh_reason="worker", or exclude their workflow.
+      # This alert is about workflows, and keeps its name for existing routes and silences. MeshMessageBacklog covers jobs.
+      # If steps are meant to queue behind a limit, add mesh_reason="worker", or exclude their workflow.
       - alert: MeshJobBacklog
         expr: max by (job, mesh_service, mesh_reason) (mesh_workflows_waiting_age_seconds{mesh_paused!="true"}) > 60
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "A step of {{ $labels.mesh_service }} has waited for a {{ $labels.mesh_reason }} for {{ $value | humanizeDuration }}"
+          summary: "A step of the workflow {{ $labels.mesh_service }} has waited for a {{ $labels.mesh_reason }} for {{ $value | humanizeDuration }}"
           description: >-
             Steps are queued faster than they end. `pbm state backlog` shows how many wait. If they wait for a worker, add nodes or raise
             MaxConcurrentSteps. If they wait for a limit, `pbm workflows limits NAME` shows the steps that hold its slots.

@@ -174,7 +174,7 @@ tests:
         eval_time: 120s
         exp_samples: [{ labels: '{alertname="MeshAlarm",mesh_alarm="workflow-blocked"}', value: 1 }]
 
-  - name: a lasting backlog fires one alert, and a burst, a fast queue or scheduled jobs fire none
+  - name: a lasting backlog fires one alert, and a burst, a fast queue or scheduled instances fire none
     interval: 1m
     input_series:
       - { series: 'mesh_state_messages_age_seconds{job="mesh",instance="node1:8080",mesh_service="mail"}', values: '0+60x20 0x5' }

@@ -1,0 +1,152 @@
+using System.Net;
+using System.Text.Json;
+using Mesh.Administration;
+using Mesh.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.Tests.Dashboard;
+
+/// <summary>The page of a job, on a real node. Each test has its own IDs.</summary>
+public sealed class JobPageTests(JobPageTests.Node node) : IClassFixture<JobPageTests.Node>
+{
+    [MeshService("exports")]
+    public interface IExports
+    {
+        Task Export(string text, bool fails);
+
+        Task Hang(CancellationToken cancellationToken);
+    }
+
+    private IMesh Cluster => node.Host.Services.GetRequiredService<IMesh>();
+
+    [Fact]
+    public async Task Search_ForASucceededJob_ShowsItsRecordWithoutArguments()
+    {
+        await Cluster.SendAsync(messages => messages.Job<IExports>("done/17").Enqueue(exports => exports.Export("secret", false)));
+
+        var page = await WaitForAsync("background/job?id=+done/17+", "Succeeded");
+
+        AssertContains(page.Text, "exports.export", "Attempts 1", "Duration");
+        Assert.DoesNotMatch("secret|background/cancel", page.Html);
+        await WaitForAsync("background", "In the last hour, 1 succeeded");
+    }
+
+    [Fact]
+    public async Task List_WithAFailedJob_LeadsOnlyAnOperatorToItsErrorAsText()
+    {
+        const string Id = SampleWork.Hostile;
+        await Cluster.SendAsync(messages => messages.Job<IExports>(Id).Enqueue(exports => exports.Export(Id, true)));
+
+        var url = (await WaitForAsync("background/list?kind=service&name=exports", "Job · export")).FindLink(Id)!;
+        var page = await HtmlPage.GetAsync(node.Operator, url);
+
+        AssertContains(page.Text, "Failed", $"IOException: {Id}", "Arguments");
+        Assert.DoesNotContain("<img", page.Html, StringComparison.Ordinal);
+        Assert.Equal("forbidden", (await HtmlPage.GetAsync(node.Reader, url)).ErrorCode);
+    }
+
+    [Fact]
+    public async Task Cancel_OfARunningJob_NeedsAnOperatorsConfirmationAndSignalsTheToken()
+    {
+        const string Url = "background/cancel?service=exports&id=hung";
+        (string, string)[] confirmed = [("confirmed", "yes")];
+        await Cluster.SendAsync(messages => messages.Job<IExports>("hung").Enqueue(exports => exports.Hang(CancellationToken.None)));
+        await node.Hang.Started.Task.WaitAsync(Patience);
+
+        Assert.Equal("forbidden", (await BackgroundPageTests.PostAsync(node.Reader, Url, null, confirmed)).ErrorCode);
+        Assert.Equal(HttpStatusCode.BadRequest, (await BackgroundPageTests.PostAsync(node.Operator, Url, "expired", confirmed)).Status);
+        AssertContains((await BackgroundPageTests.PostAsync(node.Operator, Url, null, [])).Text, "Cancel this job?");
+        await WaitForAsync("background/job?id=hung", "Running");
+
+        AssertContains((await BackgroundPageTests.PostAsync(node.Operator, Url, null, confirmed)).Text, "Canceled the job.", "has ended");
+        await node.Hang.Signaled.Task.WaitAsync(Patience);
+        AssertContains((await BackgroundPageTests.PostAsync(node.Operator, Url, null, confirmed)).Text, "Nothing was changed");
+        Assert.Contains(
+            File.ReadLines(node.Host.AuditFile).Select(line => JsonSerializer.Deserialize<AuditEntry>(line, JsonSerializerOptions.Web)!),
+            entry => entry is { Token: "ops", Command: "background cancel exports hung", Outcome: "done" });
+    }
+
+    [Fact]
+    public async Task Search_ForAnIdOfTwoServices_ListsBothJobs()
+    {
+        await Cluster.SendAsync(messages =>
+        {
+            messages.Job<IExports>("twice").EnqueueAfter(TimeSpan.FromDays(1), exports => exports.Export("later", false));
+            messages.Job<ISampleWebhooks>("twice").EnqueueAfter(TimeSpan.FromDays(1), hooks => hooks.Post("later"));
+        });
+
+        var page = await HtmlPage.GetAsync(node.Operator, "background/job?id=twice");
+
+        Assert.Equal("background/job?service=exports&id=twice", page.FindLink("exports.export"));
+        Assert.Equal("background/job?service=webhooks&id=twice", page.FindLink("webhooks.post"));
+    }
+
+    [Theory]
+    [InlineData("id=nothing", 404, "its record has expired")]
+    [InlineData("id=+", 400, "must not be blank")]
+    [InlineData("id=a%00", 400, "null character")]
+    [InlineData("service=%00&id=a", 400, "service is invalid")]
+    public async Task Search_ForAnUnknownOrInvalidId_ExplainsIt(string query, int status, string text)
+    {
+        var page = await HtmlPage.GetAsync(node.Operator, $"background/job?{query}");
+
+        Assert.Equal(status, (int)page.Status);
+        AssertContains(page.Text, text);
+    }
+
+    private static void AssertContains(string text, params string[] parts) =>
+        Assert.All(parts, part => Assert.Contains(part, text, StringComparison.Ordinal));
+
+    private async Task<HtmlPage> WaitForAsync(string url, string text)
+    {
+        HtmlPage page = null!;
+        await Eventually.Async(
+            async () => (page = await HtmlPage.GetAsync(node.Operator, url)).Text.Contains(text, StringComparison.Ordinal), () => page.Text, Patience);
+        return page;
+    }
+
+    /// <summary>The node, and two users who have signed in.</summary>
+    public sealed class Node : IAsyncLifetime
+    {
+        internal HangEvents Hang { get; } = new();
+
+        internal StoredStateHost Host { get; private set; } = null!;
+
+        internal HttpClient Operator { get; private set; } = null!;
+
+        internal HttpClient Reader { get; private set; } = null!;
+
+        public async Task InitializeAsync()
+        {
+            Host = await StoredStateHost.StartAsync(
+                DashboardGateway.Tokens,
+                services => services.AddSingleton(Hang),
+                mesh => mesh.AddService<IExports, Exports>(jobs => jobs.MessageAttempts = 1).AddService<ISampleWebhooks, SampleWork.Webhooks>());
+            (Operator, Reader) = (Host.CreateBrowser(), Host.CreateBrowser());
+            await StatePageTests.Node.SignInAsync(Operator, DashboardGateway.Operator);
+            await StatePageTests.Node.SignInAsync(Reader, DashboardGateway.Reader);
+        }
+
+        public async Task DisposeAsync() => await Host.DisposeAsync();
+    }
+
+    internal sealed class HangEvents
+    {
+        public TaskCompletionSource Started { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource Signaled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+
+    internal sealed class Exports(HangEvents events) : IExports
+    {
+        public Task Export(string text, bool fails) => fails ? throw new IOException(text) : Task.CompletedTask;
+
+        public async Task Hang(CancellationToken cancellationToken)
+        {
+            using var registration = cancellationToken.Register(() => events.Signaled.TrySetResult());
+            events.Started.TrySetResult();
+            await events.Signaled.Task;
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+    }
+}

@@ -45,8 +45,14 @@ internal static class DelayRules
     }
 
     /// <summary>Returns the message to run. Its ID has the due time, so that it runs before a later reminder after an outage.</summary>
-    public static OutgoingMessage ToMessage(DurableKey key, StoredReminder reminder, StoredCall call, DateTimeOffset now) =>
-        (call with { Deferral = null, DueTime = call.Deferral?.Due }).ToMessage(key) with { SentAt = reminder.Due < now ? reminder.Due : now };
+    public static OutgoingMessage ToMessage(DurableKey key, StoredReminder reminder, StoredCall call, DateTimeOffset now)
+    {
+        // Release 1.7 also stores a job with a chosen ID as a reminder. Only its deferral marks that message as a job.
+        var sentAt = reminder.Due < now ? reminder.Due : now;
+        var deferral = call.Deferral is { Name: Deferral.JobName } job && !JobKeys.IsJobKey(key.Key) ? job with { Due = sentAt } : null;
+        var dueTime = call.DueTime ?? (deferral is { IsImmediate: true } ? null : call.Deferral?.Due);
+        return (call with { Deferral = deferral, DueTime = dueTime }).ToMessage(key) with { SentAt = sentAt };
+    }
 
     /// <summary>Returns the job that a reminder holds, as the message that it was; null without a reminder.</summary>
     public static DecodedMessage? ToJob(StoredReminder? reminder) => reminder is null

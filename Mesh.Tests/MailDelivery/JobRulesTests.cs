@@ -65,13 +65,22 @@ public sealed class JobRulesTests
     {
         var rows = CreateRows(Key, log);
 
-        Assert.Equal(original, (int?)JobRules.FindOriginal(rows, job)?.Message.Seq);
+        Assert.Equal(original, (int?)JobRules.FindOriginal(rows, job, Now)?.Message.Seq);
         Assert.Equal(cancellation, (int?)JobRules.FindCancellation(rows, job)?.Message.Seq);
     }
 
     [Fact]
     public void FindOriginal_MeshHasChosenTheKey_FindsNone() =>
-        Assert.Null(JobRules.FindOriginal(CreateRows(new("mail", $"{JobRows.KeyMark}{Guid.Empty:N}"), "JJ"), 1));
+        Assert.Null(JobRules.FindOriginal(CreateRows(new("mail", $"{JobRows.KeyMark}{Guid.Empty:N}"), "JJ"), 1, Now));
+
+    [Fact]
+    public void FindOriginal_DuplicateHasCommittedLate_PrefersTheScheduledJob()
+    {
+        var rows = CreateRows(Key, "JJ");
+        rows[1] = rows[1] with { Due = Now.AddHours(1) };
+
+        Assert.Same(rows[1], JobRules.FindOriginal(rows, 0, Now));
+    }
 
     /// <summary>J is a job, and C is a cancellation. A small letter stands for a row whose sender was refused.</summary>
     private static MessageItem[] CreateRows(DurableKey key, string log) =>

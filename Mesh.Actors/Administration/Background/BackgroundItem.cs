@@ -35,7 +35,7 @@ public sealed record BackgroundItem
 
     /// <summary>
     /// Gets the time at which a job was enqueued, a message was sent, or an instance was started. The value is null if <see cref="Node"/>
-    /// is set, for a key's reminders, for a delayed message that has become due, and for a message whose ID has no time.
+    /// is set, for reminders, for a delayed job or message that is scheduled or has become due, and for a message whose ID has no time.
     /// </summary>
     public DateTimeOffset? CreatedAt { get; init; }
 

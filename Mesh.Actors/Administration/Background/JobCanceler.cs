@@ -12,23 +12,28 @@ internal sealed class JobCanceler(
     WorkStore store, JobReader reader, JobRowChanger rows, ReminderWork reminders, NodeContext node, ServiceHosts hosts,
     Func<INodeQueryClient> getClient)
 {
-    /// <summary>A job can escape twice: from its row to a reminder, and from there to another row.</summary>
-    private const int MaxRounds = 3;
+    /// <summary>A job can move to a reminder and back, and a running job can have a replacement that waits for it.</summary>
+    private const int MaxRounds = 10;
 
     /// <summary>Returns false if the job is unknown, or has ended.</summary>
     public async Task<bool> CancelAsync(DurableKey key, CancellationToken cancellationToken)
     {
+        var hasCanceled = false;
         for (var round = 0; round < MaxRounds && await reader.LocateAsync(key, cancellationToken).ConfigureAwait(false) is { } job; round++)
         {
             var ending = job.Row is { } row ? CancelRowAsync(row) : CancelReminderAsync(key, job, cancellationToken);
             if (await ending.ConfigureAwait(false))
             {
                 node.Log.JobCanceled(key.Key, key.Service);
-                return true;
+                hasCanceled = true;
+                if (!job.HasCancellation)
+                {
+                    break;
+                }
             }
         }
 
-        return false;
+        return hasCanceled;
     }
 
     /// <summary>Answers the query of a node, which may be this node.</summary>

@@ -10,7 +10,7 @@ namespace Mesh.Administration;
 /// A job moves in one direction: from its row, perhaps to a reminder and to a second row, and then to its record. Each move is one commit.
 /// The reads have the same order, so they need no snapshot.
 /// </remarks>
-internal sealed class JobReader(WorkStore store, RunningWorkReader running)
+internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMeshState mesh)
 {
     /// <summary>The number of rows whose arguments are read. The key of a job can also have plain messages.</summary>
     private const int MaxCandidates = 100;
@@ -66,9 +66,9 @@ internal sealed class JobReader(WorkStore store, RunningWorkReader running)
     public async Task<MeshJob?> DescribeAsync(DurableKey key, StoredJob? stored)
     {
         var job = stored is null ? null : Describe(key, stored, store.Now);
-        if (stored is { Job.Tried.IsForbidden: false } || key.Validate() is not null)
+        if (stored is { Job.Tried.IsForbidden: false } || key.Validate() is not null || !mesh.DefinitionOf(key.Service).RecordsJobs)
         {
-            return job;
+            return job; // without records, an old record may belong to an earlier job with this ID
         }
 
         // A refused row does not occupy the ID, so a later job may have ended.

@@ -139,6 +139,7 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
         var own = GetState(item, now);
         var isScheduled = own == BackgroundState.Scheduled; // release 1.7 has reported such a job as a reminder
         var queuedAt = (message.IsDeferredJob ? item.Due : null) ?? (now - MessageIds.GetAge(message.Name.Id, now));
+        var wasScheduled = message.IsDeferredJob && call.Deferral is { IsImmediate: false } && (item.Due is not null || item.IsParked);
         var delayedUntil = own == BackgroundState.Queued && call.Deferral?.Due > now ? call.Deferral?.Due : null;
         return new()
         {
@@ -154,8 +155,8 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
             FailedAttempts = message.Tried.Failures,
             Since = own switch { BackgroundState.Queued => queuedAt, BackgroundState.Running => null, _ => error?.FailedAt },
 
-            // A delayed message loses the time of its send when it becomes due.
-            CreatedAt = call.DueTime is null || message.IsDeferredJob ? message.FindQueueTime(now) : null,
+            // A deletion by age must not reach delayed work, which it has never selected.
+            CreatedAt = call.DueTime is null && !wasScheduled ? message.FindQueueTime(now) : null,
             DueAt = own is BackgroundState.Retrying or BackgroundState.Scheduled ? message.RetryAt : delayedUntil,
             WaitsFor = own == BackgroundState.Queued ? "its key or a worker" : null,
             Error = error,

@@ -35,12 +35,18 @@ internal static class JobRules
     public static MessageItem? FindCancellation(IReadOnlyList<MessageItem> rows, long number) =>
         rows.FirstOrDefault(row => row.Message is { Method: JobRows.CancelMethod, Tried.IsForbidden: false } && row.Message.Seq > number);
 
-    /// <summary>Returns the earlier job that has the ID of a job; null if the job is no duplicate.</summary>
-    public static MessageItem? FindOriginal(IReadOnlyList<MessageItem> rows, long number) => rows
-        .Where(row => row.Message.Seq < number && !row.Message.Tried.IsForbidden && !JobRows.IsGeneratedKey(row.Key.Key))
-        .Reverse()
-        .TakeWhile(row => row.Message.Method != JobRows.CancelMethod)
-        .LastOrDefault();
+    /// <summary>Returns the other job that has the ID of a job; null if the job is no duplicate.</summary>
+    /// <remarks>A duplicate whose transaction has committed late has the lower number, so a job that waits or has failed comes first.</remarks>
+    public static MessageItem? FindOriginal(IReadOnlyList<MessageItem> rows, long number, DateTimeOffset now)
+    {
+        var original = rows
+            .Where(row => !row.Message.Tried.IsForbidden && !JobRows.IsGeneratedKey(row.Key.Key))
+            .TakeWhile(row => row.Message.Seq < number || row.Message.Method != JobRows.CancelMethod)
+            .Reverse()
+            .TakeWhile(row => row.Message.Method != JobRows.CancelMethod)
+            .MinBy(row => (IsNew: !(row.Due > now || row.Message.Tried.Failures > 0), row.Message.Seq));
+        return original?.Message.Seq == number ? null : original;
+    }
 
     /// <summary>Returns the end of a job, with a record unless the service has turned records off.</summary>
     public static JobEnd CreateEnd(ServiceDefinition service, DurableKey key, DecodedMessage job, JobOutcome outcome)

@@ -38,7 +38,7 @@ internal sealed class JobDelivery(MessageCall calls, DelayedMessages delayed, Jo
         where TState : class, new()
     {
         var (key, job, started) = (context.Key, attempt.Job, context.Clock.GetUtcNow());
-        if (job.IsDeferredJob && JobRules.FindOriginal(attempt.Rows, job.Seq) is { } original)
+        if (job.IsDeferredJob && JobRules.FindOriginal(attempt.Rows, job.Seq, started) is { } original)
         {
             changes.Supersede(JobRows.FindDuplicates(attempt.Rows, original.Message.Seq, from: job.Seq).Select(row => row.Message.Name));
             LogDuplicate(context, original);

@@ -226,6 +226,11 @@ internal sealed class InboxSender(
     private static Guid DeriveId(CallingRequest running, PendingMessage pending)
     {
         var (to, call) = (pending.Message.To, pending.Call);
+        if (call.Deferral is { Name: Deferral.JobName } && !JobKeys.IsJobKey(to.Key))
+        {
+            return Guid.NewGuid(); // a chosen ID has its own rule, and a replacement must not lose its cancellation or its job
+        }
+
         var content = JobKeys.HashCall(call.Method + call.Deferral?.Identity, call.Arguments, call.Context);
         return InboxItem.CreateId(to, ParsedRequestId.Parse(running.NextId(to.Service, to.Key, content)).CallName);
     }

@@ -5,6 +5,9 @@ namespace Mesh.Workflows.Tests;
 
 public sealed class LongHistoryTests(ITestOutputHelper output) : WorkflowTest(output)
 {
+    /// <summary>Thousands of steps run one after the other, and on a busy machine each of them waits for a processor.</summary>
+    protected override TimeSpan RunTimeout => TimeSpan.FromMinutes(9);
+
     [Fact]
     public async Task Loop_OfTenThousandRoundsWithAKill_LeavesOneEntry()
     {

@@ -16,6 +16,9 @@ public abstract class WorkflowTest(ITestOutputHelper output, SharedWorkflowClust
     protected static readonly TimeSpan Day = TimeSpan.FromDays(1);
     protected static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
+    /// <summary>The time that an instance may need to reach a status, or its end.</summary>
+    protected virtual TimeSpan RunTimeout => Timeout;
+
     private readonly Scripts _scripts = shared?.Scripts ?? new();
     private Action<MeshBuilder> _addWorkflow = _ => { };
     private MeshTestCluster? _cluster;
@@ -82,7 +85,7 @@ public abstract class WorkflowTest(ITestOutputHelper output, SharedWorkflowClust
         Task<MeshTestCluster> StartNewAsync() => MeshTestCluster.StartAsync(nodes, Clock, mesh => CurrentTest!.ConfigureNode(mesh), new()
         {
             Hocon = hocon,
-            Timeout = Timeout,
+            Timeout = RunTimeout,
             Services = services => AddServices(services.AddSingleton(_scripts).AddScoped<Scoped>().AddSingleton(_safeguards)),
             Log = line => CurrentTest?.WriteLog(line),
         });
@@ -123,7 +126,7 @@ public abstract class WorkflowTest(ITestOutputHelper output, SharedWorkflowClust
         Eventually.Async(() => Task.FromResult(condition()), () => $"this is not true: {text}", Timeout);
 
     protected Task WaitForStatusAsync(Func<WorkflowStatus<string>, bool> condition, [CallerArgumentExpression(nameof(condition))] string text = "") =>
-        Eventually.Async(async () => condition(await Job.GetStatusAsync()), () => $"this is not true: {text}", Timeout);
+        Eventually.Async(async () => condition(await Job.GetStatusAsync()), () => $"this is not true: {text}", RunTimeout);
 
     /// <summary>Advances the clock until <see cref="Job"/> has left memory. The steps add up to less than a day.</summary>
     /// <remarks>One jump is not enough, because a request that ends after the jump restarts the key's idle time.</remarks>

@@ -7,7 +7,7 @@ using Mesh.Telemetry;
 namespace Mesh.Administration;
 
 /// <summary>Cancels a job for an operator. Thread-safe.</summary>
-/// <remarks>The job ends in the store first, so an attempt that misses the signal can neither commit nor cause a retry.</remarks>
+/// <remarks>The job ends in the store first, so an attempt that misses the signal can neither begin a commit nor cause a retry.</remarks>
 internal sealed class JobCanceler(
     WorkStore store, JobReader reader, JobRowChanger rows, ReminderWork reminders, NodeContext node, ServiceHosts hosts,
     Func<INodeQueryClient> getClient)

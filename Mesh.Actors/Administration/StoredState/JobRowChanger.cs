@@ -23,8 +23,10 @@ internal sealed class JobRowChanger(IMeshState state, JobCounts counts, NodeCont
             state.DefinitionOf(row.Key.Service), row.Key, job, new(outcome, job.Tried.All, Started: null, node.RequestClock.GetUtcNow()));
 
         // The deletion of a duplicate, or of a row whose sender was refused, must leave the job that has the ID alone.
-        var isDuplicate = end.DropsDuplicates && outcome == MeshJobState.Discarded
-            && JobRules.FindOriginal(await store.BackgroundJobs.ListAsync(row.Key, deadline.OrStopped).ConfigureAwait(false), job.Seq) is not null;
+        var rows = end.DropsDuplicates && outcome == MeshJobState.Discarded
+            ? await store.BackgroundJobs.ListAsync(row.Key, deadline.OrStopped).ConfigureAwait(false)
+            : [];
+        var isDuplicate = JobRules.FindOriginal(rows, job.Seq, node.RequestClock.GetUtcNow()) is not null;
         end = end with
         {
             Record = isDuplicate ? null : end.Record,

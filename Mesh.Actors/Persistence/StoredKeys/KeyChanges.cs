@@ -109,7 +109,9 @@ internal sealed class KeyChanges<T>(
         && (service is not { HasCollections: true } || Collections.LeavesNoEntries);
 
     /// <inheritdoc/>
-    public override bool HasMoreThanState => !Reminders.IsEmpty || !Subscriptions.IsEmpty;
+    public override bool HasMoreThanState => !Reminders.IsEmpty || !Subscriptions.IsEmpty || DeletionCancelsWork;
+
+    private bool DeletionCancelsWork => HasStrictDeletion || JobKeys.IsJobKey(version.Key.Key);
 
     /// <inheritdoc/>
     public override int LoadNumber => loadNumber;
@@ -240,8 +242,7 @@ internal sealed class KeyChanges<T>(
     public OutgoingMessage[] CreateCancellations()
     {
         var key = version.Key;
-        var mayHaveWork = HasStrictDeletion || JobKeys.IsJobKey(key.Key);
-        if (!mayHaveWork || service is null || WorkflowArguments.IsWorkflow(service.Contract.Type))
+        if (!DeletionCancelsWork || service is null || WorkflowArguments.IsWorkflow(service.Contract.Type))
         {
             return [];
         }

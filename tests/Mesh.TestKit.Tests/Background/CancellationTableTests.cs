@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Background;
@@ -103,6 +104,19 @@ public sealed class CancellationTableTests(ITestOutputHelper output) : ClusterTe
         Assert.Equal("call job", string.Join(' ', await cluster.Get<IJobs>(id).GetFinished()));
     }
 
+    [Fact]
+    public async Task DeleteKey_ServiceTakesOnlyItsState_CancelsTheDelayedJob()
+    {
+        await using var cluster = await MeshTestCluster.StartAsync(1, new FakeTimeProvider(), mesh => mesh.AddService<IDrafts, Drafts>());
+        var id = "";
+        await cluster.SendAsync(messages => id = messages.EnqueueAfter<IDrafts>(Hour, drafts => drafts.Discard()));
+
+        await cluster.Get<IDrafts>(id).Discard();
+        await cluster.Settle();
+
+        Assert.Equal(MeshJobState.Canceled, (await cluster.FindJobAsync<IDrafts>(id))?.State);
+    }
+
     /// <summary>Adds work that has the name of its form, and returns its key.</summary>
     private static async Task<string> AddAsync(MeshTestCluster cluster, Cell cell)
     {
@@ -139,6 +153,26 @@ public sealed class CancellationTableTests(ITestOutputHelper output) : ClusterTe
     {
         await jobs.Schedule(name, TimeSpan.FromDays(2));
         await jobs.Schedule("new", Hour);
+    }
+
+    [MeshService("drafts")]
+    public interface IDrafts
+    {
+        ValueTask Discard();
+    }
+
+    public sealed record Draft
+    {
+        public string Text { get; init; } = "";
+    }
+
+    public sealed class Drafts(IState<Draft> state) : IDrafts
+    {
+        public ValueTask Discard()
+        {
+            state.DeleteKey();
+            return default;
+        }
     }
 
     private sealed record Row(Kind Kind, Form Form, bool Cancel, bool? Replace, bool Delete, bool StrictDelete)

@@ -115,7 +115,7 @@ public sealed class JobLeaseTests(ITestOutputHelper output, PostgresServer postg
         if (store == "sqlite")
         {
             _directory = Directory.CreateTempSubdirectory("mesh-jobs-");
-            hocon = $"mesh.state {{ store = sqlite, directory = \"{_directory.FullName.Replace('\\', '/')}\" }}";
+            hocon = $"mesh.state {{ always-open = on, store = sqlite, directory = \"{_directory.FullName.Replace('\\', '/')}\" }}";
         }
         else if (store == "postgres")
         {
@@ -123,7 +123,7 @@ public sealed class JobLeaseTests(ITestOutputHelper output, PostgresServer postg
             await using var source = NpgsqlDataSource.Create(postgres.ConnectionTo(schema));
             await using var create = source.CreateCommand($"create schema {schema}");
             await create.ExecuteNonQueryAsync();
-            hocon = $"mesh.state.postgres = \"{postgres.ConnectionTo(schema)}\"";
+            hocon = $"mesh.state {{ always-open = on, postgres = \"{postgres.ConnectionTo(schema)}\" }}";
         }
 
         await StartReportsAsync(hocon: hocon);

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Mesh.Administration;
 using Mesh.Membership;
 using Mesh.Persistence;
 using Mesh.Storage;
@@ -32,7 +33,8 @@ public sealed class StateCommandTests : IAsyncLifetime
         var connection = new StoreConnection(new(new SqliteStoreProvider(_directory)), node, () => MeshView.Empty);
         connection.Use(_store);
         _node = await InspectionNode.StartAsync(
-            services => services.AddSingleton(node).AddSingleton(connection).AddSingleton(new MeshClient(_rig.Router)));
+            services => services.AddSingleton(node).AddSingleton(connection).AddSingleton(new MeshClient(_rig.Router))
+                .AddSingleton(new JobRowChanger(new HandMadeState(), new(), node)));
     }
 
     public async Task DisposeAsync()

@@ -10,7 +10,7 @@ internal sealed class EnsureCreatedInterceptor : DbCommandInterceptor
     private const string Selection = "SELECT CASE WHEN COUNT(*) = 0 THEN FALSE ELSE TRUE END";
     private const string Condition = "cls.relkind IN (";
     private const string WithoutMesh =
-        "cls.relname !~ '^mesh_(schema|state|message|reply|answer|origin|node|inbox|outbox|collection|entry|cleared|index)(_|$)' AND ";
+        "cls.relname !~ '^mesh_(schema|state|message|reply|answer|origin|node|inbox|outbox|collection|entry|cleared|index|job_end)(_|$)' AND ";
 
     public static EnsureCreatedInterceptor Instance { get; } = new();
 

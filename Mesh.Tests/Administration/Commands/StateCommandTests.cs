@@ -34,7 +34,7 @@ public sealed class StateCommandTests : IAsyncLifetime
         connection.Use(_store);
         _node = await InspectionNode.StartAsync(
             services => services.AddSingleton(node).AddSingleton(connection).AddSingleton(new MeshClient(_rig.Router))
-                .AddSingleton(new JobRowChanger(new HandMadeState(), new(), node)));
+                .AddSingleton(new JobRowChanger(new HandMadeState(), new(TimeProvider.System), node)));
     }
 
     public async Task DisposeAsync()

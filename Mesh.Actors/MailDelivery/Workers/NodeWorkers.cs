@@ -10,9 +10,9 @@ namespace Mesh.MailDelivery;
 internal sealed class NodeWorkers(JobSupport support, Func<MeshView> getView) : IDrainParticipant, IBackgroundWork, IDisposable
 {
     /// <summary>A search that passes many deleted rows is followed by a pause of this many times its duration.</summary>
-    private const int PauseFactor = 10;
+    private const int PauseFactor = 4;
 
-    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenSource _closing = new();
     private readonly LeaseGrace _grace = new();
@@ -119,17 +119,15 @@ internal sealed class NodeWorkers(JobSupport support, Func<MeshView> getView) : 
     /// <summary>Checks all services in one statement, so that the load of an idle node does not grow with the number of services.</summary>
     private async Task SearchAsync()
     {
-        var startedAt = Clock.Monotonic();
         var takers = Array.FindAll(_services, workers => workers.MayTake);
         try
         {
             var names = Array.ConvertAll(takers, workers => workers.Service);
             var found = names.Length == 0
                 ? []
-                : await Store.BackgroundJobs.RunAsync(tables => tables.FindFreeAsync(names, Clock.GetUtcNow()), _closing.Token).ConfigureAwait(false);
+                : await Store.BackgroundJobs.RunAsync(tables => FindFreeAsync(tables, names), _closing.Token).ConfigureAwait(false);
             foreach (var (workers, cursor) in takers.Zip(found))
             {
-                _grace.Observe(Clock.GetUtcNow(), Clock.Monotonic());
                 workers.OnFound(cursor);
             }
         }
@@ -142,7 +140,16 @@ internal sealed class NodeWorkers(JobSupport support, Func<MeshView> getView) : 
             // The store is closed.
         }
 
-        Volatile.Write(ref _nextSearchAt, startedAt.Ticks + Math.Min(PauseFactor * (Clock.Monotonic() - startedAt).Ticks, MaxPause.Ticks));
         Volatile.Write(ref _isSearching, 0);
+    }
+
+    /// <summary>Times only the statement. A wait for a connection is no reason to search less often.</summary>
+    private async Task<IReadOnlyList<JobCursor>> FindFreeAsync(IJobTables tables, string[] services)
+    {
+        var startedAt = Clock.Monotonic();
+        var found = await tables.FindFreeAsync(services, Clock.GetUtcNow()).ConfigureAwait(false);
+        _grace.Observe(Clock.GetUtcNow(), Clock.Monotonic());
+        Volatile.Write(ref _nextSearchAt, startedAt.Ticks + Math.Min(PauseFactor * (Clock.Monotonic() - startedAt).Ticks, MaxPause.Ticks));
+        return found;
     }
 }

@@ -37,22 +37,16 @@
     href: benchmarks/outbox.md
   - name: CPU profiles
     href: benchmarks/profiles.md
-  - name: Soak test
-    href: benchmarks/soak.md
   - name: Replica mode
     href: benchmarks/replicas.md
   - name: Collections and queries
     href: benchmarks/collections.md
-  - name: Workflows
-    href: benchmarks/workflows.md
   - name: Background jobs
     href: benchmarks/jobs.md
   - name: Backlogs
     href: benchmarks/backlogs.md
   - name: Cold and warm starts
     href: benchmarks/starts.md
-  - name: Timers
-    href: benchmarks/timers.md
   - name: Events
     href: benchmarks/events.md
   - name: Byte-level API
@@ -61,12 +55,6 @@
     href: benchmarks/failover.md
   - name: Overload and a starved node
     href: benchmarks/overload.md
-  - name: Memory per key
-    href: benchmarks/keys.md
-  - name: Cost of TLS
-    href: benchmarks/tls.md
-  - name: Gateway
-    href: benchmarks/gateway.md
 - name: Design decisions
   href: decisions/README.md
   items:

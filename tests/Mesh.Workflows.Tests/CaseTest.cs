@@ -93,4 +93,11 @@ public abstract class CaseTest : WorkflowTest
         Assert.True(result.IsReplied, result.Detail);
         return RawJson.FromUtf8(result.Payload.Span).Text;
     }
+
+    /// <summary>A commit is in the store before its node learns the outcome, and a read can return the earlier status until then.</summary>
+    protected async Task<WorkflowStatus<string>> WaitUntilNotRunningAsync()
+    {
+        await Eventually.Async(async () => (await Case.GetStatusAsync()).Phase != WorkflowPhase.Running, () => "the instance still runs", Timeout);
+        return await Case.GetStatusAsync();
+    }
 }

@@ -139,7 +139,7 @@ public sealed class CheckpointTests(ITestOutputHelper output) : CaseTest(output)
 
         await WaitUntilAsync(() => ReadStored().Phase == WorkflowPhase.Blocked);
 
-        AssertBlocked(await Case.GetStatusAsync(), code, "The checkpoint of 'import");
+        AssertBlocked(await WaitUntilNotRunningAsync(), code, "The checkpoint of 'import");
     }
 
     [Fact]

@@ -4,6 +4,9 @@ namespace Mesh.Workflows.Tests;
 
 public sealed class FaultTests(ITestOutputHelper output) : WorkflowTest(output)
 {
+    /// <summary>On a busy machine, the endless loop reaches its limit after the default timeouts of the method and of the start.</summary>
+    private const string LongTimeouts = "mesh { workflows.method-timeout = 1m, requests { default-deadline = 2m, max-deadline = 2m } }";
+
     public static TheoryData<string, string, string> Mistakes => new()
     {
         { "empty name", "invalid-operation", "invalid name of 0 characters" },
@@ -37,7 +40,7 @@ public sealed class FaultTests(ITestOutputHelper output) : WorkflowTest(output)
                 await Step(run.Context, "compensate");
                 throw;
             }
-        }, hocon: "mesh.workflows.method-timeout = 1m"); // on a busy machine, the endless loop reaches its limit after the default timeout
+        }, hocon: LongTimeouts);
 
         AssertBlocked(await SettleAsync(), code, text);
         Assert.Empty(Effects);

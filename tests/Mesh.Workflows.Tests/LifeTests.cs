@@ -119,7 +119,7 @@ public sealed class LifeTests(ITestOutputHelper output) : CaseTest(output)
         await Case.StartAsync("input", Again);
 
         await WaitUntilAsync(() => ReadStored().Phase != WorkflowPhase.Running);
-        AssertBlocked(await Case.GetStatusAsync(), "duplicate-child", "an earlier run");
+        AssertBlocked(await WaitUntilNotRunningAsync(), "duplicate-child", "an earlier run");
         await Cluster.Get<ICase>("gift").DeleteAsync();
         await Operations.ResumeAsync("case", Key, default);
         Assert.NotEqual(first.Result, (await Cluster.RunToEnd(Case)).Result);

@@ -305,7 +305,7 @@ public sealed class RequestTests(ITestOutputHelper output) : CaseTest(output)
 
         await WaitUntilAsync(() => ReadStored() is { Phase: WorkflowPhase.Blocked, Requests.Count: 1 });
 
-        AssertBlocked(await Case.GetStatusAsync(), code, text);
+        AssertBlocked(await WaitUntilNotRunningAsync(), code, text);
         await Case.TerminateAsync();
         Assert.Equal(mistake == "in a step" ? "not-answered" : "already-ended", await GetCodeAsync(() => answer));
     }

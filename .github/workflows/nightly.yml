@@ -19,12 +19,13 @@ jobs:
       matrix:
         steps:
           - packages docs sbom site races dashboard ipv6
-          - simulations handovers
+          - simulations handovers flapping
           - banks
           - topics workflows features properties lowest unoptimized bare
           - format fuzzing prometheus benchmarks http shop wine
           - faults safeguards backlogs
           - containment overload
+          - scale soak
           - bank replicas events alerts
           - applications brokers contexts upgrades
           - containers memory compose systemd release

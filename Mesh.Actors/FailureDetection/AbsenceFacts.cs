@@ -5,6 +5,9 @@ namespace Mesh.FailureDetection;
 /// <param name="ReadLease">The peer's read lease; null if its release does not allow a stand-in.</param>
 internal readonly record struct AbsenceFacts(TimeSpan SilentFor, TimeSpan? ReadLease)
 {
+    /// <summary>How long the first connection to a replica may take. By then, the cluster reports a frozen replica as unreachable.</summary>
+    public static readonly TimeSpan FirstConnectionTime = TimeSpan.FromSeconds(5);
+
     /// <summary>Whether the cluster runs in replica mode. With seeds, an owner answers from memory until its read lease ends.</summary>
     public bool IsReplica { get; init; }
 
@@ -17,5 +20,10 @@ internal readonly record struct AbsenceFacts(TimeSpan SilentFor, TimeSpan? ReadL
     /// <summary>Whether the peer drains or leaves. It can then close its port while it still finishes work.</summary>
     public bool IsStopping { get; init; }
 
-    public bool IsAbsent => SilentFor >= ReadLease || (IsReplica && HasRefused && !HasConnection && !IsStopping);
+    /// <summary>Whether the link has had no connection yet, and the cluster can reach the peer. A TLS handshake costs far more than a ping.</summary>
+    public bool IsConnecting { get; init; }
+
+    public bool IsAbsent => IsSilentTooLong || (IsReplica && HasRefused && !HasConnection && !IsStopping);
+
+    private bool IsSilentTooLong => SilentFor >= ReadLease && (!IsReplica || !IsConnecting || HasRefused || SilentFor >= FirstConnectionTime);
 }

@@ -62,6 +62,9 @@ internal sealed class DetectorActor : ReceiveActor
         });
     }
 
+    /// <summary>Returns whether ticks stay rare without requests, although pings are unanswered.</summary>
+    public Func<bool> IsOverloaded { get; init; } = static () => false;
+
     protected override void PreStart()
     {
         var self = Self;
@@ -70,7 +73,7 @@ internal sealed class DetectorActor : ReceiveActor
         {
             var isAlert = _hasSuspects || _peers().Any(peer => peer.AwaitsPong); // most have answered the last tick's pings by now
             self.Tell(new Tick(dueAt), ActorRefs.NoSender);
-            return isAlert;
+            return isAlert && !IsOverloaded();
         });
     }
 
@@ -80,12 +83,26 @@ internal sealed class DetectorActor : ReceiveActor
     {
         var starvation = _starvation.Measure(now, dueAt);
         _localHealth.Update(now, starvation.Worst);
+        _node.LastingDoubt = (int)_localHealth.LastingFactor;
         LogStarvation(starvation, now);
         var (published, level) = (_states.Own.Doubt, _localHealth.Level);
         if (level != published)
         {
-            _states.Publish(state => state with { Doubt = level });
+            PublishDoubt(published, level);
             Context.System.EventStream.Publish(new LocalHealthChanged(level, starvation.Worst));
+        }
+    }
+
+    /// <summary>Tells the peers at once only when starvation begins or ends. Each step in between would cost a message to every peer.</summary>
+    private void PublishDoubt(int before, int level)
+    {
+        if (before == 1 || level == 1)
+        {
+            _states.Publish(state => state with { Doubt = level });
+        }
+        else
+        {
+            _states.SetDoubt(level);
         }
     }
 

@@ -37,6 +37,7 @@ internal class LinkAwareFailureDetector : PhiAccrualFailureDetector
     private readonly TimeSpan _acceptablePause;
     private readonly Clock _clock; // milliseconds
     private long _lastHeartbeat;
+    private volatile bool _wasUnavailable;
 
     /// <summary>Creates a detector; called by Akka.</summary>
     /// <param name="config"><c>akka.cluster.failure-detector</c>.</param>
@@ -58,15 +59,33 @@ internal class LinkAwareFailureDetector : PhiAccrualFailureDetector
         _clock = clock;
     }
 
-    public override bool IsAvailable => base.IsAvailable || IsVouchedFor;
+    public override bool IsAvailable
+    {
+        get
+        {
+            // Doubt only delays a report. If doubt could take a report back, the member would flap with this node's load.
+            var isAvailable = base.IsAvailable || IsVouchedFor || (!_wasUnavailable && IsInDoubt);
+            _wasUnavailable = !isAvailable;
+            return isAvailable;
+        }
+    }
+
+    /// <summary>A starved replica sends and reads heartbeats late, so it waits longer for a member that shows other signs of life.</summary>
+    private bool IsInDoubt =>
+        Evidence.TryGetValue(_events, out var evidence)
+        && evidence.GetDoubt() is > 1 and var doubt
+        && SinceHeartbeat <= _acceptablePause * doubt
+        && Address is { } address
+        && (evidence.SilenceOf(address) <= _acceptablePause || evidence.WritesItsRow(address));
 
     private bool IsVouchedFor =>
         Address is { } address
         && Evidence.TryGetValue(_events, out var evidence)
         && (evidence.IsInDispute(address) || ((HasRecentHeartbeat || evidence.IsStarved()) && evidence.SilenceOf(address) <= _acceptablePause));
 
-    private bool HasRecentHeartbeat =>
-        TimeSpan.FromMilliseconds(_clock() - Volatile.Read(ref _lastHeartbeat)) <= _acceptablePause * PausesVouchedFor;
+    private bool HasRecentHeartbeat => SinceHeartbeat <= _acceptablePause * PausesVouchedFor;
+
+    private TimeSpan SinceHeartbeat => TimeSpan.FromMilliseconds(_clock() - Volatile.Read(ref _lastHeartbeat));
 
     /// <summary>Makes the detectors of an actor system take its links into account.</summary>
     /// <param name="events">The event stream of the actor system.</param>
@@ -77,9 +96,21 @@ internal class LinkAwareFailureDetector : PhiAccrualFailureDetector
     /// Whether a refused certificate separates this node from a member, and the node at fault still has time to leave.
     /// </param>
     /// <param name="isStarved">Whether this node's thread pool is starved.</param>
+    /// <param name="getDoubt">Returns the factor by which this node extends its waits, because it lacks processor time.</param>
+    /// <param name="writesItsRow">Returns whether a member, by its address, has a recent row in the node table.</param>
     public static void UseLinks(
-        EventStream events, Func<string, TimeSpan?> silenceOf, Func<string, bool>? isInDispute = null, Func<bool>? isStarved = null) =>
-        Evidence.AddOrUpdate(events, new(silenceOf, isInDispute ?? (static _ => false), isStarved ?? (static () => false)));
+        EventStream events,
+        Func<string, TimeSpan?> silenceOf,
+        Func<string, bool>? isInDispute = null,
+        Func<bool>? isStarved = null,
+        Func<int>? getDoubt = null,
+        Func<string, bool>? writesItsRow = null) =>
+        Evidence.AddOrUpdate(events, new(
+            silenceOf,
+            isInDispute ?? (static _ => false),
+            isStarved ?? (static () => false),
+            getDoubt ?? (static () => 1),
+            writesItsRow ?? (static _ => false)));
 
     public override void HeartBeat()
     {
@@ -87,5 +118,6 @@ internal class LinkAwareFailureDetector : PhiAccrualFailureDetector
         base.HeartBeat();
     }
 
-    private sealed record LinkEvidence(Func<string, TimeSpan?> SilenceOf, Func<string, bool> IsInDispute, Func<bool> IsStarved);
+    private sealed record LinkEvidence(
+        Func<string, TimeSpan?> SilenceOf, Func<string, bool> IsInDispute, Func<bool> IsStarved, Func<int> GetDoubt, Func<string, bool> WritesItsRow);
 }

@@ -14,6 +14,8 @@ internal sealed class LocalHealth(DetectionOptions options)
 {
     private const double RecoveryPerSecond = 1;
 
+    private const double LastingRecoveryPerSecond = 0.2;
+
     // Fraction of the minimum ping timeout: the timeout itself allows for this much delay.
     private const double Tolerated = 0.25;
 
@@ -28,14 +30,19 @@ internal sealed class LocalHealth(DetectionOptions options)
     /// <summary>The factor as a whole number, for publishing: 1 is healthy.</summary>
     public int Level => (int)Factor;
 
+    /// <summary>The factor with a slower decline. Gossip and handshakes take seconds, and span several bursts of starvation.</summary>
+    public double LastingFactor { get; private set; } = 1;
+
     /// <summary>Updates the factor with the latest measurement of this node.</summary>
     /// <param name="now">The current monotonic time.</param>
     /// <param name="starved">How long this node was delayed since the last update; zero or more.</param>
     public void Update(TimeSpan now, TimeSpan starved)
     {
-        var recovered = _at is { } at && now > at ? Factor - (RecoveryPerSecond * (now - at).TotalSeconds) : Factor;
+        var seconds = _at is { } at && now > at ? (now - at).TotalSeconds : 0;
+        var recovered = Factor - (RecoveryPerSecond * seconds);
         var raised = 1 + (Margin * ((starved / options.MinPingTimeout) - Tolerated));
         Factor = Math.Clamp(Math.Max(recovered, raised), 1, options.MaxDoubt);
+        LastingFactor = Math.Max(Factor, LastingFactor - (LastingRecoveryPerSecond * seconds));
         _at = now;
     }
 }

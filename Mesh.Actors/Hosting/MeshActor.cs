@@ -31,12 +31,14 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
     {
         (_runtime, _features) = (runtime, features);
         var applications = new ApplicationMonitor(runtime.Node);
+        var roles = runtime.Options.HasCompactRoles ? new CompactRolesMonitor(runtime.Node, runtime.End) : null;
         Receive<MeshView>(view =>
         {
             _runtime.ManagedNode.StatusCounts.Update(_runtime.View.Members, view.Members);
             _runtime.State.View = view;
             _viewReceivers.ForEach(child => child.Tell(view));
             applications.Update(view);
+            roles?.Update(view);
         });
         Receive<AlarmsOf>(OnAlarms);
         Receive<PollAlarms>(_ => OnPollAlarms());
@@ -71,7 +73,10 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
                 _runtime.Plane.States,
                 _runtime.ManagedNode.Starvation,
                 () => _runtime.Links.Active,
-                _runtime.Router.RerouteFrom)),
+                _runtime.Router.RerouteFrom)
+            {
+                IsOverloaded = () => _runtime.Plane.IsOverloadedReplica,
+            }),
             "detector");
         Context.ActorOf(
             ActorProps.Create(() => new MembershipActor(
@@ -150,6 +155,7 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
             {
                 Database = _runtime.Connection is { IsOpen: true } connection ? connection.Store.Id : null,
                 ClusterName = node.ClusterName,
+                ReadsCompactRoles = true,
             };
             Context.ActorOf(GetBootstrapProps(self), BootstrapActor.Name);
         }

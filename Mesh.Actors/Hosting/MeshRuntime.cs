@@ -32,7 +32,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     private static readonly TimeSpan IdleTick = TimeSpan.FromMilliseconds(500);
 
     private const int TicksPerSweep = 5;
-    private const int TicksUntilIdle = 100;
+    private const int TicksUntilIdle = 10; // with many more, a few requests a second would keep the fast timers running
 
     private readonly IServiceProvider _provider;
     private readonly PacedTimer _deadlines;
@@ -225,8 +225,14 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     public void Identify(ActorSystem system)
     {
         Lifecycle.Start(system);
-        LinkAwareFailureDetector.UseLinks(system.EventStream, GetSilenceDuration, IsToleratedDispute, () => Node.IsPoolStarved);
+        LinkAwareFailureDetector.UseLinks(
+            system.EventStream, GetSilenceDuration, IsToleratedDispute, () => Node.IsPoolStarved, () => Plane.ReplicaDoubt, WritesItsRow);
         Identify(Cluster.Get(system).SelfUniqueAddress.Uid);
+        if (Directory is not null)
+        {
+            ReplicaHosting.PaceGossip(system, () => View, () => Plane.ReplicaDoubt);
+        }
+
         if (_watchesProcess)
         {
             var exit = Options.MayForceExit ? new ForcedExit(Node, Options.Drain.Timeout, ForcedExit.EndProcess) : null;
@@ -331,6 +337,17 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Links.Active.FirstOrDefault(link => link.Member.Address.ToString() == address)?.HeardAt is { } heard
             ? Node.Clock.Monotonic() - heard
             : null;
+
+    private bool WritesItsRow(string address)
+    {
+        if (View.Members.FirstOrDefault(member => member.Address.ToString() == address)?.Identity is not { } peer)
+        {
+            return true; // the view lags behind a join
+        }
+
+        var hasRecentRow = Directory?.Latest?.Rows.Any(row => row.Age < NodeListing.RecentFor && row.Id == peer.ToString()) == true;
+        return hasRecentRow && Links.All.GetValueOrDefault(peer) is not { HasRefused: true };
+    }
 
     private bool IsToleratedDispute(string address) =>
         Plane.Disputes.DurationOf(address) < DisputePolicy.ToleratedFor(Options.Lease.Duration);

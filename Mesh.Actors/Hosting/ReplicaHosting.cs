@@ -1,8 +1,11 @@
 using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Cluster;
 using Mesh.Configuration;
 using Mesh.Identity;
 using Mesh.KeyHandlers;
 using Mesh.Membership;
+using Mesh.Primitives;
 using Mesh.Transport;
 
 namespace Mesh.Hosting;
@@ -33,6 +36,18 @@ internal static class ReplicaHosting
     /// <summary>Creates the certificate of a replica without <c>mesh.tls</c>. It lasts as long as the node runs.</summary>
     public static TlsIdentity CreateIdentity(NodeOptions node, NodeDirectory directory) =>
         TlsIdentity.CreatePinned(new CertificateSubject(node.Name, [Roles.Node]), directory.TrustsCertificate, TimeProvider.System);
+
+    /// <summary>Applies the <see cref="GossipPace"/>, unless the deployment has chosen its own interval or scheduler.</summary>
+    public static void PaceGossip(ActorSystem system, Func<MeshView> getView, Func<int> getDoubt)
+    {
+        if (system.Scheduler is TicklessScheduler scheduler && Cluster.Get(system).Settings.GossipInterval == GossipPace.Interval)
+        {
+            var pace = new GossipPace();
+            scheduler.SkipsMessage = message => message.GetType() == GossipPace.TickType
+                ? !pace.TryBeginRound(getView().Version, getDoubt())
+                : message.GetType() == GossipPace.ExtraTickType && getDoubt() > 1;
+        }
+    }
 
     /// <summary>Takes the ports that are not configured, and replaces those that are in use with free ports.</summary>
     /// <exception cref="MeshConfigurationException">The node cannot listen on its address.</exception>

@@ -155,7 +155,7 @@ internal sealed class ServiceStartup(
     private void StartEmptyKeySweep()
     {
         var hosts = runtime.Services.Keyed.Where(host => host.Definition is { IsDurable: true, IsStrict: true });
-        _ = new EmptyKeySweep([.. hosts], connection, runtime.Node.RequestClock).RunAsync(lifetime.ApplicationStopping);
+        _ = new EmptyKeySweep([.. hosts], connection, runtime.Node.RequestClock, () => runtime.View).RunAsync(lifetime.ApplicationStopping);
     }
 
     private async Task OpenStoreAsync(Action onWaitingForStore, CancellationToken cancellation)

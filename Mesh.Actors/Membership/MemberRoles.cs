@@ -20,7 +20,7 @@ internal static class MemberRoles
     public static MeshMember Read(
         UniqueAddress node, MemberStatus status, bool reachable, IEnumerable<string> unsorted, string appVersion)
     {
-        var roles = unsorted.Order(StringComparer.Ordinal).ToImmutableArray();
+        var roles = CompactRoles.Unpack(unsorted).Order(StringComparer.Ordinal).ToImmutableArray();
         var (version, name) = MemberVersion.Read(appVersion);
         return new MeshMember(
             name ?? $"{node.Address.Host}:{node.Address.Port}",
@@ -44,16 +44,16 @@ internal static class MemberRoles
 
     /// <summary>See <see cref="MeshMember.FindConcurrentStarts"/>.</summary>
     public static int? FindConcurrentStarts(ImmutableArray<string> roles, string service) =>
-        Number(roles, $"{NodeRoles.ConcurrentStartsPrefix}{service}:", 1, ushort.MaxValue);
+        ParseNumber(RoleIndex.Get(roles).After(NodeRoles.ConcurrentStartsPrefix).Find(service), 1, ushort.MaxValue);
 
     private static int? Number(ImmutableArray<string> roles, string prefix, int least, int most) =>
-        After(roles, prefix).FirstOrDefault() is { } text
-        && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        After(roles, prefix) is [var first, ..] ? ParseNumber(first, least, most) : null;
+
+    private static int? ParseNumber(string? text, int least, int most) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
         && number >= least && number <= most
             ? number
             : null;
 
-    private static IEnumerable<string> After(ImmutableArray<string> roles, string prefix) => roles
-        .Where(role => role.StartsWith(prefix, StringComparison.Ordinal))
-        .Select(role => role[prefix.Length..]);
+    private static ImmutableArray<string> After(ImmutableArray<string> roles, string prefix) => RoleIndex.Get(roles).After(prefix).Values;
 }

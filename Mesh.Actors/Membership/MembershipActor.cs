@@ -82,7 +82,7 @@ internal sealed class MembershipActor : ReceiveActor
     private void OnChange(Member member)
     {
         var known = _state.Members.GetValueOrDefault(member.UniqueAddress);
-        var now = WithVote(MemberRoles.Read(member, known?.Reachable ?? true));
+        var now = WithVote(known is null ? MemberRoles.Read(member, reachable: true) : known with { Status = member.Status });
         if (known?.Status != now.Status && now.Status == MemberStatus.Down)
         {
             _log.MemberDowned(now.Name, now.Address, DownReason.Of(now, _state.Members.Values, _voters.Addresses));

@@ -33,19 +33,19 @@ public sealed record MeshMember(
     public Address Address => Node.Address;
 
     /// <summary>Returns whether the member hosts the service as a keyed service, which has an actor or state for each key.</summary>
-    public bool KeepsStateOf(string service) => Roles.Contains(NodeRoles.KeyedPrefix + service);
+    public bool KeepsStateOf(string service) => RolesAfter(NodeRoles.KeyedPrefix).Contains(service);
 
     /// <summary>Returns whether the member hosts the service with strict affinity.</summary>
-    public bool IsStrictFor(string service) => Roles.Contains(NodeRoles.StrictPrefix + service);
+    public bool IsStrictFor(string service) => RolesAfter(NodeRoles.StrictPrefix).Contains(service);
 
     /// <summary>Whether that service is typed on this member: it has a contract with methods, instead of taking bytes.</summary>
-    internal bool HasMethodsOf(string service) => Roles.Contains(NodeRoles.TypedPrefix + service);
+    internal bool HasMethodsOf(string service) => RolesAfter(NodeRoles.TypedPrefix).Contains(service);
 
     /// <summary>Whether this member keeps the state of that service's keys in a store.</summary>
-    internal bool StoresStateOf(string service) => Roles.Contains(NodeRoles.DurablePrefix + service);
+    internal bool StoresStateOf(string service) => RolesAfter(NodeRoles.DurablePrefix).Contains(service);
 
     /// <summary>Whether this member delivers the messages and reminders of that service's keys.</summary>
-    internal bool DeliversMailOf(string service) => Roles.Contains(NodeRoles.MailPrefix + service);
+    internal bool DeliversMailOf(string service) => RolesAfter(NodeRoles.MailPrefix).Contains(service);
 
     /// <summary>The services whose state or messages this member keeps in a store.</summary>
     internal IEnumerable<string> StoredServices => Services.Where(service => StoresStateOf(service) || DeliversMailOf(service));
@@ -54,8 +54,7 @@ public sealed record MeshMember(
     internal int TablesVersion => MemberRoles.TablesVersionOf(Roles);
 
     /// <summary>The version of that service's state on this member; null if it has none, or its release predates that role.</summary>
-    internal string? StateVersionOf(string service) =>
-        Roles.FirstOrDefault(role => role.StartsWith($"{NodeRoles.StatePrefix}{service}:", StringComparison.Ordinal))?.Split(':')[^1];
+    internal string? StateVersionOf(string service) => RolesAfter(NodeRoles.StatePrefix).Find(service);
 
     /// <summary>Identifies its store: equal on nodes that share one. Null if its state is in memory, or its version is 0.6.0.</summary>
     internal string? Store => FindRole(NodeRoles.StorePrefix);
@@ -64,28 +63,28 @@ public sealed record MeshMember(
     internal TimeSpan? ReadLease => MemberRoles.ReadLeaseOf(Roles);
 
     /// <summary>Whether it has voters confirm its claims and its reads from memory. Releases before 1.2.0 don't say so.</summary>
-    internal bool ConfirmsReads => Roles.Contains(NodeRoles.ConfirmsReads);
+    internal bool ConfirmsReads => HasRole(NodeRoles.ConfirmsReads);
 
     /// <summary>Whether it records the subscriptions and the expiry of stored keys. Releases before 1.3.0 don't.</summary>
-    internal bool KnowsKeyMetadata => Roles.Contains(NodeRoles.KeyMetadata);
+    internal bool KnowsKeyMetadata => HasRole(NodeRoles.KeyMetadata);
 
     /// <summary>Whether it accepts continuation tokens that are bound to the conditions of a query. Releases before 1.4.0 don't.</summary>
-    internal bool ChecksTokenConditions => Roles.Contains(NodeRoles.QueryTokens);
+    internal bool ChecksTokenConditions => HasRole(NodeRoles.QueryTokens);
 
     /// <summary>Whether the member's crash limit is above two. Releases up to 1.5.0 always park a message after two crashes.</summary>
-    internal bool RunsSuspectsTogether => Roles.Contains(NodeRoles.Suspects);
+    internal bool RunsSuspectsTogether => HasRole(NodeRoles.Suspects);
 
     /// <summary>Whether the member reads the pauses and the changed limits from its store. Releases up to 1.6.0 do not.</summary>
-    internal bool HonorsPauses => Roles.Contains(NodeRoles.Pauses);
+    internal bool HonorsPauses => HasRole(NodeRoles.Pauses);
 
     /// <summary>Whether the keys of the member leave a job alone that a worker has leased.</summary>
-    internal bool HonorsJobLeases => Roles.Contains(NodeRoles.JobLeases);
+    internal bool HonorsJobLeases => HasRole(NodeRoles.JobLeases);
 
     /// <summary>Whether the member runs in replica mode.</summary>
-    internal bool IsReplica => Roles.Contains(NodeRoles.Replica);
+    internal bool IsReplica => HasRole(NodeRoles.Replica);
 
     /// <summary>Whether the member wakes the workflow instances that wait in the store. Releases up to 1.5.0 do not.</summary>
-    internal bool ReadsWorkflowQueues => Roles.Contains(NodeRoles.WorkflowQueues);
+    internal bool ReadsWorkflowQueues => HasRole(NodeRoles.WorkflowQueues);
 
     /// <summary>Returns how many starts of a workflow the member takes at a time; null if it does not pace that service.</summary>
     internal int? FindConcurrentStarts(string service) => MemberRoles.FindConcurrentStarts(Roles, service);
@@ -103,8 +102,12 @@ public sealed record MeshMember(
     internal NodeIdentity Identity => new(Name, Incarnation);
 
     /// <summary>Returns a hash that identifies the class of a service; null if the member has no <see cref="Application"/>.</summary>
-    internal string? FindClassHash(string service) => FindRole($"{NodeRoles.ClassPrefix}{service}:");
+    internal string? FindClassHash(string service) => RolesAfter(NodeRoles.ClassPrefix).Find(service);
 
-    private string? FindRole(string prefix) =>
-        Roles.FirstOrDefault(role => role.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..];
+    /// <inheritdoc cref="RoleIndex.After"/>
+    internal RoleIndex RolesAfter(string prefix) => RoleIndex.Get(Roles).After(prefix);
+
+    private bool HasRole(string role) => RoleIndex.Get(Roles).Contains(role);
+
+    private string? FindRole(string prefix) => RolesAfter(prefix).Values is [var first, ..] ? first : null;
 }

@@ -111,16 +111,26 @@ public static class NodeRoles
     /// <summary>The prefix of the role for a schedule: see <see cref="ScheduleRoles"/>.</summary>
     internal const string SchedulePrefix = "mesh-schedule:";
 
+    /// <summary>The prefix of the role that contains other roles: see <see cref="CompactRoles"/>.</summary>
+    internal const string CompactPrefix = "mesh-compact:";
+
+    /// <summary>The role of a node that understands <see cref="CompactPrefix"/>.</summary>
+    internal const string ReadsCompact = "mesh-roles:2";
+
+    /// <summary>The role of a node with <c>mesh.cluster.compact-roles</c>.</summary>
+    internal const string WritesCompact = "mesh-roles:compact";
+
     private static readonly ImmutableArray<string> Prefixes =
     [
         StatePrefix, EventsPrefix, AllEventsPrefix, TransientTopicPrefix, ClusterNamePrefix, ApplicationPrefix, ClassPrefix,
         ServicePrefix, KeyedPrefix, StrictPrefix, TypedPrefix, DurablePrefix, MailPrefix, StorePrefix, TablesPrefix, ReadLeasePrefix,
-        WeightPrefix, DataPortPrefix, ConcurrentStartsPrefix, SchedulePrefix,
+        WeightPrefix, DataPortPrefix, ConcurrentStartsPrefix, SchedulePrefix, CompactPrefix,
     ];
 
     /// <summary>Returns whether a role is reserved for Mesh.</summary>
     public static bool IsReserved(string role) =>
         role is Voter or ConfirmsReads or KeyMetadata or QueryTokens or Suspects or WorkflowQueues or Pauses or JobLeases or Replica
+            or ReadsCompact or WritesCompact
         || Prefixes.Any(prefix => role.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>

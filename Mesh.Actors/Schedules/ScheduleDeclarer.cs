@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Membership;
@@ -6,6 +7,10 @@ using Mesh.Primitives;
 namespace Mesh.Schedules;
 
 /// <summary>Sends the definitions of a node to the keys of its schedules: when the node is ready, and after each change of the members.</summary>
+/// <remarks>
+/// A stored definition stays while any member has it. After a change of the members, a node therefore leaves a schedule to the key's owner
+/// if the node's own definition is stored and the owner has the schedule.
+/// </remarks>
 internal sealed class ScheduleDeclarer(NodeSchedules schedules, ScheduleClient client, ScheduleReports reports, ScheduleWarnings warnings)
     : IDisposable
 {
@@ -17,6 +22,9 @@ internal sealed class ScheduleDeclarer(NodeSchedules schedules, ScheduleClient c
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromMinutes(10);
 
     private readonly CancellationTokenSource _stop = new();
+
+    /// <summary>The hash of each schedule's stored definition, as of this node's last declaration.</summary>
+    private readonly ConcurrentDictionary<string, string> _storedHashes = new();
 
     /// <summary>Whether the node declares its schedules without a trigger.</summary>
     public bool IsActive => schedules is { RunByThemselves: true, Definitions.Count: > 0 };
@@ -34,21 +42,23 @@ internal sealed class ScheduleDeclarer(NodeSchedules schedules, ScheduleClient c
     }
 
     /// <summary>Declares all schedules once. Returns false if a declaration must be repeated.</summary>
-    public async Task<bool> TryDeclareAllAsync(CancellationToken cancellationToken)
+    public Task<bool> TryDeclareAllAsync(CancellationToken cancellationToken) => TryDeclareManyAsync(schedules.Definitions.Keys, cancellationToken);
+
+    public void Dispose() => _stop.Cancel(); // the source has no timer, so there is nothing to free
+
+    private async Task<bool> TryDeclareManyAsync(IEnumerable<string> names, CancellationToken cancellationToken)
     {
         warnings.ReportPossibleRenames();
         var isSettled = true;
-        foreach (var chunk in schedules.Definitions.Chunk(Concurrency))
+        foreach (var chunk in names.Chunk(Concurrency))
         {
-            var results = await Task.WhenAll(chunk.Select(schedule => TryDeclareAsync(schedule.Key, schedule.Value, cancellationToken)))
+            var results = await Task.WhenAll(chunk.Select(name => TryDeclareAsync(name, schedules.Definitions[name], cancellationToken)))
                 .ConfigureAwait(false);
             isSettled &= !results.Contains(false);
         }
 
         return isSettled;
     }
-
-    public void Dispose() => _stop.Cancel(); // the source has no timer, so there is nothing to free
 
     private async Task RunAsync(Func<bool> isReady)
     {
@@ -60,14 +70,20 @@ internal sealed class ScheduleDeclarer(NodeSchedules schedules, ScheduleClient c
 
             // A member that changes its status can take keys over, and the new owner learns its alarms from the declaration.
             NodeIdentity[] members = [.. view.Members.Where(ScheduleRoles.Counts).Select(member => member.Identity), .. GetOwners(view)];
-            var isDue = !members.SequenceEqual(declaredFor) || clock.Monotonic() >= repeatAt;
+            var declaresAll = clock.Monotonic() >= repeatAt;
+            var isDue = declaresAll || !members.SequenceEqual(declaredFor);
             if (schedules.IsOnStandby)
             {
                 repeatAt = TimeSpan.Zero; // declare as soon as this cluster runs the schedules
             }
-            else if (isDue && isReady() && !schedules.Node.IsResetting && await TryDeclareAllAsync(_stop.Token).ConfigureAwait(false))
+            else if (isDue && isReady() && !schedules.Node.IsResetting)
             {
-                (declaredFor, repeatAt) = (members, clock.Monotonic() + RepeatInterval);
+                var names = schedules.Definitions.Keys.Where(name => declaresAll || !IsLeftToOwner(view, name));
+                if (await TryDeclareManyAsync(names, _stop.Token).ConfigureAwait(false))
+                {
+                    declaredFor = members;
+                    repeatAt = declaresAll ? clock.Monotonic() + RepeatInterval : repeatAt;
+                }
             }
 
             await Task.Delay(PollInterval, clock, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -77,12 +93,17 @@ internal sealed class ScheduleDeclarer(NodeSchedules schedules, ScheduleClient c
             view.Services.GetValueOrDefault(ScheduledRuns.Service)?.Members.Select(member => member.Identity) ?? [];
     }
 
+    private bool IsLeftToOwner(MeshView view, string name) =>
+        _storedHashes.TryGetValue(name, out var stored) && stored == schedules.Definitions[name].Hash
+        && ScheduleRules.IsDeclaredByOtherOwner(view, name);
+
     private async Task<bool> TryDeclareAsync(string name, ScheduleDefinition definition, CancellationToken cancellationToken)
     {
         try
         {
             // The key's owner may not have noticed yet that the last node with the stored definition has left.
             var stored = await client.DeclareAsync(name, definition, cancellationToken).ConfigureAwait(false);
+            _storedHashes[name] = stored;
             return ScheduleRoles.HasDefinition(schedules.GetView().Members, name, stored);
         }
         catch (Exception exception) // the loop must continue

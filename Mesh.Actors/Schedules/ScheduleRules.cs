@@ -1,4 +1,6 @@
 using Mesh.Capabilities;
+using Mesh.Contracts;
+using Mesh.Membership;
 
 namespace Mesh.Schedules;
 
@@ -47,6 +49,18 @@ internal static class ScheduleRules
 
         var missed = stored is null || due is null ? 0 : CountDropped(stored, due.Value, now);
         return changed with { NextDueTime = cron.GetNext(Max(now, state.LastOccurrence ?? now)), SkipCount = state.SkipCount + missed };
+    }
+
+    /// <summary>Returns whether another member owns a schedule's key and has the schedule. That member declares it when members change.</summary>
+    public static bool IsDeclaredByOtherOwner(MeshView view, string name)
+    {
+        if (view.Services.GetValueOrDefault(ScheduledRuns.Service) is not { Members.IsEmpty: false } service)
+        {
+            return false;
+        }
+
+        var owner = service.Members[service.Ring.OwnerAt(Ring.PositionOf(name))];
+        return owner.Node != view.Self?.Node && ScheduleRoles.HasName([owner], name);
     }
 
     /// <summary>Brings back a next occurrence that a clock in the future has stored. No occurrence is handled twice.</summary>

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Cluster;
 using Mesh.Membership;
 
 namespace Mesh.Services;
@@ -19,18 +20,21 @@ internal sealed partial class KeyedServiceActor
     private readonly HashSet<string> _leaving = []; // keys of other nodes whose actors have not stopped yet
     private List<Activate> _gaining = []; // for keys that former owners have not released; bounded by the queue limit
     private bool _hasLease = true; // at the last check
+    private bool _canLoseLease = true; // false while this node is a replica that is Up
     private int _checkedRings; // number of rings that were checked for keys of other nodes
     private Action? _unsubscribe;
 
     private KeyOwnershipGuard Keys => _host.Strict ?? throw new InvalidOperationException("this node's actor system has not started yet");
 
     /// <summary>Whether there is work to stop, also of keys that are stopping, or a lease to wait for.</summary>
-    private bool DependsOnLease => !_host.Activations.IsEmpty || _stopping.Count > 0 || _gaining.Count > 0 || Keys.State.Unfenced.Any();
+    private bool DependsOnLease =>
+        (_canLoseLease && (!_host.Activations.IsEmpty || _stopping.Count > 0)) || _gaining.Count > 0 || Keys.State.Unfenced.Any();
 
     private void ReceiveStrict()
     {
         Receive<MeshView>(view =>
         {
+            _canLoseLease = view.Self is not { IsReplica: true, Status: MemberStatus.Up };
             Keys.ApplyView(view);
             StopMovedKeys();
             CheckLeaseOften();

@@ -43,6 +43,9 @@ internal sealed class NodeContext(string name, TimeProvider clock, ILogger log, 
     /// <summary>Whether the node has requests in progress.</summary>
     public BusyState Busy { get; } = new();
 
+    /// <summary>How much the node has lacked processor time in the last half minute, from 1 to <c>mesh.detection.max-doubt</c>.</summary>
+    public int LastingDoubt { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = 1;
+
     /// <summary>Whether the thread pool is starved, or was within the last seconds. Timeouts then say little about their cause.</summary>
     public bool IsPoolStarved { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 

@@ -9,6 +9,17 @@ public sealed class AbsenceFactsTests
     [Fact]
     public void IsAbsent_ReplicaRefusesConnections_IsTrueAtOnce() => Assert.True(Refused.IsAbsent);
 
+    [Theory]
+    [InlineData(true, 4.9, false)]
+    [InlineData(true, 5, true)]
+    [InlineData(false, 1.5, true)]
+    public void IsAbsent_FirstConnectionIsSlow_GivesAReplicaFiveSeconds(bool isReplica, double seconds, bool isAbsent)
+    {
+        var facts = Refused with { IsReplica = isReplica, HasRefused = false, IsConnecting = true, SilentFor = TimeSpan.FromSeconds(seconds) };
+
+        Assert.Equal(isAbsent, facts.IsAbsent);
+    }
+
     [Fact]
     public void IsAbsent_PeerMayStillServe_WaitsForTheReadLease()
     {

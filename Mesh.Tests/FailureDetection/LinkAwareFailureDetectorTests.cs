@@ -22,6 +22,20 @@ public sealed class LinkAwareFailureDetectorTests
         }
     }
 
+    [Theory]
+    [InlineData(1, true, 6, false)]
+    [InlineData(8, false, 6, false)]
+    [InlineData(8, true, 24, true)]
+    [InlineData(8, true, 25, false)]
+    public void IsAvailable_ObserverIsStarved_WaitsLongerForAMemberThatWritesItsRow(int doubt, bool writesRow, int seconds, bool isAvailable)
+    {
+        LinkAwareFailureDetector.UseLinks(_events, _ => null, getDoubt: () => doubt, writesItsRow: _ => writesRow);
+
+        _now += seconds * 1_000;
+
+        Assert.Equal(isAvailable, _detector.IsAvailable);
+    }
+
     [Fact]
     public void WithoutALinkItIsAkkasOwn()
     {

@@ -72,6 +72,14 @@ public sealed class StoreLossPolicyTests
         Assert.Equal(expected, Judge([Members.Of("b")], [Says("b", isLostEverywhere)], Long, replica).ToString());
     }
 
+    [Theory]
+    [InlineData("", 0, "")]
+    [InlineData("ac", 7, "ca")]
+    [InlineData("acdefgh", 0, "cdef")]
+    [InlineData("acdefgh", 1, "ghac")]
+    public void SamplePeers_ConsecutiveChecks_AskFourPeersInTurn(string peers, int check, string expected) =>
+        Assert.Equal(expected, string.Concat(StoreLossPolicy.SamplePeers("b", [.. peers.Select(letter => $"{letter}")], check)));
+
     private static StoreLossStep Judge(MeshMember[] others, ImmutableArray<NodeAnswer<StoreAnswer>> answers, TimeSpan aloneFor, MeshMember? self = null)
     {
         self ??= Storing("a");

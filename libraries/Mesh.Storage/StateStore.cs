@@ -87,6 +87,9 @@ internal sealed class StateStore : IAsyncDisposable
     /// <inheritdoc cref="IStateDatabase.Nodes"/>
     public INodeTable? Nodes => _database.Nodes;
 
+    /// <inheritdoc cref="IStateDatabase.ConnectionLimit"/>
+    public IConnectionLimit? ConnectionLimit => _database.ConnectionLimit;
+
     /// <inheritdoc cref="IStateDatabase.ApplicationTables"/>
     public IApplicationTables? ApplicationTables => _database.ApplicationTables;
 

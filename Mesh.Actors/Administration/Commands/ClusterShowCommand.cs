@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Akka.Cluster;
 using Mesh.Inspection;
+using Mesh.Membership;
 
 namespace Mesh.Administration;
 
@@ -28,7 +29,7 @@ internal static class ClusterShowCommand
         var status = context.Arguments.Value("status") is { } word ? StatusOf(word) : (MemberStatus?)null;
         var unreachableOnly = context.Arguments.Has("unreachable");
         var shown = state.Members
-            .Where(member => (role is null || member.HasRole(role))
+            .Where(member => (role is null || CompactRoles.Unpack(member.Roles).Contains(role))
                 && (status is null || member.Status == status)
                 && (!unreachableOnly || IsUnreachable(member)))
             .ToArray();

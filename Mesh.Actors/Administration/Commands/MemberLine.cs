@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using Akka.Cluster;
 using Mesh.Inspection;
+using Mesh.Membership;
 
 namespace Mesh.Administration;
 
@@ -35,5 +36,5 @@ internal static class MemberLine
     /// <summary>The status as a lower-case word.</summary>
     public static string StatusOf(Member member) => member.Status.ToString().ToLowerInvariant();
 
-    private static IEnumerable<string> RolesOf(Member member) => member.Roles.Order(StringComparer.Ordinal);
+    private static IEnumerable<string> RolesOf(Member member) => CompactRoles.Unpack(member.Roles).Order(StringComparer.Ordinal);
 }

@@ -32,6 +32,7 @@ internal sealed class NodeHistoryActor : ReceiveActor, IWithTimers
     private readonly Action<bool> _onLease;
     private readonly Action _onStates;
     private IReadOnlyDictionary<string, Ring>? _rings; // as last compared; null before the first view
+    private MeshView? _comparedView;
     private TimeSpan? _ringsComparedAt;
     private MeshView _view = MeshView.Empty;
     private ImmutableArray<Alarm> _alarms = [];
@@ -119,14 +120,19 @@ internal sealed class NodeHistoryActor : ReceiveActor, IWithTimers
             return; // the rings that a leaving node sees mean nothing to others
         }
 
+        _ringsComparedAt = Now;
+        if (ReferenceEquals(_view, _comparedView))
+        {
+            return;
+        }
+
+        _comparedView = _view;
         var before = _rings;
         _rings = _view.Services.ToDictionary(service => service.Key, service => service.Value.Ring, StringComparer.Ordinal);
         if (before is not null)
         {
             _history.Record(RingEvents.Between(before, _rings));
         }
-
-        _ringsComparedAt = Now;
     }
 
     private void OnSuspicion(SuspicionChanged changed)

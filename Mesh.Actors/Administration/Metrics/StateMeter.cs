@@ -73,12 +73,20 @@ internal static class StateMeter
             () => MeasureUp(connection, health),
             "{state}",
             "Whether the state store accepts writes from this node: 1 or 0.");
+        meter.CreateObservableGauge(
+            "mesh.state.store.connection.limit",
+            () => MeasureConnectionLimit(connection),
+            "{connection}",
+            "Connections to PostgreSQL that this node may use for Mesh's own statements.");
 
         Measurement<T> Measure<T>(T value, Backlog entry)
             where T : struct => Labels.Of(value, Labels.Service, entry.Service, Labels.Paused, GetPaused(entry));
 
         string GetPaused(Backlog entry) => Labels.Format(connection.Pauses.HoldsMail(entry.Service));
     }
+
+    private static IEnumerable<Measurement<int>> MeasureConnectionLimit(StoreConnection connection) =>
+        connection.IsOpen ? [new(connection.Store.ConnectionLimit?.Current ?? 0)] : [];
 
     private static IEnumerable<Measurement<int>> MeasureUp(StoreConnection connection, StoreHealth health) =>
         connection.IsOpen ? [new(health.CheckError is null && health.RequestError is null ? 1 : 0)]

@@ -14,6 +14,19 @@ internal static class StoreLossPolicy
     /// <summary>How long others do better before a node leaves. After a restart of the database all nodes reach it again within less.</summary>
     public static readonly TimeSpan LeaveAfter = TimeSpan.FromSeconds(5);
 
+    private const int SampleSize = 4;
+
+    /// <summary>Returns the peers that a replica asks first. The replica asks the remaining peers only if one of these can write.</summary>
+    /// <remarks>In an outage of the database, all nodes would otherwise ask each other. Consecutive checks cover all peers.</remarks>
+    /// <param name="self">The replica's name. Each replica begins after its own name, which spreads the queries.</param>
+    /// <param name="peers">The sorted names of the other nodes.</param>
+    /// <param name="check">The number of the check.</param>
+    public static string[] SamplePeers(string self, string[] peers, long check)
+    {
+        var start = peers.Count(peer => string.CompareOrdinal(peer, self) < 0) + (check * SampleSize);
+        return [.. Enumerable.Range(0, Math.Min(SampleSize, peers.Length)).Select(offset => peers[(start + offset) % peers.Length])];
+    }
+
     /// <summary>Judges the loss from this node's point of view.</summary>
     public static StoreLossStep Judge(StoreLossFacts facts) =>
         !facts.OthersDoBetter ? StoreLossStep.Wait

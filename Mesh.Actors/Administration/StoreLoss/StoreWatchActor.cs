@@ -37,6 +37,7 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
     private StoreFault? _published;
     private StateStore? _checkedStore; // set by each check: the store may be closed when the result arrives
     private bool _isChecking;
+    private long _checks;
 
     /// <param name="node">The node's name, clock and log.</param>
     /// <param name="connection">The store.</param>
@@ -81,11 +82,14 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
         {
             _isChecking = true;
             _checkedStore = _connection.Store;
-            CheckStoreAsync(_view).PipeTo(Self);
+
+            // Once other nodes could write, a sample without those nodes must not restart the time until this node leaves.
+            var usesSample = _view.Self is { IsReplica: true } && _failingAloneSince is null;
+            CheckStoreAsync(_view, usesSample, _checks++).PipeTo(Self);
         }
     }
 
-    private async Task<object> CheckStoreAsync(MeshView view)
+    private async Task<object> CheckStoreAsync(MeshView view, bool usesSample, long check)
     {
         var startedAt = _node.Clock.Monotonic();
         using var timeout = new CancellationTokenSource(CheckTimeout, _node.Clock);
@@ -94,12 +98,20 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
             return Reached.Instance;
         }
 
-        var answers = await Task.WhenAll(_queryClient.Nodes
-            .Where(node => node != _node.Name)
-            .Select(node => _queryClient.AskAsync(node, NodeQueryKinds.Store, Nothing.Instance, CancellationToken.None)))
-            .ConfigureAwait(false);
+        string[] peers = [.. _queryClient.Nodes.Where(node => node != _node.Name)];
+        var first = usesSample ? StoreLossPolicy.SamplePeers(_node.Name, peers, check) : peers;
+        var answers = await AskAsync(first).ConfigureAwait(false);
+        if (answers.Any(answer => answer.Value is { TakesWrites: true }))
+        {
+            var remaining = await AskAsync(peers.Except(first)).ConfigureAwait(false);
+            answers = [.. answers, .. remaining];
+        }
+
         return new Lost(startedAt, new StoreLossFacts(view, _voters, [.. answers]));
     }
+
+    private Task<NodeAnswer<StoreAnswer>[]> AskAsync(IEnumerable<string> nodes) =>
+        Task.WhenAll(nodes.Select(node => _queryClient.AskAsync(node, NodeQueryKinds.Store, Nothing.Instance, CancellationToken.None)));
 
     private void OnReached()
     {

@@ -54,12 +54,11 @@ internal sealed class TransientTopics(IEnumerable<string> declared, Func<MeshVie
     public IEnumerable<(string Topic, string Node)> FindSubscribers() =>
         from topic in _declared
         from member in getView().Members
-        where member.Roles.Any(role => role.StartsWith($"{NodeRoles.EventsPrefix}{topic}:", StringComparison.Ordinal))
+        where member.RolesAfter(NodeRoles.EventsPrefix).Find(topic) is not null
         select (topic, member.Name);
 
-    private static IEnumerable<string> GetDeclaredTopics(MeshMember member) => member.Roles
-        .Where(role => role.StartsWith(NodeRoles.TransientTopicPrefix, StringComparison.Ordinal))
-        .Select(role => role[NodeRoles.TransientTopicPrefix.Length..]);
+    private static IEnumerable<string> GetDeclaredTopics(MeshMember member) =>
+        member.RolesAfter(NodeRoles.TransientTopicPrefix).Values.AsEnumerable();
 
     private sealed record Snapshot(MeshView View, FrozenSet<string> Topics);
 }

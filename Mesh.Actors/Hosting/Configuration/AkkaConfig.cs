@@ -29,6 +29,9 @@ public static class AkkaConfig
 
     private const string AppVersion = "akka.cluster.app-version";
 
+    /// <summary>With Akka's nine observers for each member, heartbeats are most of the messages of a large idle cluster.</summary>
+    private const string ReplicaDefaults = "akka.cluster.failure-detector.monitored-by-nr-of-members = 5";
+
     private static readonly ImmutableArray<string> Extensions =
     [
         "Akka.Cluster.Tools.PublishSubscribe.DistributedPubSubExtensionProvider, Akka.Cluster.Tools",
@@ -79,6 +82,7 @@ public static class AkkaConfig
             options.Node.IsReplica ? EmbeddedConfig.Read("akka-replica.conf") : null,
             EmbeddedConfig.Read("serializers.conf"),
             own,
+            options.Node.IsReplica ? ConfigurationFactory.ParseString(ReplicaDefaults) : null,
             Defaults.Value);
     }
 
@@ -138,8 +142,9 @@ public static class AkkaConfig
         var strict = services.Where(service => options.DefinitionOf(service).IsStrict);
         string[] durable = [.. services.Where(service => options.DefinitionOf(service).IsDurable)];
         string[] receiving = [.. services.Where(service => options.DefinitionOf(service).ReceivesMessages)];
-        string[] additionalRoles =
+        string[] roles =
         [
+            .. NodeRoles.Of(node, services, keyed, strict, dataPort),
             .. typed.Select(service => NodeRoles.TypedPrefix + service),
             .. durable.Select(service => NodeRoles.DurablePrefix + service),
             .. receiving.Select(service => NodeRoles.MailPrefix + service),
@@ -160,6 +165,7 @@ public static class AkkaConfig
             .. node.ClusterName is { } cluster ? [NodeRoles.ClusterNamePrefix + cluster] : Array.Empty<string>(),
             .. GetApplicationRoles(options, services),
             .. GetPacingRoles(options, durable),
+            NodeRoles.ReadsCompact,
         ];
         return string.Create(CultureInfo.InvariantCulture, $$"""
             akka {
@@ -173,7 +179,7 @@ public static class AkkaConfig
               }
               cluster {
                 app-version = {{SettingsTree.Quote(MemberVersion.Write(own.GetString(AppVersion), node.Name))}}
-                roles = {{List([.. NodeRoles.Of(node, services, keyed, strict, dataPort), .. additionalRoles])}}
+                roles = {{List(options.HasCompactRoles ? CompactRoles.Pack([.. roles, NodeRoles.WritesCompact]) : roles)}}
                 {{(node.IsReplica ? "" : $"role.voter.min-nr-of-members = {Voters.Majority(Voters.Of(node).Length)}")}}
                 distributed-data.durable {{BuildDurableSettings(options.Http.Store)}}
               }

@@ -109,6 +109,9 @@ public sealed record MeshOptions(
     /// <summary>How long the suspects of a crash wait for the lost node to be replaced; null for the default.</summary>
     internal TimeSpan? SuspectWait { get; init; }
 
+    /// <summary>The value of <c>mesh.cluster.compact-roles</c>.</summary>
+    internal bool HasCompactRoles { get; init; }
+
     /// <summary>The value of <c>mesh.cluster.stand-aside</c>.</summary>
     internal bool MayStandAside { get; init; } = true;
 

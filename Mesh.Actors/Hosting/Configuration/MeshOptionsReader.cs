@@ -97,6 +97,7 @@ public static class MeshOptionsReader
             StoresExceptions = settings.Flag("mesh.state.store-exceptions"),
             CrashLimit = settings.Number("mesh.state.crash-limit", MailRules.MinCrashLimit, MailRules.DefaultCrashLimit),
             RetryJitterPercent = settings.NumberOr("auto", "mesh.requests.retry.background-jitter", 0, RetryJitter.MaxPercent),
+            HasCompactRoles = settings.Flag("mesh.cluster.compact-roles"),
             MayStandAside = settings.Flag(ClusterOptionsReader.StandAside),
             MayForceExit = settings.Flag("mesh.drain.force-exit"),
             SuspectWait = settings.DurationOr("auto", "mesh.state.suspect-wait", TimeSpan.Zero, TimeSpan.FromHours(1)),

@@ -61,15 +61,7 @@ internal static class SweepRules
             return null;
         }
 
-        var (rank, isCandidate) = (0, false);
-
-        // Nodes of release 0.6.0 cannot deliver mail.
-        foreach (var member in offered.Members.Where(member => member.Reachable && member.DeliversMailOf(service)))
-        {
-            isCandidate |= member.Name == node;
-            rank += string.CompareOrdinal(member.Name, node) < 0 ? 1 : 0;
-        }
-
-        return isCandidate ? rank : null;
+        var rank = Array.IndexOf(ServiceFacts.Get(offered).MailNodes, node);
+        return rank < 0 ? null : rank;
     }
 }

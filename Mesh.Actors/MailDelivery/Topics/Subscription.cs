@@ -33,11 +33,14 @@ internal readonly record struct Subscription(string Topic, string Service, bool 
 
     /// <summary>Returns the subscriptions of all members, without duplicates.</summary>
     public static IEnumerable<Subscription> FromView(MeshView view) =>
-        view.Members.SelectMany(member => member.Roles).Distinct().Select(ParseRole).OfType<Subscription>();
+        GetRoles(view, NodeRoles.AllEventsPrefix).Concat(GetRoles(view, NodeRoles.EventsPrefix)).Select(ParseRole).OfType<Subscription>();
 
     public string ToRole() => AllKeysTo is null
         ? $"{NodeRoles.EventsPrefix}{Topic}:{Service}{(ByRequest ? $":{ByRequestMark}" : "")}"
         : $"{NodeRoles.AllEventsPrefix}{Topic}:{Service}:{AllKeysTo}";
+
+    private static IEnumerable<string> GetRoles(MeshView view, string prefix) =>
+        view.Members.SelectMany(member => member.RolesAfter(prefix).Values).Distinct().Select(value => prefix + value);
 
     private static Subscription? ParseRole(string role)
     {

@@ -1,4 +1,3 @@
-using Mesh.Configuration;
 using Mesh.Invoking;
 using Mesh.Membership;
 using Mesh.Persistence;
@@ -38,13 +37,13 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
     /// <inheritdoc/>
     /// <remarks>The take of release 1.7 can overlook a new lease, so jobs stay with their keys until all members are newer.</remarks>
     public bool IsEnabled => Store.BackgroundJobs.Tables.HasQueue && getView().Services.TryGetValue(Service, out var offered)
-        && offered.Members.All(member => member.HonorsJobLeases && !member.StoresStateOf(Service));
+        && ServiceFacts.Get(offered) is { AllHonorJobLeases: true, AnyStoresState: false };
 
     /// <summary>Whether this node may take jobs now. A lease needs only the store, so a replica takes jobs in any cluster.</summary>
     public bool MayTake => !_isStopping && !support.Connection.Pauses.HoldsMail(Service) && IsEnabled
         && host is { IsSuspended: false, MissingStore: null, Strict: { HasLease: true, StandsAside: false } }
         && getView().Services.GetValueOrDefault(Service)?.Members.FirstOrDefault(member => member.Name == support.Node.Name) is { } self
-        && (self.Roles.Contains(NodeRoles.Replica) || support.Connection.Sharing.RunsMail(Service));
+        && (self.IsReplica || support.Connection.Sharing.RunsMail(Service));
 
     public bool IsTaking => _isTaking;
 

@@ -37,6 +37,7 @@ internal static class BootstrapFormat
                 writer.Write((query.Asker.Database?.Id ?? default).ToByteArray());
                 writer.Write(query.Asker.Database?.Name ?? "");
                 writer.Write(query.Asker.ClusterName ?? "");
+                writer.Write(query.Asker.ReadsCompactRoles);
                 break;
             case InCluster answer:
                 Write(writer, answer.Incarnation, answer.Status);
@@ -79,6 +80,7 @@ internal static class BootstrapFormat
                 List = ReadNumber(reader),
                 Database = ReadDatabase(reader),
                 ClusterName = ReadClusterName(reader),
+                ReadsCompactRoles = reader.BaseStream.Position < reader.BaseStream.Length && reader.ReadBoolean(),
             }),
             "formation-in-cluster-1" => new InCluster(reader.ReadInt32(), ReadStatus(reader)) { Voters = ReadVoters(reader) },
             "formation-call-1" => new ClusterAnnouncement(reader.ReadInt32(), ReadStatus(reader)) { Voters = ReadVoters(reader) },

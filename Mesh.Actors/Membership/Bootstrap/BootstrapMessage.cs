@@ -71,6 +71,9 @@ internal sealed record JoiningNode(
     /// <summary>Its <c>mesh.cluster.name</c>; null if it has none.</summary>
     public string? ClusterName { get; init; }
 
+    /// <summary>Whether the node understands <see cref="CompactRoles"/>; false from nodes before 1.8.0.</summary>
+    public bool ReadsCompactRoles { get; init; }
+
     /// <summary>Its voters, if they differ from the configured seeds.</summary>
     public VoterList? ChangedVoters => List is > 0 and var number ? new(number, Seeds) : null;
 

@@ -9,6 +9,9 @@ internal interface IClusterControl
     /// <summary>Whether this node is shutting down.</summary>
     bool IsLeaving { get; }
 
+    /// <summary>How long the split brain resolver waits; null if the deployment has replaced the resolver, and decides on removals itself.</summary>
+    TimeSpan? StableAfter { get; }
+
     /// <summary>Sends a message to the bootstrap of the node at an address. The message may be lost.</summary>
     void Send(HostPort node, BootstrapMessage message);
 

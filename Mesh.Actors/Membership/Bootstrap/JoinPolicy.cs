@@ -110,6 +110,12 @@ internal sealed record JoinPolicy(
                 + "If these nodes run different applications, give each application its own database or schema.";
         }
 
+        if (!asker.ReadsCompactRoles && Members.FirstOrDefault(member => member.Roles.Contains(NodeRoles.WritesCompact)) is { } compact)
+        {
+            yield return $"this node runs a version older than Mesh 1.8.0, and would not see the services of {compact.Name}. "
+                + "Turn mesh.cluster.compact-roles off on all nodes before you go back to this version.";
+        }
+
         // If the node that was asked is a member, it is one of Members, and checked there.
         if (Members.IsEmpty && asker.Name == Self.Name && asker.Address != Self.Address)
         {

@@ -8,7 +8,7 @@ namespace Mesh.Membership;
 
 /// <summary>
 /// Brings a node in replica mode into the largest cluster, and restarts the node when it is on a smaller side or in a smaller cluster.
-/// Not thread-safe: <see cref="ReplicaBootstrapActor"/> calls it.
+/// As a member, it admits other nodes, and marks dead members as Down. Not thread-safe: <see cref="ReplicaBootstrapActor"/> calls it.
 /// </summary>
 /// <param name="host">The node.</param>
 /// <param name="control">Sends messages, and changes the membership.</param>
@@ -36,6 +36,9 @@ internal sealed class ReplicaBootstrap(
     private static readonly TimeSpan JoinInterval = TimeSpan.FromSeconds(1);
 
     private readonly PauseDetector _pauses = new(TimeSpan.FromSeconds(1));
+    private readonly DeadMembers? _deadMembers =
+        control.StableAfter is { } stableAfter && node.Safeguards.IsOn(Safeguard.RemoveDeadMembers) ? new(stableAfter, host.IsSuspect) : null;
+
     private ReplicaFormation _formation = new(node.Safeguards);
     private BootstrapDecision? _lastDecision;
     private bool _isMember; // stays true, because a removed incarnation cannot come back
@@ -64,6 +67,10 @@ internal sealed class ReplicaBootstrap(
         {
             _joiningSince = null;
         }
+        else if (_joiningSince is not null && host.View.Members.Any(member => member is { Reachable: true, Status: MemberStatus.Up }))
+        {
+            _joiningSince = Now; // the cluster is slow, or must first remove a member, and a restart would only add to its work
+        }
 
         if (Now - _joiningSince >= giveUpAfter)
         {
@@ -74,6 +81,7 @@ internal sealed class ReplicaBootstrap(
             CheckName();
             CheckSide();
             CheckCluster();
+            DownDeadMembers();
         }
         else
         {
@@ -115,8 +123,7 @@ internal sealed class ReplicaBootstrap(
         var status = IsMember ? new ClusterStatus(host.ClusterId ?? default, HasQuorum: true, ReachableVoters: 0) : null;
         var isJoining = _lastDecision is BootstrapDecision.Joins or BootstrapDecision.Forms;
         var (answer, down) = new JoinPolicy(self, view.Members, status, Vote: null, isJoining, host.IsSuspect) { HasSeeds = false }.Answer(asker);
-        if (answer is InCluster && node.Safeguards.IsOn(Safeguard.AdmitOnlyWhenStable)
-            && ReplicaAdmission.FindObstacle(view, control.IsLeaving, asker.Address) is { } obstacle)
+        if (answer is InCluster && FindReasonToWait(view, asker) is { } obstacle)
         {
             answer = new Wait(obstacle);
         }
@@ -133,6 +140,31 @@ internal sealed class ReplicaBootstrap(
         }
     }
 
+    private string? FindReasonToWait(MeshView view, JoiningNode asker)
+    {
+        if (node.Safeguards.IsOn(Safeguard.AdmitOnlyWhenStable) && ReplicaAdmission.FindObstacle(view, control.IsLeaving, asker.Address) is { } obstacle)
+        {
+            return obstacle;
+        }
+
+        var mustWait = directory.Latest is { } listing && !ReplicaAdmission.HasTurn(view, listing, asker);
+        return mustWait && node.Safeguards.IsOn(Safeguard.PaceJoins) ? ReplicaAdmission.NotYourTurn : null;
+    }
+
+    private void DownDeadMembers()
+    {
+        if (_deadMembers is null)
+        {
+            return;
+        }
+
+        foreach (var member in _deadMembers.Find(host.View, directory.Current, Now))
+        {
+            node.Log.DeadMemberDowned(member.Name, _deadMembers.Limit.TotalSeconds);
+            control.Down(member.Address);
+        }
+    }
+
     private void FindCluster()
     {
         if (_lastDecision is BootstrapDecision.Forms)
@@ -143,7 +175,7 @@ internal sealed class ReplicaBootstrap(
         var listing = directory.Current;
         if (ReplicaFormation.MayAsk(listing))
         {
-            AskIfDue(listing!.Contacts);
+            AskIfDue(_formation.ChooseContacts(listing!, Now));
         }
 
         _formation = _formation.Observe(listing, directory.Error, Now);
@@ -202,8 +234,8 @@ internal sealed class ReplicaBootstrap(
     {
         // If two other members cannot reach each other, the cluster reports both as unreachable, although both answer this node.
         var view = host.View;
-        MeshMember[] here = [.. Sides.GetReachable(view).Union(view.Members.Where(member => !member.Reachable && !host.IsSuspect(member)))];
-        var isOnSmallerSide = directory.Settled is { } listing && !Sides.IsOnLargestSide(listing, here);
+        var here = Sides.GetReachable(view).Concat(view.Members.Where(member => !member.Reachable && !host.IsSuspect(member)));
+        var isOnSmallerSide = directory.Settled is { HasOneSide: false } listing && !Sides.IsOnLargestSide(listing, [.. here]);
         _onSmallerSideSince = isOnSmallerSide ? _onSmallerSideSince ?? Now : null;
         var mayHeal = view.Members.Any(member => member is { Reachable: false, Status: not MemberStatus.Down })
             && node.Safeguards.IsOn(Safeguard.WaitForRunningMembers);
@@ -232,7 +264,8 @@ internal sealed class ReplicaBootstrap(
     }
 
     private IGrouping<string, NodeRow>? FindLargerCluster() =>
-        directory.Settled is { Self.Cluster: { } own } listing && Sides.GetClusters(listing).FirstOrDefault() is { } largest && largest.Key != own
+        directory.Settled is { HasOneSide: false, Self.Cluster: { } own } listing
+        && Sides.GetClusters(listing).FirstOrDefault() is { } largest && largest.Key != own
             ? largest
             : null;
 

@@ -27,6 +27,10 @@ internal sealed class ReplicaBootstrapActor : ReceiveActor, IWithTimers, ICluste
 
     bool IClusterControl.IsLeaving => _shutdown.ShutdownReason is not null;
 
+    TimeSpan? IClusterControl.StableAfter => _cluster.Settings.DowningProviderType == typeof(VoterDowningProvider)
+        ? _cluster.System.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after")
+        : null;
+
     void IClusterControl.Send(HostPort node, BootstrapMessage message) =>
         Context.ActorSelection($"{ControlPlaneAddress.Of(node, tls: true)}/user/mesh/{BootstrapActor.Name}").Tell(message);
 

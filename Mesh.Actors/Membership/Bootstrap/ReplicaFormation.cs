@@ -21,6 +21,9 @@ internal sealed record ReplicaFormation(Safeguards Safeguards)
     /// <summary>How long a node waits for an answer from a node that writes its row. Containers with little CPU time can be that slow.</summary>
     public static readonly TimeSpan WaitForRunningNodes = TimeSpan.FromSeconds(20);
 
+    /// <summary>How many nodes of each cluster a node asks until one answers, and how many nodes without a cluster.</summary>
+    private const int ContactsPerCluster = 3;
+
     /// <summary>The recent answer of each address.</summary>
     private ImmutableDictionary<string, (BootstrapMessage Message, TimeSpan At)> Answers { get; init; } =
         ImmutableDictionary<string, (BootstrapMessage, TimeSpan)>.Empty;
@@ -36,6 +39,23 @@ internal sealed record ReplicaFormation(Safeguards Safeguards)
 
     /// <summary>Returns whether a node may send queries: other nodes have had time to see its row.</summary>
     public static bool MayAsk(NodeListing? listing) => listing?.ReadableFor >= NoticeTime;
+
+    /// <summary>Returns the nodes to ask: a few while those answer, and all before this node could form a cluster itself.</summary>
+    /// <remarks>If all waiting nodes asked each other, their TLS handshakes would grow with the square of their number.</remarks>
+    public IEnumerable<NodeRow> ChooseContacts(NodeListing listing, TimeSpan now)
+    {
+        NodeRow[] running = [.. listing.ContactsAhead.Where(NodeListing.IsLive)];
+        if (running.Length == 0 || now - UnansweredSince >= WaitForRunningNodes / 2)
+        {
+            return listing.Contacts;
+        }
+
+        NodeRow[] answering = [.. running.Where(row => GetAnswer(row) is not null).Take(1)];
+        return running.GroupBy(row => row.Cluster)
+            .Where(cluster => cluster.Key is not null || answering.Length == 0)
+            .SelectMany(cluster => cluster.Take(answering.Length == 0 ? ContactsPerCluster : 1))
+            .Concat(answering);
+    }
 
     /// <summary>Records an answer.</summary>
     public ReplicaFormation Receive(HostPort from, BootstrapMessage answer, TimeSpan now) =>
@@ -115,12 +135,19 @@ internal sealed record ReplicaFormation(Safeguards Safeguards)
     private bool MayHaveFormed(NodeListing listing) =>
         listing.Contacts.Except(listing.ContactsAhead).Any(row => FirstContacts!.Contains(row.Id) && GetAnswer(row) is null or Wait);
 
-    /// <summary>Returns a member that admits this node, from the largest cluster that has one.</summary>
+    /// <summary>Returns a member that admits this node, unless a larger cluster has told this node to wait.</summary>
     private BootstrapDecision.Joins? FindOffer(NodeListing listing)
     {
         var bySize = Sides.GetClusters(listing).SelectMany(cluster => cluster).Union(listing.Contacts);
+        string? awaited = null;
         foreach (var row in bySize)
         {
+            awaited ??= GetAnswer(row) is Wait ? row.Cluster : null;
+            if (awaited is not null && row.Cluster != awaited)
+            {
+                continue;
+            }
+
             if (GetAnswer(row) is InCluster answer && NodeRows.ParseAddress(row) is { } address)
             {
                 return new(address, answer.Status.Id);

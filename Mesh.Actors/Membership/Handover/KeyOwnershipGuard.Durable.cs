@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Collections.Immutable;
 using Mesh.Primitives;
 
 namespace Mesh.Membership;
@@ -23,6 +24,11 @@ internal sealed partial class KeyOwnershipGuard
 
     // The same for those that have their reads confirmed, and also for removed ones until they are fenced.
     private FrozenDictionary<NodeIdentity, TimeSpan> _confirming = FrozenDictionary<NodeIdentity, TimeSpan>.Empty;
+
+    private volatile HandoverLimit _limit = HandoverLimit.Empty; // stays empty with seeds
+
+    // The keys whose methods each peer last reported as running. A peer's reports name no keys for a second after each new ring.
+    private volatile ImmutableDictionary<NodeIdentity, BusyKeys> _namedKeys = ImmutableDictionary<NodeIdentity, BusyKeys>.Empty;
 
     /// <summary>This node's leases, and what it knows about those of other nodes; null unless the service's state is in a store.</summary>
     public NodeLeases? Leases { get; init; }
@@ -74,10 +80,11 @@ internal sealed partial class KeyOwnershipGuard
     public bool MayServeAt(ulong position) => ServesAsOwnerAt(position) || MayStandInAt(position);
 
     /// <summary>
-    /// Whether this node may serve a key that it does not own, or has not gained yet: all others that may serve it are silent.
+    /// Whether this node may serve a key that it does not own, or has not gained yet: all others that may serve it are silent, or
+    /// this replica has waited long enough for the handover.
     /// </summary>
     public bool MayStandInAt(ulong position) => IsAbsent is { } isAbsent
-        ? !StandsAside && State.GetRivalsOrAwaited(position)?.All(isAbsent) == true
+        ? !StandsAside && HasNoActiveRival(position, isAbsent)
         : Leases is not null && AreRivalsSilentSince(_clock.Monotonic() - Recent, position);
 
     /// <summary>Whether voters have to confirm that this node may answer from memory.</summary>
@@ -115,6 +122,41 @@ internal sealed partial class KeyOwnershipGuard
         }
 
         return HasLease && await ConfirmAsync().ConfigureAwait(false);
+    }
+
+    private bool HasNoActiveRival(ulong position, Func<NodeIdentity, bool> isAbsent)
+    {
+        if (State.GetRivalsOrAwaited(position) is not { } rivals)
+        {
+            return false;
+        }
+
+        var (limit, now) = (_limit, _clock.Monotonic());
+        if (!limit.HasOwned(position, HandoverLimit.MaxWait, now))
+        {
+            return rivals.All(isAbsent);
+        }
+
+        // A node that has left the ring has drained before, so only the reports of the remaining nodes count.
+        var awaitsUnnamed = !limit.HasOwned(position, HandoverLimit.MaxWaitForUnnamedKeys, now);
+        return rivals.Where(limit.Nodes.Contains).Where(MayRunKey).All(isAbsent);
+
+        bool MayRunKey(NodeIdentity node) =>
+            _namedKeys.GetValueOrDefault(node)?.Contains(position) == true
+            || (awaitsUnnamed && _states.RingOf(node, State.Service)?.State is { Released: false, Busy: null });
+    }
+
+    /// <summary>Called under the lock. A peer that dies with running methods leaves an entry until the next view.</summary>
+    private void RememberNamedKeys(NodeIdentity peer, RingState report)
+    {
+        if (report.Released)
+        {
+            _namedKeys = _namedKeys.Remove(peer);
+        }
+        else if (report.Busy is { } busy)
+        {
+            _namedKeys = _namedKeys.SetItem(peer, busy);
+        }
     }
 
     /// <summary>Whether each node that may serve a key was without a read lease at some moment since a monotonic time.</summary>

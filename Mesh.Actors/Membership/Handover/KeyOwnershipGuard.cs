@@ -39,13 +39,7 @@ internal sealed partial class KeyOwnershipGuard
         _clock = clock;
         _handover = Handover.Of(
             service, self, clock.GetUtcNow().ToUnixTimeMilliseconds(), safeguards.IsOn(Safeguard.ReleaseBeforeTakeover));
-        states.RingReceived += (peer, state) =>
-        {
-            if (state.Service == service)
-            {
-                Update(now => WithStateOf(now, peer)); // two threads may have received states: the newest counts
-            }
-        };
+        states.WatchRing(service, peer => Update(now => WithStateOf(now, peer))); // two threads may have received states: the newest counts
     }
 
     /// <summary>Raised when this node may serve more keys than before, on the thread that caused it.</summary>
@@ -75,8 +69,14 @@ internal sealed partial class KeyOwnershipGuard
         var service = RingService ?? State.Service;
         var offering = view.Members.Where(member => member.Services.Contains(service)).ToArray();
         var ring = IncarnationRing.Of(view.Services.GetValueOrDefault(service), _self);
+        if (StandAside is not null)
+        {
+            _limit = _limit.WithRing(ring, _clock.Monotonic());
+        }
+
         Update(now =>
         {
+            _namedKeys = _namedKeys.RemoveRange(_namedKeys.Keys.Where(peer => !ring.Incarnations.Contains(peer)));
             var taken = now.WithRing(
                 ring,
                 [.. offering.Select(IdentityOf)],
@@ -122,8 +122,16 @@ internal sealed partial class KeyOwnershipGuard
     }
 
     /// <summary>Applies the peer's latest state, which may have arrived before the peer was a known member.</summary>
-    private Handover WithStateOf(Handover handover, NodeIdentity peer) =>
-        _states.RingOf(peer, handover.Service) is { } received ? handover.WithPeerState(peer, received.State) : handover;
+    private Handover WithStateOf(Handover handover, NodeIdentity peer)
+    {
+        if (_states.RingOf(peer, handover.Service) is not { } received)
+        {
+            return handover;
+        }
+
+        RememberNamedKeys(peer, received.State);
+        return handover.WithPeerState(peer, received.State);
+    }
 
     private static bool HasLeft(MeshMember member) => member.Status
         is Akka.Cluster.MemberStatus.Leaving or Akka.Cluster.MemberStatus.Exiting or Akka.Cluster.MemberStatus.Down;

@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using Mesh.Configuration;
 using Mesh.Primitives;
 using Mesh.Storage;
@@ -19,6 +18,9 @@ internal sealed class NodeDirectory(TimeProvider clock, Safeguards safeguards)
 
     /// <summary>The latest listing; null if the table has not been read recently.</summary>
     public NodeListing? Current => _snapshot is { } snapshot && clock.Monotonic() - snapshot.ListedAt <= MaxListingAge ? snapshot.Listing : null;
+
+    /// <summary>The latest listing, however old it is; null before the first.</summary>
+    public NodeListing? Latest => _snapshot?.Listing;
 
     /// <summary>The latest listing if it is settled; otherwise null.</summary>
     public NodeListing? Settled => Current is { IsSettled: true } listing ? listing : null;
@@ -55,8 +57,8 @@ internal sealed class NodeDirectory(TimeProvider clock, Safeguards safeguards)
 
     private sealed record Snapshot(NodeListing Listing, TimeSpan ListedAt, NodeRow[] Trusted)
     {
-        public FrozenSet<string> Hashes { get; } = Trusted.Select(row => row.CertificateHash!).ToFrozenSet();
+        public HashSet<string> Hashes { get; } = [.. Trusted.Select(row => row.CertificateHash!)];
 
-        public FrozenSet<string> Addresses { get; } = Trusted.Select(row => row.Address).ToFrozenSet(StringComparer.OrdinalIgnoreCase);
+        public HashSet<string> Addresses { get; } = Trusted.Select(row => row.Address).ToHashSet(StringComparer.OrdinalIgnoreCase);
     }
 }

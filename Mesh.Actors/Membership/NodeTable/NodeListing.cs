@@ -28,6 +28,9 @@ internal sealed record NodeListing(NodeRow Self, IReadOnlyList<NodeRow> Rows)
     /// <summary>Whether nodes of Mesh 1.2.2 or earlier, which have no rows, may be using the store.</summary>
     public bool MayHaveUnlistedNodes { get; init; }
 
+    /// <summary>Whether all rows name this node's cluster and leader, which is the usual case.</summary>
+    public bool HasOneSide => Rows.All(row => row.Cluster == Self.Cluster && row.Leader == Self.Leader);
+
     /// <summary>The rows of the nodes in replica mode that are not leaving, oldest first.</summary>
     public IEnumerable<NodeRow> Replicas => Rows.Where(row => row.IsReplica && !row.IsLeaving);
 

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
 
 namespace Mesh.Membership;
@@ -6,31 +5,53 @@ namespace Mesh.Membership;
 /// <summary>The state that this node publishes about itself and its rings, with versions. Thread-safe.</summary>
 internal sealed class LocalReport
 {
-    private readonly ConcurrentDictionary<string, Versioned<RingState>> _rings = new(StringComparer.Ordinal);
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, Versioned<RingState>> _rings = new(StringComparer.Ordinal);
+    private ImmutableArray<Versioned<RingState>>? _snapshot; // of _rings; null after a change
     private Box _node = new(new(NodeState.Well, 1));
     private long _lastNumber = 1;
 
     /// <summary>The state of the node itself.</summary>
     public Versioned<NodeState> Node => Volatile.Read(ref _node).Report;
 
-    /// <summary>The states of its rings.</summary>
-    public ImmutableArray<Versioned<RingState>> Rings => [.. _rings.Values];
+    /// <summary>The states of its rings. Each later change has a higher number than all of these.</summary>
+    public ImmutableArray<Versioned<RingState>> Rings
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _snapshot ??= [.. _rings.Values];
+            }
+        }
+    }
 
-    /// <summary>Publishes a ring's state. One caller at a time for one service.</summary>
+    /// <summary>Publishes a ring's state.</summary>
     /// <returns>Whether the state has changed.</returns>
     public bool Publish(in RingState state)
     {
-        if (_rings.TryGetValue(state.Service, out var before) && before.State == state)
+        lock (_gate)
         {
-            return false;
-        }
+            if (_rings.TryGetValue(state.Service, out var before) && before.State == state)
+            {
+                return false;
+            }
 
-        _rings[state.Service] = new(state, (ulong)Interlocked.Increment(ref _lastNumber));
-        return true;
+            _rings[state.Service] = new(state, (ulong)Interlocked.Increment(ref _lastNumber));
+            _snapshot = null;
+            return true;
+        }
     }
 
     /// <summary>Stops publishing the ring of a service.</summary>
-    public void StopPublishing(string service) => _rings.TryRemove(service, out _);
+    public void StopPublishing(string service)
+    {
+        lock (_gate)
+        {
+            _rings.Remove(service);
+            _snapshot = null;
+        }
+    }
 
     /// <summary>Changes the state of the node itself.</summary>
     /// <returns>Whether the state has changed.</returns>

@@ -88,7 +88,7 @@ internal sealed partial class StateGossip
             }
         }
 
-        RingReceived?.Invoke(origin, update.State);
+        _ringWatchers.GetValueOrDefault(update.State.Service)?.Invoke(origin);
         SignalPendingRelays();
     }
 
@@ -279,7 +279,7 @@ internal sealed partial class StateGossip
 
         foreach (var ring in states.Rings)
         {
-            RingReceived?.Invoke(peer, ring.State);
+            _ringWatchers.GetValueOrDefault(ring.State.Service)?.Invoke(peer);
         }
 
         if (states.Node is { } node)

@@ -20,11 +20,9 @@ internal sealed partial class StateGossip(TimeProvider clock)
 
     private readonly Lock _gate = new(); // held to receive, not to read
     private readonly ConcurrentDictionary<NodeIdentity, PeerReport> _peers = new();
+    private readonly ConcurrentDictionary<string, Action<NodeIdentity>> _ringWatchers = new(StringComparer.Ordinal);
     private readonly LocalReport _own = new();
     private volatile FrozenSet<NodeIdentity> _members = [];
-
-    /// <summary>Raised after a peer's ring state has been stored, on the thread that received it.</summary>
-    public event Action<NodeIdentity, RingState>? RingReceived;
 
     /// <summary>Raised after a peer's state about itself has been stored, on the thread that received it.</summary>
     public event Action<NodeIdentity, NodeState>? NodeReceived;
@@ -43,6 +41,10 @@ internal sealed partial class StateGossip(TimeProvider clock)
 
     /// <summary>The number of incarnations with a known state.</summary>
     public int Peers => _peers.Count;
+
+    /// <summary>Calls an action after a peer's state of one service's ring has been stored, on the thread that received it.</summary>
+    public void WatchRing(string service, Action<NodeIdentity> onReceived) =>
+        _ringWatchers.AddOrUpdate(service, onReceived, (_, others) => others + onReceived);
 
     /// <summary>Publishes the state of a service's ring.</summary>
     public void Publish(in RingState state)
@@ -64,6 +66,9 @@ internal sealed partial class StateGossip(TimeProvider clock)
             Changed?.Invoke();
         }
     }
+
+    /// <summary>Changes this node's doubt without a message of its own. Peers get the doubt with the next state.</summary>
+    public void SetDoubt(int doubt) => _own.Publish(state => state with { Doubt = doubt });
 
     /// <summary>Returns a peer's latest state of a service's ring; null if none was received.</summary>
     public Received<RingState>? RingOf(NodeIdentity peer, string service) =>

@@ -1,3 +1,4 @@
+using Mesh.Membership;
 using Mesh.Services;
 using Mesh.Storage;
 
@@ -7,11 +8,13 @@ namespace Mesh.Persistence;
 /// <remarks>
 /// An empty row holds the claim of a key that may be in use, and only the key's owner knows that. So each node deletes only rows of its own
 /// keys. No index has the empty rows, so a pass reads all rows of the node's services, and a larger table is read less often.
+/// The pauses grow with the number of a service's nodes, so that those nodes together read as fast as one node alone.
 /// </remarks>
 /// <param name="hosts">The node's services that store their keys.</param>
 /// <param name="connection">The node's store.</param>
 /// <param name="clock">Times the pauses.</param>
-internal sealed class EmptyKeySweep(IReadOnlyList<KeyedHost> hosts, StoreConnection connection, TimeProvider clock)
+/// <param name="getView">Returns the members of the cluster.</param>
+internal sealed class EmptyKeySweep(IReadOnlyList<KeyedHost> hosts, StoreConnection connection, TimeProvider clock, Func<MeshView> getView)
 {
     private static readonly TimeSpan StartDelay = TimeSpan.FromSeconds(45);
     private static readonly TimeSpan PagePause = TimeSpan.FromMilliseconds(200);
@@ -29,7 +32,7 @@ internal sealed class EmptyKeySweep(IReadOnlyList<KeyedHost> hosts, StoreConnect
             var pages = 0;
             foreach (var host in hosts)
             {
-                pages += await SweepAsync(host, stopping).ConfigureAwait(false);
+                pages += await SweepAsync(host, stopping).ConfigureAwait(false) * CountNodes(host);
             }
 
             pause = new(Math.Clamp(pages * PassPausePerPage.Ticks, MinPassPause.Ticks, MaxPassPause.Ticks));
@@ -47,7 +50,7 @@ internal sealed class EmptyKeySweep(IReadOnlyList<KeyedHost> hosts, StoreConnect
             {
                 from = await connection.Store.RemoveEmptyKeysAsync(host.Definition.Name, from, IsUnused).ConfigureAwait(false);
                 pages++;
-                pause = PagePause;
+                pause = PagePause * CountNodes(host);
             }
             catch (Exception exception) when (exception is DatabaseException or InvalidOperationException)
             {
@@ -62,6 +65,8 @@ internal sealed class EmptyKeySweep(IReadOnlyList<KeyedHost> hosts, StoreConnect
             && host.RefusalOf(host.PositionOf(key), out var isGaining) is null && !isGaining
             && !host.Activations.ContainsKey(key);
     }
+
+    private int CountNodes(KeyedHost host) => getView().Services.TryGetValue(host.Definition.Name, out var offered) ? offered.Members.Length : 1;
 
     private async Task<bool> TryWaitAsync(TimeSpan pause, CancellationToken stopping)
     {

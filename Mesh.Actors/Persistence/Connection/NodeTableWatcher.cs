@@ -18,6 +18,7 @@ internal sealed class NodeTableWatcher(
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan JoinPollInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan QueuePollInterval = TimeSpan.FromMilliseconds(250); // for a replica that waits for its turn
     private static readonly TimeSpan MaxRetryInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
 
@@ -33,6 +34,9 @@ internal sealed class NodeTableWatcher(
     private TimeSpan _writtenAt;
     private TimeSpan? _listedAt;
     private TimeSpan _listedWithoutGapSince;
+
+    /// <summary>Adapts the store's connections to the number of nodes; null if the store has no server.</summary>
+    public ConnectionShareMonitor? Connections { get; init; }
 
     /// <summary>Starts to watch. Keys are not claimed before the first round in a cluster has ended.</summary>
     public void Start()
@@ -86,13 +90,17 @@ internal sealed class NodeTableWatcher(
         }
     }
 
+    private Task UpdateConnectionsAsync() => Connections?.UpdateAsync(membership.GetView()) ?? Task.CompletedTask;
+
     private async Task RunAsync()
     {
         var stop = _stop.Token;
         var retryInterval = Interval;
+        await UpdateConnectionsAsync().ConfigureAwait(false);
         while (!stop.IsCancellationRequested)
         {
             await UpdateAsync().ConfigureAwait(false);
+            await UpdateConnectionsAsync().ConfigureAwait(false);
             var pause = Interval;
             if (_self is { IsReplica: false } && _listedAt is null)
             {
@@ -117,10 +125,11 @@ internal sealed class NodeTableWatcher(
             return;
         }
 
+        var interval = membership.Directory?.Settled is null ? JoinPollInterval : QueuePollInterval;
         var end = clock.Monotonic() + pause;
         while (clock.Monotonic() < end && IsUnchanged(membership.DescribeSelf(), _self))
         {
-            await Task.Delay(JoinPollInterval, clock, stop).ConfigureAwait(false);
+            await Task.Delay(interval, clock, stop).ConfigureAwait(false);
         }
     }
 
@@ -150,6 +159,7 @@ internal sealed class NodeTableWatcher(
             IsSettled = readableFor >= NodeListing.LiveFor || !node.Safeguards.IsOn(Safeguard.WaitUntilSettled),
             MayHaveUnlistedNodes = _unlisted.MayExist,
         };
+        Connections?.OnListed(rows);
         membership.Directory?.Update(listing, now, view);
         sharing.OnListed(listing, now, view, _unlisted.IsRunning);
 

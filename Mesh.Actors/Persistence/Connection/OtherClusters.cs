@@ -28,12 +28,17 @@ internal sealed class OtherClusters(NodeRow self, IReadOnlyList<NodeRow> rows)
         Rows.Where(row => NodeListing.IsLive(row) && row.Age < sinceFirstWrite && !row.IsLeaving);
 
     /// <summary>
-    /// Whether another cluster runs the messages and reminders of a service. The cluster with the most nodes runs them, and the oldest node
-    /// breaks a tie.
+    /// Whether another cluster runs the messages and reminders of a service of this node. The cluster with the most nodes runs them, and the
+    /// oldest node breaks a tie.
     /// </summary>
     /// <remarks>Two clusters would count each other's runs of a slow reminder as crashes, and park the reminder.</remarks>
     public bool RunsMailElsewhere(string service)
     {
+        if (!MayExist)
+        {
+            return false; // the usual case, which must not search the services of every row
+        }
+
         var largest = rows
             .Where(row => row.Cluster is not null && !row.IsLeaving && row.Services.Contains(service))
             .Where(row => row.Age < (row.Cluster == self.Cluster ? NodeListing.RecentFor : NodeListing.LiveFor))

@@ -36,7 +36,7 @@ internal sealed class ServiceVersions(NodeContext node, Func<MeshView> getView)
 
     /// <summary>Whether every node that offers a service knows <see cref="KeyMetadata"/>.</summary>
     public bool AllNodesKnowKeyMetadata(string service) =>
-        !getView().Services.TryGetValue(service, out var offered) || offered.Members.All(member => member.KnowsKeyMetadata);
+        !getView().Services.TryGetValue(service, out var offered) || ServiceFacts.Get(offered).AllKnowKeyMetadata;
 
     /// <summary>Whether every node that offers a service accepts continuation tokens that are bound to conditions.</summary>
     public bool AllNodesCheckTokenConditions(string service) =>
@@ -44,7 +44,7 @@ internal sealed class ServiceVersions(NodeContext node, Func<MeshView> getView)
 
     private bool HasNewerMember(string service, MeshView view)
     {
-        if (!view.Services.TryGetValue(service, out var offered))
+        if (!view.Services.TryGetValue(service, out var offered) || !ServiceFacts.Get(offered).HasMixedStateVersions)
         {
             return false;
         }

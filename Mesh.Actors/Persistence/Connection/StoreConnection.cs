@@ -212,7 +212,10 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
 
         lock (_lock)
         {
-            _nodeTable = new(table, Store.Jobs, new SharingMonitor(Sharing, node), node, membership, TimeProvider.System);
+            _nodeTable = new(table, Store.Jobs, new SharingMonitor(Sharing, node), node, membership, TimeProvider.System)
+            {
+                Connections = Store.ConnectionLimit is { } limit ? new ConnectionShareMonitor(limit, node.Log) : null,
+            };
             _nodeTable.Start();
         }
     }

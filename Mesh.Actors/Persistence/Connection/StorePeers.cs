@@ -15,8 +15,7 @@ internal sealed class StorePeers(StoreConnection connection, NodeContext node, F
     {
         // The mailboxes of a stateless service follow its ring, so each member of that ring must have them.
         if (!getView().Services.TryGetValue(service, out var offered)
-            || offered.Members.Any(member => member.StoresStateOf(service))
-            || offered.Members.All(member => member.DeliversMailOf(service)))
+            || ServiceFacts.Get(offered) is { AnyStoresState: true } or { AllDeliverMail: true })
         {
             return null;
         }

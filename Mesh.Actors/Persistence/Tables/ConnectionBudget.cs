@@ -69,10 +69,12 @@ internal sealed class ConnectionBudget(Func<int?, int> getLimit)
     /// <param name="poolSize">The size of the application's pool; null until a method has used it.</param>
     /// <param name="serverConnections">The connections that the server allows; null if that is not known yet.</param>
     /// <param name="nodes">The number of nodes that run background work.</param>
-    public static int GetDefaultLimit(int? poolSize, int? serverConnections, int nodes)
+    /// <param name="remaining">The most that the server has left for this node, beside Mesh's own connections; null if unknown.</param>
+    public static int GetDefaultLimit(int? poolSize, int? serverConnections, int nodes, int? remaining = null)
     {
         var shareOfServer = Math.Max(MinShareOfServer, (serverConnections ?? DefaultServerConnections) / 3 / Math.Max(1, nodes));
-        return poolSize is { } size ? Math.Clamp(size / 4, 1, shareOfServer) : LimitForUnknownPool;
+        var limit = poolSize is { } size ? Math.Clamp(size / 4, 1, shareOfServer) : LimitForUnknownPool;
+        return Math.Min(limit, remaining ?? limit);
     }
 
     /// <summary>Learns the size of a pool when a method first uses it. A <c>DbContext</c> may not exist outside of a request.</summary>

@@ -46,6 +46,9 @@ internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
         _createdAt = _clock.GetTimestamp();
     }
 
+    /// <summary>Returns whether to leave out a message that is due. It runs on the scheduler's thread.</summary>
+    public Func<object, bool>? SkipsMessage { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     public override TimeSpan MonotonicClock => _clock.Monotonic();
 
     public override TimeSpan HighResMonotonicClock => MonotonicClock;
@@ -86,11 +89,11 @@ internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
 
     protected override void InternalScheduleTellOnce(
         TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
-        Schedule(delay, TimeSpan.Zero, () => receiver.Tell(message, sender), cancelable);
+        Schedule(delay, TimeSpan.Zero, () => TellUnlessSkipped(receiver, message, sender), cancelable);
 
     protected override void InternalScheduleTellRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
-        Schedule(initialDelay, interval, () => receiver.Tell(message, sender), cancelable);
+        Schedule(initialDelay, interval, () => TellUnlessSkipped(receiver, message, sender), cancelable);
 
     protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) =>
         Schedule(delay, TimeSpan.Zero, action, cancelable);
@@ -104,6 +107,14 @@ internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
     protected override void InternalScheduleRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) =>
         Schedule(initialDelay, interval, action.Run, cancelable);
+
+    private void TellUnlessSkipped(ICanTell receiver, object message, IActorRef sender)
+    {
+        if (SkipsMessage?.Invoke(message) != true)
+        {
+            receiver.Tell(message, sender);
+        }
+    }
 
     private void Schedule(TimeSpan delay, TimeSpan interval, Action action, ICancelable? cancelable)
     {

@@ -12,18 +12,22 @@ namespace Mesh.Transport;
 internal sealed class Handshake(
     TlsIdentity identity, IReadOnlyList<string> roles, TimeSpan timeLimit, SslProtocols protocols = SslProtocols.Tls13)
 {
+    /// <summary>Returns the factor by which the time limit is extended at the moment.</summary>
+    public Func<int> GetDoubt { get; init; } = static () => 1;
+
     /// <summary>Performs the handshake with a peer.</summary>
     /// <returns>The secured connection, or why there is none.</returns>
     public async Task<(SecureConnection? Secured, string? Fault)> AcceptAsync(ConnectionContext connection)
     {
-        using var timeout = new CancellationTokenSource(timeLimit);
+        var limit = timeLimit * GetDoubt();
+        using var timeout = new CancellationTokenSource(limit);
         try
         {
             return (await SecureConnection.AcceptAsync(identity, connection, roles, timeout.Token, protocols).ConfigureAwait(false), null);
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
-            return (null, timeout.IsCancellationRequested ? $"the TLS handshake did not complete within {timeLimit}" : fault.Message);
+            return (null, timeout.IsCancellationRequested ? $"the TLS handshake did not complete within {limit}" : fault.Message);
         }
     }
 }

@@ -11,6 +11,9 @@ namespace Mesh.Transport;
 /// <summary>State and settings that all data plane connections of this node share.</summary>
 internal sealed class DataPlane : IRefusingPort
 {
+    /// <summary>The doubt after a delay of a whole ping timeout.</summary>
+    private const int OverloadDoubt = 4;
+
     private Hello? _self;
     private long _lastDialledAt = long.MinValue; // in ticks of monotonic time
 
@@ -71,6 +74,15 @@ internal sealed class DataPlane : IRefusingPort
 
     /// <summary>Logs connections that are refused, or closed because of what was received on them.</summary>
     public RefusalLog RefusalLog { get; }
+
+    /// <summary>The factor by which a starved replica extends its waits for other nodes; 1 with seeds, where leases set the times.</summary>
+    public int ReplicaDoubt => Leases.IsReplica ? Node.LastingDoubt : 1;
+
+    /// <summary>Whether this replica lacks so much processor time that quick checks of its peers would only add to the shortage.</summary>
+    public bool IsOverloadedReplica => ReplicaDoubt >= OverloadDoubt;
+
+    /// <summary>The time for a new connection's handshake. A handshake that times out on a starved node is repeated, and adds to the load.</summary>
+    public TimeSpan HelloTimeout => Options.Links.HelloTimeout * ReplicaDoubt;
 
     /// <summary>Peers that this node can't connect to because a certificate is refused.</summary>
     public CertificateDisputes Disputes { get; }

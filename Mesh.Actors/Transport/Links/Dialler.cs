@@ -18,7 +18,7 @@ internal sealed class Dialler(
     /// <exception cref="OperationCanceledException">There was no answer in time.</exception>
     public async Task<OutboundLink> DialAsync(Link link, CancellationToken cancellation)
     {
-        using var timeout = new CancellationTokenSource(plane.Options.Links.HelloTimeout, plane.Clock);
+        using var timeout = new CancellationTokenSource(plane.HelloTimeout, plane.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         var context = await (connect ?? ConnectAsync)(link.Member, either.Token).ConfigureAwait(false);
         var connection = new OutboundLink(context, plane, link);

@@ -131,7 +131,7 @@ internal sealed class InboundLink : IEntrySink
     /// <summary>Reads until the hello is accepted; false if there is nothing to serve.</summary>
     private async Task<bool> GreetedAsync()
     {
-        using var timeout = new CancellationTokenSource(_plane.Options.Links.HelloTimeout, _plane.Clock);
+        using var timeout = new CancellationTokenSource(_plane.HelloTimeout, _plane.Clock);
         try
         {
             // A refused dialler closes the connection once it has read the reason, or after its own hello timeout.

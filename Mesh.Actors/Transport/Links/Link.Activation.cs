@@ -60,6 +60,11 @@ internal sealed partial class Link
         get
         {
             var (pace, lease) = (plane.Options.Detection.PingInterval, plane.Options.Lease.Duration / 4);
+            if (plane.IsOverloadedReplica && _asideReport.IsEmpty && !plane.StandAside.StandsAside && !plane.StandAside.HasJustReturned)
+            {
+                return 2 * pace; // not while a replica stands aside, because its return relies on the usual pace
+            }
+
             return _purpose == LinkPurpose.Lease && lease > pace && !plane.Services.HasDurable ? lease : pace;
         }
     }
@@ -153,11 +158,12 @@ internal sealed partial class Link
     }
 
     /// <summary>Publishes this node's state to the peer, if there is a connection.</summary>
-    public void PublishState()
+    /// <param name="onlyChanges">Whether to leave out the ring states that the peer already has.</param>
+    public void PublishState(bool onlyChanges = false)
     {
         if (Volatile.Read(ref _connection) is { } connection)
         {
-            _publishedOn = connection.PublishState(plane.States) ? connection : null;
+            _publishedOn = connection.PublishState(plane.States, onlyChanges) ? connection : null;
         }
     }
 

@@ -60,6 +60,9 @@ internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestS
     /// <inheritdoc/>
     public bool StandsAside => _standsAside;
 
+    /// <inheritdoc cref="AbsenceFacts.HasRefused"/>
+    public bool HasRefused => GetAbsenceFacts().HasRefused;
+
     /// <summary>Whether the peer's latest report says that it is draining.</summary>
     public bool IsDraining => _isDraining;
 
@@ -204,6 +207,7 @@ internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestS
                 IsReplica = plane.Leases.IsReplica,
                 HasRefused = _refusedAt > heardAt,
                 HasConnection = IsConnected || plane.InboundPeers.Contains(Identity),
+                IsConnecting = _isReachable && _monitor?.HeardAt is null,
                 IsStopping = _isDraining || _isLeaving,
             };
         }

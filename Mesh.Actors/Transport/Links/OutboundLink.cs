@@ -20,6 +20,7 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
     private HelloAnswer? _helloAnswer;
     private int _closed;
     private bool _awaitsBuckets; // a digest was sent and has not been answered
+    private ulong _publishedUpTo; // all own ring states up to this number were sent
 
     public OutboundLink(ConnectionContext connection, DataPlane plane, ILinkEvents events)
     {
@@ -106,16 +107,22 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
     }
 
     /// <summary>Publishes this node's state to the peer.</summary>
+    /// <param name="states">Has the state.</param>
+    /// <param name="onlyChanges">Whether to leave out the ring states that this connection has already sent.</param>
     /// <returns>Whether there was room for all of it; otherwise it must be published again.</returns>
-    public bool PublishState(StateGossip states)
+    public bool PublishState(StateGossip states, bool onlyChanges = false)
     {
         var node = states.OwnReport.Node;
         var hasRoom = Appended(_outbox.Append(node, NodeStateEntry.SizeOf(node.State), NodeStateEntry.Write, bounded: true));
-        foreach (var ring in states.OwnReport.Rings)
+        var sent = onlyChanges ? Volatile.Read(ref _publishedUpTo) : 0;
+        var highest = sent;
+        foreach (var ring in states.OwnReport.Rings.Where(ring => ring.Number > sent))
         {
+            highest = Math.Max(highest, ring.Number);
             hasRoom &= Appended(_outbox.Append(ring, RingStateEntry.MaxBytes, RingStateEntry.Write, bounded: true));
         }
 
+        Volatile.Write(ref _publishedUpTo, hasRoom ? highest : 0); // a race can lower the number, which only repeats states
         return hasRoom;
     }
 

@@ -15,7 +15,7 @@ internal sealed class StatePublisher(StateGossip states)
         {
             if (link.Purpose is LinkPurpose.Mesh or LinkPurpose.Neighbour)
             {
-                link.PublishState();
+                link.PublishState(onlyChanges: true);
             }
         }
     }

@@ -33,10 +33,20 @@ public sealed class BootstrapFormatTests : IAsyncLifetime
     {
         const string Manifest = "formation-question-1";
         var bytes = _serializer.ToBinary(new ClusterQuery(new(1, 2, "x", List(1), "b", At('a'), 1) { ClusterName = "shop" }));
-        var ofEarlierRelease = bytes[..^"\u0004shop".Length];
+        var ofEarlierRelease = bytes[..^"\u0004shop\0".Length];
 
         Assert.Equal("shop", Assert.IsType<ClusterQuery>(_serializer.FromBinary(bytes, Manifest)).Asker.ClusterName);
         Assert.Null(Assert.IsType<ClusterQuery>(_serializer.FromBinary(ofEarlierRelease, Manifest)).Asker.ClusterName);
+    }
+
+    [Fact]
+    public void Read_QueryOfAnEarlierRelease_DoesNotReadCompactRoles()
+    {
+        const string Manifest = "formation-question-1";
+        var bytes = _serializer.ToBinary(new ClusterQuery(new(1, 2, "x", List(1), "b", At('a'), 1) { ReadsCompactRoles = true }));
+
+        Assert.True(Assert.IsType<ClusterQuery>(_serializer.FromBinary(bytes, Manifest)).Asker.ReadsCompactRoles);
+        Assert.False(Assert.IsType<ClusterQuery>(_serializer.FromBinary(bytes[..^1], Manifest)).Asker.ReadsCompactRoles);
     }
 
     [Fact]

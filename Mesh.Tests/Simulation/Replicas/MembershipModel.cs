@@ -10,16 +10,23 @@ namespace Mesh.Tests.Simulation.Replicas;
 /// </summary>
 internal sealed class MembershipModel(SimReplica self, ReplicaWorld world)
 {
+    public static readonly TimeSpan StableAfter = TimeSpan.FromSeconds(7);
+
+    /// <summary>How long all other members must be reachable before the leader removes a member that was marked as Down.</summary>
+    public static readonly TimeSpan ConvergenceTime = TimeSpan.FromSeconds(2);
+
     private static readonly TimeSpan UnreachableAfter = TimeSpan.FromSeconds(4);
-    private static readonly TimeSpan StableAfter = TimeSpan.FromSeconds(7);
     private static readonly TimeSpan GossipTime = TimeSpan.FromSeconds(0.5);
 
     private readonly OrderedDictionary<SimReplica, MemberStatus> _members = [];
     private readonly Dictionary<SimReplica, TimeSpan> _heardAt = [];
     private readonly HashSet<SimReplica> _removed = [];
+    private readonly Dictionary<MembershipModel, int> _mergedVersions = []; // without them, a tick of 100 nodes takes a million steps
     private readonly RemovalDelay _removalDelay = new(StableAfter, world.Safeguards);
     private HashSet<SimReplica> _silent = [];
     private (string Unreachable, TimeSpan Since) _stable = ("", TimeSpan.Zero);
+    private int _version;
+    private TimeSpan _divergedAt;
     private TimeSpan _leavesAt = TimeSpan.MaxValue;
 
     /// <summary>Whether the process may exit. A node whose leave the cluster does not confirm exits after a timeout.</summary>
@@ -31,12 +38,12 @@ internal sealed class MembershipModel(SimReplica self, ReplicaWorld world)
     {
         if (member == self)
         {
-            _members[self] = MemberStatus.Joining;
+            Advance(self, MemberStatus.Joining);
         }
         else if (member?.Membership is { _members.Count: > 0 } other && !other._removed.Contains(self))
         {
             other.Remove(other._members.Keys.Where(former => former != self && former.Address == self.Address));
-            other._members.TryAdd(self, MemberStatus.Joining);
+            other.Advance(self, MemberStatus.Joining);
             Merge(other);
         }
     }
@@ -46,7 +53,16 @@ internal sealed class MembershipModel(SimReplica self, ReplicaWorld world)
         _leavesAt = Now + TimeSpan.FromSeconds(8);
         if (_members.ContainsKey(self))
         {
-            _members[self] = MemberStatus.Leaving;
+            Advance(self, MemberStatus.Leaving);
+        }
+    }
+
+    public void Down(Akka.Actor.Address address)
+    {
+        // The caller's view can still have a member that the resolver has just removed.
+        if (_members.Keys.FirstOrDefault(member => member.Member.Address == address) is { } known)
+        {
+            Advance(known, MemberStatus.Down);
         }
     }
 
@@ -72,7 +88,16 @@ internal sealed class MembershipModel(SimReplica self, ReplicaWorld world)
 
         var names = string.Join(' ', unreachable.Select(member => member.Member.Name));
         _stable = names == _stable.Unreachable ? _stable : (names, Now);
-        if (leader == self && unreachable.Length == 0)
+        _divergedAt = unreachable.Any(member => _members[member] != MemberStatus.Down) ? Now : _divergedAt;
+        if (view.Self?.Status == MemberStatus.Down)
+        {
+            self.End(ExitCode.Removed, "marked as Down");
+        }
+        else if (leader == self && unreachable.Length > 0 && Now - _divergedAt >= ConvergenceTime)
+        {
+            Remove(unreachable);
+        }
+        else if (leader == self && unreachable.Length == 0)
         {
             Lead();
         }
@@ -105,7 +130,7 @@ internal sealed class MembershipModel(SimReplica self, ReplicaWorld world)
         }
         else
         {
-            _removed.Add(self);
+            _version += _removed.Add(self) ? 1 : 0;
             if (!self.IsLeaving)
             {
                 self.End(ExitCode.Removed, "removed");
@@ -115,10 +140,25 @@ internal sealed class MembershipModel(SimReplica self, ReplicaWorld world)
 
     private void Merge(MembershipModel other)
     {
+        if (_mergedVersions.GetValueOrDefault(other) == other._version)
+        {
+            return;
+        }
+
+        _mergedVersions[other] = other._version;
         Remove(other._removed);
         foreach (var (member, status) in other._members.Where(member => !_removed.Contains(member.Key)))
         {
-            _members[member] = _members.TryGetValue(member, out var known) && known > status ? known : status;
+            Advance(member, status);
+        }
+    }
+
+    private void Advance(SimReplica member, MemberStatus status)
+    {
+        if (!_members.TryGetValue(member, out var known) || known < status)
+        {
+            _members[member] = status;
+            _version++;
         }
     }
 
@@ -126,7 +166,7 @@ internal sealed class MembershipModel(SimReplica self, ReplicaWorld world)
     {
         foreach (var (member, _) in _members.Where(member => member.Value == MemberStatus.Joining).ToArray())
         {
-            _members[member] = MemberStatus.Up;
+            Advance(member, MemberStatus.Up);
         }
 
         Remove(_members.Where(member => member.Value == MemberStatus.Leaving && member.Key != self).Select(member => member.Key));
@@ -179,7 +219,7 @@ internal sealed class MembershipModel(SimReplica self, ReplicaWorld world)
         foreach (var member in members.ToArray())
         {
             _members.Remove(member);
-            _removed.Add(member);
+            _version += _removed.Add(member) ? 1 : 0;
         }
     }
 }

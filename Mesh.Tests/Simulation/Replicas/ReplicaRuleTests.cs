@@ -168,7 +168,8 @@ public sealed class ReplicaRuleTests
     [InlineData(false)]
     public async Task Kill_NewNodesKeepCrashing_DoNotDelayTheRemoval(bool hasSafeguard)
     {
-        var world = CreateWorld(Safeguard.AdmitOnlyWhenStable, hasSafeguard);
+        var safeguards = Safeguards.All.Without(Safeguard.RemoveDeadMembers).Without(Safeguard.PaceJoins);
+        var world = new ReplicaWorld(hasSafeguard ? safeguards : safeguards.Without(Safeguard.AdmitOnlyWhenStable));
         var nodes = await world.StartClusterAsync(nodes: 3);
         world.Kill(nodes[2]);
         await world.RunAsync(seconds: 4);

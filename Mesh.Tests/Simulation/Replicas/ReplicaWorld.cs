@@ -8,6 +8,7 @@ namespace Mesh.Tests.Simulation.Replicas;
 internal sealed class ReplicaWorld
 {
     private readonly List<SimReplica> _running = [];
+    private readonly Dictionary<string, SimReplica> _byHost = [];
     private readonly List<string> _exits = [];
     private int _incarnations;
     private int _hosts;
@@ -48,11 +49,18 @@ internal sealed class ReplicaWorld
     public async Task<SimReplica[]> StartClusterAsync(int nodes)
     {
         SimReplica[] started = [.. Enumerable.Range(0, nodes).Select(_ => Start())];
-        await RunAsync(seconds: 15);
+        await RunAsync(seconds: Math.Max(15, nodes / 2));
         return started;
     }
 
-    public void Kill(params IEnumerable<SimReplica> nodes) => _running.RemoveAll(nodes.ToHashSet().Contains);
+    public void Kill(params IEnumerable<SimReplica> nodes)
+    {
+        foreach (var node in nodes.Intersect(_running).ToArray())
+        {
+            _running.Remove(node);
+            _byHost.Remove(node.Address.Host);
+        }
+    }
 
     public async Task RunAsync(double seconds)
     {
@@ -68,14 +76,14 @@ internal sealed class ReplicaWorld
 
     /// <summary>Returns the process at an address if a TLS connection to it succeeds; otherwise null.</summary>
     public SimReplica? Connect(SimReplica from, HostPort to) =>
-        _running.Find(node => node.Address.Host == to.Host) is { IsPaused: false } peer && !IsPartitioned(from.Host, peer.Host)
+        _byHost.GetValueOrDefault(to.Host) is { IsPaused: false } peer && !IsPartitioned(from.Host, peer.Host)
         && from.Directory.TrustsCertificate(peer.Member.Name) && peer.Directory.TrustsCertificate(from.Member.Name)
             ? peer
             : null;
 
     public void OnExited(SimReplica node)
     {
-        _running.Remove(node);
+        Kill(node);
         if (node.ExitReason is { } reason)
         {
             _exits.Add($"{node.Member.Name}: {reason}");
@@ -87,6 +95,7 @@ internal sealed class ReplicaWorld
     {
         var node = new SimReplica(this, host, ++_incarnations, database);
         _running.Add(node);
+        _byHost.Add(node.Address.Host, node);
         return node;
     }
 }

@@ -75,6 +75,11 @@ internal sealed class SimReplica : IBootstrapNode, IClusterControl, IAsyncDispos
 
     public TimeSpan? LastDialledAt => null;
 
+    TimeSpan? IClusterControl.StableAfter => MembershipModel.StableAfter;
+
+    /// <summary>The addresses that this process has sent bootstrap queries to.</summary>
+    public HashSet<HostPort> Asked { get; } = [];
+
     public string? WaitsFor { get; set; }
 
     public async Task TickAsync()
@@ -126,9 +131,17 @@ internal sealed class SimReplica : IBootstrapNode, IClusterControl, IAsyncDispos
         Stop();
     }
 
-    void IClusterControl.Send(HostPort node, BootstrapMessage message) => _world.Connect(this, node)?._inbox.Enqueue((Address, message));
+    void IClusterControl.Send(HostPort node, BootstrapMessage message)
+    {
+        if (message is ClusterQuery)
+        {
+            Asked.Add(node);
+        }
+
+        _world.Connect(this, node)?._inbox.Enqueue((Address, message));
+    }
 
     void IClusterControl.Join(HostPort member) => Membership.Join(member == Address ? this : _world.Connect(this, member));
 
-    void IClusterControl.Down(Address member) => throw new InvalidOperationException("No two simulated replicas have the same name.");
+    void IClusterControl.Down(Address member) => Membership.Down(member);
 }

@@ -20,7 +20,7 @@ public sealed class RelayedStatesTests
     public RelayedStatesTests()
     {
         _states = new StateGossip(_clock) { Self = Self, IsRelaying = true };
-        _states.RingReceived += (peer, _) => _received.Add($"ring of {peer.Name}");
+        _states.WatchRing("s", peer => _received.Add($"ring of {peer.Name}"));
         _states.NodeReceived += (peer, _) => _received.Add($"{peer.Name}");
         Keep(Self, Sender, Origin);
     }

@@ -6,7 +6,7 @@ metadata:
 spec:
   scaleTargetRef: { apiVersion: apps/v1, kind: Deployment, name: mesh }
   minReplicas: 2 # with 1, a crash makes the service unavailable until the pod has restarted
-  maxReplicas: 8 # each replica opens up to 12 connections, and PostgreSQL allows 100 by default
+  maxReplicas: 8 # the replicas divide PostgreSQL's connections: see docs/operations/postgresql.md
   metrics:
     - type: Resource
       resource:

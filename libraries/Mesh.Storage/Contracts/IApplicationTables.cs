@@ -14,6 +14,9 @@ internal interface IApplicationTables
     /// <summary>The number of connections that all clients share; null until a node has opened the store.</summary>
     int? ServerConnections { get; }
 
+    /// <summary>See <see cref="ConnectionShare.Remaining"/>; null without a share, or if the application uses a pooler.</summary>
+    int? RemainingConnections => null;
+
     /// <summary>A count of outages, without the latest one while the application's pool may have connections from before it.</summary>
     long KnownOutages { get; }
 

@@ -31,6 +31,9 @@ internal interface IStateDatabase : IAsyncDisposable
     /// <summary>The table of the nodes that use the database; null if only one cluster can reach the database.</summary>
     INodeTable? Nodes => null;
 
+    /// <summary>The limit of the connections to the server; null if the database is in this process.</summary>
+    IConnectionLimit? ConnectionLimit => null;
+
     /// <summary>Transactions that include the application's tables; null if the database does not support them.</summary>
     IApplicationTables? ApplicationTables => null;
 

@@ -152,6 +152,12 @@ internal enum Safeguard
     /// <summary>A member admits nodes only while the cluster can make them full members.</summary>
     AdmitOnlyWhenStable,
 
+    /// <summary>The cluster admits only a few nodes at a time.</summary>
+    PaceJoins,
+
+    /// <summary>An unreachable member that no longer writes its row is marked as Down, whatever other members do.</summary>
+    RemoveDeadMembers,
+
     /// <summary>After a network partition, only the largest side keeps running.</summary>
     KeepLargestSide,
 

@@ -7,7 +7,7 @@ internal sealed class FifoSemaphore(int places, TaskCreationOptions resumption)
 {
     private readonly Lock _lock = new();
     private LinkedList<TaskCompletionSource<bool>>? _waiting; // with those that have given up
-    private int _free = places;
+    private int _free = places; // negative while callers hold places that were removed
 
     /// <summary>Waits for a place, which the caller then has to <see cref="Release"/>; false if it has given up.</summary>
     public ValueTask<bool> TakeAsync(CancellationToken giveUp) => TakeAsync(isUrgent: false, giveUp);
@@ -36,7 +36,7 @@ internal sealed class FifoSemaphore(int places, TaskCreationOptions resumption)
     {
         lock (_lock)
         {
-            if (_free == 0)
+            if (_free <= 0)
             {
                 return false;
             }
@@ -55,7 +55,7 @@ internal sealed class FifoSemaphore(int places, TaskCreationOptions resumption)
             lock (_lock)
             {
                 next = _waiting?.First?.Value;
-                if (next is null)
+                if (next is null || _free < 0)
                 {
                     _free++;
                     return;
@@ -65,6 +65,20 @@ internal sealed class FifoSemaphore(int places, TaskCreationOptions resumption)
             }
         }
         while (!next.TrySetResult(true));
+    }
+
+    /// <summary>Adds places, or removes places if the number is negative. A place in use is removed when it is released.</summary>
+    public void AddPlaces(int count)
+    {
+        lock (_lock)
+        {
+            _free += Math.Min(count, 0);
+        }
+
+        for (var added = 0; added < count; added++)
+        {
+            Release();
+        }
     }
 
     private static async ValueTask<bool> WaitAsync(TaskCompletionSource<bool> turn, CancellationToken giveUp)

@@ -37,6 +37,9 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
     public int? ServerConnections => (_hasPooler ?? _limit?.HasPooler) == true ? AssumedPoolerConnections : _limit?.MaxConnections;
 
     /// <inheritdoc/>
+    public int? RemainingConnections => _hasPooler == true ? null : connections.Limit.Share?.Remaining;
+
+    /// <inheritdoc/>
     public long KnownOutages => Volatile.Read(ref _knownOutages);
 
     private long Outages => connections.Lost + Volatile.Read(ref _reportedOutages);
@@ -47,6 +50,7 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
     {
         var (maxConnections, hasPooler) = await connections.ReadLimitAsync().ConfigureAwait(false);
         _limit = new(maxConnections, hasPooler);
+        connections.Limit.SetServerConnections(hasPooler ? null : maxConnections);
     }
 
     /// <inheritdoc/>

@@ -23,6 +23,13 @@ internal static class PostgresConnectionString
     public static bool UsesMultiplexing(NpgsqlConnectionStringBuilder settings) =>
         settings.TryGetValue(Multiplexing, out var value) && value is true;
 
+    /// <summary>Whether the user has chosen a size for the pool. <c>ContainsKey</c> would be true for every valid keyword.</summary>
+    public static bool SetsPoolSize(string given)
+    {
+        var settings = Parse(given);
+        return settings.ShouldSerialize("Maximum Pool Size") || settings.MinPoolSize > 0;
+    }
+
     /// <summary>Whether a host is the directory of a Unix socket.</summary>
     public static bool IsSocket(string host) => host is ['/' or '@', ..];
 

@@ -26,7 +26,8 @@ internal sealed class PostgresConnections : IAsyncDisposable
         IsForTest = access.IsForTest;
         try
         {
-            var (settings, target) = PostgresConnectionString.Complete(access.GetConnectionString(connectionString), Gssapi.KeepsDefault);
+            var given = access.GetConnectionString(connectionString);
+            var (settings, target) = PostgresConnectionString.Complete(given, Gssapi.KeepsDefault);
             PoolSize = access.GetPoolSize(settings);
             var idleLifetime = TimeSpan.FromSeconds(settings.ConnectionIdleLifetime);
             settings.ConnectionIdleLifetime = settings.ConnectionPruningInterval; // what comes back to Npgsql's pool was idle for that long
@@ -36,7 +37,11 @@ internal sealed class PostgresConnections : IAsyncDisposable
             _reserved = new ReservedConnection(_reserve.ConnectAsync, OnReservedLost);
             var limit = TimeSpan.FromSeconds(settings.CommandTimeout);
             _overdue = new OverdueStatements(limit, () => MayWaitForStandbyAsync(limit / 2)); // the server has it a moment later
-            _sessions = new PostgresSessions(ConnectForRequestsAsync, OnCut, _overdue, PoolSize, idleLifetime);
+            _sessions = new PostgresSessions(ConnectForRequestsAsync, OnCut, _overdue, PoolSize, idleLifetime)
+            {
+                CloseReturned = _source.CloseIdle,
+            };
+            Limit = new PostgresConnectionLimit(_sessions, PoolSize, PostgresConnectionString.SetsPoolSize(given));
         }
         catch (ArgumentException fault) // not passed on: it may repeat what was given, and with it a password
         {
@@ -49,6 +54,9 @@ internal sealed class PostgresConnections : IAsyncDisposable
 
     /// <summary>The maximum number of connections for requests.</summary>
     public int PoolSize { get; }
+
+    /// <summary>Limits how much of the pool is used.</summary>
+    public PostgresConnectionLimit Limit { get; }
 
     /// <inheritdoc cref="PostgresAccess.IsForTest"/>
     public bool IsForTest { get; }
@@ -84,6 +92,13 @@ internal sealed class PostgresConnections : IAsyncDisposable
     /// <summary>Runs a statement, and returns what is read from its rows.</summary>
     /// <exception cref="DatabaseException">The statement failed.</exception>
     public Task<T> RunAsync<T>(SqlStatement<T> statement) => RunAsync(statement.Sql, statement.AddParameters, statement.ReadAsync);
+
+    /// <summary>Runs a statement that shows that the node is alive, and so must not wait behind other work.</summary>
+    /// <exception cref="DatabaseException">The statement failed.</exception>
+    public Task<T> RunUrgentAsync<T>(
+        string sql, Action<NpgsqlParameterCollection> parameters, Func<NpgsqlDataReader, Task<T>> read, int seconds = 0) => UseSessionAsync(
+        session => IsPooled ? session.RunPooledAsync(sql, parameters, read, seconds) : session.RunAsync(sql, parameters, read, seconds),
+        SessionUse.Urgent);
 
     /// <inheritdoc cref="PostgresSession.RunPipelineAsync"/>
     public Task<(TFirst, TSecond)> RunPipelineAsync<TFirst, TSecond>(SqlStatement<TFirst> first, SqlStatement<TSecond> second) =>
@@ -121,7 +136,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
     /// <exception cref="DatabaseException">There is none.</exception>
     public async Task<PostgresSession> OpenAsync(CancellationToken cancellation)
     {
-        var session = await _sessions.TakeAsync(cancellation).ConfigureAwait(false);
+        var session = await _sessions.TakeAsync(SessionUse.LongOperation, cancellation).ConfigureAwait(false);
         _overdue.Remove(session);
         return session;
     }
@@ -156,7 +171,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
         {
             try
             {
-                await RunAsync(PostgresStatements.Check, AddId, _ => Task.FromResult(true), seconds: 5).ConfigureAwait(false);
+                await RunUrgentAsync(PostgresStatements.Check, AddId, _ => Task.FromResult(true), seconds: 5).ConfigureAwait(false);
             }
             catch (DatabaseException busy) when (PostgresFaults.IsFull(busy) && Volatile.Read(ref _answers) != answers)
             {
@@ -188,10 +203,10 @@ internal sealed class PostgresConnections : IAsyncDisposable
         await _source.DisposeAsync().ConfigureAwait(false);
     }
 
-    private async Task<T> UseSessionAsync<T>(Func<PostgresSession, Task<T>> run)
+    private async Task<T> UseSessionAsync<T>(Func<PostgresSession, Task<T>> run, SessionUse use = SessionUse.Statement)
     {
         using var untraced = _source.SuppressBackgroundSpans();
-        await using var session = await _sessions.TakeAsync(default).ConfigureAwait(false);
+        await using var session = await _sessions.TakeAsync(use, default).ConfigureAwait(false);
         try
         {
             var result = await run(session).ConfigureAwait(false);

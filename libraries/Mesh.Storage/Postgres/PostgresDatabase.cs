@@ -62,6 +62,9 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     public INodeTable Nodes => new PostgresNodes(_connections);
 
     /// <inheritdoc/>
+    public IConnectionLimit ConnectionLimit => _connections.Limit;
+
+    /// <inheritdoc/>
     public IApplicationTables ApplicationTables => _applicationTables;
 
     /// <inheritdoc/>

@@ -33,7 +33,8 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
         """;
 
     private const string List = """
-        select id, address, cluster, services, extract(epoch from clock_timestamp() - seen)::float8, encode(certificate, 'hex'), leader
+        select id, address, cluster, case when id <> all($1) then services end,
+               extract(epoch from clock_timestamp() - seen)::float8, encode(certificate, 'hex'), leader
           from mesh_node order by born, id
         """;
 
@@ -46,26 +47,21 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
     /// <summary>See <see cref="PostgresStatements.Check"/>.</summary>
     private const string CountChecks = "select count(*) from mesh_reply where digest = 0 and answer = ''";
 
+    /// <summary>The services of the last listing, by node. They are most of a row and never change, so they are read once.</summary>
+    private volatile Dictionary<string, IReadOnlyList<string>> _services = [];
+
     /// <inheritdoc/>
     public Task WriteAsync(NodeRow row) =>
         ExecuteAsync(Write, row.Id, row.Address, row.Cluster ?? "", row.Services.ToArray(), row.CertificateHash ?? "", row.Leader ?? "");
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<NodeRow>> ListAsync() => RunAsync<IReadOnlyList<NodeRow>>(List, [], async rows =>
+    public async Task<IReadOnlyList<NodeRow>> ListAsync()
     {
-        var nodes = new List<NodeRow>();
-        while (await rows.ReadAsync().ConfigureAwait(false))
-        {
-            nodes.Add(new(rows.GetString(0), rows.GetString(1), rows.GetTextOrNull(2), rows.GetFieldValue<string[]>(3))
-            {
-                Age = TimeSpan.FromSeconds(rows.GetDouble(4)).Duration(),
-                CertificateHash = rows.GetTextOrNull(5),
-                Leader = rows.GetTextOrNull(6),
-            });
-        }
-
+        var known = _services;
+        var nodes = await RunAsync(List, [known.Keys.ToArray()], rows => ReadNodesAsync(rows, known)).ConfigureAwait(false);
+        _services = nodes.ToDictionary(node => node.Id, node => node.Services);
         return nodes;
-    });
+    }
 
     /// <inheritdoc/>
     public Task RemoveAsync(string id) => ExecuteAsync(Remove, id);
@@ -77,13 +73,30 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
     public Task<long> CountChecksOfUnlistedNodesAsync() =>
         RunAsync(CountChecks, [], async rows => await rows.ReadAsync().ConfigureAwait(false) ? rows.GetInt64(0) : 0);
 
+    private static async Task<List<NodeRow>> ReadNodesAsync(NpgsqlDataReader rows, Dictionary<string, IReadOnlyList<string>> known)
+    {
+        var nodes = new List<NodeRow>();
+        while (await rows.ReadAsync().ConfigureAwait(false))
+        {
+            var id = rows.GetString(0);
+            nodes.Add(new(id, rows.GetString(1), rows.GetTextOrNull(2), known.GetValueOrDefault(id) ?? rows.GetFieldValue<string[]>(3))
+            {
+                Age = TimeSpan.FromSeconds(rows.GetDouble(4)).Duration(),
+                CertificateHash = rows.GetTextOrNull(5),
+                Leader = rows.GetTextOrNull(6),
+            });
+        }
+
+        return nodes;
+    }
+
     private Task<bool> ExecuteAsync(string sql, params object[] values) => RunAsync(sql, values, _ => Task.FromResult(true));
 
     private async Task<T> RunAsync<T>(string sql, object[] values, Func<NpgsqlDataReader, Task<T>> read)
     {
         try
         {
-            return await connections.RunAsync(
+            return await connections.RunUrgentAsync(
                 sql,
                 parameters => Array.ForEach(values, value => parameters.Add(new NpgsqlParameter { Value = value })),
                 read).ConfigureAwait(false);

@@ -25,6 +25,9 @@ internal sealed class PostgresSession : IAsyncDisposable
     /// <summary>Since when it is idle: a timestamp of <see cref="Stopwatch"/>.</summary>
     public long IdleSince { get; set; }
 
+    /// <summary>The purpose for which the session was last taken.</summary>
+    public SessionUse Use { get; set; }
+
     /// <summary>Whether the connection is open, as far as Npgsql knows.</summary>
     public bool IsOpen => Connection.State == System.Data.ConnectionState.Open;
 

@@ -18,6 +18,11 @@ internal sealed class PostgresSessions(
     /// <summary>How long to wait for a session that others use before the server is asked for one more.</summary>
     private static readonly TimeSpan SessionWaitTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>How long an urgent statement waits for a session within the share.</summary>
+    private static readonly TimeSpan UrgentWaitTimeout = TimeSpan.FromMilliseconds(250);
+
+    // A caller takes a place in the share, and then a place in the pool. An extra session needs only the second place.
+    private readonly FifoSemaphore _workPlaces = new(most, TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly FifoSemaphore _places = new(most, TaskCreationOptions.RunContinuationsAsynchronously);
 
     // One for each session that is idle.
@@ -28,24 +33,65 @@ internal sealed class PostgresSessions(
     private int _clearings;
     private long _refused; // when the server allowed no more
 
+    // Guarded by the lock.
+    private int _share = most;
+    private int _workLimit = most; // the size of _workPlaces
+    private int _longOperations;
+    private int _extraSessions;
+    private int _openSessions;
+
+    /// <summary>Closes the connections that have returned to Npgsql's pool, which would otherwise keep them open.</summary>
+    public Action? CloseReturned { get; init; }
+
     /// <summary>Returns a session, which the caller disposes. Where there may be no more of them, callers take turns.</summary>
     /// <exception cref="DatabaseException">There is none.</exception>
-    public async Task<PostgresSession> TakeAsync(CancellationToken cancellation)
+    public async Task<PostgresSession> TakeAsync(SessionUse use, CancellationToken cancellation)
     {
-        if (!await _places.TakeAsync(cancellation).ConfigureAwait(false))
+        if (use == SessionUse.Urgent && !await TakeUrgentPlaceAsync().ConfigureAwait(false))
         {
-            throw new OperationCanceledException(cancellation);
+            use = SessionUse.Extra;
         }
 
+        CountUse(use, 1);
+        var hasWorkPlace = use == SessionUse.Urgent;
+        var hasPlace = false;
         try
         {
-            return await FindAsync(cancellation).ConfigureAwait(false);
+            if (use is SessionUse.Statement or SessionUse.LongOperation)
+            {
+                await TakePlaceAsync(_workPlaces, cancellation).ConfigureAwait(false);
+                hasWorkPlace = true;
+            }
+
+            await TakePlaceAsync(_places, cancellation).ConfigureAwait(false);
+            hasPlace = true;
+            var session = await FindAsync(cancellation).ConfigureAwait(false);
+            session.Use = use;
+            return session;
         }
         catch
         {
-            _places.Release();
+            CountUse(use, -1);
+            Release(hasPlace, hasWorkPlace);
             throw;
         }
+    }
+
+    /// <summary>Sets how many sessions the statements may use, within the size of the pool.</summary>
+    public void SetShare(int share)
+    {
+        lock (_lock)
+        {
+            _share = share;
+            UpdateWorkLimit();
+        }
+    }
+
+    /// <summary>Closes the idle connections above the share. The connections in use follow when they come back.</summary>
+    public async ValueTask ShrinkAsync()
+    {
+        await CloseAboveShareAsync().ConfigureAwait(false);
+        CloseReturned?.Invoke(); // Npgsql may still have the connections of expired sessions
     }
 
     /// <summary>Returns all of them to Npgsql's pool, which closes those that are lost. Those in use follow when they come back.</summary>
@@ -79,6 +125,81 @@ internal sealed class PostgresSessions(
             {
                 _places.Release();
             }
+        }
+    }
+
+    private static async ValueTask TakePlaceAsync(FifoSemaphore places, CancellationToken cancellationToken)
+    {
+        if (!await places.TakeAsync(cancellationToken).ConfigureAwait(false))
+        {
+            throw new OperationCanceledException(cancellationToken);
+        }
+    }
+
+    private async Task<bool> TakeUrgentPlaceAsync()
+    {
+        using var timeout = new CancellationTokenSource(UrgentWaitTimeout);
+        return await _workPlaces.TakeAsync(isUrgent: true, timeout.Token).ConfigureAwait(false);
+    }
+
+    private void Release(bool hasPlace, bool hasWorkPlace)
+    {
+        if (hasPlace)
+        {
+            _places.Release();
+        }
+
+        if (hasWorkPlace)
+        {
+            _workPlaces.Release();
+        }
+    }
+
+    private void CountUse(SessionUse use, int change)
+    {
+        if (use is SessionUse.Statement or SessionUse.Urgent)
+        {
+            return;
+        }
+
+        lock (_lock)
+        {
+            _longOperations += use == SessionUse.LongOperation ? change : 0;
+            _extraSessions += use == SessionUse.Extra ? change : 0;
+            UpdateWorkLimit();
+        }
+    }
+
+    private void UpdateWorkLimit()
+    {
+        var limit = Math.Min(_share + _longOperations, _capacity);
+        _workPlaces.AddPlaces(limit - _workLimit);
+        _workLimit = limit;
+    }
+
+    private async ValueTask CloseAboveShareAsync()
+    {
+        while (RemoveAboveShare() is { } session)
+        {
+            overdue.Remove(session);
+            await session.CloseAsync().ConfigureAwait(false);
+            CloseReturned?.Invoke();
+        }
+    }
+
+    private PostgresSession? RemoveAboveShare()
+    {
+        lock (_lock)
+        {
+            if (_openSessions <= _share + _longOperations + _extraSessions || !_idlePlaces.TryTake())
+            {
+                return null;
+            }
+
+            var oldest = _idle[0];
+            _idle.RemoveAt(0);
+            _openSessions--;
+            return oldest;
         }
     }
 
@@ -133,17 +254,29 @@ internal sealed class PostgresSessions(
         var connection = await connect(cancellation).ConfigureAwait(false);
         var session = new PostgresSession(connection, used => ReturnAsync(used, isCurrent: clearings == Volatile.Read(ref _clearings)));
         overdue.Add(session);
+        lock (_lock)
+        {
+            _openSessions++;
+        }
+
         return session;
     }
 
     private async ValueTask ReturnAsync(PostgresSession session, bool isCurrent)
     {
+        var use = session.Use; // the next caller overwrites it
         if ((session.IsOpen && isCurrent ? Keep(session) : session) is { } surplus)
         {
             await CloseAsync(surplus).ConfigureAwait(false);
         }
 
-        _places.Release();
+        CountUse(use, -1);
+        if (use != SessionUse.Extra) // an extra session stays open until other work moves again
+        {
+            await CloseAboveShareAsync().ConfigureAwait(false);
+        }
+
+        Release(hasPlace: true, hasWorkPlace: use != SessionUse.Extra);
     }
 
     /// <summary>Keeps a session for the next caller. Returns one that nobody has needed for long, or null.</summary>
@@ -177,6 +310,11 @@ internal sealed class PostgresSessions(
 
     private ValueTask CloseAsync(PostgresSession session)
     {
+        lock (_lock)
+        {
+            _openSessions--;
+        }
+
         overdue.Remove(session);
         return session.CloseAsync();
     }

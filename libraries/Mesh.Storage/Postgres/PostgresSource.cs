@@ -118,6 +118,20 @@ internal sealed class PostgresSource : IAsyncDisposable
         }
     }
 
+    /// <summary>Closes the connections that are idle in Npgsql's pools, unless the application owns the pool.</summary>
+    public void CloseIdle()
+    {
+        if (IsBorrowed)
+        {
+            return;
+        }
+
+        foreach (var server in _servers)
+        {
+            server.Clear();
+        }
+    }
+
     /// <summary>Makes sure that a connection leads to the database that was opened.</summary>
     /// <exception cref="NpgsqlException">It does not.</exception>
     public async Task IdentifyAsync(NpgsqlConnection connection)

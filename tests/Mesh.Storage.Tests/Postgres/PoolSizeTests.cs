@@ -28,4 +28,24 @@ public sealed class PoolSizeTests
 
         Assert.Equal(expected, connections.PoolSize);
     }
+
+    [Theory]
+    [InlineData("", 100, 0, 3)]
+    [InlineData("", 100, 4, 12)]
+    [InlineData("", 100, 10, 5)]
+    [InlineData("", 100, 20, 3)]
+    [InlineData("", 500, 20, 12)]
+    [InlineData("", null, 20, 12)]
+    [InlineData("Maximum Pool Size=11", 100, 20, 12)]
+    [InlineData("maxpoolsize=100", 100, 20, 101)]
+    [InlineData("Minimum Pool Size=5", 100, 20, 12)]
+    public async Task Limit_ServerAndNodes_IsTheShareUnlessConfigured(string setting, int? serverConnections, int nodes, int expected)
+    {
+        await using var connections = new PostgresConnections($"Host=127.0.0.1;{setting}"); // never connects
+        connections.Limit.SetServerConnections(serverConnections);
+
+        await connections.Limit.UpdateAsync(nodes);
+
+        Assert.Equal(expected, connections.Limit.Current);
+    }
 }

@@ -79,7 +79,7 @@ public sealed class PostgresConnectionLimitTests : StoreTest
         await using var overdue = new OverdueStatements(TimeSpan.Zero, () => Task.FromResult(true));
         var sessions = new PostgresSessions(
             cancellation => source.OpenConnectionAsync(cancellation).AsTask(), onLost: () => { }, overdue, most: 3, idleLifetime: TimeSpan.Zero);
-        var burst = new[] { await sessions.TakeAsync(default), await sessions.TakeAsync(default), await sessions.TakeAsync(default) };
+        var burst = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => sessions.TakeAsync(SessionUse.Statement, default)));
 
         foreach (var session in burst)
         {
@@ -87,8 +87,68 @@ public sealed class PostgresConnectionLimitTests : StoreTest
         }
 
         Assert.Equal([false, false, true], burst.Select(session => session.IsOpen));
-        Assert.Same(burst[2], await sessions.TakeAsync(default));
+        Assert.Same(burst[2], await sessions.TakeAsync(SessionUse.Statement, default));
     }
+
+    [StoreFact]
+    public async Task Share_ClusterGrowsAndShrinks_ClosesConnectionsAndOpensThemAgain()
+    {
+        await using var store = await OpenAsRoleAsync();
+        var limit = store.ConnectionLimit!;
+        for (var round = 0; round < 2; round++)
+        {
+            await limit.UpdateAsync(nodes: 1);
+            Task reads;
+            await using (await _database.BlockAsync("lock table mesh_state"))
+            {
+                reads = ListKeysAsync(store, statements: 5);
+                await WaitForConnectionsAsync(5 + 1);
+            }
+
+            await reads;
+            await limit.UpdateAsync(nodes: 1_000);
+            await WaitForConnectionsAsync(ConnectionShare.Min);
+        }
+
+        Assert.Equal(0, store.LostConnections);
+    }
+
+    [StoreFact]
+    public async Task SmallestShare_AllSessionsAreInUse_OnlyUrgentStatementsPass()
+    {
+        await using var source = NpgsqlDataSource.Create(_database.ConnectionString);
+        await using var overdue = new OverdueStatements(TimeSpan.Zero, () => Task.FromResult(true));
+        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        var sessions = new PostgresSessions(
+            token => source.OpenConnectionAsync(token).AsTask(), onLost: () => { }, overdue, most: 11, TimeSpan.MaxValue);
+        sessions.SetShare(2);
+        var export = await sessions.TakeAsync(SessionUse.LongOperation, deadline.Token);
+        var first = await sessions.TakeAsync(SessionUse.Statement, deadline.Token);
+        var second = await sessions.TakeAsync(SessionUse.Statement, deadline.Token);
+        var third = sessions.TakeAsync(SessionUse.Statement, deadline.Token);
+        await export.DisposeAsync();
+
+        var urgent = await sessions.TakeAsync(SessionUse.Urgent, deadline.Token);
+        await urgent.DisposeAsync();
+
+        Assert.False(third.IsCompleted);
+        await first.DisposeAsync();
+        Assert.Same(first, await third);
+        Assert.False(export.IsOpen);
+        Assert.False(urgent.IsOpen);
+        await first.DisposeAsync();
+        await second.DisposeAsync();
+        await sessions.ClearAsync();
+    }
+
+    /// <summary>A statement may reach its lock timeout, which leaves its connection open.</summary>
+    private static async Task ListKeysAsync(StateStore store, int statements) => await Task.WhenAll(
+        Enumerable.Range(0, statements).Select(async _ => await Record.ExceptionAsync(() => store.Archive.ListKeysAsync(Key("a"), 1))));
+
+    private async Task WaitForConnectionsAsync(long expected) => await Eventually.Async(
+        async () => await CountAsync() is long count && count == expected,
+        () => $"the store does not have {expected} connections",
+        TimeSpan.FromSeconds(8)); // Npgsql prunes idle connections by itself after 10 s
 
     private static async Task ClaimAsync(StateStore store, string keys)
     {

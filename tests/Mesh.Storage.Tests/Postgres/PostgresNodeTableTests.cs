@@ -7,6 +7,22 @@ namespace Mesh.Storage.Tests.Postgres;
 public sealed class PostgresNodeTableTests(PostgresServer server) : NodeTableContract(new PostgresTestDatabase(server), "now() - interval '2 min'")
 {
     [StoreFact]
+    public async Task List_KnownAndNewRows_ReadsOnlyTheNewServices()
+    {
+        var table = Table;
+        await table.WriteAsync(new("a#1", "a:4053", null, ["cart"]));
+        var before = Assert.Single(await table.ListAsync());
+        await table.WriteAsync(before with { Cluster = "one" });
+        await table.WriteAsync(new("b#1", "b:4053", "one", ["stock"]));
+
+        var rows = await table.ListAsync();
+
+        Assert.Same(before.Services, rows[0].Services);
+        Assert.Equal("one", rows[0].Cluster);
+        Assert.Equal("stock", Assert.Single(rows[1].Services));
+    }
+
+    [StoreFact]
     public async Task CountChecks_NodesOfTwoReleases_CountsOnlyTheEarlierRelease()
     {
         await Store.Archive.PingAsync(default);

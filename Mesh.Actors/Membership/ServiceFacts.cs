@@ -1,0 +1,39 @@
+using System.Runtime.CompilerServices;
+
+namespace Mesh.Membership;
+
+/// <summary>What the roles of all members of a service say together. Requests and sweeps read it, so it is computed once for each view.</summary>
+internal sealed class ServiceFacts
+{
+    // A field of ServiceView would take part in the record's equality, and a copy with other members would keep the old facts.
+    private static readonly ConditionalWeakTable<ServiceView, ServiceFacts> Cache = new();
+
+    private ServiceFacts(ServiceView service)
+    {
+        var (name, members) = (service.Name, service.Members);
+        AnyStoresState = members.Any(member => member.StoresStateOf(name));
+        AllDeliverMail = members.All(member => member.DeliversMailOf(name));
+        AllHonorJobLeases = members.All(member => member.HonorsJobLeases);
+        AllKnowKeyMetadata = members.All(member => member.KnowsKeyMetadata);
+        HasMixedStateVersions = members.Select(member => member.StateVersionOf(name)).Distinct().Count() > 1;
+        MailNodes = members.Where(member => member.Reachable && member.DeliversMailOf(name))
+            .Select(member => member.Name)
+            .Order(StringComparer.Ordinal)
+            .ToArray();
+    }
+
+    public bool AnyStoresState { get; }
+
+    public bool AllDeliverMail { get; }
+
+    public bool AllHonorJobLeases { get; }
+
+    public bool AllKnowKeyMetadata { get; }
+
+    public bool HasMixedStateVersions { get; }
+
+    /// <summary>The sorted names of the reachable members that deliver the service's mail. Nodes of release 0.6.0 deliver none.</summary>
+    public string[] MailNodes { get; }
+
+    public static ServiceFacts Get(ServiceView service) => Cache.GetValue(service, static view => new ServiceFacts(view));
+}

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Mesh.Benchmarks.Replicas;
 using Mesh.Benchmarks.Rings;
 using Mesh.Benchmarks.Scale;
 
@@ -8,7 +9,9 @@ namespace Mesh.Benchmarks.Cli;
 internal static class BenchmarksCommandLine
 {
     /// <summary>Runs the command line and returns the process's exit code.</summary>
-    internal static Task<int> RunAsync(string[] arguments) => Root().Parse(arguments).InvokeAsync();
+    /// <remarks>A replica bypasses the other verbs, because loading them would add to its measured memory and processor time.</remarks>
+    internal static Task<int> RunAsync(string[] arguments) =>
+        arguments is [ReplicaProgram.Verb] ? ReplicaProgram.RunAsync() : Root().Parse(arguments).InvokeAsync();
 
     private static RootCommand Root() => new("Mesh and its peers, measured side by side.")
     {
@@ -39,6 +42,7 @@ internal static class BenchmarksCommandLine
         StartupVerb.Command,
         StartsVerb.Command,
         IdleVerb.Command,
+        ReplicasVerb.Command,
         KeysVerb.Command,
         TimersVerb.Command,
         ProxyVerb.Command,

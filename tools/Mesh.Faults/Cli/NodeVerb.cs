@@ -27,11 +27,12 @@ internal static class NodeVerb
     /// <returns>The process's exit code.</returns>
     internal static async Task<int> RunAsync(string[] arguments)
     {
-        using var file = Environment.GetEnvironmentVariable("MESH_FAULTS_RECORD") is { Length: > 0 } path
+        using var file = Environment.GetEnvironmentVariable(NodeSetup.RecordVariable) is { Length: > 0 } path
             ? new RecordFile(path)
             : null;
         using var stalls = file is null ? null : new StallWatch(file);
         var safeguards = SafeguardNames.Without(Environment.GetEnvironmentVariable("MESH_FAULTS_WITHOUT"));
+        var hasOnlyCounters = Environment.GetEnvironmentVariable(NodeSetup.OnlyCountersVariable) is { Length: > 0 };
         var extras = new NodeCustomization(
             safeguards,
             services => services
@@ -50,13 +51,18 @@ internal static class NodeVerb
         {
             AddServices = mesh =>
             {
+                StoredCounterServices.AddTo(mesh);
+                if (hasOnlyCounters)
+                {
+                    return;
+                }
+
                 OrderBuild.AddTo(mesh);
                 NewsServices.AddTo(mesh);
                 JournalServices.AddTo(mesh);
                 BacklogServices.AddTo(mesh);
                 ContainmentServices.AddTo(mesh);
                 OverloadServices.AddTo(mesh);
-                StoredCounterServices.AddTo(mesh);
                 NumberList.AddTo(mesh);
                 if (Environment.GetEnvironmentVariable(TallyService.Variable) is { Length: > 0 })
                 {
@@ -76,7 +82,7 @@ internal static class NodeVerb
                 }
             },
         };
-        return await NodeCommand.RunAsync(["--config", Deployment, .. arguments], CommandEnvironment.OfThisProcess, extras)
+        return await NodeCommand.RunAsync(hasOnlyCounters ? arguments : ["--config", Deployment, .. arguments], CommandEnvironment.OfThisProcess, extras)
             .ConfigureAwait(false);
     }
 

@@ -16,6 +16,12 @@ internal sealed record NodeSetup(string Folder, string Seeds, string Without)
     /// <summary>The variable with the connection string of replica mode.</summary>
     internal const string ClusterVariable = "MESH_CLUSTER_POSTGRES";
 
+    /// <summary>The variable with the file for a node's records. If it is empty, the node records neither requests nor stalls.</summary>
+    internal const string RecordVariable = "MESH_FAULTS_RECORD";
+
+    /// <summary>Leaves out all services but the stored counters and their job, so that many nodes fit on one machine.</summary>
+    internal const string OnlyCountersVariable = "MESH_FAULTS_ONLY_COUNTERS";
+
     /// <summary>Whether the node runs in replica mode: see <see cref="AsReplica"/>.</summary>
     internal bool IsReplica { get; private init; }
 
@@ -81,7 +87,7 @@ internal sealed record NodeSetup(string Folder, string Seeds, string Without)
 
         environment["MESH_SEEDS"] = Seeds;
         environment["XDG_STATE_HOME"] = State; // what a run stores is not for the next
-        environment["MESH_FAULTS_RECORD"] = record;
+        environment[RecordVariable] = record;
         environment["MESH_FAULTS_WITHOUT"] = Without;
         Clock?.Apply(environment);
         foreach (var (variable, value) in Variables)

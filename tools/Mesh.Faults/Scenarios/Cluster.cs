@@ -5,7 +5,9 @@ using Mesh.Faults.Records;
 namespace Mesh.Faults.Scenarios;
 
 /// <summary>The nodes of a scenario, numbered from 1, and what each has seen of the others.</summary>
-internal sealed class Cluster(ImmutableArray<FaultyNode> nodes) : IAsyncDisposable
+/// <param name="nodes">The nodes.</param>
+/// <param name="isObserved">Whether <see cref="Watch"/> polls the nodes.</param>
+internal sealed class Cluster(ImmutableArray<FaultyNode> nodes, bool isObserved) : IAsyncDisposable
 {
     private const int FirstRequests = 20;
 
@@ -20,7 +22,7 @@ internal sealed class Cluster(ImmutableArray<FaultyNode> nodes) : IAsyncDisposab
     /// <summary>The nodes whose process runs.</summary>
     internal IReadOnlyList<FaultyNode> Running => [.. nodes.Where(node => node.IsRunning)];
 
-    internal ClusterObserver Watch { get; } = new(nodes);
+    internal ClusterObserver Watch { get; } = new(isObserved ? nodes : ImmutableArray<FaultyNode>.Empty);
 
     /// <summary>All nodes except one.</summary>
     internal IReadOnlyList<FaultyNode> But(FaultyNode one) => [.. nodes.Where(node => node != one)];

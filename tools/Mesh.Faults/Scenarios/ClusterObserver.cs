@@ -85,7 +85,8 @@ internal sealed class ClusterObserver : IAsyncDisposable
         return ring;
     }
 
-    private static MembershipSighting Read(string observer, JsonElement answer) => new(
+    /// <summary>Reads a node's answer to <c>/v1/members</c>.</summary>
+    internal static MembershipSighting Read(string observer, JsonElement answer) => new(
         observer,
         Monotonic.Now,
         answer.GetProperty("members").EnumerateArray()

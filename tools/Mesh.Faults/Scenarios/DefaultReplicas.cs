@@ -2,12 +2,13 @@ using Mesh.Faults.Services;
 
 namespace Mesh.Faults.Scenarios;
 
-/// <summary>Starts three replicas with the thread pool of an application that calls <c>AddMesh</c>. Nothing restarts them.</summary>
+/// <summary>Creates replicas with the thread pool of an application that calls <c>AddMesh</c>. Nothing restarts them.</summary>
 internal static class DefaultReplicas
 {
     private const int Replicas = 3;
     private const double FormSeconds = 120;
 
+    /// <summary>Starts a new database and three replicas.</summary>
     /// <param name="context">The run.</param>
     /// <param name="variable">The variable that adds the scenario's services. Its value is the number of the replica.</param>
     /// <param name="getSettings">Returns further HOCON lines for the replica with a number.</param>
@@ -15,12 +16,7 @@ internal static class DefaultReplicas
         ScenarioContext context, string variable, Func<int, IEnumerable<string>>? getSettings = null)
     {
         var database = await ReplicaScenarios.StartDatabaseAsync(context);
-        context.IsReplicaMode = true;
-        var cluster = context.Prepare(Replicas, setUp: (setup, number) => (setup with
-        {
-            Arguments = [.. setup.Arguments, "--config", WriteSettings(context, number, getSettings?.Invoke(number) ?? [])],
-            Variables = setup.Variables.SetItem(BacklogServices.Variable, context.Folder).SetItem(variable, $"{number}"),
-        }).WithStore(database.ConnectionString));
+        var cluster = Prepare(context, Replicas, database.ConnectionString, variable, getSettings);
         await Cluster.StartAsync(cluster.Nodes);
         if (await cluster.AgreeWithinAsync(FormSeconds, cluster.Nodes) is null)
         {
@@ -28,6 +24,18 @@ internal static class DefaultReplicas
         }
 
         return new(context, database, cluster);
+    }
+
+    /// <summary>Creates replicas without starting them.</summary>
+    internal static Cluster Prepare(
+        ScenarioContext context, int replicas, string connectionString, string variable, Func<int, IEnumerable<string>>? getSettings = null)
+    {
+        context.IsReplicaMode = true;
+        return context.Prepare(replicas, setUp: (setup, number) => (setup with
+        {
+            Arguments = [.. setup.Arguments, "--config", WriteSettings(context, number, getSettings?.Invoke(number) ?? [])],
+            Variables = setup.Variables.SetItem(BacklogServices.Variable, context.Folder).SetItem(variable, $"{number}"),
+        }).WithStore(connectionString));
     }
 
     private static string WriteSettings(ScenarioContext context, int replica, IEnumerable<string> lines)

@@ -91,7 +91,8 @@ internal static class OwnerScenarios
             victim.IsRunning ? $"{service} after {watch.Elapsed.TotalSeconds:0} s" : $"exited with code {victim.ExitCode}");
     }
 
-    private static async Task CheckWorkAsync(ScenarioContext context, BacklogStage stage, int total)
+    /// <summary>Waits for the messages, jobs and workflows of a <see cref="StoredCounterLoad"/>, and checks that none is lost.</summary>
+    internal static async Task CheckWorkAsync(ScenarioContext context, BacklogStage stage, int total)
     {
         var watch = Stopwatch.StartNew();
         await stage.DrainAsync();

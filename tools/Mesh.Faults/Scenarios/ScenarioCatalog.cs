@@ -16,7 +16,7 @@ internal static class ScenarioCatalog
             AlertScenarios.All, NewsScenarios.All, ReplicaScenarios.All, ReplicaMigrationScenarios.All, ApplicationScenarios.All,
             IndexScenarios.All, WorkflowScenarios.All, TableScenarios.All, BacklogScenarios.All, DueWorkflowScenarios.All,
             TakeScenarios.All, FloodScenarios.All, CulpritScenarios.All, HangScenarios.All, ConnectionScenarios.All,
-            PausedWorkScenarios.All, ScheduleScenarios.All, OverloadScenarios.All, OwnerScenarios.All,
+            PausedWorkScenarios.All, ScheduleScenarios.All, OverloadScenarios.All, OwnerScenarios.All, ScaleScenarios.All, SoakScenarios.All,
         }
             .SelectMany(scenarios => scenarios)
             .OrderBy(scenario => int.Parse(scenario.Row.TrimEnd([.. "abcdefghijklmnopqrstuvwxyz"]), null))

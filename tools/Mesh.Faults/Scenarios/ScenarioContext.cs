@@ -75,6 +75,9 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
     /// <summary>Whether the nodes that are created from now on run in replica mode.</summary>
     internal bool IsReplicaMode { get; set; }
 
+    /// <summary>Whether the clusters that are created from now on are polled. That costs ten requests per second for each node.</summary>
+    internal bool IsObserved { get; set; } = true;
+
     internal bool HasNetwork => nodeNetwork.Network is not null;
 
     /// <summary>The network, for scenarios that need one.</summary>
@@ -95,8 +98,9 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
         var seeds = string.Join(',', Enumerable.Range(1, Math.Min(voters, nodes)).Select(seed => nodeNetwork.AddressOf(seed).Seed));
         var setup = new NodeSetup(folder, seeds, without);
         setup = IsReplicaMode ? setup.AsReplica() : setup;
-        var cluster = new Cluster([.. Enumerable.Range(1, nodes).Select(number =>
-            new FaultyNode(number, nodeNetwork, setUp?.Invoke(setup, number) ?? setup, _http))]);
+        var created = Enumerable.Range(1, nodes)
+            .Select(number => new FaultyNode(number, nodeNetwork, setUp?.Invoke(setup, number) ?? setup, _http));
+        var cluster = new Cluster([.. created], IsObserved);
         _made.Push(cluster);
         return cluster;
     }

@@ -69,7 +69,7 @@ internal sealed class ScheduleScenarios(ScenarioContext context, ContainmentStag
     }
 
     /// <summary>Compares the runs with one commit of the schedule, which continues to fire meanwhile.</summary>
-    private async Task CheckScheduleAsync()
+    internal async Task CheckScheduleAsync()
     {
         var reply = await ContainmentStage.RequireReplyAsync(caller, new(ScheduleServices.Control, "any", "read", new { }));
         var progress = reply.Read<ScheduleProgress>();

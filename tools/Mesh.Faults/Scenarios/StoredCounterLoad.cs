@@ -9,13 +9,14 @@ namespace Mesh.Faults.Scenarios;
 internal sealed class StoredCounterLoad(ScenarioContext context, IEnumerable<FaultyNode> through) : IDisposable
 {
     private const int Keys = 61; // odd, so that each key is called through both gateways
-    private const int CallsPerSecond = 50;
     private const int CallsPerWork = 25;
 
     private static readonly TimeSpan DefaultDeadline = TimeSpan.FromSeconds(20);
 
     private readonly RepeatingCaller _caller = new(through.Select(node => node.Address.Gateway)) { IsBehindLoadBalancer = true };
     private readonly List<Task<CallResult>> _calls = [];
+
+    internal int CallsPerSecond { get; init; } = 50;
 
     /// <summary>Whether some calls also send a message, enqueue a job and start a workflow.</summary>
     internal bool SendsWork { get; init; }

@@ -5,6 +5,9 @@ namespace Mesh.Faults.Services;
 /// <summary>Starves the thread pool while a file exists, as an endpoint would that blocks for 2 s and gets 20 requests per second.</summary>
 internal sealed class PoolStarver : BackgroundService
 {
+    /// <summary>If this variable is <c>off</c>, the node has no thread that polls for the file.</summary>
+    internal const string Variable = "FAULTS_POOL_STARVER";
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan BlockTime = TimeSpan.FromSeconds(2);
 

@@ -37,7 +37,7 @@ internal static class StoredCounterServices
     private static bool IsOn => Environment.GetEnvironmentVariable(Variable) is not null;
 
     internal static IServiceCollection AddPoolStarver(this IServiceCollection services) =>
-        IsOn ? services.AddHostedService<PoolStarver>() : services;
+        IsOn && Environment.GetEnvironmentVariable(PoolStarver.Variable) != "off" ? services.AddHostedService<PoolStarver>() : services;
 
     internal static void AddTo(MeshBuilder mesh)
     {

@@ -3,7 +3,7 @@ using Mesh.Primitives;
 
 namespace Mesh.Membership;
 
-/// <summary>Finds the replicas that have been unreachable for 15 s, and have not written their rows in that time. Not thread-safe.</summary>
+/// <summary>Finds the replicas that have been unreachable for 15 s, and have neither answered pings nor written their rows. Not thread-safe.</summary>
 /// <remarks>
 /// Akka's resolver starts its wait again whenever any member becomes unreachable or reachable, so one flapping member can keep a dead one in
 /// the cluster. This rule has a separate time for each member. It is slower than the resolver, which still decides when nothing flaps.

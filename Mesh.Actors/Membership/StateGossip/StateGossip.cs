@@ -67,7 +67,7 @@ internal sealed partial class StateGossip(TimeProvider clock)
         }
     }
 
-    /// <summary>Changes this node's doubt without a message of its own. Peers get the doubt with the next state.</summary>
+    /// <summary>Changes this node's doubt without sending a message. Peers get the doubt with the next state.</summary>
     public void SetDoubt(int doubt) => _own.Publish(state => state with { Doubt = doubt });
 
     /// <summary>Returns a peer's latest state of a service's ring; null if none was received.</summary>

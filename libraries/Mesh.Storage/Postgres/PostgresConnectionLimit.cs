@@ -19,7 +19,7 @@ internal sealed class PostgresConnectionLimit(PostgresSessions sessions, int poo
     /// <inheritdoc/>
     public ConnectionShare? Share => _share;
 
-    /// <summary>Records <c>max_connections</c> for the next update; null behind a pooler, which has limits of its own.</summary>
+    /// <summary>Records <c>max_connections</c> for the next update; null behind a pooler, which has its own limits.</summary>
     public void SetServerConnections(int? count)
     {
         lock (_lock)

@@ -31,7 +31,7 @@ internal class LinkAwareFailureDetector : PhiAccrualFailureDetector
 
     // Akka creates detectors by the type name in its configuration; the event stream is the only argument that identifies the
     // node.
-    private static readonly ConditionalWeakTable<EventStream, LinkEvidence> Evidence = [];
+    private static readonly ConditionalWeakTable<EventStream, ILinkEvidence> Evidence = [];
 
     private readonly EventStream _events;
     private readonly TimeSpan _acceptablePause;
@@ -73,15 +73,15 @@ internal class LinkAwareFailureDetector : PhiAccrualFailureDetector
     /// <summary>A starved replica sends and reads heartbeats late, so it waits longer for a member that shows other signs of life.</summary>
     private bool IsInDoubt =>
         Evidence.TryGetValue(_events, out var evidence)
-        && evidence.GetDoubt() is > 1 and var doubt
+        && evidence.Doubt is > 1 and var doubt
         && SinceHeartbeat <= _acceptablePause * doubt
         && Address is { } address
-        && (evidence.SilenceOf(address) <= _acceptablePause || evidence.WritesItsRow(address));
+        && (evidence.GetSilence(address) <= _acceptablePause || evidence.WritesItsRow(address));
 
     private bool IsVouchedFor =>
         Address is { } address
         && Evidence.TryGetValue(_events, out var evidence)
-        && (evidence.IsInDispute(address) || ((HasRecentHeartbeat || evidence.IsStarved()) && evidence.SilenceOf(address) <= _acceptablePause));
+        && (evidence.IsInDispute(address) || ((HasRecentHeartbeat || evidence.IsStarved) && evidence.GetSilence(address) <= _acceptablePause));
 
     private bool HasRecentHeartbeat => SinceHeartbeat <= _acceptablePause * PausesVouchedFor;
 
@@ -89,35 +89,12 @@ internal class LinkAwareFailureDetector : PhiAccrualFailureDetector
 
     /// <summary>Makes the detectors of an actor system take its links into account.</summary>
     /// <param name="events">The event stream of the actor system.</param>
-    /// <param name="silenceOf">
-    /// Returns how long the link to a member has been silent, by its address; null without a link.
-    /// </param>
-    /// <param name="isInDispute">
-    /// Whether a refused certificate separates this node from a member, and the node at fault still has time to leave.
-    /// </param>
-    /// <param name="isStarved">Whether this node's thread pool is starved.</param>
-    /// <param name="getDoubt">Returns the factor by which this node extends its waits, because it lacks processor time.</param>
-    /// <param name="writesItsRow">Returns whether a member, by its address, has a recent row in the node table.</param>
-    public static void UseLinks(
-        EventStream events,
-        Func<string, TimeSpan?> silenceOf,
-        Func<string, bool>? isInDispute = null,
-        Func<bool>? isStarved = null,
-        Func<int>? getDoubt = null,
-        Func<string, bool>? writesItsRow = null) =>
-        Evidence.AddOrUpdate(events, new(
-            silenceOf,
-            isInDispute ?? (static _ => false),
-            isStarved ?? (static () => false),
-            getDoubt ?? (static () => 1),
-            writesItsRow ?? (static _ => false)));
+    /// <param name="evidence">What the node of that actor system knows.</param>
+    public static void UseLinks(EventStream events, ILinkEvidence evidence) => Evidence.AddOrUpdate(events, evidence);
 
     public override void HeartBeat()
     {
         Volatile.Write(ref _lastHeartbeat, _clock());
         base.HeartBeat();
     }
-
-    private sealed record LinkEvidence(
-        Func<string, TimeSpan?> SilenceOf, Func<string, bool> IsInDispute, Func<bool> IsStarved, Func<int> GetDoubt, Func<string, bool> WritesItsRow);
 }

@@ -225,8 +225,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     public void Identify(ActorSystem system)
     {
         Lifecycle.Start(system);
-        LinkAwareFailureDetector.UseLinks(
-            system.EventStream, GetSilenceDuration, IsToleratedDispute, () => Node.IsPoolStarved, () => Plane.ReplicaDoubt, WritesItsRow);
+        LinkAwareFailureDetector.UseLinks(system.EventStream, new LinkEvidence(Plane, Links, Directory, () => View));
         Identify(Cluster.Get(system).SelfUniqueAddress.Uid);
         if (Directory is not null)
         {
@@ -332,25 +331,6 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Node.Safeguards.IsOn(Safeguard.StandInWhenAbsent) && (Links.IsAbsent(peer) ?? Plane.Leases.Removed.Contains(peer));
 
     private IEnumerable<CertificateExpiry> GetCertificates() => _provider.GetService<CertificateInventory>()?.Certificates ?? [];
-
-    private TimeSpan? GetSilenceDuration(string address) =>
-        Links.Active.FirstOrDefault(link => link.Member.Address.ToString() == address)?.HeardAt is { } heard
-            ? Node.Clock.Monotonic() - heard
-            : null;
-
-    private bool WritesItsRow(string address)
-    {
-        if (View.Members.FirstOrDefault(member => member.Address.ToString() == address)?.Identity is not { } peer)
-        {
-            return true; // the view lags behind a join
-        }
-
-        var hasRecentRow = Directory?.Latest?.Rows.Any(row => row.Age < NodeListing.RecentFor && row.Id == peer.ToString()) == true;
-        return hasRecentRow && Links.All.GetValueOrDefault(peer) is not { HasRefused: true };
-    }
-
-    private bool IsToleratedDispute(string address) =>
-        Plane.Disputes.DurationOf(address) < DisputePolicy.ToleratedFor(Options.Lease.Duration);
 
     private bool Tick()
     {

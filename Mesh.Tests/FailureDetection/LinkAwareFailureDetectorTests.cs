@@ -29,7 +29,7 @@ public sealed class LinkAwareFailureDetectorTests
     [InlineData(8, true, 25, false)]
     public void IsAvailable_ObserverIsStarved_WaitsLongerForAMemberThatWritesItsRow(int doubt, bool writesRow, int seconds, bool isAvailable)
     {
-        LinkAwareFailureDetector.UseLinks(_events, _ => null, getDoubt: () => doubt, writesItsRow: _ => writesRow);
+        LinkAwareFailureDetector.UseLinks(_events, new FakeEvidence(_ => null) { Doubt = doubt, HasRecentRow = writesRow });
 
         _now += seconds * 1_000;
 
@@ -49,7 +49,7 @@ public sealed class LinkAwareFailureDetectorTests
     [Fact]
     public void AMemberThatTheLinkHearsIsReachable()
     {
-        LinkAwareFailureDetector.UseLinks(_events, _ => _silence);
+        LinkAwareFailureDetector.UseLinks(_events, new FakeEvidence(_ => _silence));
         _now += 7_000;
         Assert.True(_detector.IsAvailable);
 
@@ -60,7 +60,7 @@ public sealed class LinkAwareFailureDetectorTests
     [Fact]
     public void AMemberThatIsSilentOnBothIsUnreachableAtOnce()
     {
-        LinkAwareFailureDetector.UseLinks(_events, _ => _silence);
+        LinkAwareFailureDetector.UseLinks(_events, new FakeEvidence(_ => _silence));
         _now += 5_000;
         _silence = Pause + TimeSpan.FromMilliseconds(1);
         Assert.False(_detector.IsAvailable);
@@ -72,7 +72,7 @@ public sealed class LinkAwareFailureDetectorTests
     [Fact]
     public void ALinkVouchesForThreePausesOfRemotingAtMost()
     {
-        LinkAwareFailureDetector.UseLinks(_events, _ => _silence);
+        LinkAwareFailureDetector.UseLinks(_events, new FakeEvidence(_ => _silence));
         _now += 9_000;
         Assert.True(_detector.IsAvailable);
 
@@ -83,7 +83,7 @@ public sealed class LinkAwareFailureDetectorTests
     [Fact]
     public void IsAvailable_OwnThreadPoolIsStarved_DependsOnlyOnTheLink()
     {
-        LinkAwareFailureDetector.UseLinks(_events, _ => _silence, isStarved: () => true);
+        LinkAwareFailureDetector.UseLinks(_events, new FakeEvidence(_ => _silence) { IsStarved = true });
         _now += 60_000;
         Assert.True(_detector.IsAvailable);
 
@@ -94,7 +94,7 @@ public sealed class LinkAwareFailureDetectorTests
     [Fact]
     public void ALinkIsAskedOfTheMemberThatIsJudged()
     {
-        LinkAwareFailureDetector.UseLinks(_events, address => address == "akka.tcp://mesh@other:4053" ? _silence : null);
+        LinkAwareFailureDetector.UseLinks(_events, new FakeEvidence(address => address == "akka.tcp://mesh@other:4053" ? _silence : null));
         _now += 5_000;
         Assert.False(_detector.IsAvailable);
 
@@ -105,12 +105,29 @@ public sealed class LinkAwareFailureDetectorTests
     [Fact]
     public void AMemberThatOnlyARefusedCertificateKeepsAwayIsReachable()
     {
-        var isInDispute = true;
-        LinkAwareFailureDetector.UseLinks(_events, _ => null, _ => isInDispute);
+        var evidence = new FakeEvidence(_ => null) { HasDispute = true };
+        LinkAwareFailureDetector.UseLinks(_events, evidence);
         _now += 15_000;
         Assert.True(_detector.IsAvailable);
 
-        isInDispute = false;
+        evidence.HasDispute = false;
         Assert.False(_detector.IsAvailable);
+    }
+
+    private sealed class FakeEvidence(Func<string, TimeSpan?> getSilence) : ILinkEvidence
+    {
+        public bool IsStarved { get; init; }
+
+        public int Doubt { get; init; } = 1;
+
+        public bool HasDispute { get; set; }
+
+        public bool HasRecentRow { get; init; }
+
+        public TimeSpan? GetSilence(string address) => getSilence(address);
+
+        public bool IsInDispute(string address) => HasDispute;
+
+        public bool WritesItsRow(string address) => HasRecentRow;
     }
 }

@@ -8,7 +8,6 @@ namespace Mesh.Persistence;
 /// <remarks>
 /// An empty row holds the claim of a key that may be in use, and only the key's owner knows that. So each node deletes only rows of its own
 /// keys. No index has the empty rows, so a pass reads all rows of the node's services, and a larger table is read less often.
-/// The pauses grow with the number of a service's nodes, so that those nodes together read as fast as one node alone.
 /// </remarks>
 /// <param name="hosts">The node's services that store their keys.</param>
 /// <param name="connection">The node's store.</param>
@@ -17,11 +16,7 @@ namespace Mesh.Persistence;
 internal sealed class EmptyKeySweep(IReadOnlyList<KeyedHost> hosts, StoreConnection connection, TimeProvider clock, Func<MeshView> getView)
 {
     private static readonly TimeSpan StartDelay = TimeSpan.FromSeconds(45);
-    private static readonly TimeSpan PagePause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan MinPassPause = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan MaxPassPause = TimeSpan.FromDays(7);
-    private static readonly TimeSpan PassPausePerPage = TimeSpan.FromSeconds(20);
 
     /// <summary>Runs passes until the node stops.</summary>
     public async Task RunAsync(CancellationToken stopping)
@@ -29,13 +24,14 @@ internal sealed class EmptyKeySweep(IReadOnlyList<KeyedHost> hosts, StoreConnect
         var pause = StartDelay;
         while (hosts.Count > 0 && await TryWaitAsync(pause, stopping).ConfigureAwait(false))
         {
-            var pages = 0;
+            var services = new List<(int Pages, int Nodes)>();
             foreach (var host in hosts)
             {
-                pages += await SweepAsync(host, stopping).ConfigureAwait(false) * CountNodes(host);
+                var pages = await SweepAsync(host, stopping).ConfigureAwait(false);
+                services.Add((pages, CountNodes(host)));
             }
 
-            pause = new(Math.Clamp(pages * PassPausePerPage.Ticks, MinPassPause.Ticks, MaxPassPause.Ticks));
+            pause = EmptyKeyPace.GetPassPause(services);
         }
     }
 
@@ -50,7 +46,7 @@ internal sealed class EmptyKeySweep(IReadOnlyList<KeyedHost> hosts, StoreConnect
             {
                 from = await connection.Store.RemoveEmptyKeysAsync(host.Definition.Name, from, IsUnused).ConfigureAwait(false);
                 pages++;
-                pause = PagePause * CountNodes(host);
+                pause = EmptyKeyPace.GetPagePause(CountNodes(host));
             }
             catch (Exception exception) when (exception is DatabaseException or InvalidOperationException)
             {

@@ -131,7 +131,8 @@ internal sealed class InboundLink : IEntrySink
     /// <summary>Reads until the hello is accepted; false if there is nothing to serve.</summary>
     private async Task<bool> GreetedAsync()
     {
-        using var timeout = new CancellationTokenSource(_plane.HelloTimeout, _plane.Clock);
+        var limit = _plane.HelloTimeout;
+        using var timeout = new CancellationTokenSource(limit, _plane.Clock);
         try
         {
             // A refused dialler closes the connection once it has read the reason, or after its own hello timeout.
@@ -147,8 +148,7 @@ internal sealed class InboundLink : IEntrySink
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested && _answer is null)
         {
-            _plane.RefusalLog.Record(
-                _connection, $"the client sent no handshake within {_plane.Options.Links.HelloTimeout} (mesh.links.hello-timeout)");
+            _plane.RefusalLog.Record(_connection, $"the client sent no handshake within {limit} (mesh.links.hello-timeout)");
             return false;
         }
         catch (Exception fault) when (

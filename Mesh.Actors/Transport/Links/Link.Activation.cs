@@ -55,7 +55,7 @@ internal sealed partial class Link
     /// Time between pings while no requests are in flight; a link that is only for a lease is pinged less often, four times in
     /// the lease's duration. The lease of durable keys is shorter.
     /// </summary>
-    private TimeSpan IdlePace
+    public TimeSpan IdlePace
     {
         get
         {

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Cluster;
 using Akka.Configuration;
 using Mesh.Configuration;
 using Mesh.Primitives;
@@ -68,6 +69,17 @@ public sealed class AkkaConfigTests
         Assert.Equal(TimeSpan.FromSeconds(20), config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after"));
         Assert.Equal("voter", config.GetString("akka.cluster.split-brain-resolver.keep-majority.role"));
         Assert.False(config.GetBoolean("akka.log-dead-letters"));
+    }
+
+    [Fact]
+    public void Tombstones_ByDefault_ArePrunedAfterHalfAnHourAndOutlastTheQuarantine()
+    {
+        var config = Build(Seeds).WithFallback(ConfigurationFactory.FromResource<ClusterSettings>("Akka.Cluster.Configuration.Cluster.conf"));
+
+        var retention = new ClusterSettings(config, "mesh").PruneGossipTombstonesAfter;
+
+        Assert.Equal(TimeSpan.FromMinutes(30), retention);
+        Assert.True(retention > config.GetTimeSpan("akka.remote.quarantine-after-silence"));
     }
 
     [Fact]

@@ -11,17 +11,29 @@ internal static class OverloadVerb
     private static readonly Option<bool> Quick = Options.Flag("--quick", "Checks only that the benchmark runs.");
     private static readonly Option<FileInfo?> Document = Options.Document();
 
+    private static readonly Option<FileInfo?> Plot = new("--plot")
+    { Description = "An SVG file for a plot of the replies over time.", HelpName = "FILE" };
+
     internal static Command Command { get; } = Create();
 
     private static Command Create()
     {
-        var command = new Command("overload", "Replies over time with an overloaded key, and with a starved node.") { Rounds, Quick, Document };
+        var command = new Command("overload", "Replies over time with an overloaded key, and with a starved node.")
+        {
+            Rounds, Quick, Document, Plot,
+        };
         command.SetAction(async (result, cancellationToken) =>
         {
             OverloadPlan plan = result.GetValue(Quick) ? new(Rounds: 1, StepSeconds: 0.2) : new(result.GetValue(Rounds), StepSeconds: 5);
             var run = new OverloadRun(plan, Console.Error);
             await run.RunAsync(cancellationToken);
-            return Report.Write(OverloadReport.Create(plan, run.Samples, run.Faults), result.GetValue(Document));
+            var exitCode = Report.Write(OverloadReport.Create(plan, run.Samples, run.Faults), result.GetValue(Document));
+            if (result.GetValue(Plot) is { } plot && run.Samples.Count > 0)
+            {
+                await File.WriteAllLinesAsync(plot.FullName, OverloadPlot.Create(plan, run.Samples), cancellationToken);
+            }
+
+            return exitCode;
         });
         return command;
     }

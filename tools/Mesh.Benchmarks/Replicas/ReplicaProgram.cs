@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -35,7 +36,9 @@ internal static class ReplicaProgram
         var answers = Console.Out;
         Console.SetOut(Console.Error);
         var services = int.Parse(Environment.GetEnvironmentVariable(ServicesVariable)!, null);
-        var builder = Host.CreateEmptyApplicationBuilder(null).AddMesh(mesh =>
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration.AddEnvironmentVariables(); // for settings such as Mesh__Cluster__CompactRoles
+        builder.AddMesh(mesh =>
         {
             mesh.AddService<IStatelessService, StatelessService>();
             for (var index = 0; index < services; index++)

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Mesh.Faults.Records;
 using Mesh.Faults.Services;
 
 namespace Mesh.Faults.Scenarios;
@@ -13,7 +14,7 @@ internal sealed class SoakScenarios(ScenarioContext context, ContainmentStage st
     /// <summary>In a shorter run, the JIT compiler and the caches are still growing in the second quarter.</summary>
     private const double MinSecondsForMemory = 1_800;
 
-    /// <summary>Replies are kept for three periods of at least five minutes. The rest allows for periods that end late.</summary>
+    /// <summary>Replies are kept for two periods of at least five minutes. The rest allows for periods that end late.</summary>
     private const double ReplySeconds = 1_000;
 
     /// <summary>The rows that do not depend on the duration: counters, receivers, nodes, indexes and work in progress.</summary>
@@ -39,7 +40,8 @@ internal sealed class SoakScenarios(ScenarioContext context, ContainmentStage st
     {
         context.ExtendTimeLimit(TimeSpan.FromSeconds(_seconds));
         using var load = new StoredCounterLoad(context, [stage.Cluster[1]]) { SendsWork = true };
-        var (killing, sampling) = (KillInTurnAsync(), SampleMemoryAsync());
+        var killing = KillInTurnAsync();
+        var sampling = SampleMemoryAsync(killing);
         var calls = await load.RunDuringAsync(Task.WhenAll(killing, sampling));
         context.ReportFigure("slowest stored call", calls.Max(call => call.Took));
         CheckMemory(await sampling);
@@ -70,7 +72,8 @@ internal sealed class SoakScenarios(ScenarioContext context, ContainmentStage st
     }
 
     /// <summary>Returns the median resident memory of the first replica in each quarter of the run, in MiB.</summary>
-    private async Task<long[]> SampleMemoryAsync()
+    /// <param name="killing">Fails if a killed replica does not return, which ends the run early.</param>
+    private async Task<long[]> SampleMemoryAsync(Task<int> killing)
     {
         var medians = new long[4];
         for (var quarter = 0; quarter < medians.Length; quarter++)
@@ -81,7 +84,7 @@ internal sealed class SoakScenarios(ScenarioContext context, ContainmentStage st
                 await context.DelayAsync(SampleSeconds);
                 samples.Add(stage.Cluster[1].Footprint()?.Bytes ?? 0);
             }
-            while (_watch.Elapsed.TotalSeconds < _seconds * (quarter + 1) / medians.Length);
+            while (!killing.IsFaulted && _watch.Elapsed.TotalSeconds < _seconds * (quarter + 1) / medians.Length);
 
             samples.Sort();
             medians[quarter] = samples[samples.Count / 2] >> 20;
@@ -118,11 +121,19 @@ internal sealed class SoakScenarios(ScenarioContext context, ContainmentStage st
                 "mesh_entry" => (work * 3, "the start, the step and the end of each workflow"),
                 "mesh_index_entry" => (work * 3, "the three indexes of workflows"),
                 "mesh_job_end" => (work + runs, "the records of jobs and scheduled runs"),
-                "mesh_reply" => ((int)(calls * Math.Min(1, ReplySeconds / _seconds)), "the replies of recent calls"),
+                "mesh_reply" => (CountRetainedReplies(calls + work), "recent calls, reports of steps, and health checks"),
                 _ => (0, "finished work"),
             };
             var rows = await database.AskAsync($"select count(*) from {table}");
             context.Promise($"retention explains {table}", rows <= retained + FixedRows, $"{rows:N0} rows; up to {retained:N0} for {reason}");
         }
+    }
+
+    /// <summary>Includes the health checks of the store, for which each replica writes one reply per second.</summary>
+    private int CountRetainedReplies(int requests)
+    {
+        var uptime = Monotonic.Duration(Monotonic.Now - stage.Cluster[1].StartedAt);
+        var healthChecks = stage.Cluster.Nodes.Length * Math.Min(uptime.TotalSeconds, ReplySeconds);
+        return (int)((requests * Math.Min(1, ReplySeconds / _seconds)) + healthChecks);
     }
 }

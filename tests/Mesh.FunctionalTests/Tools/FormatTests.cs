@@ -84,15 +84,28 @@ public sealed class FormatTests
     {
         var (first, second) = (ScenarioCatalog.All[0], ScenarioCatalog.All[1]);
         var document = $"before\n{ReliabilityTable.Begin}\n{ReliabilityTable.End}\nafter\n";
+        var failed = CreateResult(second, "") with { Promises = [new("exact", "yes", true), new("fast", "3 | 4", false)] };
 
-        var once = ReliabilityTable.Write(document, [CreateResult(first, "1 s"), CreateResult(second, "2 s")], new(2026, 1, 2));
-        var twice = ReliabilityTable.Write(once, [CreateResult(second, "3 | 4")], new(2026, 1, 3));
+        var once = ReliabilityTable.Write(document, [CreateResult(first, "1 s"), CreateResult(second, "2 s")], "--short", "1.8.0-dev.g01");
+        var twice = ReliabilityTable.Write(once, [failed], "--for 6", "1.8.0");
 
         Assert.StartsWith("before\n", twice);
         Assert.EndsWith("after\n", twice);
-        Assert.Contains($"| {first.Row} | {first.Fault} | fast | 1 s | yes | 2026-01-02 |", twice);
-        Assert.Contains($"| {second.Row} | {second.Fault} | fast | 3 \\| 4 | yes | 2026-01-03 |", twice);
-        Assert.DoesNotContain("2 s", twice);
+        Assert.Contains($"| {first.Row} | {first.Fault} | --short | Passed | 1.8.0-dev.g01 |", twice);
+        Assert.Contains($"| {second.Row} | {second.Fault} | --for 6 | **Failed**: fast (3 \\| 4) | 1.8.0 |", twice);
+        Assert.Equal(twice, ReliabilityTable.Write(twice, [], "", "1.8.0"));
+    }
+
+    [Fact]
+    public void ReliabilityTable_ResultOfAnotherRelease_BecomesNotRun()
+    {
+        var scenario = ScenarioCatalog.All[0];
+        var earlier = ReliabilityTable.Write(ReliabilityTable.Begin + ReliabilityTable.End, [CreateResult(scenario, "1 s")], "", "1.7.0");
+
+        var current = ReliabilityTable.Write(earlier, [], "", "1.8.0");
+
+        Assert.Contains($"| {scenario.Row} | {scenario.Fault} |  | Not run |  |", current);
+        Assert.DoesNotContain("Passed", current);
     }
 
     [Fact]

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Reflection;
 using Mesh.Faults.Scenarios;
 
 namespace Mesh.Faults.Cli;
@@ -20,7 +22,7 @@ internal static class RunVerb
     { Description = "The prefix of the namespaces that .ci/suites/faults has set up.", HelpName = "PREFIX" };
 
     private static readonly Option<string?> Document = new("--document")
-    { Description = "Write the results to the table in this file, such as tools/Mesh.Faults/RESULTS.md.", HelpName = "FILE" };
+    { Description = "Add each result to this release's table in a file, such as tools/Mesh.Faults/RESULTS.md.", HelpName = "FILE" };
 
     private static readonly Option<string> Folder = new("--folder")
     {
@@ -94,6 +96,7 @@ internal static class RunVerb
         };
         var runs = new List<ScenarioResult>();
         var skipped = 0;
+        await WriteAsync(result, []).ConfigureAwait(false); // an unusable document fails before the first scenario
         foreach (var scenario in ScenarioCatalog.Find(rows))
         {
             if (runner.MissingFor(scenario) is var missing and not 0)
@@ -104,9 +107,9 @@ internal static class RunVerb
             }
 
             runs.Add(await RunAndReportAsync(runner, scenario).ConfigureAwait(false));
+            await WriteAsync(result, [runs[^1]]).ConfigureAwait(false);
         }
 
-        await WriteAsync(result.GetValue(Document), runs).ConfigureAwait(false);
         var failed = runs.Count(run => !run.IsGood);
         Console.Out.WriteLine($"{runs.Count - failed} passed, {failed} failed{(skipped > 0 ? $", {skipped} skipped" : "")}");
         return failed == 0 ? 0 : 1;
@@ -129,13 +132,26 @@ internal static class RunVerb
         return run;
     }
 
-    private static async Task WriteAsync(string? path, IReadOnlyCollection<ScenarioResult> runs)
+    private static async Task WriteAsync(ParseResult result, ScenarioResult[] runs)
     {
-        if (path is not null)
+        if (result.GetValue(Document) is { } path)
         {
-            var today = DateOnly.FromDateTime(TimeProvider.System.GetUtcNow().DateTime);
+            var version = typeof(RunVerb).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
             var text = await File.ReadAllTextAsync(path).ConfigureAwait(false);
-            await File.WriteAllTextAsync(path, ReliabilityTable.Write(text, runs, today)).ConfigureAwait(false);
+            var updated = ReliabilityTable.Write(text, runs, FormatOptions(result), version.Split('+')[0]);
+            await File.WriteAllTextAsync(path, updated).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Returns the options of the command line that change what a scenario tests.</summary>
+    private static string FormatOptions(ParseResult result)
+    {
+        Option[] options = [Short, For, Seed, Size, Release, Without];
+        var words = options
+            .Select(option => result.GetResult(option))
+            .OfType<OptionResult>()
+            .Where(given => !given.Implicit)
+            .SelectMany(given => given.Tokens.Select(token => token.Value).Prepend(given.Option.Name));
+        return string.Join(' ', words);
     }
 }

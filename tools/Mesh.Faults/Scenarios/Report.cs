@@ -59,6 +59,8 @@ internal static class Report
         $"{scenario.Row,-4} {TierOf(scenario),-7} {NeedOf(scenario),-4} "
         + $"{(scenario.IsShort ? "short" : ""),-5} {scenario.Fault}");
 
+    internal static string Short(string text, int most) => text.Length <= most ? text : text[..(most - 1)] + "…";
+
     /// <summary>Names the first of what is missing.</summary>
     private static string NameOf(Needs missing) =>
         missing.HasFlag(Needs.Network) ? "network namespaces"
@@ -77,8 +79,6 @@ internal static class Report
         Tier.Night => "night",
         _ => "attacks",
     };
-
-    private static string Short(string text, int most) => text.Length <= most ? text : text[..(most - 1)] + "…";
 
     private static string Fit(string line) => Short(line, Columns).TrimEnd();
 }

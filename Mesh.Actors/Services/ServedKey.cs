@@ -22,6 +22,9 @@ internal class ServedKey(KeyedHost host, Activation activation)
     /// <summary>Whether this node owns the key. A node that only stands in for the owner may fail to prove its claim.</summary>
     public bool IsOwner => host.Strict is not { } keys || keys.OwnershipAt(activation.Position) == KeyOwnership.Serve;
 
+    /// <inheritdoc cref="KeyOwnershipGuard.IsStandInAt"/>
+    public bool IsStandIn => host.Strict?.IsStandInAt(activation.Position) == true;
+
     /// <summary>Whether another replica may still run a message or a reminder of the key. A claim would discard that work.</summary>
     public bool RunsMailElsewhere => host.Strict?.RunsMailElsewhere?.Invoke(activation.Position) == true;
 

@@ -63,7 +63,7 @@ internal sealed class StoredMailbox(
     public async ValueTask<IReadOnlyList<StoredMessage>> TakeAsync(long? claim, StoreDeadline deadline)
     {
         ForgetIfServedElsewhere();
-        (_standAsideChanges, _tookAsStandIn) = (served.StandAsideChanges, !served.IsOwner && !stopping.IsCancellationRequested);
+        (_standAsideChanges, _tookAsStandIn) = (served.StandAsideChanges, served.IsStandIn && !stopping.IsCancellationRequested);
         var batch = await CollectAheadAsync(() => deadline.OrStopped).ConfigureAwait(false);
         if (batch is { MayRun: true } taken && taken.Claim == claim && taken.Limit == Limit)
         {

@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using System.Collections.Immutable;
 using Mesh.Primitives;
 
 namespace Mesh.Membership;
@@ -25,10 +24,7 @@ internal sealed partial class KeyOwnershipGuard
     // The same for those that have their reads confirmed, and also for removed ones until they are fenced.
     private FrozenDictionary<NodeIdentity, TimeSpan> _confirming = FrozenDictionary<NodeIdentity, TimeSpan>.Empty;
 
-    private volatile HandoverLimit _limit = HandoverLimit.Empty; // stays empty with seeds
-
-    // The keys whose methods each peer last reported as running. A peer's reports name no keys for a second after each new ring.
-    private volatile ImmutableDictionary<NodeIdentity, BusyKeys> _namedKeys = ImmutableDictionary<NodeIdentity, BusyKeys>.Empty;
+    private volatile HandoverLimit _limit = HandoverLimit.Empty; // replaced under the lock; stays empty with seeds
 
     /// <summary>This node's leases, and what it knows about those of other nodes; null unless the service's state is in a store.</summary>
     public NodeLeases? Leases { get; init; }
@@ -87,6 +83,9 @@ internal sealed partial class KeyOwnershipGuard
         ? !StandsAside && HasNoActiveRival(position, isAbsent)
         : Leases is not null && AreRivalsSilentSince(_clock.Monotonic() - Recent, position);
 
+    /// <summary>Whether this node can serve a key only in place of another node. An owner that has waited long enough for the key does not.</summary>
+    public bool IsStandInAt(ulong position) => OwnershipAt(position) != KeyOwnership.Serve && !HasNoActiveRival(position, isAbsent: _ => false);
+
     /// <summary>Whether voters have to confirm that this node may answer from memory.</summary>
     public bool NeedsConfirmation => Leases is { Confirmations.IsNeeded: true };
 
@@ -132,31 +131,7 @@ internal sealed partial class KeyOwnershipGuard
         }
 
         var (limit, now) = (_limit, _clock.Monotonic());
-        if (!limit.HasOwned(position, HandoverLimit.MaxWait, now))
-        {
-            return rivals.All(isAbsent);
-        }
-
-        // A node that has left the ring has drained before, so only the reports of the remaining nodes count.
-        var awaitsUnnamed = !limit.HasOwned(position, HandoverLimit.MaxWaitForUnnamedKeys, now);
-        return rivals.Where(limit.Nodes.Contains).Where(MayRunKey).All(isAbsent);
-
-        bool MayRunKey(NodeIdentity node) =>
-            _namedKeys.GetValueOrDefault(node)?.Contains(position) == true
-            || (awaitsUnnamed && _states.RingOf(node, State.Service)?.State is { Released: false, Busy: null });
-    }
-
-    /// <summary>Called under the lock. A peer that dies with running methods leaves an entry until the next view.</summary>
-    private void RememberNamedKeys(NodeIdentity peer, RingState report)
-    {
-        if (report.Released)
-        {
-            _namedKeys = _namedKeys.Remove(peer);
-        }
-        else if (report.Busy is { } busy)
-        {
-            _namedKeys = _namedKeys.SetItem(peer, busy);
-        }
+        return rivals.Where(node => limit.WaitsFor(node, position, now)).All(isAbsent);
     }
 
     /// <summary>Whether each node that may serve a key was without a read lease at some moment since a monotonic time.</summary>

@@ -69,14 +69,13 @@ internal sealed partial class KeyOwnershipGuard
         var service = RingService ?? State.Service;
         var offering = view.Members.Where(member => member.Services.Contains(service)).ToArray();
         var ring = IncarnationRing.Of(view.Services.GetValueOrDefault(service), _self);
-        if (StandAside is not null)
-        {
-            _limit = _limit.WithRing(ring, _clock.Monotonic());
-        }
-
         Update(now =>
         {
-            _namedKeys = _namedKeys.RemoveRange(_namedKeys.Keys.Where(peer => !ring.Incarnations.Contains(peer)));
+            if (StandAside is not null)
+            {
+                _limit = _limit.WithRing(ring, _clock.Monotonic());
+            }
+
             var taken = now.WithRing(
                 ring,
                 [.. offering.Select(IdentityOf)],
@@ -129,7 +128,11 @@ internal sealed partial class KeyOwnershipGuard
             return handover;
         }
 
-        RememberNamedKeys(peer, received.State);
+        if (StandAside is not null)
+        {
+            _limit = _limit.WithReport(peer, received.State);
+        }
+
         return handover.WithPeerState(peer, received.State);
     }
 

@@ -122,6 +122,7 @@ internal sealed class ScaleScenarios(ScenarioContext context, Cluster cluster)
         FaultyNode[] spares = [.. cluster.Nodes.Skip(replicas)];
         await GrowAsync([.. cluster.Nodes.Take(replicas)]);
         using var load = new StoredCounterLoad(context, cluster.Nodes.Take(GatewayCount)) { CallsPerSecond = callsPerSecond };
+        await load.WarmUpAsync();
         var before = await load.RunDuringAsync(context.DelayAsync(ServeSeconds));
         context.ReportFigure("slowest stored call before the change", before.Max(call => call.Took));
 

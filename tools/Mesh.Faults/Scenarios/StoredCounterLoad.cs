@@ -24,6 +24,15 @@ internal sealed class StoredCounterLoad(ScenarioContext context, IEnumerable<Fau
     /// <summary>How many calls had such work.</summary>
     internal int WorkCount { get; private set; }
 
+    /// <summary>Calls each key twice, one call at a time, so that the replicas do not all compile their first call at once.</summary>
+    internal async Task WarmUpAsync()
+    {
+        while (_calls.Count < 2 * Keys)
+        {
+            await SendNextAsync();
+        }
+    }
+
     /// <summary>Sends calls until a task has ended, and returns their results.</summary>
     internal async Task<CallResult[]> RunDuringAsync(Task period)
     {
@@ -33,8 +42,7 @@ internal sealed class StoredCounterLoad(ScenarioContext context, IEnumerable<Fau
         {
             while (_calls.Count - first < watch.Elapsed.TotalSeconds * CallsPerSecond)
             {
-                int? work = SendsWork && _calls.Count % CallsPerWork == 0 ? WorkCount++ : null;
-                _calls.Add(_caller.CallAsync(CreateCall(_calls.Count, "add", new { work }) with { GiveUpAfter = DefaultDeadline * 1.5 }));
+                _ = SendNextAsync();
             }
 
             await context.DelayAsync(0.01);
@@ -67,6 +75,13 @@ internal sealed class StoredCounterLoad(ScenarioContext context, IEnumerable<Fau
     }
 
     public void Dispose() => _caller.Dispose();
+
+    private Task<CallResult> SendNextAsync()
+    {
+        int? work = SendsWork && _calls.Count % CallsPerWork == 0 ? WorkCount++ : null;
+        _calls.Add(_caller.CallAsync(CreateCall(_calls.Count, "add", new { work }) with { GiveUpAfter = DefaultDeadline * 1.5 }));
+        return _calls[^1];
+    }
 
     private static Call CreateCall(int number, string method, object arguments) =>
         new(StoredCounterServices.Counter, $"key-{number % Keys}", method, arguments) { Turn = number, Deadline = DefaultDeadline };

@@ -17,4 +17,7 @@ internal interface ILinkEvidence
 
     /// <summary>Returns whether a member has a recent row in the node table, and its port has not refused a connection.</summary>
     bool WritesItsRow(string address);
+
+    /// <summary>Returns whether a replica has just joined, its port has not refused a connection, and its link has not fallen silent.</summary>
+    bool IsStarting(string address, TimeSpan maxSilence);
 }

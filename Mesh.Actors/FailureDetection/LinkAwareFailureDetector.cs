@@ -64,7 +64,7 @@ internal class LinkAwareFailureDetector : PhiAccrualFailureDetector
         get
         {
             // Doubt only delays a report. If doubt could take a report back, the member would flap with this node's load.
-            var isAvailable = base.IsAvailable || IsVouchedFor || (!_wasUnavailable && IsInDoubt);
+            var isAvailable = base.IsAvailable || IsVouchedFor || (!_wasUnavailable && (IsInDoubt || IsStarting));
             _wasUnavailable = !isAvailable;
             return isAvailable;
         }
@@ -77,6 +77,9 @@ internal class LinkAwareFailureDetector : PhiAccrualFailureDetector
         && SinceHeartbeat <= _acceptablePause * doubt
         && Address is { } address
         && (evidence.GetSilence(address) <= _acceptablePause || evidence.WritesItsRow(address));
+
+    private bool IsStarting =>
+        Address is { } address && Evidence.TryGetValue(_events, out var evidence) && evidence.IsStarting(address, _acceptablePause);
 
     private bool IsVouchedFor =>
         Address is { } address

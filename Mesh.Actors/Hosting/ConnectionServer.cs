@@ -42,7 +42,7 @@ internal sealed class ConnectionServer : IHostedService, IDisposable
         _palettes = palettes;
         _log = logs.CreateLogger<ConnectionServer>();
         _handshake = runtime.Plane.Identity is { } identity
-            ? new Handshake(identity, [Roles.Node], runtime.Options.Links.HelloTimeout) { GetDoubt = () => runtime.Plane.ReplicaDoubt }
+            ? new Handshake(identity, [Roles.Node], runtime.Options.Links.HelloTimeout) { GetDoubt = () => runtime.Plane.InboundDoubt }
             : null;
 
         var options = new KestrelServerOptions { ApplicationServices = provider };

@@ -25,6 +25,10 @@ internal sealed class LinkEvidence(DataPlane plane, PeerLinks links, NodeDirecto
     public bool IsInDispute(string address) =>
         plane.Disputes.DurationOf(address) < DisputePolicy.ToleratedFor(plane.Options.Lease.Duration);
 
+    public bool IsStarting(string address, TimeSpan maxSilence) =>
+        links.All.Values.FirstOrDefault(link => link.Member.Address.ToString() == address) is { IsNew: true, HasRefused: false } starting
+        && (!starting.HasAnswered || GetSilence(address) <= maxSilence);
+
     public bool WritesItsRow(string address)
     {
         if (getView().Members.FirstOrDefault(member => member.Address.ToString() == address)?.Identity is not { } peer)

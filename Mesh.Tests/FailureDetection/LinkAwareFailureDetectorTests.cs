@@ -37,6 +37,18 @@ public sealed class LinkAwareFailureDetectorTests
     }
 
     [Fact]
+    public void IsAvailable_MemberHasJustJoined_WaitsUntilItsGraceEnds()
+    {
+        var evidence = new FakeEvidence(_ => null) { HasJustJoined = true };
+        LinkAwareFailureDetector.UseLinks(_events, evidence);
+        _now += 15_000;
+        Assert.True(_detector.IsAvailable);
+
+        evidence.HasJustJoined = false;
+        Assert.False(_detector.IsAvailable);
+    }
+
+    [Fact]
     public void WithoutALinkItIsAkkasOwn()
     {
         _now += 4_000;
@@ -123,6 +135,10 @@ public sealed class LinkAwareFailureDetectorTests
         public bool HasDispute { get; set; }
 
         public bool HasRecentRow { get; init; }
+
+        public bool HasJustJoined { get; set; }
+
+        public bool IsStarting(string address, TimeSpan maxSilence) => HasJustJoined;
 
         public TimeSpan? GetSilence(string address) => getSilence(address);
 

@@ -35,6 +35,7 @@ internal sealed class DataPlane : IRefusingPort
             options.Links.MaxConnections, Math.Min(options.Links.MaxConnections, ConnectionLimiter.MaxUnidentified));
         Threads = new ReaderThreads(2 * options.Links.FullMesh, options.Links.BusyPoll ?? BusyPollDefault.OfThisProcess());
         Batches = new BlockedBatchMonitor(node.RequestClock) { HasReadingThreads = node.Tracker is null };
+        JoinGrace = new JoinGrace(node.Clock, leases.IsReplica);
         Disputes = new CertificateDisputes(node.Clock, (2 * options.Links.ReconnectMax) + options.Links.HelloTimeout);
     }
 
@@ -81,8 +82,10 @@ internal sealed class DataPlane : IRefusingPort
     /// <summary>Whether this replica lacks so much processor time that quick checks of its peers would only add to the shortage.</summary>
     public bool IsOverloadedReplica => ReplicaDoubt >= OverloadDoubt;
 
-    /// <summary>The time for a new connection's handshake. A handshake that times out on a starved node is repeated, and adds to the load.</summary>
-    public TimeSpan HelloTimeout => Options.Links.HelloTimeout * ReplicaDoubt;
+    public JoinGrace JoinGrace { get; }
+
+    /// <summary>The factor for the time limit of incoming handshakes. Before its handshake, any client could be the new member.</summary>
+    public int InboundDoubt => JoinGrace.IsRunning ? Options.Detection.MaxDoubt : ReplicaDoubt;
 
     /// <summary>Peers that this node can't connect to because a certificate is refused.</summary>
     public CertificateDisputes Disputes { get; }

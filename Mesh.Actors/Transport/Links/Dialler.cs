@@ -18,7 +18,9 @@ internal sealed class Dialler(
     /// <exception cref="OperationCanceledException">There was no answer in time.</exception>
     public async Task<OutboundLink> DialAsync(Link link, CancellationToken cancellation)
     {
-        using var timeout = new CancellationTokenSource(plane.HelloTimeout, plane.Clock);
+        // A handshake that times out for lack of processor time is repeated, and adds to the load.
+        var doubt = link is { IsNew: true, HasAnswered: false } ? plane.Options.Detection.MaxDoubt : plane.ReplicaDoubt;
+        using var timeout = new CancellationTokenSource(plane.Options.Links.HelloTimeout * doubt, plane.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         var context = await (connect ?? ConnectAsync)(link.Member, either.Token).ConfigureAwait(false);
         var connection = new OutboundLink(context, plane, link);

@@ -131,7 +131,7 @@ internal sealed class InboundLink : IEntrySink
     /// <summary>Reads until the hello is accepted; false if there is nothing to serve.</summary>
     private async Task<bool> GreetedAsync()
     {
-        var limit = _plane.HelloTimeout;
+        var limit = _plane.Options.Links.HelloTimeout * _plane.InboundDoubt;
         using var timeout = new CancellationTokenSource(limit, _plane.Clock);
         try
         {

@@ -75,6 +75,21 @@ internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestS
 
     public bool IsConnected => Volatile.Read(ref _connection) is not null;
 
+    /// <summary>Whether the peer is a replica within its <see cref="JoinGrace"/>.</summary>
+    public bool IsNew => plane.JoinGrace.Covers(_knownSince);
+
+    /// <summary>Whether the peer has answered on this node's own connection since the link was activated.</summary>
+    public bool HasAnswered
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _monitor?.HeardAt is not null;
+            }
+        }
+    }
+
     /// <summary>When the peer last sent anything, on either connection; null if it never did.</summary>
     public TimeSpan? HeardAt
     {
@@ -207,7 +222,7 @@ internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestS
                 IsReplica = plane.Leases.IsReplica,
                 HasRefused = _refusedAt > heardAt,
                 HasConnection = IsConnected || plane.InboundPeers.Contains(Identity),
-                IsConnecting = _isReachable && _monitor?.HeardAt is null,
+                IsConnecting = _isReachable && !HasAnswered,
                 IsStopping = _isDraining || _isLeaving,
             };
         }

@@ -13,7 +13,11 @@ internal sealed class LinkFactory(DataPlane plane, IRequestSender sender, Random
     private readonly Dialler _dialler = new(plane, plane.Connect);
 
     /// <summary>Creates an inactive link.</summary>
-    public Link Create(MeshMember member) => new(member, plane, sender);
+    public Link Create(MeshMember member)
+    {
+        plane.JoinGrace.OnMemberAdded();
+        return new(member, plane, sender);
+    }
 
     /// <summary>Returns the props of the actor that keeps a link connected.</summary>
     public Props KeeperOf(Link link)

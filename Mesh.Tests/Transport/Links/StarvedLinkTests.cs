@@ -48,13 +48,15 @@ public sealed class StarvedLinkTests
     }
 
     [Theory]
-    [InlineData(true, 1, 2)]
-    [InlineData(true, 8, 16)]
-    [InlineData(false, 8, 2)]
-    public async Task Dial_PeerIsSilent_WaitsLongerOnlyOnAStarvedReplica(bool isReplica, int doubt, int seconds)
+    [InlineData(true, 1, 20, 2)]
+    [InlineData(true, 1, 19, 16)]
+    [InlineData(true, 8, 20, 16)]
+    [InlineData(false, 8, 0, 2)]
+    public async Task Dial_PeerIsSilent_WaitsLongerOnlyIfAReplicaIsStarvedOrNew(bool isReplica, int doubt, int secondsSinceJoin, int seconds)
     {
         var plane = CreatePlane(isReplica, doubt);
         using var link = CreateLink(plane);
+        _clock.Advance(TimeSpan.FromSeconds(secondsSinceJoin));
         var timeout = CancellationToken.None;
         var dialler = new Dialler(plane, (_, cancellationToken) =>
         {
@@ -69,6 +71,20 @@ public sealed class StarvedLinkTests
         _clock.Advance(Moment);
         Assert.True(timeout.IsCancellationRequested);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => dial);
+    }
+
+    [Theory]
+    [InlineData(true, 19, 8)]
+    [InlineData(true, 20, 1)]
+    [InlineData(false, 0, 1)]
+    public void InboundDoubt_AReplicaHasJoined_IsRaisedForTwentySeconds(bool isReplica, int secondsSinceJoin, int doubt)
+    {
+        var plane = CreatePlane(isReplica, doubt: 1);
+        plane.JoinGrace.OnMemberAdded();
+
+        _clock.Advance(TimeSpan.FromSeconds(secondsSinceJoin));
+
+        Assert.Equal(doubt, plane.InboundDoubt);
     }
 
     [Fact]

@@ -46,8 +46,8 @@ internal sealed class ScaleScenarios(ScenarioContext context, Cluster cluster)
             node.SetVariable(PoolStarver.Variable, "off");
             node.SetVariable(NodeSetup.OnlyCountersVariable, "on");
 
-            // The JIT compilers of all new processes would take the processors. The tests have the same settings of .NET.
-            node.SetVariable("DOTNET_TC_CallCountThreshold", "400");
+            // The JIT compilers of all new processes would take the processors, so they optimize only the hottest methods.
+            node.SetVariable("DOTNET_TC_CallCountThreshold", "0x4000");
             node.SetVariable("DOTNET_EnableWriteXorExecute", "0");
             node.HasOwnSession = true;
         }

@@ -229,7 +229,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Identify(Cluster.Get(system).SelfUniqueAddress.Uid);
         if (Directory is not null)
         {
-            ReplicaHosting.PaceGossip(system, () => View, () => Plane.ReplicaDoubt);
+            ReplicaHosting.PaceGossip(system, () => View, Plane);
         }
 
         if (_watchesProcess)

@@ -6,6 +6,7 @@ using Mesh.Identity;
 using Mesh.KeyHandlers;
 using Mesh.Membership;
 using Mesh.Primitives;
+using Mesh.Serialization;
 using Mesh.Transport;
 
 namespace Mesh.Hosting;
@@ -37,15 +38,21 @@ internal static class ReplicaHosting
     public static TlsIdentity CreateIdentity(NodeOptions node, NodeDirectory directory) =>
         TlsIdentity.CreatePinned(new CertificateSubject(node.Name, [Roles.Node]), directory.TrustsCertificate, TimeProvider.System);
 
-    /// <summary>Applies the <see cref="GossipPace"/>, unless the deployment has chosen its own interval or scheduler.</summary>
-    public static void PaceGossip(ActorSystem system, Func<MeshView> getView, Func<int> getDoubt)
+    /// <summary>Applies the <see cref="GossipPace"/> and the <see cref="GossipIntake"/>, unless the deployment has its own interval or scheduler.</summary>
+    public static void PaceGossip(ActorSystem system, Func<MeshView> getView, DataPlane plane)
     {
         if (system.Scheduler is TicklessScheduler scheduler && Cluster.Get(system).Settings.GossipInterval == GossipPace.Interval)
         {
             var pace = new GossipPace();
             scheduler.SkipsMessage = message => message.GetType() == GossipPace.TickType
-                ? !pace.TryBeginRound(getView().Version, getDoubt())
-                : message.GetType() == GossipPace.ExtraTickType && getDoubt() > 1;
+                ? !pace.TryBeginRound(getView().Version, plane.ReplicaDoubt)
+                : message.GetType() == GossipPace.ExtraTickType && plane.ReplicaDoubt > 1;
+
+            var intake = new GossipIntake();
+            if (system.Serialization.FindSerializerForType(typeof(IClusterMessage)) is ClusterSerializer serializer)
+            {
+                serializer.AdmitsGossip = () => intake.TryAdmit(plane.IsOverloadedReplica, getView().Members.Length, plane.Clock.Monotonic());
+            }
         }
     }
 

@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 
 namespace Mesh.Serialization;
 
@@ -20,6 +21,8 @@ public sealed class ClusterSerializer : GuardedSerializer
     /// <summary>Room for the recipient, the sender and acknowledgements, which are in the same frame.</summary>
     internal const int EnvelopeBytes = 4 << 10;
 
+    private const string GossipManifest = "Akka.Cluster.GossipEnvelope, Akka.Cluster";
+
     private readonly long _maxPlainBytes;
 
     /// <summary>Creates the serializer. Called by Akka.NET.</summary>
@@ -33,6 +36,9 @@ public sealed class ClusterSerializer : GuardedSerializer
         _maxPlainBytes = (system.Settings.Config.GetByteSize("akka.remote.dot-netty.tcp.maximum-frame-size") ?? 128_000) - EnvelopeBytes;
     }
 
+    /// <summary>Returns whether the node reads the next gossip message; null if it reads all.</summary>
+    internal Func<bool>? AdmitsGossip { get; set; }
+
     /// <inheritdoc/>
     public override byte[] ToBinary(object obj)
     {
@@ -40,8 +46,9 @@ public sealed class ClusterSerializer : GuardedSerializer
         return bytes.Length <= _maxPlainBytes ? bytes : Compress(bytes);
     }
 
-    private protected override object Read(byte[] bytes, string manifest, Type? type) =>
-        base.Read(IsCompressed(bytes) ? Decompress(bytes) : bytes, manifest, type);
+    private protected override object Read(byte[] bytes, string manifest, Type? type) => manifest == GossipManifest && AdmitsGossip?.Invoke() == false
+        ? new DroppedGossip()
+        : base.Read(IsCompressed(bytes) ? Decompress(bytes) : bytes, manifest, type);
 
     /// <summary>Whether this is gzip, whose first byte is never that of a message of Protocol Buffers: no field has such a type.</summary>
     private static bool IsCompressed(ReadOnlySpan<byte> bytes) => bytes is [0x1F, 0x8B, ..];
@@ -80,4 +87,7 @@ public sealed class ClusterSerializer : GuardedSerializer
 
         return plain.ToArray();
     }
+
+    /// <summary>Takes the place of a message that was not read. The cluster's actor leaves it unhandled.</summary>
+    private sealed class DroppedGossip : IDeadLetterSuppression, INoSerializationVerificationNeeded;
 }

@@ -17,6 +17,9 @@ internal sealed class StateGossipActor : ReceiveActor, IWithTimers
     /// <summary>States received within this time are relayed together; it delays them at each node on a longer path.</summary>
     private static readonly TimeSpan RelayDelay = TimeSpan.FromMilliseconds(10);
 
+    /// <summary>Each member reports each new ring. An overloaded replica relays those reports in fewer messages.</summary>
+    private static readonly TimeSpan OverloadedRelayDelay = TimeSpan.FromMilliseconds(250);
+
     private readonly DataPlane _plane;
     private readonly StatePublisher _publisher;
     private readonly Action _onChange;
@@ -40,7 +43,7 @@ internal sealed class StateGossipActor : ReceiveActor, IWithTimers
         };
 
         Receive<PublishNow>(_ => OnChange());
-        Receive<RelaysPending>(_ => Timers.StartSingleTimer("relay", Relay.Instance, RelayDelay));
+        Receive<RelaysPending>(_ => Timers.StartSingleTimer("relay", Relay.Instance, plane.IsOverloadedReplica ? OverloadedRelayDelay : RelayDelay));
         Receive<Relay>(_ => _publisher.Relay(_links()));
         Receive<PublishAgain>(_ => StatePublisher.PublishAgain(_links()));
         Receive<MeshView>(OnView);

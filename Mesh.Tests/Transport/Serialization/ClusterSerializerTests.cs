@@ -47,6 +47,18 @@ public sealed class ClusterSerializerTests : IAsyncLifetime
     }
 
     [Fact]
+    public void FromBinary_GossipIsNotAdmitted_DropsOnlyGossip()
+    {
+        var serializer = new ClusterSerializer(_system, _settings) { AdmitsGossip = () => false };
+        var leave = New("ClusterUserAction+Leave", new Address("akka.tcp", "mesh", "host", 4_053));
+
+        Assert.False(RoundTrip(GossipOf(3, new Random(1))) is IClusterMessage);
+        Assert.Equal(leave, RoundTrip(leave));
+
+        object RoundTrip(object message) => serializer.FromBinary(serializer.ToBinary(message), serializer.Manifest(message));
+    }
+
+    [Fact]
     public void WhatGrowsWithoutAnEndIsRefused()
     {
         using var bytes = new MemoryStream();

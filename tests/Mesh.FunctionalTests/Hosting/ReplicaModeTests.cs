@@ -3,6 +3,7 @@ using System.Security.Authentication;
 using Mesh.Administration;
 using Mesh.FunctionalTests.Nodes;
 using Mesh.Identity;
+using Mesh.Serialization;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

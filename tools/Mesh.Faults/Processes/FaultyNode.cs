@@ -43,9 +43,6 @@ internal sealed partial class FaultyNode(int number, INodeNetwork network, NodeS
     /// <summary>Sets an environment variable, from the node's next start on.</summary>
     internal void SetVariable(string name, string value) => setup = setup with { Variables = setup.Variables.SetItem(name, value) };
 
-    /// <summary>Whether the process has its own session. Linux then divides the processors among nodes, as among containers, and not among threads.</summary>
-    internal bool HasOwnSession { get; set; }
-
     /// <summary>Starts its process, and ends the previous one if it still runs.</summary>
     internal async Task StartAsync()
     {
@@ -54,11 +51,6 @@ internal sealed partial class FaultyNode(int number, INodeNetwork network, NodeS
         var start = setup.Output is null && setup.Memory is null
             ? network.StartInfo(Number, SelfProcess.Program, arguments)
             : network.StartInfo(Number, "sh", ["-c", Script(), SelfProcess.Program, .. arguments]);
-        if (HasOwnSession && OperatingSystem.IsLinux())
-        {
-            start = new("setsid", [start.FileName, .. start.ArgumentList]);
-        }
-
         setup.Apply(start.Environment, Name, Address, RecordPath);
         StartedAt = Monotonic.Now;
         _process = ChildProcess.Start(setup.Container?.Wrap(start) ?? start, OutputPath);

@@ -49,7 +49,6 @@ internal sealed class ScaleScenarios(ScenarioContext context, Cluster cluster)
             // The JIT compilers of all new processes would take the processors, so they optimize only the hottest methods.
             node.SetVariable("DOTNET_TC_CallCountThreshold", "0x4000");
             node.SetVariable("DOTNET_EnableWriteXorExecute", "0");
-            node.HasOwnSession = true;
         }
 
         var probe = new ConnectionProbe(GetConnectionString(OtherRole), ReplicaRole);

@@ -94,7 +94,11 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             Pool = substitutes?.Pool,
         };
         Voters = new VoterRegister(Node, leases, Plane.States, new VoterFile(options.Node.Directory));
-        Router = new RequestRouter(options.Node.Name, options.Requests, options.Decisions, requestClock, new Random(random.Next())) { Busy = Node.Busy };
+        Router = new RequestRouter(options.Node.Name, options.Requests, options.Decisions, requestClock, new Random(random.Next()))
+        {
+            Busy = Node.Busy,
+            GetDoubt = () => Plane.ReplicaDoubt,
+        };
         LinkFactory = new LinkFactory(Plane, Router, random);
         Self = new LocalPeer(options.Node.Name, Services, Router, Plane.StandAside) { Tracker = Node.Tracker };
         Loads = new LoadTable(options.Ejection, Node.Seed);

@@ -13,7 +13,13 @@ namespace Mesh.Routing;
 internal sealed class Delivery(
     RetryOptions options, TimeProvider clock, Dispatcher dispatcher, WaitingRequests waiting, Random random)
 {
+    /// <summary>With the default backoff, a request for a moving key is still sent once a second.</summary>
+    private const int MaxWaitFactor = 4;
+
     private readonly Lock _gate = new(); // a Random is not thread-safe
+
+    /// <summary>Returns the factor by which a starved replica extends its waits. Hundreds of waiting requests would keep both nodes busy.</summary>
+    public Func<int> GetDoubt { get; init; } = static () => 1;
 
     public RetryBudgets Budgets { get; } = new(options);
 
@@ -166,12 +172,13 @@ internal sealed class Delivery(
                 waiting.Enter(request, request.Retry.NotBefore, wakesOnRouteChange: false);
                 break;
             default:
-                waiting.Enter(request, NextAttemptAt(++request.EnsureRetryState().Waits), wakesOnRouteChange: true);
+                var notBefore = NextAttemptAt(++request.EnsureRetryState().Waits, Math.Min(GetDoubt(), MaxWaitFactor));
+                waiting.Enter(request, notBefore, wakesOnRouteChange: true);
                 break;
         }
     }
 
-    private TimeSpan NextAttemptAt(int nth)
+    private TimeSpan NextAttemptAt(int nth, int factor = 1)
     {
         double chance;
         lock (_gate)
@@ -179,6 +186,6 @@ internal sealed class Delivery(
             chance = random.NextDouble();
         }
 
-        return clock.Monotonic() + RetryPolicy.Pause(nth, chance, options);
+        return clock.Monotonic() + (factor * RetryPolicy.Pause(nth, chance, options));
     }
 }

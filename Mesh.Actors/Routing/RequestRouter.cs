@@ -47,11 +47,14 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
         _requests = new RequestTable(limits.MaxInFlight, RequestSweeps.EndCancelled, Traffic = new CallTraffic(clock));
         Decisions = new DecisionLog(decisions);
         _dispatcher = new Dispatcher(clock, _waiting, Decisions);
-        _delivery = new Delivery(limits.Retry, clock, _dispatcher, _waiting, random);
+        _delivery = new Delivery(limits.Retry, clock, _dispatcher, _waiting, random) { GetDoubt = () => GetDoubt() };
         _hedging = new Hedging(clock, _delivery.Budgets, (call, cancellation) => Send(call, clock.Monotonic(), known: null, cancellation));
         _sweeps = new RequestSweeps(_requests, _waiting, _dispatcher, _delivery, clock);
         Origin = node;
     }
+
+    /// <inheritdoc cref="Delivery.GetDoubt"/>
+    public Func<int> GetDoubt { get; init; } = static () => 1;
 
     /// <summary>The latest routing decisions.</summary>
     public DecisionLog Decisions { get; }

@@ -223,7 +223,24 @@ internal sealed partial class KeyedServiceActor
 
         var waiting = _gaining;
         _gaining = [];
-        waiting.ForEach(OnActivate);
+
+        // The check examines the reports of all members, so it runs once for each key. That also keeps the order of a key's requests.
+        var stillGaining = new HashSet<string>();
+        foreach (var activate in waiting)
+        {
+            if (stillGaining.Contains(activate.Request.Key!))
+            {
+                WaitToGain(activate);
+                continue;
+            }
+
+            var before = _gaining.Count;
+            OnActivate(activate);
+            if (_gaining.Count > before)
+            {
+                stillGaining.Add(activate.Request.Key!);
+            }
+        }
     }
 
     private sealed class CheckLease : INoSerializationVerificationNeeded

@@ -26,7 +26,7 @@ internal sealed class RoutingRig
         int peers = 3, string hocon = "", bool keyed = false, bool strict = false, bool durable = false)
     {
         Options = TestOptions.Of(hocon);
-        Router = new RequestRouter(Options.Node.Name, Options.Requests, Options.Decisions, Clock, new Random(1));
+        Router = new RequestRouter(Options.Node.Name, Options.Requests, Options.Decisions, Clock, new Random(1)) { GetDoubt = () => Doubt };
         Peers = [.. Enumerable.Range(1, peers).Select(i => new FakePeer($"node{i}"))];
         Routes = RoutesOver(Peers, Options.DefinitionOf("s"), keyed, strict, durable);
         TakeRoutes();
@@ -37,6 +37,8 @@ internal sealed class RoutingRig
     public MeshOptions Options { get; }
 
     public RequestRouter Router { get; }
+
+    public int Doubt { get; set; } = 1;
 
     public FakePeer[] Peers { get; }
 

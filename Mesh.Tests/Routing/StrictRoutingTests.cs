@@ -98,6 +98,20 @@ public sealed class StrictRoutingTests
     }
 
     [Fact]
+    public void MovedRequest_ReplicaIsStarved_WaitsFourTimesAsLong()
+    {
+        _rig.Doubt = 8;
+        _ = _rig.Send();
+        _rig.Reply(Owner, AttemptReply.Rejected(Reason.Moved, "not mine"));
+
+        _rig.Pass(99);
+        Assert.Single(Owner.Sent);
+
+        _rig.Pass(101);
+        Assert.Equal(2, Owner.Sent.Length);
+    }
+
+    [Fact]
     public void AMovedRequestIsSentAgainWhenThisNodesViewChanges()
     {
         _ = _rig.Send();

@@ -31,6 +31,8 @@ public sealed class ReplicaModeTests(PostgresServer postgres) : IClassFixture<Po
         var replicas = ClusterReplicasCommand.Format(last.Runtime.Directory!.Current!).Document!;
         Assert.Equal(nodes.Select(node => node.Name).Order(), replicas["nodes"]!.AsArray().Select(node => (string?)node!["name"]).Order());
         Assert.All(last.State.View.Members, member => Assert.Equal(("akka.ssl.tcp", false), (member.Address.Protocol, member.Voter)));
+        var serializer = last.System.Serialization.FindSerializerForType(typeof(Akka.Cluster.IClusterMessage));
+        Assert.NotNull(Assert.IsType<ClusterSerializer>(serializer).AdmitsGossip);
 
         await Task.WhenAll(nodes[..2].Select(node => node.DisposeAsync().AsTask()));
         foreach (var key in Keys)

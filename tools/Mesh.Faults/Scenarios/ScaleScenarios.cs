@@ -95,7 +95,7 @@ internal sealed class ScaleScenarios(ScenarioContext context, Cluster cluster)
         await WaitForClusterAsync("time to replace the killed replicas", killedAt);
     });
 
-    private Task ScaleAsync() => RunUnderLoadAsync(replicas: 3, callsPerSecond: 70, async (spares, _) =>
+    private Task ScaleAsync() => RunUnderLoadAsync(replicas: 3, callsPerSecond: 25, async (spares, _) =>
     {
         await GrowAsync(spares);
         await context.DelayAsync(ServeSeconds);

@@ -5,7 +5,7 @@ namespace Mesh.FailureDetection;
 /// <param name="ReadLease">The peer's read lease; null if its release does not allow a stand-in.</param>
 internal readonly record struct AbsenceFacts(TimeSpan SilentFor, TimeSpan? ReadLease)
 {
-    /// <summary>How long the first connection to a replica may take. By then, the cluster reports a frozen replica as unreachable.</summary>
+    /// <summary>How long the first connection to a replica may take.</summary>
     public static readonly TimeSpan FirstConnectionTime = TimeSpan.FromSeconds(5);
 
     /// <summary>Whether the cluster runs in replica mode. With seeds, an owner answers from memory until its read lease ends.</summary>

@@ -19,5 +19,6 @@ internal interface ILinkEvidence
     bool WritesItsRow(string address);
 
     /// <summary>Returns whether a replica has just joined, its port has not refused a connection, and its link has not fallen silent.</summary>
+    /// <remarks>False while any member is unreachable, because the resolver must see the whole of a partition.</remarks>
     bool IsStarting(string address, TimeSpan maxSilence);
 }

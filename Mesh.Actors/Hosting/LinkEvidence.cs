@@ -1,3 +1,4 @@
+using Akka.Cluster;
 using Mesh.Administration;
 using Mesh.FailureDetection;
 using Mesh.Membership;
@@ -27,7 +28,8 @@ internal sealed class LinkEvidence(DataPlane plane, PeerLinks links, NodeDirecto
 
     public bool IsStarting(string address, TimeSpan maxSilence) =>
         links.All.Values.FirstOrDefault(link => link.Member.Address.ToString() == address) is { IsNew: true, HasRefused: false } starting
-        && (!starting.HasAnswered || GetSilence(address) <= maxSilence);
+        && (!starting.HasAnswered || GetSilence(address) <= maxSilence)
+        && !getView().Members.Any(member => member is { Reachable: false, Status: not (MemberStatus.Down or MemberStatus.Exiting) });
 
     public bool WritesItsRow(string address)
     {

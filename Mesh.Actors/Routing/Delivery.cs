@@ -172,7 +172,8 @@ internal sealed class Delivery(
                 waiting.Enter(request, request.Retry.NotBefore, wakesOnRouteChange: false);
                 break;
             default:
-                var notBefore = NextAttemptAt(++request.EnsureRetryState().Waits, Math.Min(GetDoubt(), MaxWaitFactor));
+                var hasTime = request.Deadline - clock.Monotonic() > 2 * MaxWaitFactor * options.MaxBackoff;
+                var notBefore = NextAttemptAt(++request.EnsureRetryState().Waits, hasTime ? Math.Min(GetDoubt(), MaxWaitFactor) : 1);
                 waiting.Enter(request, notBefore, wakesOnRouteChange: true);
                 break;
         }

@@ -17,8 +17,6 @@ internal sealed class RoutingRig
     /// <summary>How much of its outbox a connection had taken when it was lost.</summary>
     public const long Taken = 1_000;
 
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(1);
-
     private static MeshMember Member(params string[] prefixes) =>
         Members.Of("node1") with { Roles = [.. prefixes.Select(prefix => prefix + "s")], Services = ["s"], Voter = true };
 
@@ -37,6 +35,8 @@ internal sealed class RoutingRig
     public MeshOptions Options { get; }
 
     public RequestRouter Router { get; }
+
+    public TimeSpan Deadline { get; set; } = TimeSpan.FromSeconds(1);
 
     public int Doubt { get; set; } = 1;
 

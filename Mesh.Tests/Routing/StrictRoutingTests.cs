@@ -97,17 +97,19 @@ public sealed class StrictRoutingTests
         Assert.Equal((Outcome.Replied, 2), ((await sent).Outcome, (await sent).Attempts));
     }
 
-    [Fact]
-    public void MovedRequest_ReplicaIsStarved_WaitsFourTimesAsLong()
+    [Theory]
+    [InlineData(20, 100)]
+    [InlineData(1, 25)]
+    public void MovedRequest_ReplicaIsStarved_WaitsLongerIfItHasTime(int deadlineSeconds, int minMilliseconds)
     {
-        _rig.Doubt = 8;
+        (_rig.Doubt, _rig.Deadline) = (8, TimeSpan.FromSeconds(deadlineSeconds));
         _ = _rig.Send();
         _rig.Reply(Owner, AttemptReply.Rejected(Reason.Moved, "not mine"));
 
-        _rig.Pass(99);
+        _rig.Pass(minMilliseconds - 1);
         Assert.Single(Owner.Sent);
 
-        _rig.Pass(101);
+        _rig.Pass(minMilliseconds + 1);
         Assert.Equal(2, Owner.Sent.Length);
     }
 

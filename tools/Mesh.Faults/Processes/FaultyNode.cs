@@ -43,6 +43,9 @@ internal sealed partial class FaultyNode(int number, INodeNetwork network, NodeS
     /// <summary>Sets an environment variable, from the node's next start on.</summary>
     internal void SetVariable(string name, string value) => setup = setup with { Variables = setup.Variables.SetItem(name, value) };
 
+    /// <summary>Whether the next process gets a third of the usual share of busy processors.</summary>
+    internal bool HasLowPriority { get; set; }
+
     /// <summary>Starts its process, and ends the previous one if it still runs.</summary>
     internal async Task StartAsync()
     {
@@ -51,6 +54,11 @@ internal sealed partial class FaultyNode(int number, INodeNetwork network, NodeS
         var start = setup.Output is null && setup.Memory is null
             ? network.StartInfo(Number, SelfProcess.Program, arguments)
             : network.StartInfo(Number, "sh", ["-c", Script(), SelfProcess.Program, .. arguments]);
+        if (HasLowPriority && OperatingSystem.IsLinux())
+        {
+            start = new("nice", ["-n", "5", start.FileName, .. start.ArgumentList]);
+        }
+
         setup.Apply(start.Environment, Name, Address, RecordPath);
         StartedAt = Monotonic.Now;
         _process = ChildProcess.Start(setup.Container?.Wrap(start) ?? start, OutputPath);

@@ -77,7 +77,20 @@ internal sealed class ScaleScenarios(ScenarioContext context, Cluster cluster)
                 .ToDictionary()
             : null;
 
-    private Task ReplaceAsync() => RunUnderLoadAsync(replicas: 20, callsPerSecond: 10, async (spares, callsBefore) =>
+    private Task ReplaceAsync()
+    {
+        const int Replicas = 20;
+
+        // A replacement needs seconds of processor time before its first reply. With a twentieth of two cores, that takes a whole deadline.
+        foreach (var node in cluster.Nodes.Take(Replicas))
+        {
+            node.HasLowPriority = true;
+        }
+
+        return RunUnderLoadAsync(Replicas, callsPerSecond: 10, KillAndReplaceAsync);
+    }
+
+    private async Task KillAndReplaceAsync(FaultyNode[] spares, CallResult[] callsBefore)
     {
         var victims = _members.Skip(GatewayCount)
             .OrderByDescending(node => callsBefore.Count(call => call.Node == node.Name))
@@ -93,7 +106,7 @@ internal sealed class ScaleScenarios(ScenarioContext context, Cluster cluster)
         await WaitForEachAsync("time to remove the killed replicas", killedAt, survivors, async node =>
             await ReadMembersAsync(node) is { } seen && !victims.Exists(victim => seen.ContainsKey(victim.Name)));
         await WaitForClusterAsync("time to replace the killed replicas", killedAt);
-    });
+    }
 
     private Task ScaleAsync() => RunUnderLoadAsync(replicas: 3, callsPerSecond: 25, async (spares, _) =>
     {

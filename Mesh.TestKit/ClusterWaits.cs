@@ -30,7 +30,7 @@ internal sealed class ClusterWaits : IDisposable
         _clock = ClusterClocks.RunsInRealTime(clock) ? clock : new TestTime(clock, _life, WaitAfterTimer);
         _quiet = new QuietWait(work, () => getNodes().Any(node => node.ExternalStore is { IsBusy: true }), log.Add);
         ClusterTime = new ClusterTime(clock.GetUtcNow());
-        _run = new ClusterRun(ClusterTime, timeout => _quiet.Wait(timeout, Grace));
+        _run = new ClusterRun(ClusterTime, timeout => _quiet.Wait(timeout, new(Grace)));
 
         // A real timer reads the test's clock, and may then fire that clock's timers, so its thread must already be counted.
         Clocks = new ClusterClocks(_clock, ClusterTime, new NodeTime(TimeProvider.System, _life, work));
@@ -52,14 +52,19 @@ internal sealed class ClusterWaits : IDisposable
     public long Commits => _getNodes().Sum(node => node.Commits);
 
     /// <inheritdoc cref="MeshTestOptions.Grace"/>
-    public TimeSpan Grace => _options.Grace ?? TimeSpan.FromMilliseconds(_getNodes().Any(node => node.ExternalStore is not null) ? 500 : 100);
+    public TimeSpan Grace => _options.Grace ?? TimeSpan.FromMilliseconds(HasDatabase ? 500 : 100);
+
+    private bool HasDatabase => _getNodes().Any(node => node.ExternalStore is not null);
 
     /// <summary>Waits until all work has finished, or is waiting for a timer or for the test.</summary>
     /// <param name="renewsGrace">Whether the test has run since the last wait, and may have released a method.</param>
     /// <param name="awaitsBlockedKeys">Whether a method that blocks the thread of its key fails the wait.</param>
     /// <param name="minGrace">Extends the <see cref="Grace"/>.</param>
-    public async Task SettleAsync(bool renewsGrace = true, bool awaitsBlockedKeys = true, TimeSpan minGrace = default)
+    /// <param name="awaitsEveryMethod">Whether a method that awaits the test's clock or a call gets a short grace too.</param>
+    public async Task SettleAsync(bool renewsGrace = true, bool awaitsBlockedKeys = true, TimeSpan minGrace = default, bool awaitsEveryMethod = false)
     {
+        var shortGrace = awaitsEveryMethod ? TimeSpan.FromMilliseconds(HasDatabase ? 500 : 50) : TimeSpan.Zero;
+        var grace = new MethodGrace(minGrace > Grace ? minGrace : Grace, shortGrace < Grace ? shortGrace : Grace);
         if (renewsGrace)
         {
             _quiet.Renew(Grace);
@@ -67,7 +72,7 @@ internal sealed class ClusterWaits : IDisposable
 
         // The pool's shared queue is in order, so the wait begins after the continuations that the test has queued there.
         var settling = Task.Factory.StartNew(
-            () => PoolItem.RunExempt(() => RunDueWork(_options.Timeout, minGrace > Grace ? minGrace : Grace, awaitsBlockedKeys)),
+            () => PoolItem.RunExempt(() => RunDueWork(_options.Timeout, grace, awaitsBlockedKeys)),
             CancellationToken.None,
             TaskCreationOptions.PreferFairness | TaskCreationOptions.RunContinuationsAsynchronously,
             TaskScheduler.Default);
@@ -135,7 +140,7 @@ internal sealed class ClusterWaits : IDisposable
     }
 
     /// <summary>Waits and sweeps until a sweep causes no commit, because each commit can store work that is already due.</summary>
-    private bool RunDueWork(TimeSpan timeout, TimeSpan grace, bool awaitsBlockedKeys)
+    private bool RunDueWork(TimeSpan timeout, MethodGrace grace, bool awaitsBlockedKeys)
     {
         var began = TimeProvider.System.GetTimestamp();
         SpinWait.SpinUntil(() => !_getNodes().Any(node => node.IsCheckingStore), timeout);
@@ -170,7 +175,7 @@ internal sealed class ClusterWaits : IDisposable
             _work.Methods.RenewGrace(); // the test may have released a method before it moved the clock
         }
 
-        _isNeverQuiet = !(hasSwept ? _quiet.Wait(timeout, Grace) : RunDueWork(timeout, Grace, awaitsBlockedKeys: false));
+        _isNeverQuiet = !(hasSwept ? _quiet.Wait(timeout, new(Grace)) : RunDueWork(timeout, new(Grace), awaitsBlockedKeys: false));
         if (_isNeverQuiet)
         {
             _log.Add($"The test's clock continues, although work is still running after {timeout}. Running methods: {_work.Methods}.");

@@ -41,7 +41,7 @@ internal sealed class QuietWait(PendingWork work, Func<bool> isStoreBusy, Action
     /// <param name="timeout">The limit in real time.</param>
     /// <param name="grace">How long a method can await something outside Mesh.</param>
     /// <param name="awaitsBlockedKeys">Whether <see cref="BlockedLimit"/> is ignored for the threads of keys and actors.</param>
-    public bool Wait(TimeSpan timeout, TimeSpan grace, bool awaitsBlockedKeys = false) => PoolItem.RunExempt(() =>
+    public bool Wait(TimeSpan timeout, MethodGrace grace, bool awaitsBlockedKeys = false) => PoolItem.RunExempt(() =>
     {
         var began = TimeProvider.System.GetTimestamp();
         var (elapsed, round, spin) = (TimeSpan.Zero, TimeSpan.Zero, default(SpinWait));
@@ -60,7 +60,7 @@ internal sealed class QuietWait(PendingWork work, Func<bool> isStoreBusy, Action
         return true;
     });
 
-    private bool IsQuiet(TimeSpan round, TimeSpan grace, bool awaitsBlockedKeys)
+    private bool IsQuiet(TimeSpan round, MethodGrace grace, bool awaitsBlockedKeys)
     {
         var version = work.Version;
         var count = work.Read(round);
@@ -80,9 +80,9 @@ internal sealed class QuietWait(PendingWork work, Func<bool> isStoreBusy, Action
         return !AwaitsOutside(count.Blocked, round, grace) && work.Version == version;
     }
 
-    private bool AwaitsOutside(PoolItem[] blocked, TimeSpan round, TimeSpan grace)
+    private bool AwaitsOutside(PoolItem[] blocked, TimeSpan round, MethodGrace grace)
     {
-        if (_idle - IdleMargin >= grace)
+        if (_idle - IdleMargin >= grace.Outside)
         {
             return false;
         }
@@ -94,7 +94,7 @@ internal sealed class QuietWait(PendingWork work, Func<bool> isStoreBusy, Action
         }
 
         _idle += round;
-        if (_idle - IdleMargin >= grace)
+        if (_idle - IdleMargin >= grace.Outside)
         {
             log("The test continues, although services keep waiting for something outside Mesh. To wait longer, raise "
                 + $"MeshTestOptions.Grace. Running methods: {work.Methods}.");
@@ -130,16 +130,16 @@ internal sealed class QuietWait(PendingWork work, Func<bool> isStoreBusy, Action
         return awaited.Length > 0;
     }
 
-    private bool AwaitsMethods(TimeSpan round, TimeSpan grace)
+    private bool AwaitsMethods(TimeSpan round, MethodGrace grace)
     {
-        var awaited = work.Methods.All.Where(method => method.AwaitsOutside && method.Waited < grace).ToArray();
+        var awaited = work.Methods.All.Where(method => method.Waited < (method.AwaitsOutside ? grace.Outside : grace.BesideMesh)).ToArray();
         foreach (var method in awaited)
         {
             method.Waited += round;
-            if (method.Waited >= grace && !method.IsReported)
+            if (method.Waited >= grace.Outside && method is { AwaitsOutside: true, IsReported: false })
             {
                 method.IsReported = true;
-                log($"The test continues, although {method} has awaited something outside Mesh for {grace.TotalMilliseconds} ms. "
+                log($"The test continues, although {method} has awaited something outside Mesh for {grace.Outside.TotalMilliseconds} ms. "
                     + "For I/O, raise MeshTestOptions.Grace. For a delay, use the TimeProvider that the cluster has put into the container.");
             }
         }
@@ -147,3 +147,8 @@ internal sealed class QuietWait(PendingWork work, Func<bool> isStoreBusy, Action
         return awaited.Length > 0;
     }
 }
+
+/// <summary>How long a wait allows for a method that no thread runs.</summary>
+/// <param name="Outside">For a method that awaits something outside Mesh.</param>
+/// <param name="BesideMesh">For a method that awaits the test's clock or a call. With <c>Task.WhenAny</c>, it may await I/O too.</param>
+internal readonly record struct MethodGrace(TimeSpan Outside, TimeSpan BesideMesh = default);

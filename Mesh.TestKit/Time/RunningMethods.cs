@@ -64,7 +64,11 @@ internal sealed class RunningMethods
 
         private sealed class Wait(Method method) : IDisposable
         {
-            public void Dispose() => Interlocked.Decrement(ref method._waits);
+            public void Dispose()
+            {
+                method.Waited = TimeSpan.Zero;
+                Interlocked.Decrement(ref method._waits);
+            }
         }
     }
 }

@@ -36,12 +36,15 @@ public sealed class GraceTests : ChoresTest
     }
 
     [Fact]
-    public async Task Settle_MethodsAwaitTheClockAndACall_UsesNoGrace()
+    public async Task Settle_MethodsAwaitTheClockAndACall_UsesOnlyTheShortGrace()
     {
         await using var cluster = await StartAsync(grace: Endless);
         var call = cluster.Get<IChores>("anna").CallSleeper(TimeSpan.FromSeconds(1));
+        await cluster.Settle();
+        var began = TimeProvider.System.GetTimestamp();
 
         await cluster.Settle();
+        Assert.InRange(TimeProvider.System.GetElapsedTime(began), TimeSpan.FromMilliseconds(50), Endless);
         Assert.False(call.IsCompleted);
 
         await cluster.AdvanceAsync(TimeSpan.FromSeconds(1));

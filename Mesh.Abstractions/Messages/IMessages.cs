@@ -117,7 +117,8 @@ public interface IMessages
     /// <summary>Cancels a job that is scheduled, queued, retrying or failed. Does nothing if the job has ended.</summary>
     /// <remarks>
     /// A cancellation wins if it is committed before an attempt is taken. A running attempt is not interrupted, but is not retried. The
-    /// rules of <see cref="IMailbox{T}.CancelMessage"/> for filters and authorization apply.
+    /// rules of <see cref="IMailbox{T}.CancelMessage"/> for filters and authorization apply. If the job's service has
+    /// <c>cancel-job = scheduled</c>, only a delayed job that is not yet due is canceled.
     /// </remarks>
     /// <typeparam name="T">The contract with which the job was enqueued.</typeparam>
     /// <param name="jobId">The result of <c>Enqueue</c>, <c>EnqueueAfter</c> or <c>EnqueueAt</c>.</param>

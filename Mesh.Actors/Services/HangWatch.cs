@@ -130,7 +130,8 @@ internal sealed class HangWatch(KeyedHost host)
         return host.Hangs.TryAdd((object?)method ?? call, hung with { HoldsMailbox = HoldsMailbox(method) }) ? hung : null;
     }
 
-    private bool HoldsMailbox(RunningMethod? method) => method is { IsMessage: true } && host.Definition.MessageOrder == MessageOrder.Strict;
+    private bool HoldsMailbox(RunningMethod? method) =>
+        method is { IsMessage: true } && host.Definition is { MessageOrder: MessageOrder.Strict, WaitsForAbandoned: true };
 
     private void AbandonIfDue(Activation activation, TimeSpan now)
     {

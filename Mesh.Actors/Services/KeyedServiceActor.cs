@@ -183,7 +183,7 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
     private void Stop(Activation activation, DeactivationReason reason)
     {
         var isIdle = activation.Close(reason);
-        activation.Cancel(stopsJob: reason != DeactivationReason.Moved);
+        activation.Cancel(stopsJob: reason != DeactivationReason.Moved || _host.Definition.InterruptsMovedJobs);
         Leave(activation);
         if (isIdle)
         {

@@ -142,6 +142,18 @@ public sealed record ServiceDefinition
     /// <summary>Whether the end of each job is recorded.</summary>
     internal bool RecordsJobs { get; init; } = true;
 
+    /// <summary>Whether <c>CancelJob</c> leaves a job that was already due.</summary>
+    internal bool CancelsOnlyScheduledJobs { get; init; }
+
+    /// <summary>Whether a running job is canceled when its key moves, as a message is.</summary>
+    internal bool InterruptsMovedJobs { get; init; }
+
+    /// <summary>Whether the cause of a failed message ignores the timeouts and crashes of earlier attempts.</summary>
+    internal bool ReportsOnlyLastAttempt { get; init; }
+
+    /// <summary>Whether messages in strict order wait for the method of an abandoned message.</summary>
+    internal bool WaitsForAbandoned { get; init; } = true;
+
     /// <summary>How many abandoned methods may still run on a node; null for the default.</summary>
     internal int? MaxAbandoned { get; init; }
 

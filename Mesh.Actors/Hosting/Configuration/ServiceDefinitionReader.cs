@@ -90,6 +90,12 @@ internal static class ServiceDefinitionReader
                 + "With preferred affinity, two nodes could each keep a separate copy of a key's state.";
         }
 
+        if (service is { CancelsOnlyScheduledJobs: true, HasStrictDeletion: true })
+        {
+            yield return $"{section}.cancel-job is scheduled; it must be any, because strict-deletion cancels a job in any state. "
+                + $"To keep this value, set {section}.strict-deletion to off.";
+        }
+
         if (service is { IsStrict: true, Policy: not OwnerPolicy })
         {
             yield return $"{section}.policy is {service.Policy}; it must be {OwnerPolicy}, because the service has strict affinity and "
@@ -131,6 +137,11 @@ internal static class ServiceDefinitionReader
             "auto", $"{section}.abandon-after", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1), $"{Defaults}.abandon-after", allowsOff: true),
         BackgroundLimit = settings.NumberOr("auto", $"{section}.background-limit", 1, MaxQueue, $"{Defaults}.background-limit"),
         RecordsJobs = settings.Flag($"{section}.job-records", $"{Defaults}.job-records"),
+        CancelsOnlyScheduledJobs = settings.Choice($"{section}.cancel-job", ["any", "scheduled"], $"{Defaults}.cancel-job") == "scheduled",
+        InterruptsMovedJobs = settings.Choice($"{section}.moved-jobs", ["finish", "interrupt"], $"{Defaults}.moved-jobs") == "interrupt",
+        ReportsOnlyLastAttempt =
+            settings.Choice($"{section}.failure-cause", ["any-attempt", "last-attempt"], $"{Defaults}.failure-cause") == "last-attempt",
+        WaitsForAbandoned = settings.Flag($"{section}.wait-for-abandoned", $"{Defaults}.wait-for-abandoned"),
         MessageOrder = settings.Choice($"{section}.message-order", ["relaxed", "strict"], $"{Defaults}.message-order") == "strict"
             ? MessageOrder.Strict
             : MessageOrder.Relaxed,

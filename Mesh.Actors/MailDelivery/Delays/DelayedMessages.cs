@@ -179,9 +179,10 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         var mail = new NamedMail(context.Store, context.Key, name, deadline);
         var list = name == Deferral.JobName ? mail.ListJobsAsync(before: message.Seq) : mail.ListAsync(before: message.Seq);
         var earlier = (await list.ConfigureAwait(false)).Except(changes.GetRemovedMessages());
+        var dueAfter = deferral.DueAfter ?? JobRules.FindCancellationLimit(context.Served.Definition, context.Key, message, context.Clock.GetUtcNow());
         await foreach (var (other, otherCall) in mail.ReadAsync(earlier).ConfigureAwait(false))
         {
-            if (deferral.DueAfter is { } deletedAt && (otherCall.Deferral?.Due ?? deletedAt) <= deletedAt)
+            if (dueAfter is { } limit && (otherCall.Deferral?.Due ?? limit) <= limit)
             {
                 continue;
             }

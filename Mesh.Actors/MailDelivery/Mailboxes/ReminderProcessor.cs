@@ -165,8 +165,9 @@ internal sealed class ReminderProcessor<TState>(
         var now = context.Clock.GetUtcNow();
         var retries = GetRetries(started);
         var key = context.Key;
+        var hasUnknownEnd = started.UnknownEnds > 1; // one is the attempt that has failed
         var error = failure.ToStored(now, context.Settings.StoresExceptions)
-            .After(started.Error, hasUnknownEnd: started.UnknownEnds > 1); // one is the attempt that has failed
+            .After(started.Error, hasUnknownEnd, context.Served.Definition.ReportsOnlyLastAttempt);
         var failed = MailRules.FailAttempt(started, now, retries) with { Error = error };
         TimeSpan? named = failure.RetryAfter is { } asked ? RetryLaterRules.Clamp(Jitter.Lengthen(asked, key.Service, key.Key, name)) : null;
         var since = started.Error?.PostponedSince ?? now;

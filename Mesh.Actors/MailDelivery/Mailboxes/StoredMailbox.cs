@@ -197,7 +197,7 @@ internal sealed class StoredMailbox(
     public async Task RecordAbandonedAsync(DecodedMessage message)
     {
         await RecordFailureAsync(message, DeliveryFailure.Abandoned).ConfigureAwait(false);
-        if (HasStrictOrder && _lastReturned is (var tries, { } retryAt)) // a parked message needs no hold
+        if (HasStrictOrder && served.Definition.WaitsForAbandoned && _lastReturned is (var tries, { } retryAt)) // a parked message needs no hold
         {
             var hold = new MailboxHold(due => PostponeAsync(message.Name, tries, due, isUrgent: false), retryAt, clock);
             await hold.RenewAsync().ConfigureAwait(false);
@@ -332,7 +332,7 @@ internal sealed class StoredMailbox(
         }
 
         var hasUnknownEnd = (_taken.Find(message.Name) ?? message.Tried).UnknownEnds > 0;
-        var error = failure.ToStored(clock.GetUtcNow(), StoresExceptions).After(earlier, hasUnknownEnd);
+        var error = failure.ToStored(clock.GetUtcNow(), StoresExceptions).After(earlier, hasUnknownEnd, served.Definition.ReportsOnlyLastAttempt);
         return MessageCodec.SetError(message.Row.Body, error with { PostponedSince = postponedSince, SentIds = failure.SentIds ?? earlier?.SentIds });
     }
 

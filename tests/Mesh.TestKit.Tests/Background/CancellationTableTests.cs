@@ -1,3 +1,4 @@
+using Mesh.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 using Xunit.Abstractions;
 
@@ -48,12 +49,16 @@ public sealed class CancellationTableTests(ITestOutputHelper output) : ClusterTe
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Removal_OfEachFormOfWork_FollowsTheTable(bool isStrict)
+    [InlineData(false, "any")]
+    [InlineData(false, "scheduled")]
+    [InlineData(true, "any")]
+    public async Task Removal_OfEachFormOfWork_FollowsTheTable(bool isStrict, string cancelJob)
     {
-        await using var cluster = await StartJobsAsync(jobs => (jobs.StrictDeletion, jobs.MessageAttempts) = (isStrict, 1));
-        var cells = Table.SelectMany(row => row.GetCells(isStrict)).Where(cell => cell.IsRemoved is not null).ToList();
+        await using var cluster = await StartJobsAsync(
+            jobs => (jobs.StrictDeletion, jobs.MessageAttempts) = (isStrict, 1), $"mesh.service-defaults.cancel-job = {cancelJob}");
+        var cells = Table
+            .Select(row => cancelJob == "scheduled" && row.Kind == Kind.Job ? row with { Cancel = row.Form is Form.Scheduled or Form.JustSent } : row)
+            .SelectMany(row => row.GetCells(isStrict)).Where(cell => cell.IsRemoved is not null).ToList();
         var keys = new Dictionary<Cell, string>();
         Work.Run = (name, _) => Task.FromException(
             name == nameof(Form.Failed) ? new IOException("The work fails.") : MeshException.RetryLater(Hour, "The work waits."));
@@ -89,6 +94,15 @@ public sealed class CancellationTableTests(ITestOutputHelper output) : ClusterTe
                 keys[cell] = await AddAsync(cluster, cell);
             }
         }
+    }
+
+    [Fact]
+    public async Task Start_StrictDeletionCouldNotCancelADueJob_IsRefused()
+    {
+        var error = await Assert.ThrowsAnyAsync<Exception>(
+            () => StartJobsAsync(jobs => jobs.StrictDeletion = true, "mesh.service-defaults.cancel-job = scheduled"));
+
+        Mentions.All(error.Message, "mesh.services.jobs.cancel-job", "strict-deletion");
     }
 
     [Fact]

@@ -51,6 +51,24 @@ public sealed class JobWorkerTests(ITestOutputHelper output) : JobClusterTest(ou
     }
 
     [Fact]
+    public async Task Join_ServiceInterruptsMovedJobs_TheirKeysMoveBeforeTheJobsEnd()
+    {
+        string[] ids = [.. Enumerable.Range(0, 24).Select(number => $"{number}")];
+        await StartReportsAsync(isStateful: true, reports => reports.BackgroundLimit = ids.Length, hocon: "mesh.service-defaults.moved-jobs = interrupt");
+        await SendAsync(messages => Array.ForEach(ids, id => messages.Job<IReports>(id).Enqueue(reports => reports.Run("hold"))));
+        await WaitForStartsAsync(ids.Length);
+
+        var joining = Cluster.StartNode();
+        await WaitUntilAsync(() => FirstHost.HangWatch.ListBusy().Any(key => key.IsClosed));
+        Clock.Advance(Minute);
+        var joined = await joining;
+        await ReleaseAsync();
+
+        Assert.Equal(ids.Length + ids.Count(id => Cluster.OwnerOf<IReports>(id) == joined), Work.Started.Count);
+        await Assert.AllAsync(ids, id => AssertJobAsync(id, MeshJobState.Succeeded, attempts: 1));
+    }
+
+    [Fact]
     public async Task StopNode_JobOutlastsTheDrain_RunsElsewhereWithoutUsingAnAttempt()
     {
         await StartReportsAsync(settings: reports => reports.MessageAttempts = 1);

@@ -78,7 +78,7 @@ public abstract class FailingWorkTest : BackgroundWorkTest
 
     protected ICourier Receiver => Cluster.Get<ICourier>("a");
 
-    protected Task StartCourierAsync() => StartClusterAsync(_ => Task.FromResult(""));
+    protected Task StartCourierAsync(string hocon = "") => StartClusterAsync(_ => Task.FromResult(""), hocon: hocon);
 
     protected Task BeginAsync(string kind) => kind switch
     {

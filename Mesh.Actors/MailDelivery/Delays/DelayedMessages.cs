@@ -179,15 +179,16 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         var mail = new NamedMail(context.Store, context.Key, name, deadline);
         var list = name == Deferral.JobName ? mail.ListJobsAsync(before: message.Seq) : mail.ListAsync(before: message.Seq);
         var earlier = (await list.ConfigureAwait(false)).Except(changes.GetRemovedMessages());
-        var dueAfter = deferral.DueAfter ?? JobRules.FindCancellationLimit(context.Served.Definition, context.Key, message, context.Clock.GetUtcNow());
+        var limit = JobRules.FindCancellationLimit(context.Served.Definition, context.Key, message, context.Clock.GetUtcNow());
         await foreach (var (other, otherCall) in mail.ReadAsync(earlier).ConfigureAwait(false))
         {
-            if (dueAfter is { } limit && (otherCall.Deferral?.Due ?? limit) <= limit)
+            var isCall = otherCall.Deferral is not { IsCancellation: true };
+            if ((deferral.DueAfter is { } deletedAt && (otherCall.Deferral?.Due ?? deletedAt) <= deletedAt)
+                || (isCall && limit is { } sentAt && !JobRules.IsScheduledAfter(new(other), sentAt)))
             {
                 continue;
             }
 
-            var isCall = otherCall.Deferral is not { IsCancellation: true };
             if (isCall && !other.Tried.IsForbidden && await AuthorizeAsync(context, call, otherCall).ConfigureAwait(false) is { } failure)
             {
                 return failure;

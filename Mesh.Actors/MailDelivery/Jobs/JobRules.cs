@@ -42,6 +42,10 @@ internal static class JobRules
             ? new DecodedMessage(message).FindQueueTime(now)?.AddTicks(TimeSpan.TicksPerMillisecond - 1) ?? now
             : null;
 
+    /// <summary>Returns whether a job is due after a time. A job that has failed is not, because a cancellation can commit long after its time.</summary>
+    public static bool IsScheduledAfter(DecodedMessage job, DateTimeOffset time) =>
+        job is { Tried.Failures: 0, Error: null } && job.Call?.Deferral?.Due > time;
+
     /// <summary>Returns the other job that has the ID of a job; null if the job is no duplicate.</summary>
     /// <remarks>A duplicate whose transaction has committed late has the lower number, so a job that waits or has failed comes first.</remarks>
     public static MessageItem? FindOriginal(IReadOnlyList<MessageItem> rows, long number, DateTimeOffset now)

@@ -60,10 +60,10 @@ internal sealed class ClusterWaits : IDisposable
     /// <param name="renewsGrace">Whether the test has run since the last wait, and may have released a method.</param>
     /// <param name="awaitsBlockedKeys">Whether a method that blocks the thread of its key fails the wait.</param>
     /// <param name="minGrace">Extends the <see cref="Grace"/>.</param>
-    /// <param name="awaitsEveryMethod">Whether a method that awaits the test's clock or a call gets a short grace too.</param>
-    public async Task SettleAsync(bool renewsGrace = true, bool awaitsBlockedKeys = true, TimeSpan minGrace = default, bool awaitsEveryMethod = false)
+    /// <param name="hasShortGrace">Whether background work that awaits the test's clock or a call gets a short grace too.</param>
+    public async Task SettleAsync(bool renewsGrace = true, bool awaitsBlockedKeys = true, TimeSpan minGrace = default, bool hasShortGrace = false)
     {
-        var shortGrace = awaitsEveryMethod ? TimeSpan.FromMilliseconds(HasDatabase ? 500 : 50) : TimeSpan.Zero;
+        var shortGrace = hasShortGrace ? TimeSpan.FromMilliseconds(HasDatabase ? 500 : 50) : TimeSpan.Zero;
         var grace = new MethodGrace(minGrace > Grace ? minGrace : Grace, shortGrace < Grace ? shortGrace : Grace);
         if (renewsGrace)
         {

@@ -336,7 +336,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// </summary>
     /// <remarks>A method that awaits something outside Mesh is awaited only for the <see cref="MeshTestOptions.Grace"/>.</remarks>
     /// <exception cref="TimeoutException">A service is still running after the timeout. The service may be blocking its thread.</exception>
-    public Task Settle() => _waits.SettleAsync(awaitsEveryMethod: true);
+    public Task Settle() => _waits.SettleAsync(hasShortGrace: true);
 
     /// <summary>
     /// Advances the test's clock, and runs the work that becomes due. The clock stops at the due time of each reminder, timer, delay and

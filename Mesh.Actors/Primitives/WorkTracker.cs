@@ -35,7 +35,7 @@ internal abstract class WorkTracker
     public abstract IDisposable BeginWork();
 
     /// <summary>Marks the rest of the calling async method as a method or step of the application, until the result is disposed of.</summary>
-    public abstract IDisposable BeginMethod(string description);
+    public abstract IDisposable BeginMethod(string description, bool isBackground = false);
 
     /// <summary>Notes that the current method waits for Mesh, until the result is disposed of. Returns null outside a method.</summary>
     public abstract IDisposable? BeginRequest();

@@ -34,7 +34,7 @@ internal sealed class PendingWork : WorkTracker
 
     public override IDisposable BeginWork() => AddTicket(eventId: null);
 
-    public override IDisposable BeginMethod(string description) => Methods.Begin(description);
+    public override IDisposable BeginMethod(string description, bool isBackground = false) => Methods.Begin(description, isBackground);
 
     public override IDisposable? BeginRequest() => RunningMethods.Current?.BeginWait();
 

@@ -132,7 +132,7 @@ internal sealed class QuietWait(PendingWork work, Func<bool> isStoreBusy, Action
 
     private bool AwaitsMethods(TimeSpan round, MethodGrace grace)
     {
-        var awaited = work.Methods.All.Where(method => method.Waited < (method.AwaitsOutside ? grace.Outside : grace.BesideMesh)).ToArray();
+        var awaited = work.Methods.All.Where(method => method.Waited < grace.Of(method)).ToArray();
         foreach (var method in awaited)
         {
             method.Waited += round;
@@ -150,5 +150,9 @@ internal sealed class QuietWait(PendingWork work, Func<bool> isStoreBusy, Action
 
 /// <summary>How long a wait allows for a method that no thread runs.</summary>
 /// <param name="Outside">For a method that awaits something outside Mesh.</param>
-/// <param name="BesideMesh">For a method that awaits the test's clock or a call. With <c>Task.WhenAny</c>, it may await I/O too.</param>
-internal readonly record struct MethodGrace(TimeSpan Outside, TimeSpan BesideMesh = default);
+/// <param name="BesideMesh">For background work that awaits the test's clock or a call. With <c>Task.WhenAny</c>, it may await I/O too.</param>
+internal readonly record struct MethodGrace(TimeSpan Outside, TimeSpan BesideMesh = default)
+{
+    /// <remarks>A call that sleeps gets no time, because real time counts toward the deadlines of calls.</remarks>
+    public TimeSpan Of(RunningMethods.Method method) => method.AwaitsOutside ? Outside : method.IsBackground ? BesideMesh : TimeSpan.Zero;
+}

@@ -19,9 +19,9 @@ internal sealed class RunningMethods
 
     public ICollection<Method> All => _running.Keys;
 
-    public Method Begin(string description)
+    public Method Begin(string description, bool isBackground)
     {
-        var method = Flow.Value = new(this, description);
+        var method = Flow.Value = new(this, description) { IsBackground = isBackground };
         _running[method] = true;
         Interlocked.Increment(ref _begun);
         return method;
@@ -43,6 +43,9 @@ internal sealed class RunningMethods
 
         /// <summary>Whether the method waits neither for the test's clock nor for a request. Valid only while no thread runs it.</summary>
         public bool AwaitsOutside => Volatile.Read(ref _waits) == 0;
+
+        /// <summary>Whether the method runs for a message, an event, a reminder or a timer, so that the test cannot await its reply.</summary>
+        public bool IsBackground { get; init; }
 
         /// <summary>How much of its grace the method has used.</summary>
         public TimeSpan Waited { get; set; }

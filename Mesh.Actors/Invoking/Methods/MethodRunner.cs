@@ -39,7 +39,7 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
     private async ValueTask<Reply> RunTrackedAsync(
         WorkTracker tracker, Request request, PreparedMethod method, MethodCall call, CallTarget target, CancellationToken cancellationToken)
     {
-        using var tracked = tracker.BeginMethod(Describe(call.Method.Name, request.Key));
+        using var tracked = tracker.BeginMethod(Describe(call.Method.Name, request.Key), isBackground: request.Kind != RequestKind.Call);
         return await ChoosePathAsync(request, method, call, target, cancellationToken).ConfigureAwait(false);
     }
 

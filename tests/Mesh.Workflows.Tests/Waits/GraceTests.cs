@@ -36,20 +36,32 @@ public sealed class GraceTests : ChoresTest
     }
 
     [Fact]
-    public async Task Settle_MethodsAwaitTheClockAndACall_UsesOnlyTheShortGrace()
+    public async Task Settle_MethodsAwaitTheClockAndACall_UsesNoGrace()
     {
         await using var cluster = await StartAsync(grace: Endless);
         var call = cluster.Get<IChores>("anna").CallSleeper(TimeSpan.FromSeconds(1));
-        await cluster.Settle();
-        var began = TimeProvider.System.GetTimestamp();
 
         await cluster.Settle();
-        Assert.InRange(TimeProvider.System.GetElapsedTime(began), TimeSpan.FromMilliseconds(50), Endless);
         Assert.False(call.IsCompleted);
 
         await cluster.AdvanceAsync(TimeSpan.FromSeconds(1));
         Assert.Equal(["slept"], Diary.Effects);
         await call;
+    }
+
+    [Fact]
+    public async Task Settle_MessageAwaitsTheClock_UsesOnlyTheShortGrace()
+    {
+        await using var cluster = await StartAsync(grace: Endless);
+        await cluster.SendAsync(messages => messages.To<IChores>("anna").Send(chores => chores.CallSleeper(TimeSpan.FromSeconds(1))));
+        await cluster.Settle();
+        var began = TimeProvider.System.GetTimestamp();
+
+        await cluster.Settle();
+
+        Assert.InRange(TimeProvider.System.GetElapsedTime(began), TimeSpan.FromMilliseconds(50), Endless);
+        await cluster.AdvanceAsync(TimeSpan.FromSeconds(1));
+        Assert.Equal(["slept"], Diary.Effects);
     }
 
     [Fact]

@@ -162,5 +162,7 @@
     href: decisions/0054-standing-aside.md
   - name: 55. A job is one row
     href: decisions/0055-jobs.md
+  - name: 56. A replica that lacks processor time does less
+    href: decisions/0056-many-replicas.md
   - name: 57. Nodes divide the server's connections
     href: decisions/0057-connection-shares.md

@@ -39,8 +39,6 @@
     href: benchmarks/profiles.md
   - name: Replica mode
     href: benchmarks/replicas.md
-  - name: Collections and queries
-    href: benchmarks/collections.md
   - name: Background jobs
     href: benchmarks/jobs.md
   - name: Backlogs
@@ -49,8 +47,6 @@
     href: benchmarks/starts.md
   - name: Events
     href: benchmarks/events.md
-  - name: Byte-level API
-    href: benchmarks/cluster.md
   - name: Node failover
     href: benchmarks/failover.md
   - name: Overload and a starved node

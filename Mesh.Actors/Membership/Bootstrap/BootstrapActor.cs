@@ -96,9 +96,11 @@ internal sealed partial class BootstrapActor : ReceiveActor, IWithTimers
     {
         Learn(asker.Address);
         FollowVoters();
-        var (answer, down) =
-            new JoinPolicy(_self, Members, IsMember ? CurrentStatus() : null, _state.VoteAt(Now), _state.IsCommitted, _host.IsSuspect)
-                .Answer(asker);
+        var policy = new JoinPolicy(_self, Members, IsMember ? CurrentStatus() : null, _state.VoteAt(Now), _state.IsCommitted, _host.IsSuspect)
+        {
+            IsFounder = _state.IsFounder,
+        };
+        var (answer, down) = policy.Answer(asker);
         if (answer is not null)
         {
             Sender.Tell(answer);
@@ -167,8 +169,6 @@ internal sealed partial class BootstrapActor : ReceiveActor, IWithTimers
         var decision = _state.Judge(Now);
         switch (decision)
         {
-            case BootstrapDecision.Joins when _lastDecision is BootstrapDecision.Forms:
-                return; // Akka can't join a second cluster after the one that this node forms
             case BootstrapDecision.Joins joins when decision != _lastDecision || Now - _joinedAt >= JoinAgain:
                 Enter(joins.Cluster, joins.Member);
                 break;

@@ -29,6 +29,9 @@ internal sealed record BootstrapState
     /// <summary>The most nodes whose messages are kept. Beyond that, only those of voters are: others add nothing.</summary>
     private const int MaxSenders = 64;
 
+    /// <summary>How long a node waits for a cluster that it has asked to join, before it helps to form another cluster.</summary>
+    private static readonly TimeSpan MaxAdmissionWait = TimeSpan.FromSeconds(10);
+
     private readonly TimeSpan _began;
 
     public BootstrapState(BootstrapRules rules, TimeSpan began)
@@ -56,6 +59,9 @@ internal sealed record BootstrapState
     /// <summary>Whether this node is joining or forming a cluster, so that no other node may count on it.</summary>
     public bool IsCommitted { get; private init; }
 
+    /// <summary>Whether this node has begun to form a cluster. Akka cannot undo that, so later replies do not change the decision.</summary>
+    public bool IsFounder => Attempt is { IsFormed: true };
+
     /// <summary>Applies a reply or an announcement.</summary>
     public BootstrapState Receive(HostPort from, BootstrapMessage message, TimeSpan now)
     {
@@ -77,7 +83,7 @@ internal sealed record BootstrapState
     public BootstrapState WithVote(TimeSpan now)
     {
         var candidates = Candidates(FreshAt(now));
-        return VoteAt(now) is not null || !Rules.IsVoter || candidates.Length < Rules.Majority
+        return VoteAt(now) is not null || !Rules.IsVoter || AwaitsAdmission(now) || candidates.Length < Rules.Majority
             ? this
             : this with { Vote = (candidates[0].Voter, now + VoteFor) };
     }
@@ -107,6 +113,7 @@ internal sealed record BootstrapState
             last => last.Key, last => last.Value.Message, Comparer<HostPort>.Create(InOrder));
         return Overdue(now)
             ?? Refusal(messages)
+            ?? (IsFounder ? new BootstrapDecision.Forms() : null)
             ?? (messages.Values.OfType<Wait>().FirstOrDefault() is { } wait ? new BootstrapDecision.Waits(wait.Reason) : null)
             ?? Joining(messages)
             ?? Forming(fresh, now);
@@ -167,6 +174,11 @@ internal sealed record BootstrapState
             return FormingAlone(now);
         }
 
+        if (Attempt is { } attempt && AwaitsAdmission(now))
+        {
+            return WaitForAdmission(attempt.Cluster);
+        }
+
         var candidates = Candidates(fresh);
         if (candidates.Length < Rules.Majority)
         {
@@ -199,7 +211,7 @@ internal sealed record BootstrapState
     {
         var wait = Rules.Options.SoleSeedWait;
         return Attempt is { IsFormed: false } attempt
-                ? new BootstrapDecision.Waits($"cluster {attempt.Cluster} has stopped responding, but may still admit this node")
+                ? WaitForAdmission(attempt.Cluster)
             : now - LastDialledAt < wait
                 ? new BootstrapDecision.Waits(
                     "members of an existing cluster are trying to connect to this node, and are expected to announce their cluster")
@@ -208,6 +220,13 @@ internal sealed record BootstrapState
             : new BootstrapDecision.Waits("this node is the only seed, and waits to hear from a previous cluster before it forms a new one "
                 + "(mesh.formation.sole-seed-wait)");
     }
+
+    /// <summary>A silent founder may only be slow. The wait leaves half of the node's time for a new cluster, in case the founder has died.</summary>
+    private bool AwaitsAdmission(TimeSpan now) =>
+        Attempt is { IsFormed: false } attempt && now - attempt.Since < MaxAdmissionWait && now - attempt.Since < Rules.Options.GiveUpAfter / 2;
+
+    private static BootstrapDecision.Waits WaitForAdmission(ClusterId cluster) =>
+        new($"cluster {cluster} has stopped responding, but may still admit this node");
 
     private ImmutableDictionary<HostPort, (BootstrapMessage Message, TimeSpan At, TimeSpan Since)> FreshAt(TimeSpan now) =>
         LastMessages.Where(last => now - last.Value.At <= Fresh).ToImmutableDictionary();

@@ -23,6 +23,9 @@ internal sealed record JoinPolicy(
     /// <summary>Whether both nodes must have the same seeds. False in replica mode.</summary>
     public bool HasSeeds { get; init; } = true;
 
+    /// <summary>Whether the node is forming a cluster. If a slow founder were silent, the other voters would form a second cluster.</summary>
+    public bool IsFounder { get; init; }
+
     /// <returns>The reply, null for none, and the member that the cluster must down because of it.</returns>
     public (BootstrapMessage? Answer, Address? Down) Answer(JoiningNode asker)
     {
@@ -51,6 +54,7 @@ internal sealed record JoinPolicy(
 
         return (
             Status is not null ? new InCluster(Self.Incarnation, Status) { Voters = Self.ChangedVoters }
+            : IsFounder ? new Wait($"{Self.Address} is forming the cluster")
             : IsCommitted ? null
             : new InNone(Self.Seeds, Vote) { Voters = Self.ChangedVoters },
             null);

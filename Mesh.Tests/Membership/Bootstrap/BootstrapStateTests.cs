@@ -91,6 +91,35 @@ public sealed class BootstrapStateTests
         Of("a", 5).Receive(At('b'), new InCluster(1, new(Old, false, 1, IsForming: true)), TimeSpan.Zero).Judge(TimeSpan.Zero));
 
     [Fact]
+    public void Judge_VotesOfAFounderHaveExpired_KeepsForming()
+    {
+        var founder = Hear(Of("a", 3), "bc", new InNone(List(3), At('a')), TimeSpan.Zero).Commit(New, TimeSpan.Zero, forms: true);
+        var later = 2 * BootstrapState.VoteFor;
+
+        Assert.IsType<BootstrapDecision.Forms>(founder.Judge(later));
+        Assert.IsType<BootstrapDecision.Forms>(founder.Receive(At('b'), new InCluster(1, new(Old, true, 2)), later).Judge(later));
+        Assert.IsType<BootstrapDecision.GivesUp>(founder.Judge(founder.Rules.Options.GiveUpAfter));
+    }
+
+    [Theory]
+    [InlineData(20, 10)]
+    [InlineData(600, 10)]
+    [InlineData(8, 4)]
+    public void Judge_JoinedClusterIsSilent_WaitsBeforeItVotesOrForms(int giveUpSeconds, int waitSeconds)
+    {
+        var options = Options(alone: false) with { GiveUpAfter = TimeSpan.FromSeconds(giveUpSeconds) };
+        var joiner = new BootstrapState(new(At('a'), List(3), options), TimeSpan.Zero).Commit(Old, TimeSpan.Zero).Withdraw();
+        var (beforeEnd, end) = (TimeSpan.FromSeconds(waitSeconds - 0.1), TimeSpan.FromSeconds(waitSeconds));
+
+        joiner = Hear(joiner, "bc", new InNone(List(3), At('a')), beforeEnd);
+
+        Assert.Null(joiner.VoteAt(beforeEnd));
+        Assert.IsType<BootstrapDecision.Waits>(joiner.Judge(beforeEnd));
+        Assert.Equal(At('a'), joiner.WithVote(end).VoteAt(end));
+        Assert.IsType<BootstrapDecision.Forms>(joiner.Judge(end));
+    }
+
+    [Fact]
     public void AnAnswerCountsForAsLongAsItIsFresh()
     {
         var formation = Hear(Of("a", 3), "bc", new InNone(List(3), At('a')), TimeSpan.Zero);

@@ -28,6 +28,24 @@ public sealed class JoinPolicyTests
         Assert.Null((Outside() with { IsCommitted = true }).Answer(Newcomer).Answer);
 
     [Fact]
+    public void Answer_FounderIsNoMemberYet_KeepsTheOtherVotersFromForming()
+    {
+        var now = BootstrapState.Settle;
+        var vote = new InNone(List(3), At('b'));
+        var rival = Of("b", 3).Receive(At('c'), vote, TimeSpan.Zero).Receive(At('c'), vote, now);
+        Assert.IsType<BootstrapDecision.Forms>(rival.Judge(now));
+
+        var (answer, _) = (Outside() with { IsCommitted = true, IsFounder = true }).Answer(Newcomer);
+
+        Assert.NotNull(answer);
+        Assert.IsType<BootstrapDecision.Waits>(rival.Receive(At('a'), answer, now).Judge(now));
+    }
+
+    [Fact]
+    public void Answer_FounderIsAMember_ReportsItsCluster() =>
+        Assert.Equal(new InCluster(11, Well), (Member() with { IsFounder = true }).Answer(Newcomer).Answer);
+
+    [Fact]
     public void EveryReasonIsToldAtOnceWithValueFoundAndWanted()
     {
         var odd = new JoiningNode(2, 3, "points-per-weight=128", List(2), "b", At('c'), 5);

@@ -49,10 +49,8 @@ internal static class ReplicaHosting
                 : message.GetType() == GossipPace.ExtraTickType && plane.ReplicaDoubt > 1;
 
             var intake = new GossipIntake();
-            if (system.Serialization.FindSerializerForType(typeof(IClusterMessage)) is ClusterSerializer serializer)
-            {
-                serializer.AdmitsGossip = () => intake.TryAdmit(plane.IsOverloadedReplica, getView().Members.Length, plane.Clock.Monotonic());
-            }
+            ClusterSerializer.FilterGossip(
+                system, () => intake.TryAdmit(plane.IsOverloadedReplica, getView().Members.Length, plane.Clock.Monotonic()));
         }
     }
 

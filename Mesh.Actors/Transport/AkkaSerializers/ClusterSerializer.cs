@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.IO.Compression;
+using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Configuration;
@@ -23,6 +24,9 @@ public sealed class ClusterSerializer : GuardedSerializer
 
     private const string GossipManifest = "Akka.Cluster.GossipEnvelope, Akka.Cluster";
 
+    // Akka.NET replaces its serializers whenever an extension adds configuration, so a filter belongs to the actor system.
+    private static readonly ConditionalWeakTable<ActorSystem, Func<bool>> GossipFilters = [];
+
     private readonly long _maxPlainBytes;
 
     /// <summary>Creates the serializer. Called by Akka.NET.</summary>
@@ -37,7 +41,10 @@ public sealed class ClusterSerializer : GuardedSerializer
     }
 
     /// <summary>Returns whether the node reads the next gossip message; null if it reads all.</summary>
-    internal Func<bool>? AdmitsGossip { get; set; }
+    internal Func<bool>? AdmitsGossip => GossipFilters.TryGetValue(system, out var filter) ? filter : null;
+
+    /// <summary>Sets <see cref="AdmitsGossip"/> for the current and all later serializers of an actor system.</summary>
+    internal static void FilterGossip(ActorSystem system, Func<bool> admits) => GossipFilters.AddOrUpdate(system, admits);
 
     /// <inheritdoc/>
     public override byte[] ToBinary(object obj)

@@ -49,7 +49,8 @@ public sealed class ClusterSerializerTests : IAsyncLifetime
     [Fact]
     public void FromBinary_GossipIsNotAdmitted_DropsOnlyGossip()
     {
-        var serializer = new ClusterSerializer(_system, _settings) { AdmitsGossip = () => false };
+        ClusterSerializer.FilterGossip(_system, () => false);
+        var serializer = new ClusterSerializer(_system, _settings);
         var leave = New("ClusterUserAction+Leave", new Address("akka.tcp", "mesh", "host", 4_053));
 
         Assert.False(RoundTrip(GossipOf(3, new Random(1))) is IClusterMessage);

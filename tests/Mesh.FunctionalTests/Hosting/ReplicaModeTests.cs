@@ -31,8 +31,6 @@ public sealed class ReplicaModeTests(PostgresServer postgres) : IClassFixture<Po
         var replicas = ClusterReplicasCommand.Format(last.Runtime.Directory!.Current!).Document!;
         Assert.Equal(nodes.Select(node => node.Name).Order(), replicas["nodes"]!.AsArray().Select(node => (string?)node!["name"]).Order());
         Assert.All(last.State.View.Members, member => Assert.Equal(("akka.ssl.tcp", false), (member.Address.Protocol, member.Voter)));
-        var serializer = last.System.Serialization.FindSerializerForType(typeof(Akka.Cluster.IClusterMessage));
-        Assert.NotNull(Assert.IsType<ClusterSerializer>(serializer).AdmitsGossip);
 
         await Task.WhenAll(nodes[..2].Select(node => node.DisposeAsync().AsTask()));
         foreach (var key in Keys)
@@ -42,6 +40,22 @@ public sealed class ReplicaModeTests(PostgresServer postgres) : IClassFixture<Po
         }
 
         Assert.Empty(last.State.Alarms);
+    }
+
+    [PostgresFact]
+    public async Task Replica_AnAkkaExtensionAddsConfiguration_StillLimitsGossip()
+    {
+        await using var node = await StartAsync(await CreateSchemaAsync("extended"));
+        await WaitForClusterAsync(node);
+        var first = GetSerializer();
+
+        node.System.Settings.InjectTopLevelFallback("some-extension.enabled = on");
+
+        Assert.NotSame(first, GetSerializer());
+        Assert.NotNull(GetSerializer().AdmitsGossip);
+
+        ClusterSerializer GetSerializer() =>
+            Assert.IsType<ClusterSerializer>(node.System.Serialization.FindSerializerForType(typeof(Akka.Cluster.IClusterMessage)));
     }
 
     [PostgresFact]

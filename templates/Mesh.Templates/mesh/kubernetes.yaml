@@ -53,7 +53,7 @@ metadata:
 spec:
   scaleTargetRef: { apiVersion: apps/v1, kind: Deployment, name: app }
   minReplicas: 2
-  maxReplicas: 8 # each replica opens up to 12 connections, and PostgreSQL allows 100 by default
+  maxReplicas: 8 # the replicas divide PostgreSQL's connections among themselves
   metrics:
     - type: Resource
       resource:

@@ -19,6 +19,7 @@ spec:
           echo 'host all all all trust' >>/tmp/data/pg_hba.conf
           echo 'create database mesh' | postgres --single -D /tmp/data postgres
           exec postgres -D /tmp/data -k /tmp -c listen_addresses='*'
+      resources: { requests: { cpu: 500m } } # without a request, a pod gets almost no processor time while nodes start
       readinessProbe: { tcpSocket: { port: 5432 }, periodSeconds: 2 }
 ---
 apiVersion: v1
@@ -39,3 +40,4 @@ spec:
     - name: caller
       image: TEST_IMAGE
       command: [sleep, "7200"]
+      resources: { requests: { cpu: 250m } }

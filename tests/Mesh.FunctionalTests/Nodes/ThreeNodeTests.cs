@@ -238,7 +238,7 @@ public sealed class ThreeNodeTests(ThreeNodes nodes) : IClassFixture<ThreeNodes>
         // recipe: README.md
         var router = system.ActorSelection("/user/mesh/router");
         var request = new MeshRequest(Service: "echo", Key: "anna", Payload: "hello"u8.ToArray());
-        var result = await router.Ask<RequestResult>(request, TimeSpan.FromSeconds(30)); // result.Node has answered
+        var result = await router.Ask<RequestResult>(request, TimeSpan.FromSeconds(30)); // check result.IsReplied
         // end recipe
 
         Assert.Equal(Outcome.Replied, result.Outcome);

@@ -132,7 +132,8 @@ public sealed class AkkaConfigTests
     [Fact]
     public async Task AStopEndsBeforeItsSupervisorGivesUp()
     {
-        using var system = ActorSystem.Create("phases", Build(string.Empty).WithFallback(ConfigurationFactory.Default()));
+        var config = Build($"mesh.node.port = {Ports.Free()}");
+        using var system = ActorSystem.Create("phases", config.WithFallback(ConfigurationFactory.Default()));
         var shutdown = system.Settings.Config.GetConfig("akka.coordinated-shutdown");
         var otherwise = shutdown.GetTimeSpan("default-phase-timeout");
         var phases = shutdown.GetConfig("phases").AsEnumerable().Select(phase => phase.Key).ToArray();

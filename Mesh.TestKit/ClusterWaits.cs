@@ -28,7 +28,7 @@ internal sealed class ClusterWaits : IDisposable
     {
         (_work, _log, _options, _getNodes) = (work, log, options, getNodes);
         _clock = ClusterClocks.RunsInRealTime(clock) ? clock : new TestTime(clock, _life, WaitAfterTimer);
-        _quiet = new QuietWait(work, () => getNodes().Any(node => node.ExternalStore is { IsBusy: true }), log.Add);
+        _quiet = new QuietWait(work, () => getNodes().Any(node => node.IsStoreBusy), log.Add);
         ClusterTime = new ClusterTime(clock.GetUtcNow());
         _run = new ClusterRun(ClusterTime, timeout => _quiet.Wait(timeout, new(Grace)));
 

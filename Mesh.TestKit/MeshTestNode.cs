@@ -20,6 +20,7 @@ public sealed class MeshTestNode
     private volatile StoreHealth? _health;
     private volatile ServiceHosts? _hosts;
     private volatile NodeWorkers? _workers;
+    private volatile CheckingAuthority? _authority;
     private int _hasEnded;
 
     internal MeshTestNode(string name, int port, IHost host, NodeParts parts, StartProgress progress) =>
@@ -64,6 +65,9 @@ public sealed class MeshTestNode
     /// <summary>Whether the node runs no messages yet, because it checks in real time whether another cluster uses its store.</summary>
     internal bool IsCheckingStore => Store is not null && _connection!.Sharing.Status.MustWait;
 
+    /// <summary>Whether the node waits for SQLite or PostgreSQL.</summary>
+    internal bool IsStoreBusy => ExternalStore is { } store && (store.IsBusy || _authority is { IsBusy: true });
+
     internal long Commits => (_health?.Commits.All.Sum(commits => commits.Count) ?? 0) + (_workers?.EndedRuns ?? 0);
 
     /// <summary>The services whose stored messages and reminders can run.</summary>
@@ -82,6 +86,7 @@ public sealed class MeshTestNode
         (_connection, _hosts) = (Runtime.Connection, Runtime.Services);
         _workers = Services.GetRequiredService<NodeWorkers>();
         (_sweep, _health) = (Services.GetRequiredService<MailSweep>(), Services.GetRequiredService<StoreHealth>());
+        _authority = Services.GetRequiredService<IStateAuthority>() as CheckingAuthority;
     }
 
     /// <summary>Closes the database of a killed node, so that the next cluster on that database does not find the node.</summary>

@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Mesh.Hosting;
+using Mesh.Persistence;
 using Mesh.TestKit.Actors;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -38,6 +39,7 @@ internal static class NodeHost
         var safeguards = builder.Services.LastOrDefault(service => service.ServiceType == typeof(Safeguards))?.ImplementationInstance;
         builder.Services.AddMesh(new Deployment(config), mesh, safeguards as Safeguards ?? Safeguards.All);
         ReplaceServer(builder.Services, parts);
+        WrapAuthority(builder.Services, parts);
         progress.Track(builder.Services);
         return builder.Build();
     }
@@ -48,6 +50,19 @@ internal static class NodeHost
         var server = services.Single(service => !service.IsKeyedService && service.ImplementationType == typeof(ConnectionServer));
         services[services.IndexOf(server)] = ServiceDescriptor.Singleton<IHostedService>(
             provider => new NodeServer(provider.GetRequiredService<MeshRuntime>(), parts.Network));
+    }
+
+    private static void WrapAuthority(IServiceCollection services, NodeParts parts)
+    {
+        var original = services.Single(service => service.ServiceType == typeof(IStateAuthority));
+        services[services.IndexOf(original)] = ServiceDescriptor.Singleton(provider =>
+        {
+            var authority = (IStateAuthority)original.ImplementationFactory!(provider);
+            var hasChecks = provider.GetRequiredService<StoreConnection>().Provider?.HealthCheckInterval is not null;
+            return hasChecks && authority is DatabaseAuthority database
+                ? new CheckingAuthority(database, provider.GetRequiredService<StoreHealth>(), parts)
+                : authority;
+        });
     }
 
     /// <summary>The test ends a node; signals to the process are not its business.</summary>

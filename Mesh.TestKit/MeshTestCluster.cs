@@ -67,6 +67,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
     private readonly ClusterNodes _nodes;
     private readonly WorkflowDriver _workflows;
     private readonly ClockDriver _clock;
+    private bool _isDisposed;
 
     private MeshTestCluster(TimeProvider clock, Action<MeshBuilder> configure, MeshTestOptions options)
     {
@@ -434,8 +435,14 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        if (_isDisposed)
+        {
+            return;
+        }
+
         await _nodes.StopAllAsync().ConfigureAwait(false);
         _waits.Dispose();
+        _isDisposed = true;
     }
 
     private async Task<MeshTestNode> DeclareSchedulesAsync(Task<MeshTestNode> start)

@@ -15,6 +15,15 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output)
     private readonly TestServices _test = new(output);
 
     [Fact]
+    public async Task Dispose_SecondCall_DoesNotThrow()
+    {
+        var cluster = await _test.StartAsync(1);
+        await cluster.DisposeAsync();
+
+        Assert.Null(await Record.ExceptionAsync(async () => await cluster.DisposeAsync()));
+    }
+
+    [Fact]
     public async Task Readiness_JoiningNodeIsSlowToAcceptConnections_OtherNodesStayReady()
     {
         const int Refusals = 10;

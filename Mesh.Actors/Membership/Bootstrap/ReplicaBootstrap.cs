@@ -19,6 +19,9 @@ namespace Mesh.Membership;
 internal sealed class ReplicaBootstrap(
     IBootstrapNode host, IClusterControl control, NodeDirectory directory, NodeContext node, JoiningNode self, TimeSpan giveUpAfter)
 {
+    /// <summary>How many times longer a joining node waits while full members answer it.</summary>
+    private const int SlowClusterFactor = 3;
+
     /// <summary>How often <see cref="Tick"/> must be called.</summary>
     public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
 
@@ -47,6 +50,7 @@ internal sealed class ReplicaBootstrap(
     private TimeSpan? _askedAt;
     private TimeSpan? _joinSentAt;
     private TimeSpan? _joiningSince;
+    private TimeSpan? _awaitsMembersSince;
     private TimeSpan? _onSmallerSideSince;
     private TimeSpan? _inSmallerClusterSince;
 
@@ -62,19 +66,32 @@ internal sealed class ReplicaBootstrap(
             return;
         }
 
-        _joiningSince += _pauses.Observe(Now);
+        var pause = _pauses.Observe(Now);
+        _joiningSince += pause;
+        _awaitsMembersSince += pause;
         if (host.View.Self?.Status == MemberStatus.Up)
         {
             _joiningSince = null;
+            _awaitsMembersSince = null;
         }
         else if (_joiningSince is not null && host.View.Members.Any(member => member is { Reachable: true, Status: MemberStatus.Up }))
         {
             _joiningSince = Now; // the cluster is slow, or must first remove a member, and a restart would only add to its work
+            _awaitsMembersSince = directory.Settled is null ? null : _awaitsMembersSince ?? Now; // a removal needs the node table
         }
 
         if (Now - _joiningSince >= giveUpAfter)
         {
             host.End(ExitCode.Removed, BootstrapDecision.GivesUp.After(giveUpAfter).Why);
+        }
+        else if (Now - _awaitsMembersSince >= SlowClusterFactor * giveUpAfter)
+        {
+            // Members answer the heartbeats of a node that they do not know, but ignore its gossip.
+            host.End(
+                ExitCode.Removed,
+                $"this node did not become a full member (Up) within {Quantity.Show(SlowClusterFactor * giveUpAfter)} "
+                + $"({SlowClusterFactor} times mesh.formation.give-up-after), although members answer. The member that admitted this node "
+                + "may have stopped before it told the others. Restart this node.");
         }
         else if (IsMember)
         {

@@ -83,6 +83,32 @@ public sealed class ReplicaRuleTests
         Assert.Empty(world.Exits);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(120)]
+    public async Task Start_AdmittingMemberDiesBeforeItsGossip_RestartsAfterAMinuteWithoutOutage(int outageSeconds)
+    {
+        var world = new ReplicaWorld();
+        var members = await world.StartClusterAsync(nodes: 3);
+        var node = world.Start();
+        for (var tick = 0; tick < 40 && node.ClusterId is null; tick++)
+        {
+            await world.RunAsync(seconds: 0.25);
+        }
+
+        world.Kill(members[0]);
+        world.Database.IsDown = true;
+        await world.RunAsync(outageSeconds);
+        world.Database.IsDown = false;
+        await world.RunAsync(seconds: 55);
+        Assert.Equal([2, 0], world.ClusterSizes);
+        Assert.Empty(world.Exits);
+
+        await world.RunAsync(seconds: 30);
+        Assert.Equal([3], world.ClusterSizes);
+        Assert.Contains("give-up-after", Assert.Single(world.Exits), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Start_AllNodesWereKilled_WaitsFiveSecondsForTheirRows()
     {

@@ -25,6 +25,7 @@ internal static class OtherBuild
             cp "$4" Mesh.Faults/Services
             sed -i '/BacklogServices/d; /JournalServices.AddTo/{p; s/Journal/Backlog/}' Mesh.Faults/Cli/NodeVerb.cs
         fi
+        [ -z "${NUGET_PACKAGES:-}" ] || NUGET_PACKAGES=${NUGET_PACKAGES%/}/ # releases before 1.8.1 build only with the final slash
         dotnet publish Mesh.Faults --output "$1.part" {{Options}}
         mv "$1.part" "$1" && rm -rf "$1.source"
         """;

@@ -164,7 +164,7 @@ internal sealed class MembershipModel(SimReplica self, ReplicaWorld world)
 
     private void Lead()
     {
-        foreach (var (member, _) in _members.Where(member => member.Value == MemberStatus.Joining).ToArray())
+        foreach (var (member, _) in _members.Where(member => member.Value == MemberStatus.Joining && IsKnownToAll(member.Key)).ToArray())
         {
             Advance(member, MemberStatus.Up);
         }
@@ -178,6 +178,10 @@ internal sealed class MembershipModel(SimReplica self, ReplicaWorld world)
             }
         }
     }
+
+    /// <summary>Akka's leader promotes a node only after every full member has seen the gossip with that node.</summary>
+    private bool IsKnownToAll(SimReplica joiner) =>
+        _members.All(member => member.Value != MemberStatus.Up || member.Key.Membership._members.ContainsKey(joiner));
 
     /// <summary>Does what Akka's resolver does with <see cref="LargestSideLease"/>.</summary>
     private void Resolve(MeshView view, SimReplica[] unreachable)

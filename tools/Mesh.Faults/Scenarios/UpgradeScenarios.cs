@@ -38,6 +38,7 @@ internal static class UpgradeScenarios
         ["1.6.0"] = "8fc40efe4381d0507b01a8a1b25b650dab9ddc49",
         ["1.7.0"] = "88bf743c4763d857f8b7b7c131b8b917bc2285ef",
         ["1.8.0"] = "5483eae76520d21d2bf0220ad248bfa039bb60de",
+        ["1.8.1"] = "302aede6a11cd6a00d1bc16138d460516350a822",
     };
 
     internal static Scenario[] All { get; } =

@@ -1,6 +1,8 @@
 using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Akka.Hosting;
 using Mesh.Invoking;
 using Mesh.Membership;
 using Mesh.Persistence;
@@ -156,6 +158,17 @@ public sealed class MeshTestCluster : IAsyncDisposable
     [OverloadResolutionPriority(-1)]
     public T Get<T>(MeshRef<T> reference)
         where T : class => ClientMesh.Get(reference);
+
+    /// <summary>
+    /// Returns the actor of a route on the test's client node, which survives when a test kills nodes. The sender of a message can be a
+    /// <c>TestProbe</c> of any actor system in the process.
+    /// </summary>
+    /// <typeparam name="TKey">The first type argument of <c>AddRoute</c>.</typeparam>
+    /// <exception cref="InvalidOperationException">No route has that key type.</exception>
+    public IActorRef GetRoute<TKey>() => _nodes.Client.Services.GetRequiredService<ActorRegistry>().TryGet<TKey>(out var route)
+        ? route
+        : throw new InvalidOperationException(
+            $"The cluster has no route for {typeof(TKey).Name}. Add it with AddRoute. To get another actor, use ActorRegistry in a node's Services.");
 
     /// <inheritdoc cref="IMesh.Query{TContract, TState}()"/>
     public MeshQuery<TState> Query<TContract, TState>()

@@ -16,6 +16,20 @@ public sealed record MeshRequest(string Service, string? Key, ReadOnlyMemory<byt
     public RequestOptions Options { get; init; }
 
     /// <summary>
+    /// Whether the request waits until the earlier requests with this property have ended, if they have the same service and key and went
+    /// to the same routing actor. The requests of one sender then take effect in order, also across a failover.
+    /// </summary>
+    /// <remarks>
+    /// <para>
+    /// Only a request that has ended as <see cref="Outcome.Unknown"/> can take effect after later requests. The wait counts toward a
+    /// <see cref="RequestOptions.Deadline"/> that you set, and the default deadline begins after the wait. Beyond the service's
+    /// <c>mailbox-limit</c> or <c>queue-limit</c>, the request is rejected as <see cref="Reason.Overloaded"/>.
+    /// </para>
+    /// <para>A node before 1.9.0 cannot read such a request from a <c>ClusterClient</c>. Upgrade all nodes before you send one that way.</para>
+    /// </remarks>
+    public bool KeepOrder { get; init; }
+
+    /// <summary>
     /// The trace context of the request. Set it if the message travels to another process, for example through a <c>ClusterClient</c>.
     /// </summary>
     /// <remarks>

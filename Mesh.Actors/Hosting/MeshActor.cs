@@ -57,7 +57,7 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
             ActorProps.Create(() => new ServicesActor(_runtime.Services, _runtime.CreateHandlerFactory, () => _runtime.View)), "services");
         _router = Context.ActorOf(
             ActorProps.Create(() => new RouterActor(
-                _runtime.Router, _runtime.Routes, _runtime.Plane, _runtime.LinkFactory, _runtime.Links, () => _runtime.View)),
+                _runtime.Router, _runtime.OrderedCalls, _runtime.Routes, _runtime.Plane, _runtime.LinkFactory, _runtime.Links, () => _runtime.View)),
             "router");
         var states = Context.ActorOf(ActorProps.Create(() => new StateGossipActor(_runtime.Plane, () => _runtime.Links.Active)), "states");
         var publish = AlarmPublisher("voters");

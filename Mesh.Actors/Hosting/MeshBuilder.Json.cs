@@ -37,10 +37,10 @@ public sealed partial class MeshBuilder
         return this;
     }
 
-    /// <summary>Takes over the JSON options, the context types and the filters of another node, in order to call its services.</summary>
+    /// <summary>Takes over the JSON options, the context types, the filters and the routes of another node, in order to call its services.</summary>
     internal MeshBuilder AsCallerOf(MeshBuilder other)
     {
-        (_configureJson, Calls) = (other._configureJson, other.Calls);
+        (_configureJson, Calls, Routes) = (other._configureJson, other.Calls, other.Routes);
         (_transientEvents, IsCallerOnly) = (other._transientEvents, true);
         return this;
     }

@@ -156,7 +156,7 @@ public sealed partial class MeshBuilder
     {
         var read = _typed.ConvertAll(read => read(Json));
         var faults = read.SelectMany(one => one.Faults).Concat(Calls.Validate(Json)).Concat(ValidateTransientTopics())
-            .Prepend(ContractJson.FaultOf(Json)).OfType<string>().Distinct();
+            .Concat(MessageRouteHosting.Validate(Routes, Json)).Prepend(ContractJson.FaultOf(Json)).OfType<string>().Distinct();
         return new([.. read.Select(one => one.Class).OfType<ServiceClass>()], [.. faults]);
     }
 

@@ -14,6 +14,7 @@ using Mesh.MailDelivery;
 using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Remoting;
+using Mesh.Routing;
 using Mesh.Transport;
 using Mesh.Upstreams;
 using Microsoft.Extensions.DependencyInjection;
@@ -229,6 +230,7 @@ public static class MeshHosting
         services.AddNodeSending(builder);
         services.AddSchedules(options, builder.RunsSchedules);
         services.AddListeners();
+        services.AddMessageRoutes(builder.Routes, options.Json);
         services.AddTransientTopics(options);
         services.AddHostedService<LeaveOnStop>();
         return services;
@@ -313,6 +315,7 @@ public static class MeshHosting
         var mesh = system.ActorOf(ActorProps.Create(() => new MeshActor(runtime, features)), "mesh");
         var router = await mesh.Ask<IActorRef>(MeshActor.GetRouter.Instance, TimeSpan.FromMinutes(1)).ConfigureAwait(false);
         registry.Register<MeshRouter>(router);
+        await MessageRouteHosting.RegisterAsync(provider.GetRequiredService<MessageRouteSet>(), registry).ConfigureAwait(false);
         ClusterClientReceptionist.Get(system).RegisterService(router);
         ShutdownTasks.Add(CoordinatedShutdown.Get(system), runtime);
         services.OnActorsStarted(mesh);

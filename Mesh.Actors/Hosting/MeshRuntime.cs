@@ -104,6 +104,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Loads = new LoadTable(options.Ejection, Node.Seed);
         Routes = new RouteTableBuilder(Node, options.DefinitionOf, options.Ejection, Loads, Self);
         Lifecycle = new NodeLifecycle(Node.Log);
+        OrderedCalls = new OrderedCalls(Node, options.DefinitionOf);
+        Lifecycle.Exited += OrderedCalls.OnExited;
         Lifecycle.Exited += Router.Start.MarkExited;
         State = new MeshState(Node, options.DefinitionOf, Plane, Links, Services, Router, Loads)
         {
@@ -129,6 +131,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             Restart = why => Lifecycle.LeaveFor(ExitCode.Removed, why),
             Leave = Lifecycle.Leave,
         };
+        ManagedNode.Drain.Add(OrderedCalls);
         PoolWatch = new(ManagedNode, new(ManagedNode, isEnabled: options.Node.IsReplica && options.MayStandAside));
         Features = NodeFeatures.Of(ManagedNode, options, provider);
         State.FeatureChecks = () => Features.Select(feature => feature.Readiness).OfType<ReadinessCheck>();
@@ -179,6 +182,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     public RequestRouter Router { get; }
 
     public RouteTableBuilder Routes { get; }
+
+    public OrderedCalls OrderedCalls { get; }
 
     /// <summary>The peer that represents this node in its own routes.</summary>
     public IPeer Self { get; }

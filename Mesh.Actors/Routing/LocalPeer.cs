@@ -47,6 +47,7 @@ internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink s
             Metadata = request.Metadata,
         };
         var onCallersThread = request.IsOnCallersThread && !CallersTransaction.IsBoundToThread();
+        var isFromActor = request is { IsStarting: true, IsOnCallersThread: false };
         var refusal = MayBeRefusedHere(request, incoming) ? services.RefusalWithoutLease(incoming) : null;
         Interlocked.Increment(ref _inFlight);
         request.PublishInFlight();
@@ -57,6 +58,10 @@ internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink s
         else if (refusal is { } answer)
         {
             incoming.Answer(answer); // in the pool's queue it would count as one that may have run, if its deadline passed there
+        }
+        else if (isFromActor && services.OnlyQueues(incoming))
+        {
+            services.Accept(incoming with { MustNotBlockThread = true }); // threads of the pool would queue such requests in any order
         }
         else
         {

@@ -190,6 +190,27 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
         return Hedging.Covers(routes, call) ? new(SendHedgedAsync(call, routes, now, cancellation)) : Send(call, now, routes, cancellation);
     }
 
+    /// <summary>Sends the request of an actor. No handler runs on the calling thread, so a handler that blocks cannot delay that thread.</summary>
+    public ValueTask<RequestResult> SendForActorAsync(MeshRequest request, in RequestOptions options) =>
+        SendAsync(request.Service, request.Key, request.Payload, options, default, holdsCaller: false, request.Trace ?? request.Current, request.Chain);
+
+    /// <summary>Whether a request passes the checks that precede every send.</summary>
+    public bool IsValid(MeshRequest request) => Admission.FaultOf(
+        request.Service,
+        Routes.Services.GetValueOrDefault(request.Service),
+        request.Key,
+        request.Payload.Length,
+        request.Options.Deadline ?? _limits.DefaultDeadline,
+        request.Options.RequestId,
+        _limits) is null;
+
+    /// <summary>Counts a request that has ended before it was sent, and returns its result.</summary>
+    public RequestResult Refuse(string service, in RequestResult result)
+    {
+        (Routes.Services.GetValueOrDefault(service)?.Calls ?? Traffic.Other).Refuse(result.Outcome, result.Reason);
+        return result;
+    }
+
     /// <summary>Fails a request because this node has exited.</summary>
     public ValueTask<RequestResult> RefuseAfterExit(string service, in RequestOptions options, string description) => Refused(
         Routes.Services.GetValueOrDefault(service), NotSent(RequestResults.NotInCluster with { Detail = description }, MayRepeat(options)));

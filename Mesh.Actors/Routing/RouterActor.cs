@@ -16,7 +16,15 @@ internal sealed class RouterActor : ReceiveActor, IWithTimers
     private static readonly TimeSpan IdleRefreshInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan DeactivationInterval = TimeSpan.FromSeconds(1);
 
+    private static readonly RequestResult OrderNeedsKey = new()
+    {
+        Outcome = Outcome.Rejected,
+        Reason = Reason.KeyRequired,
+        Detail = "the request has KeepOrder, but no key. Order is kept for each key, so send the request with a key.",
+    };
+
     private readonly RequestRouter _router;
+    private readonly OrderedCalls _ordered;
     private readonly RouteTableBuilder _routes;
     private readonly LinkFactory _factory;
     private readonly PeerLinks _published;
@@ -27,15 +35,22 @@ internal sealed class RouterActor : ReceiveActor, IWithTimers
     private long _keeperCount;
 
     /// <param name="router">Sends the requests.</param>
+    /// <param name="ordered">Queues the requests that must keep their order.</param>
     /// <param name="routes">Builds the routes.</param>
     /// <param name="plane">What all links share.</param>
     /// <param name="factory">Creates the links.</param>
     /// <param name="published">Where the links are published.</param>
     /// <param name="view">Returns the cluster as this node currently sees it.</param>
     public RouterActor(
-        RequestRouter router, RouteTableBuilder routes, DataPlane plane, LinkFactory factory, PeerLinks published, Func<MeshView> view)
+        RequestRouter router,
+        OrderedCalls ordered,
+        RouteTableBuilder routes,
+        DataPlane plane,
+        LinkFactory factory,
+        PeerLinks published,
+        Func<MeshView> view)
     {
-        (_router, _routes, _factory, _published, _view) = (router, routes, factory, published, view);
+        (_router, _ordered, _routes, _factory, _published, _view) = (router, ordered, routes, factory, published, view);
         _links = new LinkSet(plane, NewLink, Keep, Drop);
         var self = Self;
         _onBusy = () => self.Tell(Refresh.Instance, ActorRefs.NoSender);
@@ -77,16 +92,19 @@ internal sealed class RouterActor : ReceiveActor, IWithTimers
             return;
         }
 
-        // A handler that blocks must not delay this actor, which all routes and links depend on.
-        var result = _router.SendAsync(
-            request.Service,
-            request.Key,
-            request.Payload,
-            request.Options,
-            default,
-            holdsCaller: false,
-            request.Trace ?? request.Current,
-            request.Chain);
+        if (request is { KeepOrder: true, Key: null })
+        {
+            Sender.Tell(_router.Refuse(request.Service, OrderNeedsKey));
+            return;
+        }
+
+        if (request.KeepOrder && _router.IsValid(request)) // an invalid request is rejected below, and need not wait for that
+        {
+            _ordered.GetQueues(request.Service).Add(request.Key!, new OrderedRequest(_router, request, Sender, Self, _ordered.Clock));
+            return;
+        }
+
+        var result = _router.SendForActorAsync(request, request.Options);
         if (result.IsCompleted)
         {
             Sender.Tell(result.Result);

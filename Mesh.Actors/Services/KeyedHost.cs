@@ -41,6 +41,9 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     /// <summary>The keys that are active here.</summary>
     public ConcurrentDictionary<string, Activation> Activations { get; } = new();
 
+    /// <summary>The requests that are on their way to the <see cref="Owner"/>.</summary>
+    public ActivationLine ActivationLine { get; } = new();
+
     /// <summary>Creates and stops the keys; null before it starts and after it has stopped.</summary>
     public IActorRef? Owner
     {
@@ -123,15 +126,17 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
         // During a drain the request goes through the actor, so that it does not enter a key that the current round is about to close.
         if (!isGaining
             && !_isDraining
+            && !ActivationLine.Contains(request.Key)
             && Activations.TryGetValue(request.Key, out var activation)
-            && TryDispatch(activation, request, runsHere: true))
+            && TryDispatch(activation, request, runsHere: !request.MustNotBlockThread))
         {
             return;
         }
 
         if (Owner is { } owner)
         {
-            owner.Tell(new KeyedServiceActor.Activate(request), ActorRefs.NoSender);
+            ActivationLine.Enter(request.Key);
+            owner.Tell(new KeyedServiceActor.Activate(request) { IsInLine = true }, ActorRefs.NoSender);
         }
         else
         {

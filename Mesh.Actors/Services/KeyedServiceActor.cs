@@ -21,7 +21,7 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
         _host = host;
         _factory = factory;
 
-        Receive<Activate>(OnActivate);
+        Receive<Activate>(OnArrived);
         Receive<StopIdle>(_ => OnStopIdle());
         Receive<Evict>(message => OnEvict(message.Cutoff));
         Receive<Finished>(message => OnFinished(message.Activation));
@@ -80,6 +80,21 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
 
         return Akka.Actor.SupervisorStrategy.DefaultDecider.Decide(fault);
     });
+
+    private void OnArrived(Activate arrived)
+    {
+        try
+        {
+            OnActivate(arrived);
+        }
+        finally
+        {
+            if (arrived.IsInLine)
+            {
+                _host.ActivationLine.Leave(arrived.Request.Key!);
+            }
+        }
+    }
 
     private void OnActivate(Activate waiting)
     {
@@ -252,7 +267,11 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
     /// <summary>A request whose key was not active when it arrived.</summary>
     /// <param name="Request">The request.</param>
     /// <param name="IsRedelivery">Whether an actor of the key stopped before it reached the request.</param>
-    internal sealed record Activate(IncomingRequest Request, bool IsRedelivery = false) : INoSerializationVerificationNeeded;
+    internal sealed record Activate(IncomingRequest Request, bool IsRedelivery = false) : INoSerializationVerificationNeeded
+    {
+        /// <summary>Whether the request is counted in the <see cref="ActivationLine"/>.</summary>
+        public bool IsInLine { get; init; }
+    }
 
     /// <summary>Says that a key may be <see cref="IKeyHandler.IsFinished"/>.</summary>
     internal sealed record Finished(Activation Activation) : INoSerializationVerificationNeeded;

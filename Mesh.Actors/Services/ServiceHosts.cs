@@ -69,6 +69,9 @@ internal sealed class ServiceHosts(
             ? host.RefusalOf(host.PositionOf(key), out _)
             : null;
 
+    /// <summary>Whether <see cref="Accept(in IncomingRequest)"/> honors <see cref="IncomingRequest.MustNotBlockThread"/> for a request.</summary>
+    public bool OnlyQueues(in IncomingRequest request) => request.Key is not ['$', ..] && _hosts.GetValueOrDefault(request.Service) is KeyedHost;
+
     /// <summary>Announces the requests that come next to the service of the first one; see <see cref="ServiceHost.Prefetch"/>.</summary>
     public void Prefetch(ReadOnlySpan<IncomingRequest> next)
     {

@@ -66,6 +66,10 @@ internal static class Spans
                 .AddTag("messaging.destination.name", service)
             : null;
 
+    /// <summary>Starts the span of a route's message, which stays the current activity; null without a listener or a recorded sender.</summary>
+    public static Activity? OfRoutedMessage(in ActivityContext sender, string service, string node) =>
+        Source.HasListeners() && IsRecorded(sender) ? Begin("route ", service, node, ActivityKind.Internal, sender, isEntered: true) : null;
+
     /// <summary>Ends a span, on any thread.</summary>
     public static void End(Activity span)
     {

@@ -4,6 +4,7 @@ using Mesh.Invoking;
 using Mesh.MailDelivery;
 using Mesh.Persistence;
 using Mesh.Querying;
+using Mesh.Routing;
 using Mesh.Schedules;
 using Mesh.Transport;
 using Mesh.Upstreams;
@@ -33,9 +34,12 @@ internal sealed class MeshInstruments : IHostedService
         ScheduleReports schedules,
         TypedServiceSet typedServices,
         QueryDispatcher queries,
+        OrderedCalls ordered,
+        MessageRouteSet routes,
         UpstreamRegistry upstreams)
     {
         RequestMeter.Create(meters.Create(MeshMeters.Requests), node.Router);
+        RouteMeter.Create(meters.Create(MeshMeters.Requests), ordered, routes);
         ServiceMeter.Create(meters.Create(MeshMeters.Services), node.Services, node.Context.Retries);
         StateMeter.Create(meters.Create(MeshMeters.Services), connection, health, sends, backlog);
         TopicMeter.Create(meters.Create(MeshMeters.Services), topics);

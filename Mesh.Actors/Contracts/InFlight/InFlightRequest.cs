@@ -10,6 +10,7 @@ namespace Mesh.Contracts;
 internal abstract class InFlightRequest(int index) : IThreadPoolWorkItem
 {
     private long _state; // generation * 2 + (1 while in flight)
+    private bool _holdsCaller;
     private int _startingThread;
 
     public int Index { get; } = index;
@@ -42,8 +43,11 @@ internal abstract class InFlightRequest(int index) : IThreadPoolWorkItem
     /// <summary>The latest attempt's trace context; null unless it is recorded.</summary>
     public abstract TraceParent? AttemptTrace { get; }
 
-    /// <summary>Whether the current thread is the caller's, still in <c>SendAsync</c>, so that a handler may block it.</summary>
-    public bool IsOnCallersThread => Volatile.Read(ref _startingThread) == Environment.CurrentManagedThreadId;
+    /// <summary>Whether the current thread is the caller's, and is still in <c>SendAsync</c>.</summary>
+    public bool IsStarting => Volatile.Read(ref _startingThread) == Environment.CurrentManagedThreadId;
+
+    /// <summary>Whether the request <see cref="IsStarting"/>, and a handler may block its caller.</summary>
+    public bool IsOnCallersThread => IsStarting && _holdsCaller;
 
     /// <summary>The id on the wire, which a reply returns: generation and slot.</summary>
     public ulong WireId => AttemptId.Of(Index, Volatile.Read(ref _state) >> 1);
@@ -73,7 +77,7 @@ internal abstract class InFlightRequest(int index) : IThreadPoolWorkItem
     public void Started() => Volatile.Write(ref _startingThread, 0);
 
     /// <summary>Sets whether a handler may run on the current thread, see <see cref="IsOnCallersThread"/>.</summary>
-    protected void HoldCaller(bool holdsCaller) => _startingThread = holdsCaller ? Environment.CurrentManagedThreadId : 0;
+    protected void HoldCaller(bool holdsCaller) => (_holdsCaller, _startingThread) = (holdsCaller, Environment.CurrentManagedThreadId);
 
     /// <summary>Resumes the caller with the result.</summary>
     public abstract void Execute();

@@ -29,6 +29,9 @@ internal readonly record struct IncomingRequest(
     /// </summary>
     public RequestKind? InternalKind { get; init; }
 
+    /// <summary>Whether the thread that delivers the request may only queue it. Only a keyed service gets such a request.</summary>
+    public bool MustNotBlockThread { get; init; }
+
     /// <summary>The attempt's trace context; null unless it is recorded.</summary>
     public TraceParent? Trace { get; init; }
 

@@ -21,6 +21,7 @@ internal static class NodeFeatures
         new StoreWatchFeature(node, services),
         new MissingStoreFeature(node),
         new ReplicaModeFeature(node),
+        new MessageRoutesFeature(services),
         new PolledAlarms("messages", () => ParkedMessages.AlarmsOf(services.GetService<StoreBacklog>()?.Current ?? [])),
         new PolledAlarms("requests", () => HungRequests.AlarmsOf(node.Context.Name, node.Services.All)),
     ];

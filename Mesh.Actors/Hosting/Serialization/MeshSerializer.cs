@@ -22,6 +22,8 @@ public sealed class MeshSerializer : SerializerWithStringManifest
 {
     private const string RequestManifest = "request-1";
     private const string TracedRequestManifest = "request-2";
+    private const string OrderedRequestManifest = "ordered-request-1";
+    private const string TracedOrderedRequestManifest = "ordered-request-2";
     private const string OversizedRequestManifest = "request-too-large-1";
     private const string ResultManifest = "result-1";
 
@@ -59,6 +61,8 @@ public sealed class MeshSerializer : SerializerWithStringManifest
     public override string Manifest(object o) => o switch
     {
         MeshRequest request when ExcessOf(request) is not null => OversizedRequestManifest,
+        MeshRequest { KeepOrder: true, Trace: null } => OrderedRequestManifest,
+        MeshRequest { KeepOrder: true } => TracedOrderedRequestManifest,
         MeshRequest { Trace: null } => RequestManifest, // nodes of the previous version can read it
         MeshRequest => TracedRequestManifest,
         RequestResult => ResultManifest,
@@ -128,6 +132,8 @@ public sealed class MeshSerializer : SerializerWithStringManifest
             {
                 RequestManifest => ReadRequest(reader),
                 TracedRequestManifest => ReadRequest(reader) with { Trace = ReadTrace(reader) },
+                OrderedRequestManifest => ReadRequest(reader) with { KeepOrder = true },
+                TracedOrderedRequestManifest => ReadRequest(reader) with { KeepOrder = true, Trace = ReadTrace(reader) },
                 OversizedRequestManifest => ReadOversizedRequest(reader),
                 ResultManifest => ReadResult(reader),
                 _ => throw new SerializationException($"Cannot deserialize a message with the unknown manifest '{manifest}'."),

@@ -51,6 +51,11 @@ internal sealed class KeyHolders(KeyedHost host, Func<Activation, IKeyHandler> l
         {
             case KeyedServiceActor.Activate wanted:
                 OnActivate(wanted);
+                if (wanted.IsInLine)
+                {
+                    host.ActivationLine.Leave(wanted.Request.Key!);
+                }
+
                 break;
             case KeyedServiceActor.Stopped stopped when _stopping.Remove(stopped.Activation.Key, out var stopping):
                 Assert.Same(stopping.Activation, stopped.Activation);

@@ -1,0 +1,48 @@
+using Mesh.Routing;
+
+namespace Mesh;
+
+/// <content>What an Akka.NET application adds to its node.</content>
+public sealed partial class MeshBuilder
+{
+    internal List<RouteDefinition> Routes { get; private set; } = [];
+
+    /// <summary>
+    /// Adds a route, which is an actor that turns your own messages into calls of a typed service. Send to the route with <c>Tell</c> or
+    /// <c>Ask</c>, as you would to a shard region. Any node of the cluster can offer the service.
+    /// </summary>
+    /// <remarks>
+    /// <para>
+    /// A key's next call begins when its previous call has ended. The messages of one sender therefore take effect in order for each key,
+    /// also across a failover. Only a call that has failed with <see cref="Outcome.Unknown"/> can take effect after later calls.
+    /// </para>
+    /// <para>
+    /// The sender gets the call's result, or a <c>Status.Failure</c>. Messages wait in this node's memory, up to the service's
+    /// <c>mailbox-limit</c> for each key and its <c>queue-limit</c> in total. A message beyond those limits, an unlisted message, and a
+    /// failed message without a sender are logged, and published on the event stream as <c>Dropped</c>.
+    /// </para>
+    /// </remarks>
+    /// <typeparam name="TKey">
+    /// Any type. It identifies the route's actor in <c>ActorRegistry</c> and in <c>IRequiredActor&lt;TKey&gt;</c>.
+    /// </typeparam>
+    /// <typeparam name="TContract">The contract of the service.</typeparam>
+    /// <param name="configure">Lists the messages, with their keys and calls.</param>
+    /// <exception cref="ArgumentException">The route lists no message, a message has no call, or another route has the same key type.</exception>
+    public MeshBuilder AddRoute<TKey, TContract>(Action<MeshRouteBuilder<TContract>> configure)
+        where TContract : class
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        if (typeof(TKey) == typeof(MeshRouter) || Routes.Exists(route => route.RegistryKey == typeof(TKey)))
+        {
+            throw new ArgumentException(
+                $"Cannot add the route to {typeof(TContract).Name}, because {typeof(TKey).Name} already identifies another actor. Give each "
+                + "route its own key type.");
+        }
+
+        var route = new MeshRouteBuilder<TContract>();
+        configure(route);
+        Routes.Add(route.Build(typeof(TKey)));
+        _read = null;
+        return this;
+    }
+}

@@ -1,0 +1,53 @@
+using System.Text.Json;
+using Akka.Actor;
+using Akka.Hosting;
+using Mesh.Invoking;
+using Mesh.Routing;
+using Mesh.Services;
+using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.Hosting;
+
+/// <summary>Checks, registers and starts the routes of a node.</summary>
+internal static class MessageRouteHosting
+{
+    public static IEnumerable<string> Validate(IReadOnlyList<RouteDefinition> routes, JsonSerializerOptions json)
+    {
+        var contracts = routes.Select(route => ServiceContract.Of(route.Contract, json)).ToList();
+        var repeated = contracts.Select(read => read.Contract?.Name).OfType<string>().CountBy(name => name).Where(service => service.Value > 1);
+        return contracts.SelectMany(read => read.Faults).Concat(repeated.Select(service =>
+            $"The service '{service.Key}' has {service.Value} routes. List all its messages in one AddRoute."));
+    }
+
+    public static void AddMessageRoutes(this IServiceCollection services, IReadOnlyList<RouteDefinition> routes, JsonSerializerOptions json)
+    {
+        services.AddSingleton(provider => provider.GetRequiredService<MeshRuntime>().OrderedCalls);
+        services.AddSingleton<IBackgroundWork>(provider => provider.GetRequiredService<OrderedCalls>());
+        services.AddSingleton(provider => new MessageRouteSet(() => routes.Select(route => Create(route, json, provider))));
+    }
+
+    /// <summary>Waits for the actors of the routes, and adds them to Akka.Hosting's registry.</summary>
+    public static async Task RegisterAsync(MessageRouteSet routes, IActorRegistry registry)
+    {
+        if (routes.All.Any())
+        {
+            foreach (var (key, actor) in await routes.Actors.Task.ConfigureAwait(false))
+            {
+                registry.TryRegister(key, actor);
+            }
+        }
+    }
+
+    private static MessageRoute Create(RouteDefinition route, JsonSerializerOptions json, IServiceProvider provider)
+    {
+        var runtime = provider.GetRequiredService<MeshRuntime>();
+        return new(
+            route,
+            runtime.OrderedCalls.GetQueues(ServiceContract.Of(route.Contract, json).Contract!.Name),
+            provider.GetRequiredService<TypedClient>(),
+            runtime.Router.Start,
+            runtime.Node,
+            provider.GetRequiredService<ActorSystem>());
+    }
+}

@@ -1,0 +1,53 @@
+using System.Runtime.CompilerServices;
+using Mesh.Routing;
+
+namespace Mesh;
+
+/// <summary>A message type of a route, which still needs its call.</summary>
+/// <typeparam name="TContract">The contract of the service that the route calls.</typeparam>
+/// <typeparam name="TMessage">The type of the message.</typeparam>
+public sealed class MeshRouteMessage<TContract, TMessage>
+    where TContract : class
+    where TMessage : notnull
+{
+    private readonly MeshRouteBuilder<TContract> _route;
+    private readonly Func<TMessage, string> _getKey;
+
+    internal MeshRouteMessage(MeshRouteBuilder<TContract> route, Func<TMessage, string> getKey) => (_route, _getKey) = (route, getKey);
+
+    /// <summary>Turns each message into a call, whose result is the reply to the sender. A null result becomes <c>Status.Success</c>.</summary>
+    /// <typeparam name="TResult">The type of the reply.</typeparam>
+    /// <param name="call">Calls the service, for the key of the message. The key's next message waits until the task has ended.</param>
+    public MeshRouteBuilder<TContract> Call<TResult>(Func<TContract, TMessage, ValueTask<TResult>> call) =>
+        Add(call, async (service, message) => await call(service, message).ConfigureAwait(false));
+
+    /// <inheritdoc cref="Call{TResult}(Func{TContract, TMessage, ValueTask{TResult}})"/>
+    [OverloadResolutionPriority(1)] // an async lambda fits both kinds of task
+    public MeshRouteBuilder<TContract> Call<TResult>(Func<TContract, TMessage, Task<TResult>> call) =>
+        Add(call, async (service, message) => await call(service, message).ConfigureAwait(false));
+
+    /// <summary>Turns each message into a call without a result. The reply to the sender is <c>Status.Success</c>.</summary>
+    /// <param name="call">Calls the service, for the key of the message. The key's next message waits until the task has ended.</param>
+    public MeshRouteBuilder<TContract> Call(Func<TContract, TMessage, ValueTask> call) => Add(call, async (service, message) =>
+    {
+        await call(service, message).ConfigureAwait(false);
+        return null;
+    });
+
+    /// <inheritdoc cref="Call(Func{TContract, TMessage, ValueTask})"/>
+    [OverloadResolutionPriority(1)]
+    public MeshRouteBuilder<TContract> Call(Func<TContract, TMessage, Task> call) => Add(call, async (service, message) =>
+    {
+        await call(service, message).ConfigureAwait(false);
+        return null;
+    });
+
+    private MeshRouteBuilder<TContract> Add(Delegate call, Func<TContract, TMessage, ValueTask<object?>> getReply)
+    {
+        ArgumentNullException.ThrowIfNull(call);
+        return _route.Add(new(
+            typeof(TMessage),
+            message => _getKey((TMessage)message),
+            (mesh, key, message) => getReply(mesh.Get<TContract>(key), (TMessage)message)));
+    }
+}

@@ -1,0 +1,20 @@
+using Microsoft.Extensions.Logging;
+
+namespace Mesh.Routing;
+
+/// <summary>Log events about routes and ordered requests: 2940 to 2949 of <c>docs/reference/log-events.md</c>.</summary>
+internal static partial class OrderedCallLog
+{
+    [LoggerMessage(2940, LogLevel.Warning, "Routed message dropped: the route to '{Service}' did not run a {MessageType}. {Why}")]
+    public static partial void RoutedMessageDropped(this ILogger log, string service, string messageType, string why);
+
+    [LoggerMessage(2941, LogLevel.Warning, "Routed message failed: a {MessageType} for key '{Key}' of service '{Service}' has no result. {Why}")]
+    public static partial void RoutedMessageFailed(this ILogger log, string messageType, string key, string service, string why, Exception? exception);
+
+    [LoggerMessage(
+        2942,
+        LogLevel.Warning,
+        "Ordered calls abandoned: this node has exited before {Count} routed messages or ordered requests for '{Service}' could run. They "
+        + "were only in memory. Raise mesh.drain.timeout, or use durable messages for work that must survive its node.")]
+    public static partial void OrderedCallsAbandoned(this ILogger log, int count, string service);
+}

@@ -1,0 +1,53 @@
+using System.Collections.Concurrent;
+using Mesh.Configuration;
+using Mesh.Services;
+using Mesh.Telemetry;
+
+namespace Mesh.Routing;
+
+/// <summary>The queues of a node's routes and ordered requests. A node that stops lets them finish, and reports the rest. Thread-safe.</summary>
+/// <param name="node">The node's clock and log.</param>
+/// <param name="getDefinition">Returns the limits of a service.</param>
+internal sealed class OrderedCalls(NodeContext node, Func<string, ServiceDefinition> getDefinition) : IDrainParticipant, IBackgroundWork
+{
+    private readonly ConcurrentDictionary<string, KeyQueues> _services = new();
+
+    /// <summary>The clock of deadlines.</summary>
+    public TimeProvider Clock => node.RequestClock;
+
+    /// <summary>The queues of each service that has a route, or that has got an ordered request.</summary>
+    public IEnumerable<KeyQueues> All => _services.Values;
+
+    /// <summary>Returns the queues of a service. They are never removed, so the name must not be one that a caller has made up.</summary>
+    public KeyQueues GetQueues(string service) =>
+        _services.TryGetValue(service, out var queues) ? queues : _services.GetOrAdd(service, new KeyQueues(getDefinition(service), node.Tracker));
+
+    /// <summary>Rejects the calls that still wait, because the node can send nothing any more.</summary>
+    public void OnExited(string description)
+    {
+        foreach (var queues in All)
+        {
+            var rejected = queues.RejectWaiting(new() { Outcome = Outcome.Unreachable, Reason = Reason.NoCandidate, Detail = description });
+            if (rejected > 0)
+            {
+                node.Log.OrderedCallsAbandoned(rejected, queues.Service);
+            }
+        }
+    }
+
+    public async Task DrainAsync(TimeSpan timeLeft, CancellationToken cancellationToken) =>
+        await FlushAsync().WaitAsync(timeLeft, node.Clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    public Task FlushAsync() => Task.WhenAll(All.Select(queues => queues.WaitForQueuedCallsAsync()));
+
+    public IEnumerable<string> DescribeRunning() =>
+        All.Where(queues => queues.Count > 0).Select(queues => $"an ordered call to '{queues.Service}'");
+
+    public void Discard()
+    {
+        foreach (var queues in All)
+        {
+            queues.RejectWaiting(RequestResults.Resetting);
+        }
+    }
+}

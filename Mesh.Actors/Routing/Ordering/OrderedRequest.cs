@@ -1,0 +1,67 @@
+using Akka.Actor;
+
+namespace Mesh.Routing;
+
+/// <summary>A request with <see cref="MeshRequest.KeepOrder"/>, from its arrival at the routing actor until its result. Thread-safe.</summary>
+internal sealed class OrderedRequest : IOrderedCall
+{
+    private static readonly RequestResult Expired = new()
+    {
+        Outcome = Outcome.Rejected,
+        Reason = Reason.Expired,
+        Detail = "the deadline passed while the request waited for earlier requests to its key. The request did not run.",
+    };
+
+    private readonly RequestRouter _router;
+    private readonly MeshRequest _request;
+    private readonly IActorRef _sender;
+    private readonly IActorRef _routingActor;
+    private readonly TimeProvider _clock;
+    private readonly long _arrivedAt;
+    private readonly ITimer? _expiry;
+    private int _hasLeftQueue;
+
+    /// <param name="router">Sends the request.</param>
+    /// <param name="request">The request. Its deadline is null or valid.</param>
+    /// <param name="sender">Gets the result.</param>
+    /// <param name="routingActor">The sender of the result.</param>
+    /// <param name="clock">The clock of the deadline.</param>
+    public OrderedRequest(RequestRouter router, MeshRequest request, IActorRef sender, IActorRef routingActor, TimeProvider clock)
+    {
+        (_router, _request, _sender, _routingActor, _clock) = (router, request, sender, routingActor, clock);
+        _arrivedAt = clock.GetTimestamp();
+        if (request.Options.Deadline is { } deadline)
+        {
+            _expiry = clock.CreateTimer(static self => ((OrderedRequest)self!).Reject(Expired), this, deadline, Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    public async ValueTask RunAsync()
+    {
+        var timeLeft = _request.Options.Deadline - _clock.GetElapsedTime(_arrivedAt);
+        if (timeLeft <= TimeSpan.Zero)
+        {
+            Reject(Expired);
+        }
+        else if (TryLeaveQueue())
+        {
+            var result = await _router.SendForActorAsync(_request, _request.Options with { Deadline = timeLeft }).ConfigureAwait(false);
+            _sender.Tell(result, _routingActor);
+        }
+    }
+
+    public void Reject(in RequestResult rejection)
+    {
+        if (TryLeaveQueue())
+        {
+            _sender.Tell(_router.Refuse(_request.Service, rejection), _routingActor);
+        }
+    }
+
+    /// <summary>The deadline competes with the request's turn, and only the first of them counts.</summary>
+    private bool TryLeaveQueue()
+    {
+        _expiry?.Dispose();
+        return Interlocked.Exchange(ref _hasLeftQueue, 1) == 0;
+    }
+}

@@ -1,0 +1,294 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+using Akka.Actor;
+using Akka.Event;
+using Akka.TestKit;
+using Mesh.Contracts;
+using Mesh.Invoking;
+using Mesh.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Mesh.Coexistence.Tests.Routes;
+
+/// <summary>The sender of most messages is the test's actor, which belongs to another actor system than the route.</summary>
+public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single-expect-default = 60s")
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    private readonly Gate _gate = new();
+    private readonly ConcurrentQueue<string> _log = new();
+
+    [Fact]
+    public async Task Route_EachKindOfTask_RepliesWithTheResultOrSuccess()
+    {
+        await using var cluster = await StartAsync();
+        var (route, probe) = (cluster.GetRoute<Ledgers>(), CreateTestProbe());
+        _gate.Opened.SetResult();
+
+        foreach (var message in new object[] { new Append("a", 7), new Wait("a"), new[] { "", "a" }, new FindTenant("a"), new Read("a") })
+        {
+            route.Tell(message, probe);
+        }
+
+        Assert.Equal(1, await probe.ExpectMsgAsync<int>());
+        Assert.Equal(route, probe.LastSender);
+        await probe.ExpectMsgAsync<Status.Success>();
+        await probe.ExpectMsgAsync<Status.Success>();
+        await probe.ExpectMsgAsync<Status.Success>(); // a null result
+        Assert.Equal([7, 2], await probe.ExpectMsgAsync<ImmutableList<int>>());
+        Assert.Equal("/user/mesh/routes/ledger", route.Path.ToStringWithoutAddress());
+    }
+
+    [Fact]
+    public async Task Route_OwnersAreKilledAndANodeJoins_EachMessageTakesEffectOnceAndInOrder()
+    {
+        await using var cluster = await StartAsync(nodes: 3);
+        var (route, keys, sent) = (cluster.GetRoute<Ledgers>(), new[] { "a", "b", "c", "d" }, 0);
+
+        Send();
+        await cluster.KillOwnerOf<ILedger>("a");
+        Send();
+        await cluster.StartNode();
+        Send();
+        await cluster.StopNode(cluster.OwnerOf<ILedger>("b").Name);
+
+        foreach (var key in keys)
+        {
+            Assert.Equal(Enumerable.Range(0, sent), await route.Ask<ImmutableList<int>>(new Read(key), Patience));
+        }
+
+        void Send()
+        {
+            for (var end = sent + 150; sent < end; sent++)
+            {
+                Array.ForEach(keys, key => route.Tell(new Append(key, sent), ActorRefs.NoSender));
+            }
+        }
+    }
+
+    [Fact]
+    public async Task Route_OneKeyIsBusy_OtherKeysContinue()
+    {
+        await using var cluster = await StartAsync();
+        var route = cluster.GetRoute<Ledgers>();
+        route.Tell(new Wait("busy"), ActorRefs.NoSender);
+        var behind = route.Ask<ImmutableList<int>>(new Read("busy"), Patience);
+
+        Assert.Equal(1, await route.Ask<int>(new Append("other", 1), Patience));
+        await cluster.Settle();
+        Assert.False(behind.IsCompleted); // without the route's order, a read would not wait
+
+        _gate.Opened.SetResult();
+        Assert.Empty(await behind);
+    }
+
+    [Fact]
+    public async Task Route_ServiceRefuses_TheSenderGetsTheRefusalAndLaterMessagesRun()
+    {
+        await using var cluster = await StartAsync();
+        var route = cluster.GetRoute<Ledgers>();
+
+        var refusal = await Assert.ThrowsAsync<MeshException>(() => route.Ask<int>(new Append("a", -1), Patience));
+
+        Assert.Equal("negative", refusal.Code);
+        Assert.Equal(1, await route.Ask<int>(new Append("a", 1), Patience));
+        Assert.DoesNotContain(_log, line => line.Contains("Routed message", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Route_CallFailsWithASender_IsAlsoLogged()
+    {
+        await using var cluster = await StartAsync();
+
+        cluster.GetRoute<Ledgers>().Tell(new Crash("a"), TestActor);
+
+        Assert.Equal(Outcome.HandlerFailed, Assert.IsType<MeshException>((await ExpectMsgAsync<Status.Failure>()).Cause).Outcome);
+        Mentions.Any(_log, "Routed message failed", "Crash", "'a'", "'ledger'");
+    }
+
+    [Fact]
+    public async Task Route_RefusalWithoutASender_IsPublishedLoggedAndCounted()
+    {
+        await using var cluster = await StartAsync();
+        var (route, dropped) = Observe(cluster);
+
+        route.Tell(new Append("a", -1), ActorRefs.NoSender);
+
+        var report = await dropped.ExpectMsgAsync<Dropped>();
+        Assert.Equal((new Append("a", -1), route), (report.Message, report.Recipient));
+        Mentions.Any(_log, "Routed message failed", "The number is negative");
+        Assert.Equal(1, Measure(cluster, "mesh.routed.messages.failed"));
+    }
+
+    [Theory]
+    [InlineData("unlisted", "On<Int32>")]
+    [InlineData("null key", "the key is null")]
+    [InlineData("empty key", "InvalidKey")]
+    [InlineData("key throws", "cannot be read")]
+    public async Task Route_MessageCannotBecomeACall_FailsAndIsPublished(string kind, string expected)
+    {
+        await using var cluster = await StartAsync();
+        var (route, dropped) = Observe(cluster);
+        object message = kind switch { "unlisted" => 5, "null key" => new Read(null!), "empty key" => new Read(""), _ => Array.Empty<string>() };
+
+        route.Tell(message, TestActor);
+
+        Mentions.All((await ExpectMsgAsync<Status.Failure>()).Cause.Message, expected);
+        Assert.Same(message, (await dropped.ExpectMsgAsync<Dropped>()).Message);
+        Mentions.Any(_log, "Routed message dropped", expected);
+    }
+
+    [Theory]
+    [InlineData("mailbox-limit", 3)] // the running call does not count
+    [InlineData("queue-limit", 2)]
+    public async Task Route_LimitIsReached_DropsOnlyTheExcess(string limit, int accepted)
+    {
+        await using var cluster = await StartAsync(more: mesh => mesh.Set($"mesh.services.ledger.{limit}", "3"));
+        var (route, dropped) = Observe(cluster);
+        route.Tell(new Wait("a"), ActorRefs.NoSender);
+        await _gate.Entered.Task.WaitAsync(Patience);
+
+        var answers = Enumerable.Range(0, accepted + 1).Select(number => route.Ask<int>(new Append("a", number), Patience)).ToList();
+
+        var excess = await Assert.ThrowsAsync<MeshException>(() => answers[^1]);
+        Assert.Equal(Reason.Overloaded, excess.Reason);
+        Mentions.All(excess.Message, $"mesh.services.ledger.{limit}");
+        Assert.Equal(new Append("a", accepted), (await dropped.ExpectMsgAsync<Dropped>()).Message);
+        Assert.Equal(accepted + 1, Measure(cluster, "mesh.ordered.calls"));
+        _gate.Opened.SetResult();
+        Assert.Equal(Enumerable.Range(1, accepted), await Task.WhenAll(answers[..^1]));
+    }
+
+    [Fact]
+    public async Task Route_SenderHasAContextAndATrace_FiltersAndSpansGetBoth()
+    {
+        var (spans, filter) = (new ConcurrentQueue<Activity>(), new RecordingFilter());
+        using var trace = new Activity("sender") { ActivityTraceFlags = ActivityTraceFlags.Recorded };
+        using var listener = new ActivityListener
+        {
+            ShouldListenTo = source => source.Name == MeshTraces.SourceName,
+            Sample = (ref options) => options.Parent.TraceId == trace.TraceId ? ActivitySamplingResult.AllDataAndRecorded : default,
+            ActivityStarted = spans.Enqueue,
+        };
+        ActivitySource.AddActivityListener(listener);
+        await using var cluster = await StartAsync(more: mesh => mesh.AddFilter<RecordingFilter>(), services: all => all.AddSingleton(filter));
+        var (route, _) = Observe(cluster);
+        var context = cluster.Nodes[0].Services.GetRequiredService<TypedClient>().ContextTypes.Get<Tenant>().AddTo(null, new Tenant("acme"));
+        route.Tell(new Wait("a"), ActorRefs.NoSender);
+
+        trace.Start();
+        AmbientContext.Run(context, () => route.Tell(new FindTenant("a"), TestActor));
+        trace.Stop(); // the sender's context and span have ended before the message runs
+        route.Tell(new FindTenant("a"), TestActor);
+        _gate.Opened.SetResult();
+
+        await ExpectMsgAsync("acme");
+        await ExpectMsgAsync<Status.Success>(); // the next message does not inherit the context
+        Assert.Equal(["wait", "findTenant", "findTenant"], filter.Methods);
+        Assert.Equal(["route ledger", "request ledger", "attempt ledger", "run ledger"], spans.Select(span => span.OperationName));
+        Assert.Equal(trace.SpanId, spans.First().ParentSpanId);
+    }
+
+    [Fact]
+    public async Task Route_MessageThroughASelection_BehavesLikeAnyActor()
+    {
+        await using var cluster = await StartAsync();
+        var selection = cluster.Nodes[0].Services.GetRequiredService<ActorSystem>().ActorSelection("/user/mesh/routes/ledger");
+
+        Assert.Equal(Observe(cluster).Route, await selection.ResolveOne(Patience));
+        Assert.Equal(1, await selection.Ask<int>(new Append("a", 1), Patience));
+    }
+
+    [Fact]
+    public async Task WaitUntilIdle_MessagesWaitInARoute_WaitsForThem()
+    {
+        await using var cluster = await StartAsync();
+        for (var number = 0; number < 300; number++)
+        {
+            cluster.GetRoute<Ledgers>().Tell(new Append("a", number), ActorRefs.NoSender);
+        }
+
+        await cluster.WaitUntilIdleAsync();
+
+        Assert.Equal(300, (await cluster.Get<ILedger>("a").Read()).Count);
+    }
+
+    [Fact]
+    public async Task StopNode_MessagesWaitInItsRoute_RunsThemFirst()
+    {
+        await using var cluster = await StartAsync(nodes: 2);
+        var (route, _) = Observe(cluster);
+        for (var number = 0; number < 500; number++)
+        {
+            route.Tell(new Append($"k{number % 5}", number), ActorRefs.NoSender);
+        }
+
+        await cluster.StopNode("node1");
+
+        var stored = await Task.WhenAll(Enumerable.Range(0, 5).Select(key => cluster.Get<ILedger>($"k{key}").Read()));
+        Assert.All(stored, entries => Assert.Equal(100, entries.Count));
+    }
+
+    [Fact]
+    public async Task StopNode_MessagesCannotRunInTime_TheirSendersAndTheLogAreTold()
+    {
+        await using var cluster = await StartAsync(nodes: 2);
+        var (route, _) = Observe(cluster);
+        var key = Enumerable.Range(0, 100).Select(number => $"k{number}").First(key => cluster.OwnerOf<ILedger>(key).Name == "node2");
+        route.Tell(new Wait(key), ActorRefs.NoSender);
+        route.Tell(new Append(key, 1), TestActor);
+        await _gate.Entered.Task.WaitAsync(Patience);
+
+        await cluster.StopNode("node1");
+
+        Assert.Equal(Outcome.Unreachable, Assert.IsType<MeshException>((await ExpectMsgAsync<Status.Failure>()).Cause).Outcome);
+        Mentions.Any(_log, "Ordered calls abandoned", "'ledger'");
+        _gate.Opened.SetResult();
+    }
+
+    private static long Measure(MeshTestCluster cluster, string name)
+    {
+        var (factory, sum) = (cluster.Nodes[0].Services.GetRequiredService<IMeterFactory>(), 0L);
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter.Scope == factory && instrument.Name == name)
+            {
+                listener.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<long>((_, value, _, _) => sum += value);
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return sum;
+    }
+
+    private Task<MeshTestCluster> StartAsync(int nodes = 1, Action<MeshBuilder>? more = null, Action<IServiceCollection>? services = null) =>
+        MeshTestCluster.StartAsync(
+            nodes,
+            new FakeTimeProvider(),
+            (mesh => Ledgers.AddTo(mesh)) + more,
+            new() { Services = services + (all => all.AddSingleton(_gate)), Log = _log.Enqueue, Timeout = Patience });
+
+    /// <summary>Returns the route of the first node, and a probe that gets what the node drops.</summary>
+    private (IActorRef Route, TestProbe Dropped) Observe(MeshTestCluster cluster)
+    {
+        var (system, probe) = (cluster.Nodes[0].Services.GetRequiredService<ActorSystem>(), CreateTestProbe());
+        system.EventStream.Subscribe<Dropped>(probe);
+        return (Akka.Hosting.ActorRegistry.For(system).Get<Ledgers>(), probe);
+    }
+
+    private sealed class RecordingFilter : IMeshFilter
+    {
+        public ConcurrentQueue<string> Methods { get; } = new();
+
+        public ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next)
+        {
+            Methods.Enqueue(call.Method);
+            return next(call);
+        }
+    }
+}

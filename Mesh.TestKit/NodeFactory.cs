@@ -68,6 +68,7 @@ internal sealed class NodeFactory(
         ThrownText.IsWhole = true;
         var mesh = new MeshBuilder { RunsSchedules = options.RunSchedules };
         configure(mesh);
+        ApplicationRole.AddTo(mesh);
         var life = new NodeLife();
         var parts = new NodeParts
         {

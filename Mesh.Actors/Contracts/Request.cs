@@ -18,9 +18,13 @@ public readonly record struct Request(string Service, string? Key, ReadOnlyMemor
     /// </summary>
     /// <remarks>
     /// If you save data in your own database, reject writes whose term is lower than the highest term that the database has seen. A node
-    /// that was frozen then cannot overwrite newer data.
+    /// that was frozen then cannot overwrite newer data. With preferred affinity, the value fences nothing, and a keyed actor that reads
+    /// it gets a warning. Compare a version column in each write instead.
     /// </remarks>
-    public long Term { get; init; }
+    public long Term { get => RunningCall.NoteTermRead(UnreportedTerm); init => UnreportedTerm = value; }
+
+    /// <summary>The <see cref="Term"/> for Mesh's own code, whose reads cause no warning.</summary>
+    internal long UnreportedTerm { get; private init; }
 
     /// <summary>The id that all attempts share on all nodes, the caller's or a generated one; null for none.</summary>
     internal string? AttemptsId { get; init; }

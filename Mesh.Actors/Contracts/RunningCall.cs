@@ -52,6 +52,16 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
     /// <summary>The sends of the message that a stateless service is running; null in any other call.</summary>
     public MessageSends? Sends { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Called when the method reads a term that fences nothing; null if the key has a real term.</summary>
+    public Action? OnTermRead { get; init; }
+
+    /// <summary>Returns a term that the application's code reads.</summary>
+    public static long NoteTermRead(long term)
+    {
+        Own?.OnTermRead?.Invoke();
+        return term;
+    }
+
     /// <summary>Passes a chain on to the requests of the current code, which is not a key's method.</summary>
     public static void Inherit(CallChain caller) =>
         Flow.Value = new(caller.Service, caller.Key, caller) { _isInherited = true, _hasOwnLink = true };

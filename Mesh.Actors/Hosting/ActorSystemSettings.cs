@@ -15,7 +15,11 @@ namespace Mesh.Hosting;
 /// therefore needed before anything has started.
 /// </remarks>
 internal sealed class ActorSystemSettings(
-    MeshRuntime runtime, Deployment deployment, IServiceProvider provider, NodeSubstitutes? substitutes = null)
+    MeshRuntime runtime,
+    Deployment deployment,
+    IServiceProvider provider,
+    NodeSubstitutes? substitutes = null,
+    ApplicationAkka? application = null)
 {
     /// <summary>Settings that disable the network, and avoid the files that a running node may have open.</summary>
     private static readonly string Closed = $"""
@@ -38,8 +42,11 @@ internal sealed class ActorSystemSettings(
         {
             StoreId = IsClosed ? null : IdentifyStore(),
             ApplicationName = provider.GetService<IHostEnvironment>()?.ApplicationName,
+            Node = runtime.Options.Node with { Roles = [.. runtime.Options.Node.Roles.Union(application?.Roles ?? [])] },
+            HasNameRole = application is not null && !runtime.Options.Node.IsReplica && ClusterToolGuard.HasSharding,
         };
-        var config = AkkaConfig.Build(options, runtime.Services.All.Select(host => host.Definition.Name), dataPort, deployment.Hocon);
+        var given = application is null ? deployment.Hocon : MergedConfig.Create(deployment.Hocon, application.Settings);
+        var config = AkkaConfig.Build(options, runtime.Services.All.Select(host => host.Definition.Name), dataPort, given);
         string[] changes =
         [
             runtime.Node.Safeguards.IsOn(Safeguard.FormWithQuorum) || runtime.Options.Node.IsReplica

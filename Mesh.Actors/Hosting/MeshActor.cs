@@ -39,6 +39,10 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
             _viewReceivers.ForEach(child => child.Tell(view));
             applications.Update(view);
             roles?.Update(view);
+            if (NameRoleMonitor.FindError(view) is { } error)
+            {
+                _runtime.End(ExitCode.BadConfiguration, error);
+            }
         });
         Receive<AlarmsOf>(OnAlarms);
         Receive<PollAlarms>(_ => OnPollAlarms());
@@ -156,6 +160,7 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
                 Database = _runtime.Connection is { IsOpen: true } connection ? connection.Store.Id : null,
                 ClusterName = node.ClusterName,
                 ReadsCompactRoles = true,
+                ReadsNameRoles = true,
             };
             Context.ActorOf(GetBootstrapProps(self), BootstrapActor.Name);
         }

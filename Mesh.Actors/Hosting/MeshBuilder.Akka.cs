@@ -1,3 +1,4 @@
+using Akka.Hosting;
 using Mesh.Routing;
 
 namespace Mesh;
@@ -6,6 +7,36 @@ namespace Mesh;
 public sealed partial class MeshBuilder
 {
     internal List<RouteDefinition> Routes { get; private set; } = [];
+
+    /// <summary>The callbacks of <c>ConfigureAkka</c>; null if there are none.</summary>
+    internal Action<AkkaConfigurationBuilder, IServiceProvider>? AkkaCallbacks { get; private set; }
+
+    /// <summary>Adds your own Akka.NET actors and settings to the node's actor system. Pass the body of your <c>AddAkka</c>.</summary>
+    /// <remarks>
+    /// <para>
+    /// Mesh controls the addresses, the seeds, the split brain resolver and the built-in serializers. If the callback sets one of them, the
+    /// start fails with a <see cref="MeshConfigurationException"/> that names the remedy. Every other setting overrides Mesh's defaults,
+    /// and the deployment's <c>akka</c> section overrides the callback.
+    /// </para>
+    /// <para>
+    /// The actors of <c>WithActors</c> start after the routes, and before the node joins its cluster. A task of <c>AddStartup</c> runs
+    /// later, and can await a route. Cluster Singleton and Cluster Sharding need seed mode. A replica that starts either exits with code 78.
+    /// </para>
+    /// </remarks>
+    /// <param name="configure">Configures the actor system. If you call this method several times, the callbacks run in that order.</param>
+    public MeshBuilder ConfigureAkka(Action<AkkaConfigurationBuilder, IServiceProvider> configure)
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        AkkaCallbacks += configure;
+        return this;
+    }
+
+    /// <inheritdoc cref="ConfigureAkka(Action{AkkaConfigurationBuilder, IServiceProvider})"/>
+    public MeshBuilder ConfigureAkka(Action<AkkaConfigurationBuilder> configure)
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        return ConfigureAkka((akka, _) => configure(akka));
+    }
 
     /// <summary>
     /// Adds a route, which is an actor that turns your own messages into calls of a typed service. Send to the route with <c>Tell</c> or

@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
 using Akka.Actor;
-using Akka.Cluster;
-using Akka.Cluster.Tools.Client;
 using Akka.Configuration;
 using Akka.Hosting;
 using Mesh.Administration;
@@ -12,9 +10,7 @@ using Mesh.Inspection;
 using Mesh.Invoking;
 using Mesh.MailDelivery;
 using Mesh.Membership;
-using Mesh.Primitives;
 using Mesh.Remoting;
-using Mesh.Routing;
 using Mesh.Transport;
 using Mesh.Upstreams;
 using Microsoft.Extensions.DependencyInjection;
@@ -96,6 +92,7 @@ public static class MeshHosting
     internal static IServiceCollection AddMesh(
         this IServiceCollection services, Deployment deployment, MeshBuilder builder, Safeguards safeguards)
     {
+        AkkaHostCheck.ThrowIfAkkaWasAdded(services, allowedCalls: 0);
         builder.UseRegistrations(new ServiceRegistrations(services));
         var hocon = deployment.Hocon;
         var (read, faults) = MeshOptionsReader.Read(
@@ -190,6 +187,7 @@ public static class MeshHosting
         {
             Disputes = provider.GetRequiredService<MeshRuntime>().Plane.Disputes,
             Ports = provider.GetService<HeldPorts>(),
+            Dropped = provider.GetRequiredService<DroppedMessages>(),
         });
         services.AddSingleton(provider => new DroppedMessages(
             provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh"), provider.GetRequiredService<TimeProvider>()));
@@ -205,23 +203,8 @@ public static class MeshHosting
             var node = provider.GetRequiredService<MeshOptions>().Node; // a replica may have chosen another port
             return new DataPlaneSocket(new IPEndPoint(IPAddress.Parse(node.BindHostname), node.DataPort), ports);
         });
-        services.AddSingleton<ActorSystemSettings>();
         services.AddHostedService<ConnectionServer>();
-        services.AddAkka(AkkaConfig.SystemName, (akka, provider) => akka
-            .AddSetup(provider.GetRequiredService<RemotingSetup>())
-            .AddSetup(provider.GetRequiredService<MeshRuntime>().DowningSetup)
-            .ConfigureLoggers(loggers =>
-            {
-                loggers.ClearLoggers();
-                loggers.AddLoggerFactory();
-                loggers.WithLogFilter(filters => filters.Add(provider.GetRequiredService<DroppedMessages>()));
-            })
-            .WithActors((system, registry) =>
-            {
-                Cluster.Get(system).RegisterOnMemberUp(provider.GetRequiredService<Uptime>().MarkUp);
-                return StartAsync(system, registry, provider);
-            }));
-        services.ConfigureActorSystem();
+        services.AddActorSystem(builder, ReplicaHosting.IsReplicaApplication(options, builder.HasSeedsOfTest));
         builder.Extensions.ForEach(extension => extension.AddTo(services, deployment, options));
         services.AddServices(options);
         builder.Calls.AddTo(services, options.Json);
@@ -250,21 +233,6 @@ public static class MeshHosting
     }
 
     /// <summary>
-    /// Configures the actor system when it is first resolved. Akka's own callback runs too early: when an application maps its health checks,
-    /// which must not take a port yet.
-    /// </summary>
-    private static void ConfigureActorSystem(this IServiceCollection services)
-    {
-        var create = services.Single(service => service.ServiceType == typeof(ActorSystem)).ImplementationFactory!;
-        services.Replace(ServiceDescriptor.Singleton(provider =>
-        {
-            provider.GetRequiredService<AkkaConfigurationBuilder>().AddHocon(
-                provider.GetRequiredService<ActorSystemSettings>().Build(), HoconAddMode.Prepend);
-            return (ActorSystem)create(provider);
-        }));
-    }
-
-    /// <summary>
     /// Registers the handlers in the container, which disposes of each before the dependencies of its constructor.
     /// </summary>
     private static void AddServices(this IServiceCollection services, MeshOptions options)
@@ -277,66 +245,5 @@ public static class MeshHosting
 
         services.AddSingleton<ServiceStartup>();
         services.AddHostedService(provider => provider.GetRequiredService<ServiceStartup>()); // starts after Akka's
-    }
-
-    private static async Task StartAsync(ActorSystem system, IActorRegistry registry, IServiceProvider provider)
-    {
-        var (runtime, services) = (provider.GetRequiredService<MeshRuntime>(), provider.GetRequiredService<ServiceStartup>());
-        runtime.Identify(system);
-        LogUnread(provider.GetRequiredService<Deployment>(), runtime.Options, provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh"));
-        if (runtime.Plane.Identity is { UsesPinning: false })
-        {
-            TlsPlatform.Current.Report(runtime.Node);
-        }
-
-        if (!SerializerList.IsComplete)
-        {
-            runtime.Node.Log.SerializerCheckIncomplete();
-        }
-
-        if (SerializationSelfTest.Run(system, runtime.Options.Serializers) is { IsEmpty: false } faults)
-        {
-            runtime.End(ExitCode.BadConfiguration, string.Join(' ', faults));
-            services.OnActorsStarted(ActorRefs.Nobody);
-            return;
-        }
-
-        var context = new FeatureContext(new NodeQueryClient(system, runtime.State, runtime.Queries), runtime.Lifecycle.LeaveFor)
-        {
-            Exit = runtime.End,
-        };
-        ImmutableArray<(string, FeatureActor)> features =
-        [
-            .. from feature in runtime.Features
-               let actor = feature.DescribeActor(context)
-               where actor is not null
-               select (feature.Name, actor),
-        ];
-        var mesh = system.ActorOf(ActorProps.Create(() => new MeshActor(runtime, features)), "mesh");
-        var router = await mesh.Ask<IActorRef>(MeshActor.GetRouter.Instance, TimeSpan.FromMinutes(1)).ConfigureAwait(false);
-        registry.Register<MeshRouter>(router);
-        await MessageRouteHosting.RegisterAsync(provider.GetRequiredService<MessageRouteSet>(), registry).ConfigureAwait(false);
-        ClusterClientReceptionist.Get(system).RegisterService(router);
-        ShutdownTasks.Add(CoordinatedShutdown.Get(system), runtime);
-        services.OnActorsStarted(mesh);
-    }
-
-    private static void LogUnread(Deployment deployment, MeshOptions options, ILogger log)
-    {
-        var settings = new SettingsReader(deployment.Hocon, MeshConfig.Reference(static _ => null));
-        foreach (var section in UnreadSections.Find(settings).Where(section => section.Meant is not null))
-        {
-            log.SectionUnread(section.ToString());
-        }
-
-        foreach (var (setting, why) in IneffectiveSettings.Find(options.Services, settings))
-        {
-            log.SettingHasNoEffect(setting, why);
-        }
-
-        foreach (var variable in deployment.Unread)
-        {
-            log.VariableUnread(variable.Name, variable.Why);
-        }
     }
 }

@@ -14,14 +14,17 @@ namespace Mesh.Hosting;
 /// <summary>The steps of a node's startup that exist only in replica mode.</summary>
 internal static class ReplicaHosting
 {
+    /// <summary>Whether the node is a replica, or would be a replica if a test host had not given it seeds.</summary>
+    public static bool IsReplicaApplication(MeshOptions options, bool hasSeedsOfTest) =>
+        options.Node.IsReplica || (options.ComparesReads && hasSeedsOfTest);
+
     /// <summary>Returns an error for each service whose guarantee would be weaker in replica mode.</summary>
     /// <param name="options">The node's options.</param>
     /// <param name="hasSeedsOfTest">Whether a test host has given the node its seeds. A test then fails where the application would.</param>
     /// <param name="safeguards">Only tests switch safeguards off.</param>
     public static IEnumerable<string> ValidateServices(MeshOptions options, bool hasSeedsOfTest, Safeguards safeguards)
     {
-        var isReplica = options.Node.IsReplica || (options.ComparesReads && hasSeedsOfTest);
-        if (!isReplica || !safeguards.IsOn(Safeguard.RefuseStrictInMemory))
+        if (!IsReplicaApplication(options, hasSeedsOfTest) || !safeguards.IsOn(Safeguard.RefuseStrictInMemory))
         {
             return [];
         }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Hosting;
+using Mesh.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -18,6 +19,11 @@ internal static class ServiceCheck
         var system = provider.GetRequiredService<ActorSystem>();
         runtime.Identify(system);
         ActorRegistry.For(system).Register<MeshRouter>(system.DeadLetters);
+        foreach (var route in provider.GetRequiredService<MessageRouteSet>().All)
+        {
+            ActorRegistry.For(system).TryRegister(route.Definition.RegistryKey, system.DeadLetters);
+        }
+
         var log = provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh");
         var faults = await new ServiceFactory(runtime, provider, log).CreateAsync(CancellationToken.None).ConfigureAwait(false);
         await system.Terminate().ConfigureAwait(false);

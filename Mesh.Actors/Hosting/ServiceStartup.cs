@@ -37,6 +37,7 @@ internal sealed class ServiceStartup(
     private readonly CancellationTokenSource _abandoned = new();
     private Task _remainingStartup = Task.CompletedTask; // the rest of a startup that waits for the store
     private volatile ServiceFactory? _factory;
+    private bool _hasBegun;
 
     /// <summary>The name of the service that is being created; null or empty before the first one.</summary>
     public string? ServiceBeingCreated => _factory?.Current;
@@ -61,8 +62,20 @@ internal sealed class ServiceStartup(
     }
 
     /// <exception cref="MeshConfigurationException">Services cannot be created. The exception lists the reason for each.</exception>
+    /// <remarks>With <c>ConfigureAkka</c>, <see cref="ApplicationStartup"/> calls this method first, and the host's call does nothing.</remarks>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        if (_hasBegun)
+        {
+            return;
+        }
+
+        _hasBegun = true;
+        foreach (var step in provider.GetServices<IStartupStep>())
+        {
+            step.Run();
+        }
+
         var stop = CancellationTokenSource.CreateLinkedTokenSource(lifetime.ApplicationStopping, _abandoned.Token);
         using var hostGivesUp = cancellationToken.Register(Abandon);
         var waitingForStore = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -3,11 +3,12 @@ using System.Globalization;
 using Akka.Cluster;
 using Mesh.Configuration;
 using Mesh.Identity;
+using Mesh.Primitives;
 
 namespace Mesh.Membership;
 
 /// <summary>
-/// Reads a member's services and settings from its Akka roles, and its name from its version. <see cref="NodeRoles"/>
+/// Reads a member's services and settings from its Akka roles, and its name from a role or from its version. <see cref="NodeRoles"/>
 /// and <see cref="MemberVersion"/> write them.
 /// </summary>
 internal static class MemberRoles
@@ -21,7 +22,9 @@ internal static class MemberRoles
         UniqueAddress node, MemberStatus status, bool reachable, IEnumerable<string> unsorted, string appVersion)
     {
         var roles = CompactRoles.Unpack(unsorted).Order(StringComparer.Ordinal).ToImmutableArray();
-        var (version, name) = MemberVersion.Read(appVersion);
+        var (version, name) = After(roles, NodeRoles.NamePrefix) is [var named, ..] && NodeIdentity.IsName(named)
+            ? (appVersion, named)
+            : MemberVersion.Read(appVersion);
         return new MeshMember(
             name ?? $"{node.Address.Host}:{node.Address.Port}",
             node,

@@ -6,9 +6,9 @@ namespace Mesh.Membership;
 
 /// <summary>The version that a member announces to Akka: its program's version, a plus, and the node's stable name.</summary>
 /// <remarks>
-/// The name is not a role: Akka compares the leader of every role on each gossip message, so a role for each node would cost N × N. Akka
-/// parses numbers out of a version, also after a plus, and throws if one is too long, or if there are more than two dots. So text is
-/// escaped in a way that Akka does not parse as numbers. The previous release can read it, but shows the escape characters.
+/// The name is a role only beside Cluster Sharding, which takes different versions for a rolling update. Akka compares the leader of
+/// every role on each gossip message, so a role for each node costs N × N. Akka parses numbers out of a version, also after a plus, and
+/// throws if one is too long, or if there are more than two dots. So text is escaped in a way that Akka does not parse as numbers.
 /// </remarks>
 internal static class MemberVersion
 {

@@ -120,17 +120,23 @@ public static class NodeRoles
     /// <summary>The role of a node with <c>mesh.cluster.compact-roles</c>.</summary>
     internal const string WritesCompact = "mesh-roles:compact";
 
+    /// <summary>The prefix of the role with the node's name, if that name is not in its <see cref="MemberVersion"/>.</summary>
+    internal const string NamePrefix = "mesh-name:";
+
+    /// <summary>The role of a node that understands <see cref="NamePrefix"/>.</summary>
+    internal const string ReadsNames = "mesh-names:2";
+
     private static readonly ImmutableArray<string> Prefixes =
     [
         StatePrefix, EventsPrefix, AllEventsPrefix, TransientTopicPrefix, ClusterNamePrefix, ApplicationPrefix, ClassPrefix,
         ServicePrefix, KeyedPrefix, StrictPrefix, TypedPrefix, DurablePrefix, MailPrefix, StorePrefix, TablesPrefix, ReadLeasePrefix,
-        WeightPrefix, DataPortPrefix, ConcurrentStartsPrefix, SchedulePrefix, CompactPrefix,
+        WeightPrefix, DataPortPrefix, ConcurrentStartsPrefix, SchedulePrefix, CompactPrefix, NamePrefix,
     ];
 
     /// <summary>Returns whether a role is reserved for Mesh.</summary>
     public static bool IsReserved(string role) =>
         role is Voter or ConfirmsReads or KeyMetadata or QueryTokens or Suspects or WorkflowQueues or Pauses or JobLeases or Replica
-            or ReadsCompact or WritesCompact
+            or ReadsCompact or WritesCompact or ReadsNames
         || Prefixes.Any(prefix => role.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>

@@ -17,9 +17,10 @@ public abstract partial class KeyedActor
         ValueTask activation;
         try
         {
+            var context = new ActivationContext(call.Request.Service, call.Request.Key!, call.Request.UnreportedTerm);
             using (CallersContext.Enter(call.Context))
             {
-                activation = OnActivate(new ActivationContext(call.Request.Service, call.Request.Key!, call.Request.Term), call.Stopping);
+                activation = OnActivate(context, call.Stopping);
             }
         }
         catch (Exception fault)

@@ -230,7 +230,7 @@ internal sealed partial class KeyedCall(
             _span.Enter();
         }
 
-        _running ??= new(request.Service, activation.Key, request.Chain);
+        _running ??= new(request.Service, activation.Key, request.Chain) { OnTermRead = host.OnTermRead };
         _running.Enter();
     }
 }

@@ -10,7 +10,6 @@ using Mesh.Querying;
 using Mesh.Services;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 
 namespace Mesh.Workflows;
 
@@ -83,7 +82,7 @@ internal sealed class WorkflowHosting : IMeshExtension
         services.AddSingleton<IJobWork, JobWork>();
         services.AddSingleton<IWorkflowOperations>(provider => provider.GetRequiredService<WorkflowOperations>());
         services.AddSingleton(WorkflowPalette.Create());
-        services.AddHostedService(provider => new Startup(settings, provider));
+        services.AddSingleton<IStartupStep>(provider => new Startup(settings, provider));
     }
 
     private static BackgroundCalls CreateCalls(IServiceProvider provider)
@@ -133,9 +132,9 @@ internal sealed class WorkflowHosting : IMeshExtension
     }
 
     /// <summary>Checks the workflows and creates their metrics, before the node takes requests.</summary>
-    private sealed class Startup(WorkflowSettings settings, IServiceProvider provider) : IHostedService
+    private sealed class Startup(WorkflowSettings settings, IServiceProvider provider) : IStartupStep
     {
-        public Task StartAsync(CancellationToken cancellationToken)
+        public void Run()
         {
             var (engines, log) = (provider.GetServices<WorkflowEngine>().ToArray(), provider.GetRequiredService<MeshRuntime>().Node.Log);
             if (engines.SelectMany(engine => engine.Activator.Validate()).ToArray() is { Length: > 0 } errors)
@@ -196,9 +195,6 @@ internal sealed class WorkflowHosting : IMeshExtension
             provider.GetRequiredService<PausedSteps>().Start();
             var meter = provider.GetRequiredService<IMeterFactory>().Create(MeshMeters.Services);
             WorkflowMeter.Create(meter, engines, provider.GetRequiredService<NodeLimits>(), provider.GetRequiredService<MailNotices>());
-            return Task.CompletedTask;
         }
-
-        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

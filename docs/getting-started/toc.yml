@@ -1,5 +1,7 @@
 - name: Tutorial
   href: tutorial.md
+- name: Coming from Akka.NET
+  href: coming-from-akka.md
 - name: Coming from Orleans
   href: coming-from-orleans.md
 - name: Coming from Temporal

@@ -165,8 +165,11 @@ public static class AkkaConfig
             .. node.ClusterName is { } cluster ? [NodeRoles.ClusterNamePrefix + cluster] : Array.Empty<string>(),
             .. GetApplicationRoles(options, services),
             .. GetPacingRoles(options, durable),
+            .. options.HasNameRole ? [NodeRoles.NamePrefix + node.Name] : Array.Empty<string>(),
             NodeRoles.ReadsCompact,
+            NodeRoles.ReadsNames,
         ];
+        var version = options.HasNameRole ? own.GetString(AppVersion, "assembly-version") : MemberVersion.Write(own.GetString(AppVersion), node.Name);
         return string.Create(CultureInfo.InvariantCulture, $$"""
             akka {
               {{BuildRefusedSerializers(options.Serializers)}}
@@ -178,7 +181,7 @@ public static class AkkaConfig
                 public-port = {{node.Port}}
               }
               cluster {
-                app-version = {{SettingsTree.Quote(MemberVersion.Write(own.GetString(AppVersion), node.Name))}}
+                app-version = {{SettingsTree.Quote(version)}}
                 roles = {{List(options.HasCompactRoles ? CompactRoles.Pack([.. roles, NodeRoles.WritesCompact]) : roles)}}
                 {{(node.IsReplica ? "" : $"role.voter.min-nr-of-members = {Voters.Majority(Voters.Of(node).Length)}")}}
                 distributed-data.durable {{BuildDurableSettings(options.Http.Store)}}

@@ -51,7 +51,7 @@ internal static class OptionsValidator
         {
             settings.Fault(AkkaConfig.StableAfterKey, settings.Given.GetValueOrDefault(AkkaConfig.StableAfterKey), "a duration, such as 7s");
         }
-        else if (lease.Duration * 1.25 >= stableAfter && settings.AreValid(Duration))
+        else if (!EndsBeforeDowning(lease, stableAfter.Value) && settings.AreValid(Duration))
         {
             settings.Fault(
                 Duration,
@@ -59,6 +59,8 @@ internal static class OptionsValidator
                 $"less than 80% of {AkkaConfig.StableAfterKey} ({Quantity.Show(stableAfter.Value)})");
         }
     }
+
+    internal static bool EndsBeforeDowning(LeaseOptions lease, TimeSpan stableAfter) => lease.Duration * 1.25 < stableAfter;
 
     /// <summary>Leases are renewed with the answers to pings: a lost answer must not cost the lease.</summary>
     private static void LeaseOutlastsPings(SettingsReader settings, MeshOptions options)

@@ -19,8 +19,8 @@ internal static class KnownSerializers
         [3] = typeof(RefusingSerializer), // remote deployment
         [4] = typeof(ByteArraySerializer),
         [5] = typeof(ClusterSerializer),
-        [6] = typeof(GuardedSerializer), // selections
-        [9] = typeof(GuardedSerializer), // pub-sub
+        [6] = typeof(SelectionSerializer),
+        [9] = typeof(PubSubSerializer),
         [11] = typeof(GuardedSerializer), // distributed data
         [12] = typeof(GuardedSerializer), // its replicator
         [14] = typeof(Akka.Cluster.Tools.Singleton.Serialization.ClusterSingletonMessageSerializer),

@@ -38,6 +38,7 @@ internal static class BootstrapFormat
                 writer.Write(query.Asker.Database?.Name ?? "");
                 writer.Write(query.Asker.ClusterName ?? "");
                 writer.Write(query.Asker.ReadsCompactRoles);
+                writer.Write(query.Asker.ReadsNameRoles);
                 break;
             case InCluster answer:
                 Write(writer, answer.Incarnation, answer.Status);
@@ -81,6 +82,7 @@ internal static class BootstrapFormat
                 Database = ReadDatabase(reader),
                 ClusterName = ReadClusterName(reader),
                 ReadsCompactRoles = reader.BaseStream.Position < reader.BaseStream.Length && reader.ReadBoolean(),
+                ReadsNameRoles = reader.BaseStream.Position < reader.BaseStream.Length && reader.ReadBoolean(),
             }),
             "formation-in-cluster-1" => new InCluster(reader.ReadInt32(), ReadStatus(reader)) { Voters = ReadVoters(reader) },
             "formation-call-1" => new ClusterAnnouncement(reader.ReadInt32(), ReadStatus(reader)) { Voters = ReadVoters(reader) },

@@ -74,6 +74,9 @@ internal sealed record JoiningNode(
     /// <summary>Whether the node understands <see cref="CompactRoles"/>; false from nodes before 1.8.0.</summary>
     public bool ReadsCompactRoles { get; init; }
 
+    /// <summary>Whether the node finds a member's name in a role; false from nodes before 1.9.0.</summary>
+    public bool ReadsNameRoles { get; init; }
+
     /// <summary>Its voters, if they differ from the configured seeds.</summary>
     public VoterList? ChangedVoters => List is > 0 and var number ? new(number, Seeds) : null;
 

@@ -120,6 +120,12 @@ internal sealed record JoinPolicy(
                 + "Turn mesh.cluster.compact-roles off on all nodes before you go back to this version.";
         }
 
+        if (!asker.ReadsNameRoles && Members.FirstOrDefault(NameRoleMonitor.HasNameRole) is { } named)
+        {
+            yield return $"this node runs a version older than Mesh 1.9.0, and would not see the name of {named.Name}. "
+                + "Remove ConfigureAkka on all nodes before you go back to this version.";
+        }
+
         // If the node that was asked is a member, it is one of Members, and checked there.
         if (Members.IsEmpty && asker.Name == Self.Name && asker.Address != Self.Address)
         {

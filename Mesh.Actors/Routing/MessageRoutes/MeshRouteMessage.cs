@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Mesh.Routing;
 
 namespace Mesh;
 

@@ -37,6 +37,13 @@ internal sealed class DroppedMessages(ILogger log, TimeProvider clock) : LogFilt
         return LogFilterDecision.Drop;
     }
 
+    /// <summary>Reports a selection whose path other nodes may not use.</summary>
+    public void ReportSelection(string path)
+    {
+        Interlocked.Increment(ref _count);
+        _log.Of(Plain(path)).SelectionDropped(Plain(path));
+    }
+
     private static bool IsDrop(string format) =>
         format.StartsWith("Deserialization failed for message", StringComparison.Ordinal)
         || format.StartsWith("Dropping message [", StringComparison.Ordinal);

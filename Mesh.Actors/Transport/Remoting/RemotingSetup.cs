@@ -31,6 +31,9 @@ public sealed class RemotingSetup(TlsIdentity? identity, int limit, ILogger log)
     /// <summary>Holds the port if it was bound before the actor system started; null outside a program's own node.</summary>
     internal HeldPorts? Ports { get; init; }
 
+    /// <summary>Logs and counts dropped messages; null outside a node.</summary>
+    internal DroppedMessages? Dropped { get; init; }
+
     string IRefusingPort.Plane => "control";
 
     long IRefusingPort.Refused => Refusals.Count;

@@ -3,9 +3,11 @@ using Akka.Actor;
 using Akka.Hosting;
 using Mesh.Faults.Networks;
 using Mesh.Tests.Support;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Npgsql;
 
 namespace Mesh.Coexistence.Tests.Hosting;
 
@@ -30,24 +32,35 @@ internal sealed class RealNodes : IAsyncDisposable, ILoggerProvider, ILogger
         return GetLog(eventId).First();
     }
 
+    public static async Task<string> CreateDatabaseAsync(PostgresServer server, string name)
+    {
+        await using var source = NpgsqlDataSource.Create(server.ConnectionTo("public"));
+        await source.CreateCommand($"create database {name}").ExecuteNonQueryAsync();
+        return new NpgsqlConnectionStringBuilder(server.ConnectionTo("public")) { Database = name }.ConnectionString;
+    }
+
+    /// <summary>Creates the builder of the next node. Its configuration has the node's name, ports and cluster.</summary>
     public HostApplicationBuilder CreateBuilder()
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
         builder.Logging.AddProvider(this);
+        var settings = new Dictionary<string, string?>
+        {
+            ["mesh:node:name"] = $"node{_hosts.Count + 1}",
+            ["mesh:node:hostname"] = "127.0.0.1",
+            ["mesh:node:port"] = $"{(_hosts.Count == 0 ? SeedPort : FreePorts.Next())}",
+            ["mesh:node:data-port"] = $"{FreePorts.Next()}",
+            ["petabridge:cmd:port"] = $"{FreePorts.Next()}",
+            ["mesh:drain:announce"] = "0ms",
+            ["mesh:requests:default-deadline"] = "30s",
+            ["mesh:service-defaults:slow-start"] = "0s",
+            ["mesh:detection:min-ping-timeout"] = "3s",
+            ["mesh:detection:min-deviation"] = "500ms",
+        };
+        builder.Configuration.AddInMemoryCollection(settings).AddInMemoryCollection(Postgres is null
+            ? [new("mesh:node:seeds", $"127.0.0.1:{SeedPort}"), new("mesh:formation:alone", "on"), new("mesh:state:store", "memory")]
+            : [new("mesh:cluster:postgres", Postgres)]);
         return builder;
-    }
-
-    /// <summary>Gives the next node its name, ports and cluster.</summary>
-    public MeshBuilder Place(MeshBuilder mesh)
-    {
-        var port = _hosts.Count == 0 ? SeedPort : FreePorts.Next();
-        mesh.Set("mesh.node.name", $"node{_hosts.Count + 1}").Set("mesh.node.hostname", "127.0.0.1")
-            .Set("mesh.node.port", $"{port}").Set("mesh.node.data-port", $"{FreePorts.Next()}").Set("petabridge.cmd.port", $"{FreePorts.Next()}")
-            .Set("mesh.drain.announce", "0ms").Set("mesh.requests.default-deadline", "30s").Set("mesh.service-defaults.slow-start", "0s")
-            .Set("mesh.detection.min-ping-timeout", "3s").Set("mesh.detection.min-deviation", "500ms");
-        return Postgres is null
-            ? mesh.Set("mesh.node.seeds", $"127.0.0.1:{SeedPort}").Set("mesh.formation.alone", "on").Set("mesh.state.store", "memory")
-            : mesh.UsePostgresCluster(Postgres);
     }
 
     public IHost Build(HostApplicationBuilder builder)
@@ -60,7 +73,7 @@ internal sealed class RealNodes : IAsyncDisposable, ILoggerProvider, ILogger
     {
         var builder = CreateBuilder();
         services?.Invoke(builder.Services);
-        return Build(builder.AddMesh(mesh => configure(Place(mesh))));
+        return Build(builder.AddMesh(configure));
     }
 
     /// <summary>Starts a node, and waits until it is ready.</summary>
@@ -68,7 +81,7 @@ internal sealed class RealNodes : IAsyncDisposable, ILoggerProvider, ILogger
     {
         var host = Build(configure, services);
         await host.StartAsync().WaitAsync(Patience);
-        await host.Services.GetRequiredService<IMeshState>().WaitUntilReadyAsync().WaitAsync(Patience);
+        await Eventually.Async(() => host.Services.GetRequiredService<IMeshState>().Readiness.IsReady, () => string.Join('\n', _log), Patience);
         return host;
     }
 

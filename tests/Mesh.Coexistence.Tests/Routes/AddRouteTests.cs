@@ -12,7 +12,7 @@ public sealed class AddRouteTests
 
     [Fact]
     public void AddRoute_WithoutMessages_IsRefused() =>
-        AssertRefused(mesh => mesh.AddRoute<Ledgers, ILedger>(_ => { }), "lists no message", "On<Deposit>");
+        AssertRefused(mesh => mesh.AddRoute<Ledgers, ILedger>(_ => { }), "lists no message", "route.On<Deposit>");
 
     [Fact]
     public void AddRoute_MessageWithoutCall_IsRefused() =>

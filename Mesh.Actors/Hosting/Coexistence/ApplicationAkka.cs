@@ -1,0 +1,66 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Configuration.Hocon;
+using Akka.Event;
+using Akka.Hosting;
+using Mesh.Configuration;
+using Mesh.Primitives;
+
+namespace Mesh.Hosting;
+
+/// <summary>Runs the callbacks of <c>ConfigureAkka</c>, and keeps the settings that they have made.</summary>
+/// <param name="configure">The callbacks.</param>
+/// <param name="options">The node's options.</param>
+/// <param name="deployment">The deployment's configuration, which overrides settings in code.</param>
+internal sealed class ApplicationAkka(Action<AkkaConfigurationBuilder, IServiceProvider> configure, MeshOptions options, Deployment deployment)
+{
+    private const int AnyDataPort = 1;
+
+    /// <summary>
+    /// Calls such as <c>WithClustering</c> append the defaults of Akka's libraries. Mesh has its own values in these sections, and sets them
+    /// first, so that an appended default neither replaces them nor counts as a choice of the application.
+    /// </summary>
+    private static readonly string[] SharedSections = ["akka.actor.serializers", "akka.cluster.distributed-data"];
+
+    /// <summary>The application's settings, above the defaults that fit an application's actors. Empty before <see cref="Configure"/>.</summary>
+    public Config Settings { get; private set; } = Config.Empty;
+
+    /// <summary>The application's cluster roles, which the node has in addition to <c>mesh.node.roles</c>.</summary>
+    public ImmutableArray<string> Roles => [.. Settings.GetStringList(ControlledSettings.Roles, [])];
+
+    /// <exception cref="MeshConfigurationException">The application has set something that Mesh controls.</exception>
+    public void Configure(AkkaConfigurationBuilder akka, IServiceProvider provider)
+    {
+        var mesh = AkkaConfig.Build(options, [], AnyDataPort);
+        var shared = new HoconObject();
+        Array.ForEach(SharedSections, section => HoconTree.Set(shared, section.Split('.'), mesh.GetValue(section)));
+        akka.AddHocon(HoconTree.ConfigOf(shared), HoconAddMode.Prepend);
+        var before = akka.Configuration.Value;
+        configure(akka, provider);
+        var after = akka.Configuration.Value;
+
+        ImmutableArray<string> errors =
+        [
+            .. ControlledSettings.FindConflicts(before, after, AkkaConfig.Build(options, [], AnyDataPort, after)),
+            .. ControlledSettings.CheckProvider(akka.ActorRefProvider.GetOrElse(ProviderSelection.Cluster.Instance)),
+            .. ControlledSettings.CheckLease(options.Lease, MergedConfig.Create(deployment.Hocon, after)),
+        ];
+        if (!errors.IsEmpty)
+        {
+            throw new MeshConfigurationException(errors);
+        }
+
+        Settings = MergedConfig.Create(after, ApplicationDefaults.Create(MergedConfig.Create(deployment.Hocon, after)));
+        akka.WithActorRefProvider(ProviderSelection.Cluster.Instance);
+        JoinLogFilters(akka);
+    }
+
+    /// <summary>Akka.NET uses only one setup of each type, so the application's log filters would replace Mesh's filter.</summary>
+    private static void JoinLogFilters(AkkaConfigurationBuilder akka)
+    {
+        LogFilterBase[] filters = [.. akka.Setups.OfType<LogFilterSetup>().SelectMany(setup => setup.Filters)];
+        akka.Setups.RemoveWhere(setup => setup is LogFilterSetup);
+        akka.AddSetup(new LogFilterSetup(filters));
+    }
+}

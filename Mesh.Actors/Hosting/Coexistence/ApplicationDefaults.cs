@@ -1,0 +1,43 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Mesh.Primitives;
+
+namespace Mesh.Hosting;
+
+/// <summary>Restores those defaults of Akka.NET that an application's actors rely on, and that a node without such actors changes. Pure.</summary>
+internal static class ApplicationDefaults
+{
+    private const string Shutdown = "akka.coordinated-shutdown";
+
+    /// <summary>The time that the host's own services get after the phases.</summary>
+    private static readonly TimeSpan TimeForHost = TimeSpan.FromSeconds(5);
+
+    /// <param name="given">The settings of the application and the deployment.</param>
+    public static Config Create(Config given)
+    {
+        // A phase ends as soon as its tasks have ended, so these timeouts slow down no shutdown that does not need them.
+        var phaseTimeout = SettingsTree.Quote(given.GetString($"{Shutdown}.default-phase-timeout", "5s"));
+        return ConfigurationFactory.ParseString($$"""
+            akka.loglevel = INFO
+            akka.cluster.log-info = off # Mesh logs the changes of membership
+            akka.actor.ask-timeout = infinite
+            {{Shutdown}} {
+              default-phase-timeout = {{phaseTimeout}}
+              phases {
+                service-unbind.timeout = {{phaseTimeout}}
+                service-requests-done.timeout = {{phaseTimeout}}
+                service-stop.timeout = {{phaseTimeout}}
+                before-cluster-shutdown.timeout = {{phaseTimeout}}
+                cluster-sharding-shutdown-region.timeout = 10s
+                cluster-exiting.timeout = 10s
+                before-actor-system-terminate.timeout = {{phaseTimeout}}
+                actor-system-terminate.timeout = 10s
+              }
+            }
+            """);
+    }
+
+    /// <summary>Returns how long the host must wait, so that it does not end the process in the middle of a phase.</summary>
+    public static TimeSpan GetHostTimeout(Config system, CoordinatedShutdown shutdown) =>
+        system.GetConfig($"{Shutdown}.phases").AsEnumerable().Aggregate(TimeForHost, (sum, phase) => sum + shutdown.Timeout(phase.Key));
+}

@@ -1,0 +1,112 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Mesh.Configuration;
+using Mesh.Primitives;
+
+namespace Mesh.Hosting;
+
+/// <summary>Finds the settings of <c>ConfigureAkka</c> that Mesh must control, and names the remedy for each. Pure.</summary>
+internal static class ControlledSettings
+{
+    public const string Roles = "akka.cluster.roles";
+
+    private const string Provider = "akka.actor.provider";
+    private const string Tcp = "akka.remote.dot-netty.tcp";
+    private const string ProviderRemedy = "Remove the setting, because a node always uses the cluster provider.";
+
+    /// <summary>Settings whose values Mesh adds to its own.</summary>
+    private static readonly string[] Merged = ["akka.extensions", "akka.remote.trusted-selection-paths", "akka.cluster.app-version"];
+
+    /// <summary>Settings that are refused with any value, so that the result does not depend on the machine or on the node's mode.</summary>
+    private static readonly Dictionary<string, string> Remedies = new()
+    {
+        [$"{Tcp}.hostname"] = "Remove it from WithRemoting, and set mesh.node.hostname (MESH_HOSTNAME) or mesh.node.bind-hostname.",
+        [$"{Tcp}.public-hostname"] = "Remove it from WithRemoting, and set mesh.node.hostname (MESH_HOSTNAME).",
+        [$"{Tcp}.port"] = "Remove it from WithRemoting, and set mesh.node.port (MESH_PORT).",
+        [$"{Tcp}.public-port"] = "Remove it from WithRemoting, and set mesh.node.port (MESH_PORT).",
+        [$"{Tcp}.enable-ssl"] = "Remove it from WithRemoting, and use mesh.tls.",
+        ["akka.cluster.seed-nodes"] = "Remove SeedNodes from WithClustering, and set mesh.node.seeds (MESH_SEEDS), or call UsePostgresCluster.",
+        ["akka.cluster.downing-provider-class"] = "Remove SplitBrainResolver from WithClustering, because Mesh runs that resolver itself.",
+        ["akka.coordinated-shutdown.phases.before-service-unbind.timeout"] = "Set mesh.drain.timeout instead.",
+    };
+
+    /// <summary>Returns an error for each setting that the application has made, and that would have no effect or would harm the node.</summary>
+    /// <param name="before">The configuration before the application's callbacks.</param>
+    /// <param name="after">The configuration after them.</param>
+    /// <param name="effective">The node's configuration, if <paramref name="after"/> were its only source.</param>
+    public static IEnumerable<string> FindConflicts(Config before, Config after, Config effective)
+    {
+        var (earlier, actual) = (SettingsTree.Leaves(before), SettingsTree.Leaves(effective));
+        foreach (var (path, value) in SettingsTree.Leaves(after))
+        {
+            if (!AreEqual(value, earlier.GetValueOrDefault(path)) && FindRemedy(path, value, actual.GetValueOrDefault(path)) is { } remedy)
+            {
+                yield return Describe(path, value.ToString(), remedy);
+            }
+        }
+    }
+
+    /// <summary><c>WithRemoting</c> alone selects the remote provider, which the cluster provider includes.</summary>
+    public static IEnumerable<string> CheckProvider(ProviderSelection provider) =>
+        provider is ProviderSelection.Cluster or ProviderSelection.Remote ? [] : [Describe(Provider, provider.GetType().Name, ProviderRemedy)];
+
+    /// <summary>Akka.Hosting adds its extensions to the configuration only when it creates the actor system.</summary>
+    public static string? FindExtensionError(Config system) =>
+        system.GetStringList("akka.extensions").Any(extension => extension.Contains(".ClusterBootstrapProvider,", StringComparison.Ordinal))
+            ? "ConfigureAkka starts Cluster Bootstrap, but Mesh forms the cluster itself. Remove WithClusterBootstrap, and set "
+                + "mesh.node.seeds (MESH_SEEDS), or call UsePostgresCluster."
+            : null;
+
+    /// <summary>The deployment's value was checked with its other settings, but the application's value is known only now.</summary>
+    public static IEnumerable<string> CheckLease(LeaseOptions lease, Config given) =>
+        AkkaConfig.StableAfter(given) is { } stableAfter && OptionsValidator.EndsBeforeDowning(lease, stableAfter)
+            ? []
+            :
+            [
+                $"ConfigureAkka sets {AkkaConfig.StableAfterKey} to {given.GetString(AkkaConfig.StableAfterKey)}; it must be a duration of more "
+                + $"than 1.25 times mesh.lease.duration ({Quantity.Show(lease.Duration)}). Remove or raise the setting.",
+            ];
+
+    private static string? FindRemedy(string path, Setting value, Setting? actual)
+    {
+        if (path == Roles)
+        {
+            return (value.List ?? []).FirstOrDefault(role => NodeRoles.IsReserved(role)) is { } reserved
+                ? $"Rename the role '{reserved}', which is reserved."
+                : null;
+        }
+
+        if (path == Provider)
+        {
+            return value.Text?.Split(',')[0] is "cluster" or "remote" or "Akka.Cluster.ClusterActorRefProvider" or "Akka.Remote.RemoteActorRefProvider"
+                ? null
+                : ProviderRemedy;
+        }
+
+        if (Remedies.TryGetValue(path, out var remedy))
+        {
+            return value.List is [] || Normalize(value) is "" or "off" ? null : remedy;
+        }
+
+        if (actual is null || value.IsSection || Merged.Contains(path) || AreEqual(value, actual))
+        {
+            return null;
+        }
+
+        return path.StartsWith("akka.actor.serializ", StringComparison.Ordinal)
+            ? "Remove the setting. List your types in AllowMessages, or your own serializer in mesh.remoting.serializers."
+            : $"Remove the setting, because a node needs the value {actual}.";
+    }
+
+    private static string Describe(string path, string value, string remedy) =>
+        $"ConfigureAkka sets {path} to {value}, but Mesh controls that setting. {remedy}";
+
+    private static bool AreEqual(Setting value, Setting? other) => other is not null && Normalize(value) == Normalize(other);
+
+    private static string Normalize(Setting setting) => setting.Text switch
+    {
+        "true" or "yes" => "on",
+        "false" or "no" => "off",
+        var text => text ?? setting.ToString(),
+    };
+}

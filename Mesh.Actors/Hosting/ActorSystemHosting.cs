@@ -30,6 +30,7 @@ internal static class ActorSystemHosting
         }
 
         services.AddSingleton<ActorSystemSettings>();
+        services.AddSingleton(provider => new AllowedMessages(builder.MessageTypes, provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh")));
         services.AddSingleton(provider => new ClusterToolGuard(
             provider.GetRequiredService<MeshRuntime>(), isReplica, hasConfigureAkka: builder.AkkaCallbacks is not null));
         services.AddHostedService(_ => new AkkaHostCheck(services));
@@ -41,6 +42,7 @@ internal static class ActorSystemHosting
     {
         akka.AddSetup(provider.GetRequiredService<RemotingSetup>())
             .AddSetup(provider.GetRequiredService<MeshRuntime>().DowningSetup)
+            .AddSetup(provider.GetRequiredService<AllowedMessages>())
             .ConfigureLoggers(loggers =>
             {
                 loggers.ClearLoggers();

@@ -37,11 +37,12 @@ public sealed partial class MeshBuilder
         return this;
     }
 
-    /// <summary>Takes over the JSON options, the context types, the filters and the routes of another node, in order to call its services.</summary>
+    /// <summary>Takes over the JSON options, the context types, the filters, the routes and the allowed messages of another node, to call it.</summary>
     internal MeshBuilder AsCallerOf(MeshBuilder other)
     {
         (_configureJson, Calls, Routes) = (other._configureJson, other.Calls, other.Routes);
         (_transientEvents, IsCallerOnly) = (other._transientEvents, true);
+        _messageEntries = other._messageEntries;
         return this;
     }
 }

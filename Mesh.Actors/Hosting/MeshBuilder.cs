@@ -7,6 +7,7 @@ using Mesh.Hosting;
 using Mesh.Invoking;
 using Mesh.KeyHandlers;
 using Mesh.Persistence;
+using Mesh.Transport;
 using Mesh.TypedServices;
 
 namespace Mesh;
@@ -157,8 +158,9 @@ public sealed partial class MeshBuilder
         var read = _typed.ConvertAll(read => read(Json));
         var faults = read.SelectMany(one => one.Faults).Concat(Calls.Validate(Json)).Concat(ValidateTransientTopics())
             .Concat(MessageRouteHosting.Validate(Routes, Json)).Prepend(ContractJson.FaultOf(Json)).OfType<string>().Distinct();
-        return new([.. read.Select(one => one.Class).OfType<ServiceClass>()], [.. faults]);
+        var messages = _messageEntries.IsEmpty ? ([], []) : MessageTypeSearch.Run(_messageEntries);
+        return new([.. read.Select(one => one.Class).OfType<ServiceClass>()], messages.Types, [.. faults, .. messages.Faults]);
     }
 
-    private sealed record TypedServicesRead(ImmutableArray<ServiceClass> Classes, ImmutableArray<string> Faults);
+    private sealed record TypedServicesRead(ImmutableArray<ServiceClass> Classes, ImmutableArray<Type> MessageTypes, ImmutableArray<string> Faults);
 }

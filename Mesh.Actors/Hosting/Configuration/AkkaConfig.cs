@@ -173,6 +173,7 @@ public static class AkkaConfig
         return string.Create(CultureInfo.InvariantCulture, $$"""
             akka {
               {{BuildRefusedSerializers(options.Serializers)}}
+              {{ModuleSerializers.Hocon}}
               remote.trusted-selection-paths = {{List(SelectionPaths.Union(own.GetStringList("akka.remote.trusted-selection-paths")))}}
               remote.dot-netty.tcp {
                 hostname = {{SettingsTree.Quote(node.BindHostname)}}

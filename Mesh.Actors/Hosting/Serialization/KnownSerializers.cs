@@ -14,7 +14,7 @@ internal static class KnownSerializers
     private static readonly FrozenDictionary<int, Type> Known = new Dictionary<int, Type>
     {
         [0] = typeof(NullSerializer),
-        [1] = typeof(RefusingSerializer), // JSON
+        [1] = typeof(AllowedJsonSerializer),
         [2] = typeof(RefusingSerializer), // Protocol Buffers
         [3] = typeof(RefusingSerializer), // remote deployment
         [4] = typeof(ByteArraySerializer),
@@ -31,7 +31,7 @@ internal static class KnownSerializers
         [30] = typeof(RefusingSerializer), // stream references
         [36] = typeof(RefusingSerializer), // reliable delivery
         [4053] = typeof(MeshSerializer),
-    }.ToFrozenDictionary();
+    }.Concat(ModuleSerializers.Installed.Select(module => KeyValuePair.Create(module.Identifier, module.Guard))).ToFrozenDictionary();
 
     /// <summary>Those of Akka's serializers that create types by name; allowed only when the deployment names them.</summary>
     public static ImmutableArray<OptInSerializer> OptIn { get; } =
@@ -65,14 +65,17 @@ internal static class KnownSerializers
                   + "Give the serializer another identifier.";
         }
 
-        foreach (var name in named.Where(name => !present.Values.Any(serializer => serializer.GetType().TypeQualifiedName() == name)))
+        // An application may still list a serializer that Mesh has wrapped.
+        var unwrapped = named.Except(ModuleSerializers.Installed.Select(module => module.Type));
+        foreach (var name in unwrapped.Where(name => !present.Values.Any(serializer => serializer.GetType().TypeQualifiedName() == name)))
         {
             yield return $"{Key} lists {name}, but akka.actor.serializers has no serializer of that type. "
                 + "Register the serializer, or remove the entry.";
         }
     }
 
-    private static bool MayBeNamed(int identifier) => OptIn.Any(serializer => serializer.Identifier == identifier);
+    private static bool MayBeNamed(int identifier) => OptIn.Any(serializer => serializer.Identifier == identifier)
+        || ModuleSerializers.Installed.Any(module => module.Identifier == identifier);
 }
 
 /// <summary>A serializer of Akka that is refused unless the deployment names it.</summary>

@@ -96,15 +96,15 @@ public sealed class AkkaConfigTests
     {
         var config = Build("""
             akka {
-              actor { provider = local, serialization-settings.allow-unregistered-types = on, serializers.json = other }
+              actor { provider = local, serialization-settings.allow-unregistered-types = off, serializers.json = other }
               cluster { roles = [mine], seed-nodes = ["akka.tcp://mesh@elsewhere:1"] }
               coordinated-shutdown.exit-clr = on
             }
             """);
 
         Assert.Equal("cluster", config.GetString("akka.actor.provider"));
-        Assert.False(config.GetBoolean("akka.actor.serialization-settings.allow-unregistered-types"));
-        Assert.Contains("RefusingSerializer", config.GetString("akka.actor.serializers.json"), StringComparison.Ordinal);
+        Assert.True(config.GetBoolean("akka.actor.serialization-settings.allow-unregistered-types"));
+        Assert.Contains("AllowedJsonSerializer", config.GetString("akka.actor.serializers.json"), StringComparison.Ordinal);
         Assert.DoesNotContain("mine", config.GetStringList("akka.cluster.roles"));
         Assert.Empty(config.GetStringList("akka.cluster.seed-nodes"));
         Assert.False(config.GetBoolean("akka.coordinated-shutdown.exit-clr"));

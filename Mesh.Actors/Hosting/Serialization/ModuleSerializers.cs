@@ -1,0 +1,38 @@
+using System.Collections.Immutable;
+using Mesh.Serialization;
+
+namespace Mesh.Hosting;
+
+/// <summary>The serializers of Akka.Persistence and Akka.Cluster.Sharding, which Mesh guards if the application has those packages.</summary>
+internal static class ModuleSerializers
+{
+    private static readonly ImmutableArray<ModuleSerializer> All =
+    [
+        new("akka-persistence-message", 7, "Akka.Persistence.Serialization.PersistenceMessageSerializer, Akka.Persistence",
+            typeof(PersistenceSerializer)),
+        new("akka-persistence-snapshot", 8, "Akka.Persistence.Serialization.PersistenceSnapshotSerializer, Akka.Persistence",
+            typeof(PersistenceSerializer)),
+        new("akka-sharding", 13, "Akka.Cluster.Sharding.Serialization.ClusterShardingMessageSerializer, Akka.Cluster.Sharding",
+            typeof(GuardedSerializer)),
+    ];
+
+    /// <summary>The serializers whose assemblies the application has.</summary>
+    public static ImmutableArray<ModuleSerializer> Installed { get; } = [.. All.Where(serializer => Type.GetType(serializer.Type) is not null)];
+
+    /// <summary>
+    /// Settings for the <c>akka</c> section that put a guard under each alias. A module adds its own configuration later, but only as a
+    /// fallback, so its bindings select the guard.
+    /// </summary>
+    public static string Hocon { get; } = string.Concat(Installed.Select(serializer => $$"""
+        actor.serializers.{{serializer.Alias}} = "{{serializer.Guard.FullName}}, Mesh.Actors"
+        actor.serialization-settings.{{serializer.Alias}} { guards = "{{serializer.Type}}", identifier = {{serializer.Identifier}} }
+
+        """));
+}
+
+/// <summary>A serializer of an optional Akka.NET package.</summary>
+/// <param name="Alias">Its name in <c>akka.actor.serializers</c>.</param>
+/// <param name="Identifier">Its identifier.</param>
+/// <param name="Type">Its type, as written in configuration.</param>
+/// <param name="Guard">The serializer that wraps it.</param>
+internal sealed record ModuleSerializer(string Alias, int Identifier, string Type, Type Guard);

@@ -1,0 +1,13 @@
+using Microsoft.Extensions.Logging;
+
+namespace Mesh.Transport;
+
+/// <summary>Log events about Akka.NET's serializers: 2960 to 2969 of <c>docs/reference/log-events.md</c>.</summary>
+internal static partial class SerializerLog
+{
+    [LoggerMessage(2960, LogLevel.Error, "Cannot send or store an Akka.NET message of type {Type}: {Reason}")]
+    public static partial void MessageNotSerialized(this ILogger log, Type type, string reason);
+
+    [LoggerMessage(2961, LogLevel.Warning, "Serializer check failed after startup, and the node continues to run: {Fault}")]
+    public static partial void LateSerializerFound(this ILogger log, string fault);
+}

@@ -14,8 +14,12 @@ internal static class ControlledSettings
     private const string Tcp = "akka.remote.dot-netty.tcp";
     private const string ProviderRemedy = "Remove the setting, because a node always uses the cluster provider.";
 
-    /// <summary>Settings whose values Mesh adds to its own.</summary>
-    private static readonly string[] Merged = ["akka.extensions", "akka.remote.trusted-selection-paths", "akka.cluster.app-version"];
+    /// <summary>Settings that Mesh honors under another value: it adds to the first three, and its serialization is always strict.</summary>
+    private static readonly string[] Honored =
+    [
+        "akka.extensions", "akka.remote.trusted-selection-paths", "akka.cluster.app-version",
+        "akka.actor.serialization-settings.allow-unregistered-types",
+    ];
 
     /// <summary>Settings that are refused with any value, so that the result does not depend on the machine or on the node's mode.</summary>
     private static readonly Dictionary<string, string> Remedies = new()
@@ -88,7 +92,7 @@ internal static class ControlledSettings
             return value.List is [] || Normalize(value) is "" or "off" ? null : remedy;
         }
 
-        if (actual is null || value.IsSection || Merged.Contains(path) || AreEqual(value, actual))
+        if (actual is null || value.IsSection || Honored.Contains(path) || AreEqual(value, actual))
         {
             return null;
         }

@@ -85,6 +85,7 @@ public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.tes
                 .WithRemoting(new RemoteOptions { MaxFrameSize = 256_000 })
                 .WithClustering(new() { Roles = ["billing"], AppVersion = "2.3.4" })
                 .WithDistributedPubSub("billing")
+                .WithStrictSerialization()
                 .WithActorAskTimeout(TimeSpan.FromSeconds(42))
                 .AddHocon("akka { cluster.gossip-interval = 300ms, log-dead-letters = 3 }", HoconAddMode.Append)));
         var (config, self) = (host.GetSystem().Settings.Config, Cluster.Get(host.GetSystem()).SelfMember);

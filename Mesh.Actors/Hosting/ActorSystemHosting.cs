@@ -31,8 +31,8 @@ internal static class ActorSystemHosting
 
         services.AddSingleton<ActorSystemSettings>();
         services.AddSingleton(provider => new AllowedMessages(builder.MessageTypes, provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh")));
-        services.AddSingleton(provider => new ClusterToolGuard(
-            provider.GetRequiredService<MeshRuntime>(), isReplica, hasConfigureAkka: builder.AkkaCallbacks is not null));
+        services.AddSingleton(provider => new ClusterToolCheck(
+            provider.GetRequiredService<MeshRuntime>().Node.Log, isReplica, hasConfigureAkka: builder.AkkaCallbacks is not null));
         services.AddHostedService(_ => new AkkaHostCheck(services));
         services.AddAkka(AkkaConfig.SystemName, Configure);
         services.ConfigureActorSystem();
@@ -76,7 +76,6 @@ internal static class ActorSystemHosting
     {
         var (runtime, services) = (provider.GetRequiredService<MeshRuntime>(), provider.GetRequiredService<ServiceStartup>());
         runtime.Identify(system);
-        provider.GetRequiredService<ClusterToolGuard>().Watch(system);
         LogUnread(provider.GetRequiredService<Deployment>(), runtime.Options, provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh"));
         if (runtime.Plane.Identity is { UsesPinning: false })
         {

@@ -102,7 +102,7 @@ public static class MeshHosting
             throw new MeshConfigurationException([.. faults, .. builder.Faults]);
         }
 
-        var options = (read! with { State = builder.State ?? read.State, Json = builder.Json })
+        var options = (read! with { State = builder.State ?? read.State, Json = builder.Json, HasApplicationActors = builder.AkkaCallbacks is not null })
             .WithServices(builder.Services).WithTopics(builder.Typed).WithTransientTopics(builder).WithSchedules(builder).WithStore();
 
         ImmutableArray<string> unfit =

@@ -104,9 +104,9 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Loads = new LoadTable(options.Ejection, Node.Seed);
         Routes = new RouteTableBuilder(Node, options.DefinitionOf, options.Ejection, Loads, Self);
         Lifecycle = new NodeLifecycle(Node.Log);
-        OrderedCalls = new OrderedCalls(Node, options.DefinitionOf);
+        OrderedCalls = new OrderedCalls(Node, Router.Start, options.DefinitionOf);
         Lifecycle.Exited += OrderedCalls.OnExited;
-        Lifecycle.Exited += Router.Start.MarkExited;
+        Lifecycle.Exited += Router.MarkExited;
         State = new MeshState(Node, options.DefinitionOf, Plane, Links, Services, Router, Loads)
         {
             IsExiting = () => Lifecycle.ExitReason is not null,

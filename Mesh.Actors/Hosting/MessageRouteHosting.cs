@@ -46,7 +46,7 @@ internal static class MessageRouteHosting
             route,
             runtime.OrderedCalls.GetQueues(ServiceContract.Of(route.Contract, json).Contract!.Name),
             provider.GetRequiredService<TypedClient>(),
-            runtime.Router.Start,
+            runtime.Router,
             runtime.Node,
             provider.GetRequiredService<ActorSystem>());
     }

@@ -1,5 +1,6 @@
 using Akka;
 using Akka.Actor;
+using Mesh.Configuration;
 using Mesh.Services;
 
 namespace Mesh.Hosting;
@@ -9,21 +10,26 @@ internal static class ShutdownTasks
 {
     public static void Add(CoordinatedShutdown shutdown, MeshRuntime runtime)
     {
-        shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "mesh-drain", () => DrainAsync(shutdown.ShutdownReason, runtime));
+        shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "mesh-give-up", () => GiveUpIfDown(shutdown.ShutdownReason, runtime));
+        shutdown.AddTask(AkkaConfig.GetDrainPhase(runtime.Options), "mesh-drain", () => DrainAsync(shutdown.ShutdownReason, runtime));
         shutdown.AddTask(CoordinatedShutdown.PhaseClusterExiting, "mesh-handover", () => HandOverAsync(shutdown.ShutdownReason, runtime));
     }
 
-    /// <summary>
-    /// Drains the node before Akka begins to leave the cluster. One that is down answers the requests that wait for an owner: they would hold
-    /// up its gateway, and then lose their connections without an outcome.
-    /// </summary>
-    private static async Task<Done> DrainAsync(CoordinatedShutdown.Reason? reason, MeshRuntime runtime)
+    /// <summary>A node that is down answers the requests that wait for an owner. They would hold up its gateway, and then get no outcome.</summary>
+    private static Task<Done> GiveUpIfDown(CoordinatedShutdown.Reason? reason, MeshRuntime runtime)
     {
         if (DrainPlan.IsDown(reason))
         {
             runtime.Router.GiveUpWaiting();
         }
-        else if (Drains(reason, runtime))
+
+        return Task.FromResult(Done.Instance);
+    }
+
+    /// <summary>Drains the node before Akka begins to leave the cluster.</summary>
+    private static async Task<Done> DrainAsync(CoordinatedShutdown.Reason? reason, MeshRuntime runtime)
+    {
+        if (Drains(reason, runtime))
         {
             await runtime.ManagedNode.Drain.RunAsync(DrainPlan.InWords(reason)).ConfigureAwait(false);
         }

@@ -32,6 +32,7 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
     private readonly Delivery _delivery;
     private readonly Hedging _hedging;
     private readonly RequestSweeps _sweeps;
+    private TaskCompletionSource _routesChanged = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _turn;
     private long _named;
 
@@ -99,8 +100,12 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
             }
 
             WakeWaiting();
+            SignalRoutesChanged();
         }
     }
+
+    /// <summary>Completes when <see cref="Routes"/> changes, or when the node exits.</summary>
+    public Task RoutesChanged => Volatile.Read(ref _routesChanged).Task;
 
     /// <summary>Requests that wait for an owner, or for the end of a backoff.</summary>
     public int Waiting => _waiting.InFlight;
@@ -211,6 +216,13 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
         return result;
     }
 
+    /// <summary>Records that the node has exited, so that later requests fail at once.</summary>
+    public void MarkExited(string description)
+    {
+        Start.MarkExited(description);
+        SignalRoutesChanged();
+    }
+
     /// <summary>Fails a request because this node has exited.</summary>
     public ValueTask<RequestResult> RefuseAfterExit(string service, in RequestOptions options, string description) => Refused(
         Routes.Services.GetValueOrDefault(service), NotSent(RequestResults.NotInCluster with { Detail = description }, MayRepeat(options)));
@@ -283,6 +295,9 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
     /// <summary>The result of a call that can't be sent now. Its caller must not hear "did not run" if it may have, the first time.</summary>
     private static RequestResult NotSent(RequestResult refusal, bool mayHaveRun) =>
         mayHaveRun ? refusal with { Outcome = Outcome.Unknown } : refusal;
+
+    private void SignalRoutesChanged() =>
+        Interlocked.Exchange(ref _routesChanged, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
 
     /// <summary>Sends a valid request.</summary>
     private ValueTask<RequestResult> Send(in Call call, TimeSpan now, ServiceRoutes? known, CancellationToken cancellation)

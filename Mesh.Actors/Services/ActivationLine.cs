@@ -34,6 +34,15 @@ internal sealed class ActivationLine
         }
     }
 
+    public void Clear()
+    {
+        lock (_gate)
+        {
+            _counts.Clear();
+            _isEmpty = true;
+        }
+    }
+
     public void Leave(string key)
     {
         lock (_gate)

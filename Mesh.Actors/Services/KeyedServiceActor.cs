@@ -46,6 +46,7 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
             StartStrict();
         }
 
+        _host.ActivationLine.Clear(); // an earlier actor may have failed before it had counted its requests
         _host.Owner = Self;
     }
 
@@ -83,16 +84,10 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
 
     private void OnArrived(Activate arrived)
     {
-        try
+        OnActivate(arrived);
+        if (arrived.IsInLine)
         {
-            OnActivate(arrived);
-        }
-        finally
-        {
-            if (arrived.IsInLine)
-            {
-                _host.ActivationLine.Leave(arrived.Request.Key!);
-            }
+            _host.ActivationLine.Leave(arrived.Request.Key!);
         }
     }
 
@@ -239,9 +234,15 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
         }
 
         HasStopped(activation.Key);
-        while (stopping is not null && stopping.Waiting.TryDequeue(out var next))
+        if (stopping is not null)
         {
-            OnActivate(next);
+            _host.ActivationLine.Enter(activation.Key); // the first request activates the key, and a new one must not overtake the rest
+            while (stopping.Waiting.TryDequeue(out var next))
+            {
+                OnActivate(next);
+            }
+
+            _host.ActivationLine.Leave(activation.Key);
         }
 
         CompleteDrains();

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using Akka.DistributedData;
 using Akka.Event;
 using Akka.Hosting;
 using Mesh.Configuration;
@@ -17,12 +18,6 @@ internal sealed class ApplicationAkka(Action<AkkaConfigurationBuilder, IServiceP
 {
     private const int AnyDataPort = 1;
 
-    /// <summary>
-    /// Calls such as <c>WithClustering</c> append the defaults of Akka's libraries. Mesh has its own values in these sections, and sets them
-    /// first, so that an appended default neither replaces them nor counts as a choice of the application.
-    /// </summary>
-    private static readonly string[] SharedSections = ["akka.actor.serializers", "akka.cluster.distributed-data"];
-
     /// <summary>The application's settings, above the defaults that fit an application's actors. Empty before <see cref="Configure"/>.</summary>
     public Config Settings { get; private set; } = Config.Empty;
 
@@ -32,10 +27,7 @@ internal sealed class ApplicationAkka(Action<AkkaConfigurationBuilder, IServiceP
     /// <exception cref="MeshConfigurationException">The application has set something that Mesh controls.</exception>
     public void Configure(AkkaConfigurationBuilder akka, IServiceProvider provider)
     {
-        var mesh = AkkaConfig.Build(options, [], AnyDataPort);
-        var shared = new HoconObject();
-        Array.ForEach(SharedSections, section => HoconTree.Set(shared, section.Split('.'), mesh.GetValue(section)));
-        akka.AddHocon(HoconTree.ConfigOf(shared), HoconAddMode.Prepend);
+        akka.AddHocon(GetSettingsOfLibraries(AkkaConfig.Build(options, [], AnyDataPort)), HoconAddMode.Prepend);
         var before = akka.Configuration.Value;
         configure(akka, provider);
         var after = akka.Configuration.Value;
@@ -54,6 +46,25 @@ internal sealed class ApplicationAkka(Action<AkkaConfigurationBuilder, IServiceP
         Settings = MergedConfig.Create(after, ApplicationDefaults.Create(MergedConfig.Create(deployment.Hocon, after)));
         akka.WithActorRefProvider(ProviderSelection.Cluster.Instance);
         JoinLogFilters(akka);
+    }
+
+    /// <summary>
+    /// Returns Mesh's values for the settings of Akka's libraries. Calls such as <c>WithClustering</c> append the defaults of those libraries.
+    /// Mesh sets its values first, so that such a default neither replaces them nor counts as a choice of the application.
+    /// </summary>
+    private static Config GetSettingsOfLibraries(Config mesh)
+    {
+        var (settings, defaults) = (new HoconObject(), SettingsTree.Leaves(DistributedData.DefaultConfig()));
+        foreach (var (path, value) in SettingsTree.Leaves(mesh))
+        {
+            if (path.StartsWith("akka.actor.serializers.akka-", StringComparison.Ordinal)
+                || (defaults.TryGetValue(path, out var library) && library.ToString() != value.ToString()))
+            {
+                HoconTree.Set(settings, [.. SettingsTree.Parts(path)], mesh.GetValue(path));
+            }
+        }
+
+        return HoconTree.ConfigOf(settings);
     }
 
     /// <summary>Akka.NET uses only one setup of each type, so the application's log filters would replace Mesh's filter.</summary>

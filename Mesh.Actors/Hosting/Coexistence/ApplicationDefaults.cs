@@ -24,6 +24,7 @@ internal static class ApplicationDefaults
             {{Shutdown}} {
               default-phase-timeout = {{phaseTimeout}}
               phases {
+                before-service-unbind.timeout = {{phaseTimeout}}
                 service-unbind.timeout = {{phaseTimeout}}
                 service-requests-done.timeout = {{phaseTimeout}}
                 service-stop.timeout = {{phaseTimeout}}

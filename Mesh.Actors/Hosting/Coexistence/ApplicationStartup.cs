@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Hosting;
 using Mesh.Transport;
@@ -11,11 +12,12 @@ namespace Mesh.Hosting;
 /// Orders the start of a node that has <c>ConfigureAkka</c>: Mesh's actors, the application's actors, Mesh's services, and then the
 /// application's startup tasks. A service can therefore take an actor of the application, and a startup task can call a service.
 /// </summary>
-internal sealed class ApplicationStartup(MeshRuntime runtime, ApplicationAkka application, IServiceProvider provider)
+internal sealed class ApplicationStartup(MeshRuntime runtime, ApplicationAkka application, ClusterToolCheck tools, IServiceProvider provider)
 {
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 
     private ITimer? _slowStart;
+    private CancellationTokenRegistration _earlyStop;
 
     /// <summary>Adds the application's steps to a builder that already has the step that starts Mesh's actors.</summary>
     public void AddTo(AkkaConfigurationBuilder akka)
@@ -23,27 +25,29 @@ internal sealed class ApplicationStartup(MeshRuntime runtime, ApplicationAkka ap
         akka.WithActors((system, _) => BeforeActors(system));
         application.Configure(akka, provider);
         akka.WithActors((system, _) => AfterActorsAsync(system));
-        akka.AddStartup((system, _) => CheckSerializers(system));
+        akka.AddStartup((system, _) => AfterStartupTasks(system));
     }
 
     private void BeforeActors(ActorSystem system)
     {
-        if (ControlledSettings.FindExtensionError(system.Settings.Config) is { } error)
+        EndOnErrors([.. ControlledSettings.CheckExtensions(system.Settings.Config)]);
+        SelectionPaths.TrustApplication(system);
+        if (tools.IsReplica)
         {
-            runtime.End(ExitCode.BadConfiguration, error);
+            runtime.Node.Log.ApplicationActorsOnReplica();
         }
 
-        ThrowIfEnding();
-        SelectionPaths.TrustApplication(system);
-
         // The host reads its timeout when it stops, and the phases are known only now.
-        var host = provider.GetRequiredService<IOptions<HostOptions>>().Value;
-        var needed = ApplicationDefaults.GetHostTimeout(system.Settings.Config, CoordinatedShutdown.Get(system));
+        var (host, shutdown) = (provider.GetRequiredService<IOptions<HostOptions>>().Value, CoordinatedShutdown.Get(system));
+        var needed = ApplicationDefaults.GetHostTimeout(system.Settings.Config, shutdown);
         if (host.ShutdownTimeout != Timeout.InfiniteTimeSpan && host.ShutdownTimeout < needed)
         {
             host.ShutdownTimeout = needed;
         }
 
+        // The host stops only after its start has ended. A startup task that waits for a cluster would make the process ignore SIGTERM.
+        _earlyStop = provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping
+            .Register(() => _ = shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance));
         _slowStart = TimeProvider.System.CreateTimer(_ => runtime.Node.Log.ApplicationActorsTakeLong(), null, LogInterval, LogInterval);
         system.RegisterOnTermination(_slowStart.Dispose); // an actor of the application may fail to start
     }
@@ -51,24 +55,30 @@ internal sealed class ApplicationStartup(MeshRuntime runtime, ApplicationAkka ap
     private Task AfterActorsAsync(ActorSystem system)
     {
         _slowStart!.Dispose();
-        CheckSerializers(system);
-        ThrowIfEnding();
+        CheckActors(system);
         return provider.GetRequiredService<ServiceStartup>().StartAsync(CancellationToken.None);
     }
 
-    /// <summary>Extensions such as Akka.Persistence add their serializers when an actor first uses them.</summary>
-    private void CheckSerializers(ActorSystem system)
+    private void AfterStartupTasks(ActorSystem system)
     {
-        if (SerializationSelfTest.Run(system, runtime.Options.Serializers) is { IsEmpty: false } errors)
+        _earlyStop.Dispose();
+        CheckActors(system);
+    }
+
+    /// <summary>Extensions such as Akka.Persistence add their serializers when an actor first uses them.</summary>
+    private void CheckActors(ActorSystem system) =>
+        EndOnErrors([.. SerializationSelfTest.Run(system, runtime.Options.Serializers), .. tools.FindErrors(system)]);
+
+    /// <summary>Also throws if an earlier check of Mesh has ended the node.</summary>
+    private void EndOnErrors(ImmutableArray<string> errors)
+    {
+        if (!errors.IsEmpty)
         {
             runtime.End(ExitCode.BadConfiguration, string.Join(' ', errors));
             throw new MeshConfigurationException(errors);
         }
-    }
 
-    private void ThrowIfEnding()
-    {
-        if (runtime.Lifecycle.Ending is { } ending)
+        if (runtime.Lifecycle.Ending is { ExitCode: ExitCode.BadConfiguration } ending)
         {
             throw new MeshConfigurationException([ending.Why]);
         }

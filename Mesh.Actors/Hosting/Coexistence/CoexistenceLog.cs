@@ -29,7 +29,7 @@ internal static partial class CoexistenceLog
     [LoggerMessage(
         2953,
         LogLevel.Information,
-        "This node runs the application's Akka.NET actors in replica mode. Cluster Singleton and Cluster Sharding need seed mode, and are "
-        + "refused here.")]
+        "This node runs the application's Akka.NET actors in replica mode. Cluster Singleton and Cluster Sharding need seed mode. A node "
+        + "refuses those that ConfigureAkka starts, but may not see one that starts later, or deep in a hierarchy.")]
     public static partial void ApplicationActorsOnReplica(this ILogger log);
 }

@@ -11,17 +11,18 @@ internal static class ControlledSettings
     public const string Roles = "akka.cluster.roles";
 
     private const string Provider = "akka.actor.provider";
+    private const string Resolver = "akka.cluster.split-brain-resolver";
     private const string Tcp = "akka.remote.dot-netty.tcp";
     private const string ProviderRemedy = "Remove the setting, because a node always uses the cluster provider.";
 
-    /// <summary>Settings that Mesh honors under another value: it adds to the first three, and its serialization is always strict.</summary>
+    /// <summary>Settings that Mesh honors under another value: it adds to the first four, and its serialization is always strict.</summary>
     private static readonly string[] Honored =
     [
-        "akka.extensions", "akka.remote.trusted-selection-paths", "akka.cluster.app-version",
+        "akka.extensions", "akka.remote.trusted-selection-paths", "akka.cluster.app-version", AkkaConfig.PhasesBeforeLeave,
         "akka.actor.serialization-settings.allow-unregistered-types",
     ];
 
-    /// <summary>Settings that are refused with any value, so that the result does not depend on the machine or on the node's mode.</summary>
+    /// <summary>Settings that are refused even if Mesh has the same value, so that the result does not depend on the machine.</summary>
     private static readonly Dictionary<string, string> Remedies = new()
     {
         [$"{Tcp}.hostname"] = "Remove it from WithRemoting, and set mesh.node.hostname (MESH_HOSTNAME) or mesh.node.bind-hostname.",
@@ -30,8 +31,6 @@ internal static class ControlledSettings
         [$"{Tcp}.public-port"] = "Remove it from WithRemoting, and set mesh.node.port (MESH_PORT).",
         [$"{Tcp}.enable-ssl"] = "Remove it from WithRemoting, and use mesh.tls.",
         ["akka.cluster.seed-nodes"] = "Remove SeedNodes from WithClustering, and set mesh.node.seeds (MESH_SEEDS), or call UsePostgresCluster.",
-        ["akka.cluster.downing-provider-class"] = "Remove SplitBrainResolver from WithClustering, because Mesh runs that resolver itself.",
-        ["akka.coordinated-shutdown.phases.before-service-unbind.timeout"] = "Set mesh.drain.timeout instead.",
     };
 
     /// <summary>Returns an error for each setting that the application has made, and that would have no effect or would harm the node.</summary>
@@ -55,11 +54,11 @@ internal static class ControlledSettings
         provider is ProviderSelection.Cluster or ProviderSelection.Remote ? [] : [Describe(Provider, provider.GetType().Name, ProviderRemedy)];
 
     /// <summary>Akka.Hosting adds its extensions to the configuration only when it creates the actor system.</summary>
-    public static string? FindExtensionError(Config system) =>
-        system.GetStringList("akka.extensions").Any(extension => extension.Contains(".ClusterBootstrapProvider,", StringComparison.Ordinal))
-            ? "ConfigureAkka starts Cluster Bootstrap, but Mesh forms the cluster itself. Remove WithClusterBootstrap, and set "
-                + "mesh.node.seeds (MESH_SEEDS), or call UsePostgresCluster."
-            : null;
+    public static IEnumerable<string> CheckExtensions(Config system) => system.GetStringList("akka.extensions")
+        .Where(extension => extension.Contains(".ClusterBootstrapProvider,", StringComparison.Ordinal))
+        .Take(1)
+        .Select(_ => "ConfigureAkka starts Cluster Bootstrap, but Mesh forms the cluster itself. Remove WithClusterBootstrap, and set "
+            + "mesh.node.seeds (MESH_SEEDS), or call UsePostgresCluster.");
 
     /// <summary>The deployment's value was checked with its other settings, but the application's value is known only now.</summary>
     public static IEnumerable<string> CheckLease(LeaseOptions lease, Config given) =>
@@ -85,6 +84,11 @@ internal static class ControlledSettings
             return value.Text?.Split(',')[0] is "cluster" or "remote" or "Akka.Cluster.ClusterActorRefProvider" or "Akka.Remote.RemoteActorRefProvider"
                 ? null
                 : ProviderRemedy;
+        }
+
+        if (path is "akka.cluster.downing-provider-class" or $"{Resolver}.active-strategy" or $"{Resolver}.keep-majority.role")
+        {
+            return "Remove the setting, or SplitBrainResolver from WithClustering, because Mesh runs that resolver itself.";
         }
 
         if (Remedies.TryGetValue(path, out var remedy))

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Akka.Actor;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
 using Mesh.Administration;
@@ -26,6 +27,9 @@ public static class AkkaConfig
 
     /// <summary>The key of <see cref="StableAfter"/>.</summary>
     internal const string StableAfterKey = "akka.cluster.split-brain-resolver.stable-after";
+
+    /// <summary>The key of the shutdown phases that precede the node's leave.</summary>
+    internal const string PhasesBeforeLeave = "akka.coordinated-shutdown.phases.cluster-leave.depends-on";
 
     private const string AppVersion = "akka.cluster.app-version";
 
@@ -85,6 +89,13 @@ public static class AkkaConfig
             options.Node.IsReplica ? ConfigurationFactory.ParseString(ReplicaDefaults) : null,
             Defaults.Value);
     }
+
+    /// <summary>
+    /// Returns the shutdown phase in which a node drains. A drained key has no owner until the node leaves, so the drain follows the
+    /// phases of an application's actors. Those actors can then also call services while they stop.
+    /// </summary>
+    internal static string GetDrainPhase(MeshOptions options) =>
+        options.HasApplicationActors ? "mesh-drain" : CoordinatedShutdown.PhaseBeforeServiceUnbind;
 
     /// <summary>Returns how long membership must be stable before one side of a partitioned cluster is downed; null if Akka can't read it.</summary>
     internal static TimeSpan? StableAfter(Config deployment)
@@ -187,7 +198,7 @@ public static class AkkaConfig
                 {{(node.IsReplica ? "" : $"role.voter.min-nr-of-members = {Voters.Majority(Voters.Of(node).Length)}")}}
                 distributed-data.durable {{BuildDurableSettings(options.Http.Store)}}
               }
-              coordinated-shutdown.phases.before-service-unbind.timeout = {{GetDrainPhaseTimeout(options.Drain)}}
+              coordinated-shutdown.phases { {{BuildDrainPhase(options, own)}} }
               extensions = {{List(Extensions.Union(own.GetStringList("akka.extensions")))}}
             }
             """);
@@ -207,11 +218,15 @@ public static class AkkaConfig
 
             """));
 
-    /// <summary>
-    /// Returns the timeout of Akka's shutdown phase. It is slightly longer than the drain, which ends at its own timeout.
-    /// </summary>
-    private static string GetDrainPhaseTimeout(DrainOptions drain) =>
-        $"{(int)drain.Timeout.TotalMilliseconds + 250}ms";
+    /// <summary>Configures the phase of the drain. Its timeout is slightly longer than the drain, which ends at its own timeout.</summary>
+    private static string BuildDrainPhase(MeshOptions options, Config own)
+    {
+        var (phase, timeout) = (GetDrainPhase(options), $"{(int)options.Drain.Timeout.TotalMilliseconds + 250}ms");
+        var earlier = own.GetStringList(PhasesBeforeLeave, [CoordinatedShutdown.PhaseClusterShardingShutdownRegion]);
+        return options.HasApplicationActors
+            ? $"{phase} {{ timeout = {timeout}, depends-on = {List(earlier)} }}\ncluster-leave.depends-on = [{phase}]"
+            : $"{phase}.timeout = {timeout}";
+    }
 
     private static string BuildDurableSettings(string store) => store.Length == 0
         ? "{}"

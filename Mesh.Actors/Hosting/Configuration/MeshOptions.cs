@@ -112,6 +112,9 @@ public sealed record MeshOptions(
     /// <summary>The value of <c>mesh.cluster.compact-roles</c>.</summary>
     internal bool HasCompactRoles { get; init; }
 
+    /// <summary>Whether the application calls <c>ConfigureAkka</c>.</summary>
+    internal bool HasApplicationActors { get; init; }
+
     /// <summary>Whether the node's name is in a role, so that all nodes of one build have the same version for Cluster Sharding.</summary>
     internal bool HasNameRole { get; init; }
 

@@ -10,10 +10,10 @@ namespace Mesh.Routing;
 /// <param name="definition">The route's rules.</param>
 /// <param name="queues">The queues of the route's service.</param>
 /// <param name="mesh">Makes the calls.</param>
-/// <param name="start">Calls wait until this node has joined a cluster.</param>
+/// <param name="router">Knows whether a node offers the service.</param>
 /// <param name="node">The node's name and log.</param>
 /// <param name="system">Publishes the dropped messages.</param>
-internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues, IMesh mesh, StartGate start, NodeContext node, ActorSystem system)
+internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues, IMesh mesh, RequestRouter router, NodeContext node, ActorSystem system)
 {
     private static readonly Status.Success NoResult = new(null);
 
@@ -77,7 +77,11 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
 
     private async ValueTask RunAsync(RoutedCall call)
     {
-        await start.Opened.ConfigureAwait(false);
+        while (router.RoutesChanged is var changed && MustWaitForService())
+        {
+            await changed.ConfigureAwait(false);
+        }
+
         var span = Spans.OfRoutedMessage(call.Trace, Service, node.Name);
         var context = AmbientContext.Begin(call.Context);
         try
@@ -94,6 +98,23 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
             context?.End();
             span?.Stop();
         }
+    }
+
+    /// <summary>Like the proxy of a shard region, a route keeps its messages while no node can take them.</summary>
+    private bool MustWaitForService()
+    {
+        var routes = router.Routes;
+        if (routes.Services.ContainsKey(Service) || router.Start.ExitDescription is not null)
+        {
+            return false;
+        }
+
+        if (routes.IsInCluster && !routes.MaySoonOffer(Service))
+        {
+            node.ThrottledLog.Of(Service).RouteWaitsForService(Service);
+        }
+
+        return true;
     }
 
     /// <summary>Reports a call that has failed. An actor that has used <c>Tell</c> may ignore the failure, so it is also logged.</summary>

@@ -17,4 +17,10 @@ internal static partial class OrderedCallLog
         "Ordered calls abandoned: this node has exited before {Count} routed messages or ordered requests for '{Service}' could run. They "
         + "were only in memory. Raise mesh.drain.timeout, or use durable messages for work that must survive its node.")]
     public static partial void OrderedCallsAbandoned(this ILogger log, int count, string service);
+
+    [LoggerMessage(
+        2943,
+        LogLevel.Warning,
+        "Routed messages are waiting: no node offers the service '{Service}'. Start a node that has the service, or add it with AddService.")]
+    public static partial void RouteWaitsForService(this ILogger log, string service);
 }

@@ -7,8 +7,9 @@ namespace Mesh.Routing;
 
 /// <summary>The queues of a node's routes and ordered requests. A node that stops lets them finish, and reports the rest. Thread-safe.</summary>
 /// <param name="node">The node's clock and log.</param>
+/// <param name="start">A node that has never joined a cluster has no calls to finish.</param>
 /// <param name="getDefinition">Returns the limits of a service.</param>
-internal sealed class OrderedCalls(NodeContext node, Func<string, ServiceDefinition> getDefinition) : IDrainParticipant, IBackgroundWork
+internal sealed class OrderedCalls(NodeContext node, StartGate start, Func<string, ServiceDefinition> getDefinition) : IDrainParticipant, IBackgroundWork
 {
     private readonly ConcurrentDictionary<string, KeyQueues> _services = new();
 
@@ -38,7 +39,7 @@ internal sealed class OrderedCalls(NodeContext node, Func<string, ServiceDefinit
     public async Task DrainAsync(TimeSpan timeLeft, CancellationToken cancellationToken) =>
         await FlushAsync().WaitAsync(timeLeft, node.Clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    public Task FlushAsync() => Task.WhenAll(All.Select(queues => queues.WaitForQueuedCallsAsync()));
+    public Task FlushAsync() => start.IsOpen ? Task.WhenAll(All.Select(queues => queues.WaitForQueuedCallsAsync())) : Task.CompletedTask;
 
     public IEnumerable<string> DescribeRunning() =>
         All.Where(queues => queues.Count > 0).Select(queues => $"an ordered call to '{queues.Service}'");

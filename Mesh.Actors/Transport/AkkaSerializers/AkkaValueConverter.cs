@@ -49,6 +49,11 @@ internal sealed class AkkaValueConverter(ActorSystem system) : JsonConverter
             JObject json when json[NumberProperty] is { } number => ParseNumber((string?)number),
             var other => other,
         };
+        if (IsNumber(objectType) && value is (int or long or float or double or decimal))
+        {
+            return Convert.ChangeType(value, objectType, CultureInfo.InvariantCulture); // the member may have had another type
+        }
+
         return value is null || objectType.IsInstanceOfType(value)
             ? value
             : throw new SerializationException($"The JSON has a {value.GetType()} where a {objectType} is expected.");

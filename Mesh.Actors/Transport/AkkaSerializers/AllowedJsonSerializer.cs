@@ -92,6 +92,11 @@ internal sealed class AllowedJsonSerializer : SerializerWithStringManifest
         var settings = new NewtonSoftJsonSerializer(system, config).Settings;
         var akkas = settings.Converters.Last(converter => converter.CanConvert(typeof(ISurrogated)));
         settings.Converters[settings.Converters.IndexOf(akkas)] = new AkkaValueConverter(system);
+        if (settings.SerializationBinder is not null)
+        {
+            _allowed.Log.BinderIgnored(settings.SerializationBinder.GetType());
+        }
+
         settings.SerializationBinder = new AllowedTypeBinder(_allowed);
         settings.ContractResolver = new ReadOnlyDictionaryResolver(settings.ContractResolver!);
         settings.TypeNameHandling = TypeNameHandling.All;

@@ -21,6 +21,8 @@ internal sealed class AllowedMessages(IReadOnlyCollection<Type> types, ILogger l
         .DistinctBy(entry => entry.Key)
         .ToFrozenDictionary(entry => entry.Key!, entry => entry.Type);
 
+    public ILogger Log => log;
+
     public bool IsEmpty => _types.Count == 0;
 
     /// <summary>Returns the list of an actor system, which is empty if the system has no such setup.</summary>

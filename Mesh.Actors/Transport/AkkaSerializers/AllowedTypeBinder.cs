@@ -1,4 +1,5 @@
 using System.Runtime.Serialization;
+using Akka.Util;
 using Newtonsoft.Json.Serialization;
 
 namespace Mesh.Transport;
@@ -17,7 +18,12 @@ internal sealed class AllowedTypeBinder(AllowedMessages allowed) : ISerializatio
     {
         // Most names are their own key, and need no parsing.
         var name = assemblyName is null ? typeName : $"{typeName}, {assemblyName}";
-        return allowed.Find(name) ?? allowed.Find(TypeKey.Create(TypeKey.Parse(name))) ?? throw CreateError(name);
+        var type = allowed.Find(name) ?? allowed.Find(TypeKey.Create(TypeKey.Parse(name))) ?? throw CreateError(name);
+
+        // Only the members of its surrogate were checked, and no writer names the type itself.
+        return type.IsAssignableTo(typeof(ISurrogated))
+            ? throw new SerializationException($"The JSON names {type}, which can be read only through its surrogate.")
+            : type;
     }
 
     public void BindToName(Type serializedType, out string? assemblyName, out string? typeName)

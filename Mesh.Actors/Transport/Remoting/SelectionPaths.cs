@@ -1,3 +1,4 @@
+using System.Buffers;
 using Akka.Actor;
 using Akka.Remote;
 
@@ -10,6 +11,9 @@ namespace Mesh.Transport;
 internal sealed class SelectionPaths : IEqualityComparer<string>
 {
     private const string AnyApplicationPath = "/user/application";
+
+    /// <summary>The sender decides whether a name is a pattern. Akka.NET turns a pattern into a regular expression that ignores case.</summary>
+    private static readonly SearchValues<char> Special = SearchValues.Create(@"*?#[](){}|+^\");
 
     /// <summary>Lets other nodes select the application's actors, and those of Cluster Sharding and Cluster Singleton.</summary>
     public static void TrustApplication(ActorSystem system)
@@ -26,7 +30,7 @@ internal sealed class SelectionPaths : IEqualityComparer<string>
     public static bool BelongsToApplication(string path) => path.Split('/') switch
     {
         var parts when parts.Contains("..") => false,
-        ["", "user", var top, ..] => top is not ("" or "mesh") && top.AsSpan().IndexOfAny("*?#") < 0,
+        ["", "user", var top, ..] => top != "" && !top.Equals("mesh", StringComparison.OrdinalIgnoreCase) && !top.AsSpan().ContainsAny(Special),
         ["", "system", "sharding", ..] => true,
         ["", "system", var top, ..] => top.StartsWith("singletonManager", StringComparison.Ordinal),
         _ => false,

@@ -43,10 +43,12 @@ public sealed class BootstrapFormatTests : IAsyncLifetime
     public void Read_QueryOfAnEarlierRelease_DoesNotReadCompactRoles()
     {
         const string Manifest = "formation-question-1";
-        var bytes = _serializer.ToBinary(new ClusterQuery(new(1, 2, "x", List(1), "b", At('a'), 1) { ReadsCompactRoles = true }));
+        var bytes = _serializer.ToBinary(new ClusterQuery(new(1, 2, "x", List(1), "b", At('a'), 1) { ReadsCompactRoles = true, ReadsNameRoles = true }));
 
         Assert.True(Assert.IsType<ClusterQuery>(_serializer.FromBinary(bytes, Manifest)).Asker.ReadsCompactRoles);
-        Assert.False(Assert.IsType<ClusterQuery>(_serializer.FromBinary(bytes[..^1], Manifest)).Asker.ReadsCompactRoles);
+        Assert.True(Assert.IsType<ClusterQuery>(_serializer.FromBinary(bytes, Manifest)).Asker.ReadsNameRoles);
+        Assert.False(Assert.IsType<ClusterQuery>(_serializer.FromBinary(bytes[..^1], Manifest)).Asker.ReadsNameRoles);
+        Assert.False(Assert.IsType<ClusterQuery>(_serializer.FromBinary(bytes[..^2], Manifest)).Asker.ReadsCompactRoles);
     }
 
     [Fact]

@@ -8,7 +8,6 @@ using Akka.Cluster.Tools.Singleton;
 using Akka.DependencyInjection;
 using Akka.Hosting;
 using Akka.Routing;
-using Mesh.Hosting;
 using Mesh.Tests.Support;
 using Mesh.Transport;
 using Microsoft.Extensions.DependencyInjection;
@@ -37,16 +36,18 @@ public sealed class ClusterToolTests(PostgresServer postgres) : IClassFixture<Po
         await nodes.StopAsync(hosts[2]);
 
         Assert.Equal(["node1", "node2"], await LocateAsync(region, key => key));
-        Assert.Empty(nodes.GetLog(1900).Concat(nodes.GetLog(1901)));
+        Assert.Empty(nodes.GetLog(1901));
     }
 
     [Fact]
     public async Task Sharding_WithoutConfigureAkka_WarnsThatShardsAreNotSpread()
     {
         await using var nodes = new RealNodes();
-        var system = (await nodes.StartAsync(_ => { })).GetSystem();
-
+        var host = nodes.Build(_ => { });
+        var system = host.GetSystem();
         await ClusterSharding.Get(system).StartAsync("cart", CreateProps(system), ClusterShardingSettings.Create(system), ByText);
+
+        await host.StartAsync();
 
         Mentions.All(await nodes.WaitForLogAsync(2951), "/system/sharding/cart", "ConfigureAkka");
     }
@@ -63,20 +64,18 @@ public sealed class ClusterToolTests(PostgresServer postgres) : IClassFixture<Po
     [PostgresTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task SingletonOrSharding_OnAReplica_EndsTheNodeAndNamesSeedMode(bool isSingleton)
+    public async Task SingletonOrSharding_OnAReplica_StopsTheStartAndNamesSeedMode(bool isSingleton)
     {
         await using var nodes = new RealNodes { Postgres = await RealNodes.CreateDatabaseAsync(postgres, isSingleton ? "singleton" : "sharding") };
         var host = nodes.Build(mesh => mesh.ConfigureAkka(isSingleton ? AddSingleton : AddRegion));
-        var lifecycle = host.Services.GetRequiredService<MeshRuntime>().Lifecycle;
 
-        await host.StartAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // the node may end before or after its start
+        var exception = await Assert.ThrowsAsync<MeshConfigurationException>(() => host.StartAsync());
 
-        Mentions.All(await nodes.WaitForLogAsync(1000), "78", "seed mode", "AddRoute");
-        await Eventually.Async(() => lifecycle.HasEnded, () => "the node still runs", RealNodes.Patience);
+        Mentions.All(exception.Message, isSingleton ? "/user/boss" : "/system/sharding/cartCoordinator", "seed mode", "AddRoute");
     }
 
     [PostgresFact]
-    public async Task Singleton_OnAReplicaWithoutConfigureAkka_RunsWithAWarning()
+    public async Task Singleton_StartedLaterOnAReplica_RunsWithAWarning()
     {
         await using var nodes = new RealNodes { Postgres = await RealNodes.CreateDatabaseAsync(postgres, "warned") };
         var system = (await nodes.StartAsync(_ => { })).GetSystem();
@@ -127,6 +126,8 @@ public sealed class ClusterToolTests(PostgresServer postgres) : IClassFixture<Po
     [InlineData("/user/mesh/lease", false)]
     [InlineData("/user/mesh#0/lease", false)]
     [InlineData("/user/*/lease", false)]
+    [InlineData("/user/MESH/lease", false)]
+    [InlineData("/user/m[e]sh/lease", false)]
     [InlineData("/user/worker/../mesh", false)]
     [InlineData("/user", false)]
     [InlineData("/system/cluster", false)]

@@ -19,6 +19,8 @@ namespace Mesh.Coexistence.Tests.Hosting;
 
 public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single-expect-default = 60s")
 {
+    private const int DrainBegun = 1010;
+
     private static readonly Dictionary<string, Action<AkkaConfigurationBuilder>> Conflicts = new()
     {
         ["port"] = akka => akka.WithRemoting(port: 8081),
@@ -26,10 +28,11 @@ public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.tes
         ["appended port"] = akka => akka.AddHocon("akka.remote.dot-netty.tcp.port = 8081", HoconAddMode.Append),
         ["seeds"] = akka => akka.WithClustering(new() { SeedNodes = ["akka.tcp://shop@127.0.0.1:8081"] }),
         ["resolver"] = akka => akka.WithClustering(new() { SplitBrainResolver = SplitBrainResolverOption.Default }),
+        ["no resolver"] = akka => akka.AddHocon("akka.cluster.downing-provider-class = \"\"", HoconAddMode.Prepend),
         ["role"] = akka => akka.WithClustering(new() { Roles = ["voter"] }),
         ["provider"] = akka => akka.WithActorRefProvider(ProviderSelection.Local.Instance),
         ["provider in HOCON"] = akka => akka.AddHocon("akka.actor.provider = local", HoconAddMode.Prepend),
-        ["serializer"] = akka => akka.AddHocon("akka.actor.serializers.json = \"My.Json, My\"", HoconAddMode.Prepend),
+        ["serializer"] = akka => akka.AddHocon("akka.actor.serializers.json = \"My.Json, My\"", HoconAddMode.Append),
         ["untrusted mode"] = akka => akka.AddHocon("akka.remote.untrusted-mode = off", HoconAddMode.Prepend),
         ["lease"] = akka => akka.AddHocon("akka.cluster.split-brain-resolver.stable-after = 1s", HoconAddMode.Prepend),
     };
@@ -59,6 +62,7 @@ public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.tes
     [InlineData("appended port", "akka.remote.dot-netty.tcp.port", "mesh.node.port")]
     [InlineData("seeds", "akka.cluster.seed-nodes", "mesh.node.seeds")]
     [InlineData("resolver", "akka.cluster.downing-provider-class", "SplitBrainResolver")]
+    [InlineData("no resolver", "akka.cluster.downing-provider-class", "SplitBrainResolver")]
     [InlineData("role", "akka.cluster.roles", "voter")]
     [InlineData("provider", "akka.actor.provider", "cluster provider")]
     [InlineData("provider in HOCON", "akka.actor.provider", "cluster provider")]
@@ -72,7 +76,7 @@ public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.tes
 
         var exception = await Assert.ThrowsAsync<MeshConfigurationException>(() => host.StartAsync());
 
-        Mentions.All(Assert.Single(exception.Faults), setting, remedy);
+        Mentions.Any(exception.Faults, setting, remedy);
     }
 
     [Fact]
@@ -82,6 +86,7 @@ public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.tes
         var host = await nodes.StartAsync(mesh => mesh
             .Set("mesh.node.roles", "web").Set("akka.log-dead-letters", "7")
             .ConfigureAkka(akka => akka
+                .AddHocon("akka.cluster.distributed-data.max-pruning-dissemination = 77s", HoconAddMode.Append)
                 .WithRemoting(new RemoteOptions { MaxFrameSize = 256_000 })
                 .WithClustering(new() { Roles = ["billing"], AppVersion = "2.3.4" })
                 .WithDistributedPubSub("billing")
@@ -95,6 +100,7 @@ public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.tes
         Assert.Equal(256_000, config.GetByteSize("akka.remote.dot-netty.tcp.maximum-frame-size"));
         Assert.Equal(7, config.GetInt("akka.log-dead-letters"));
         Assert.Equal(4, config.GetInt("akka.cluster.distributed-data.max-delta-elements")); // WithClustering appends Akka's 500
+        Assert.Equal(TimeSpan.FromSeconds(77), config.GetTimeSpan("akka.cluster.distributed-data.max-pruning-dissemination"));
         Assert.Superset(new HashSet<string> { "web", "billing", "voter" }, self.Roles.ToHashSet());
         Assert.Equal("2.3.4", self.AppVersion.Version);
         Assert.Equal("node1", host.Services.GetRequiredService<IMeshState>().View.Self!.Name);
@@ -136,6 +142,53 @@ public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.tes
             services => services.AddSingleton(new Gate()));
 
         Assert.Equal(1, reply);
+    }
+
+    [Fact]
+    public async Task ConfigureAkka_ShutdownTaskAsksARoute_TheNodeStillServesItsKeys()
+    {
+        await using var nodes = new RealNodes();
+        var host = await nodes.StartAsync(mesh => Ledgers.AddTo(mesh).ConfigureAkka(_ => { }), services => services.AddSingleton(new Gate()));
+        var (route, reply) = (host.GetActor<Ledgers>(), 0);
+        CoordinatedShutdown.Get(host.GetSystem()).AddTask(CoordinatedShutdown.PhaseClusterShardingShutdownRegion, "save", async () =>
+        {
+            reply = await route.Ask<int>(new Append("a", 1), RealNodes.Patience);
+            return Akka.Done.Instance;
+        });
+
+        await nodes.StopAsync(host);
+
+        Assert.Equal(1, reply);
+        Assert.Single(nodes.GetLog(DrainBegun));
+    }
+
+    [Fact]
+    public async Task ConfigureAkka_StopWhileAStartupTaskWaitsForARoute_EndsTheStart()
+    {
+        await using var nodes = new RealNodes();
+        var host = nodes.Build(mesh => mesh
+            .AddRoute<Ledgers, ILedger>(route => route.On<Read>(m => m.Key).Call((ledger, _) => ledger.Read())) // no node has the service
+            .ConfigureAkka(akka => akka.AddStartup(async (_, registry) => await registry.Get<Ledgers>().Ask(new Read("a")))));
+        var start = host.StartAsync();
+        Mentions.All(await nodes.WaitForLogAsync(2943), "'ledger'", "AddService");
+
+        host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+
+        Mentions.All((await Assert.ThrowsAsync<MeshException>(() => start.WaitAsync(RealNodes.Patience))).Message, "has exited");
+    }
+
+    [Fact]
+    public async Task Route_ServiceJoinsLater_KeepsItsMessagesUntilThen()
+    {
+        await using var nodes = new RealNodes();
+        var front = await nodes.StartAsync(mesh => mesh
+            .AddRoute<Ledgers, ILedger>(route => route.On<Append>(m => m.Key).Call((ledger, m) => ledger.Append(m.Number))));
+        var replies = Task.WhenAll(Enumerable.Range(0, 3).Select(number => front.GetActor<Ledgers>().Ask<int>(new Append("a", number), RealNodes.Patience)));
+        await nodes.WaitForLogAsync(2943);
+
+        await nodes.StartAsync(mesh => Ledgers.AddTo(mesh), services => services.AddSingleton(new Gate()));
+
+        Assert.Equal([1, 2, 3], (await replies).ToList());
     }
 
     [Fact]

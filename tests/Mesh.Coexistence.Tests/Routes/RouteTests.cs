@@ -48,8 +48,11 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
         await using var cluster = await StartAsync(nodes: 3);
         var (route, keys, sent) = (cluster.GetRoute<Ledgers>(), new[] { "a", "b", "c", "d" }, 0);
 
+        route.Tell(new Wait("a"), ActorRefs.NoSender);
         Send();
+        await _gate.Entered.Task.WaitAsync(Patience); // a call is in flight, and the key's other messages wait behind it
         await cluster.KillOwnerOf<ILedger>("a");
+        _gate.Opened.SetResult();
         Send();
         await cluster.StartNode();
         Send();
@@ -221,15 +224,21 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
     {
         await using var cluster = await StartAsync(nodes: 2);
         var (route, _) = Observe(cluster);
+        var key = FindKeyOf(cluster, "node2");
+        route.Tell(new Wait(key), ActorRefs.NoSender);
         for (var number = 0; number < 500; number++)
         {
-            route.Tell(new Append($"k{number % 5}", number), ActorRefs.NoSender);
+            route.Tell(new Append(key, number), ActorRefs.NoSender);
         }
 
+        await _gate.Entered.Task.WaitAsync(Patience);
+        var drain = cluster.Nodes[0].DrainAsync();
+        await cluster.Pass(TimeSpan.FromSeconds(2));
+        Assert.False(drain.IsCompleted);
+        _gate.Opened.SetResult();
         await cluster.StopNode("node1");
 
-        var stored = await Task.WhenAll(Enumerable.Range(0, 5).Select(key => cluster.Get<ILedger>($"k{key}").Read()));
-        Assert.All(stored, entries => Assert.Equal(100, entries.Count));
+        Assert.Equal(500, (await cluster.Get<ILedger>(key).Read()).Count);
     }
 
     [Fact]
@@ -237,7 +246,7 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
     {
         await using var cluster = await StartAsync(nodes: 2);
         var (route, _) = Observe(cluster);
-        var key = Enumerable.Range(0, 100).Select(number => $"k{number}").First(key => cluster.OwnerOf<ILedger>(key).Name == "node2");
+        var key = FindKeyOf(cluster, "node2");
         route.Tell(new Wait(key), ActorRefs.NoSender);
         route.Tell(new Append(key, 1), TestActor);
         await _gate.Entered.Task.WaitAsync(Patience);
@@ -248,6 +257,9 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
         Mentions.Any(_log, "Ordered calls abandoned", "'ledger'");
         _gate.Opened.SetResult();
     }
+
+    private static string FindKeyOf(MeshTestCluster cluster, string node) =>
+        Enumerable.Range(0, 100).Select(number => $"k{number}").First(key => cluster.OwnerOf<ILedger>(key).Name == node);
 
     private static long Measure(MeshTestCluster cluster, string name)
     {

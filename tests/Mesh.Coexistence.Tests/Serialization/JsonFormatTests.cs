@@ -67,6 +67,14 @@ public sealed class JsonFormatTests(ShopSystems systems) : IClassFixture<ShopSys
     }
 
     [Fact]
+    public void Read_NumberWasStoredWithAnotherType_IsConvertedAsInAkka()
+    {
+        var json = Encoding.UTF8.GetBytes($$"""{"$type":"{{Shop}}.Item, {{Assembly}}","Name":"tea","Count":3,"Weight":0.5}""");
+
+        Assert.All([systems.Plain, systems.Mesh], system => Assert.Equal(new Item("tea", 3, 0, 0.5f), system.Serialization.Deserialize(json, 1, "")));
+    }
+
+    [Fact]
     public void ToBinary_CollectionExpression_IsReadByAkka()
     {
         foreach (var batch in new Batch[] { new([new Added(Tea)]), new([new Added(Tea), new Box(1)]) })

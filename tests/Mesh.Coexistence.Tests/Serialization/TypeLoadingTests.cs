@@ -69,6 +69,17 @@ public sealed class TypeLoadingTests : IClassFixture<ShopSystems>, IDisposable
         Assert.Contains(_assembly, _searched);
     }
 
+    /// <summary>The members of such a type are not searched for dangers, because only its surrogate is written.</summary>
+    [Fact]
+    public void Json_NamesATypeThatHasASurrogate_IsRefused()
+    {
+        var json = Encoding.UTF8.GetBytes($$"""{"$type":"{{typeof(Sku).FullName}}, Mesh.Coexistence.Tests","code":"tea"}""");
+
+        var error = Assert.Throws<SerializationException>(() => _systems.Mesh.Serialization.Deserialize(json, 1, string.Empty));
+
+        Assert.Contains("only through its surrogate", error.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void PersistenceMessage_CanaryAsPayload_IsNotBuilt()
     {

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Tools.Client;
+using Akka.Event;
 using Akka.Hosting;
 using Mesh.Administration;
 using Mesh.Configuration;
@@ -43,18 +44,25 @@ internal static class ActorSystemHosting
         akka.AddSetup(provider.GetRequiredService<RemotingSetup>())
             .AddSetup(provider.GetRequiredService<MeshRuntime>().DowningSetup)
             .AddSetup(provider.GetRequiredService<AllowedMessages>())
-            .ConfigureLoggers(loggers =>
-            {
-                loggers.ClearLoggers();
-                loggers.AddLoggerFactory();
-                loggers.WithLogFilter(filters => filters.Add(provider.GetRequiredService<DroppedMessages>()));
-            })
             .WithActors((system, registry) =>
             {
                 Cluster.Get(system).RegisterOnMemberUp(provider.GetRequiredService<Uptime>().MarkUp);
                 return StartAsync(system, registry, provider);
             });
         provider.GetService<ApplicationStartup>()?.AddTo(akka);
+        ConfigureLoggers(akka, provider.GetRequiredService<DroppedMessages>());
+    }
+
+    /// <summary>Keeps the loggers and the log filters that the application has chosen. Akka.NET uses only one setup of filters.</summary>
+    private static void ConfigureLoggers(AkkaConfigurationBuilder akka, DroppedMessages dropped)
+    {
+        LogFilterBase[] filters = [dropped, .. akka.Setups.OfType<LogFilterSetup>().SelectMany(setup => setup.Filters)];
+        akka.Setups.RemoveWhere(setup => setup is LogFilterSetup);
+        akka.AddSetup(new LogFilterSetup(filters));
+        if (!akka.Configuration.Value.HasPath("akka.loggers"))
+        {
+            akka.ConfigureLoggers(loggers => loggers.AddLoggerFactory());
+        }
     }
 
     /// <summary>
@@ -87,7 +95,7 @@ internal static class ActorSystemHosting
             runtime.Node.Log.SerializerCheckIncomplete();
         }
 
-        if (SerializationSelfTest.Run(system, runtime.Options.Serializers) is { IsEmpty: false } faults)
+        if (SerializationSelfTest.Run(system, runtime.Options) is { IsEmpty: false } faults)
         {
             runtime.End(ExitCode.BadConfiguration, string.Join(' ', faults));
             services.OnActorsStarted(ActorRefs.Nobody);

@@ -43,7 +43,6 @@ internal sealed class ActorSystemSettings(
             StoreId = IsClosed ? null : IdentifyStore(),
             ApplicationName = provider.GetService<IHostEnvironment>()?.ApplicationName,
             Node = runtime.Options.Node with { Roles = [.. runtime.Options.Node.Roles.Union(application?.Roles ?? [])] },
-            HasNameRole = application is not null && !runtime.Options.Node.IsReplica && ClusterTools.HasSharding,
         };
         var given = application is null ? deployment.Hocon : MergedConfig.Create(deployment.Hocon, application.Settings);
         var config = AkkaConfig.Build(options, runtime.Services.All.Select(host => host.Definition.Name), dataPort, given);

@@ -161,6 +161,7 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
                 ClusterName = node.ClusterName,
                 ReadsCompactRoles = true,
                 ReadsNameRoles = true,
+                HasNameRole = options.HasNameRole,
             };
             Context.ActorOf(GetBootstrapProps(self), BootstrapActor.Name);
         }

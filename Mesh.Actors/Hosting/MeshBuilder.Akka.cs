@@ -20,7 +20,7 @@ public sealed partial class MeshBuilder
     /// </para>
     /// <para>
     /// The actors of <c>WithActors</c> start after the routes, and before the node joins its cluster. A task of <c>AddStartup</c> runs
-    /// later, and can await a route. Cluster Singleton and Cluster Sharding need seed mode. A replica that starts either here does not start.
+    /// later, and can await a route. Cluster Singleton and Cluster Sharding need seed mode. A replica refuses to start them here.
     /// </para>
     /// </remarks>
     /// <param name="configure">Configures the actor system. If you call this method several times, the callbacks run in that order.</param>

@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.DistributedData;
-using Akka.Event;
 using Akka.Hosting;
 using Mesh.Configuration;
 using Mesh.Primitives;
@@ -45,7 +44,6 @@ internal sealed class ApplicationAkka(Action<AkkaConfigurationBuilder, IServiceP
 
         Settings = MergedConfig.Create(after, ApplicationDefaults.Create(MergedConfig.Create(deployment.Hocon, after)));
         akka.WithActorRefProvider(ProviderSelection.Cluster.Instance);
-        JoinLogFilters(akka);
     }
 
     /// <summary>
@@ -65,13 +63,5 @@ internal sealed class ApplicationAkka(Action<AkkaConfigurationBuilder, IServiceP
         }
 
         return HoconTree.ConfigOf(settings);
-    }
-
-    /// <summary>Akka.NET uses only one setup of each type, so the application's log filters would replace Mesh's filter.</summary>
-    private static void JoinLogFilters(AkkaConfigurationBuilder akka)
-    {
-        LogFilterBase[] filters = [.. akka.Setups.OfType<LogFilterSetup>().SelectMany(setup => setup.Filters)];
-        akka.Setups.RemoveWhere(setup => setup is LogFilterSetup);
-        akka.AddSetup(new LogFilterSetup(filters));
     }
 }

@@ -30,6 +30,8 @@ internal static class ControlledSettings
         [$"{Tcp}.port"] = "Remove it from WithRemoting, and set mesh.node.port (MESH_PORT).",
         [$"{Tcp}.public-port"] = "Remove it from WithRemoting, and set mesh.node.port (MESH_PORT).",
         [$"{Tcp}.enable-ssl"] = "Remove it from WithRemoting, and use mesh.tls.",
+        ["akka.actor.serialize-messages"] = "Remove the setting, because the messages within a node cannot be serialized.",
+        ["akka.actor.serialize-creators"] = "Remove the setting, because the actors of a node cannot be serialized.",
         ["akka.cluster.seed-nodes"] = "Remove SeedNodes from WithClustering, and set mesh.node.seeds (MESH_SEEDS), or call UsePostgresCluster.",
     };
 

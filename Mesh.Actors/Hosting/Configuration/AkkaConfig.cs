@@ -184,7 +184,7 @@ public static class AkkaConfig
         return string.Create(CultureInfo.InvariantCulture, $$"""
             akka {
               {{BuildRefusedSerializers(options.Serializers)}}
-              {{ModuleSerializers.Hocon}}
+              {{ModuleSerializers.BuildHocon(own)}}
               remote.trusted-selection-paths = {{List(SelectionPaths.Union(own.GetStringList("akka.remote.trusted-selection-paths")))}}
               remote.dot-netty.tcp {
                 hostname = {{SettingsTree.Quote(node.BindHostname)}}
@@ -214,7 +214,9 @@ public static class AkkaConfig
         .Where(serializer => !named.Contains(serializer.Type))
         .Select(serializer => $$"""
             actor.serializers.{{serializer.Alias}} = "Mesh.Serialization.RefusingSerializer, Mesh.Actors"
-            actor.serialization-settings.{{serializer.Alias}} { refused = {{SettingsTree.Quote(serializer.What)}}, identifier = {{serializer.Identifier}} }
+            actor.serialization-settings.{{serializer.Alias}} {
+              refused = {{SettingsTree.Quote(serializer.What)}}, original = {{SettingsTree.Quote(serializer.Type)}}, identifier = {{serializer.Identifier}}
+            }
 
             """));
 

@@ -107,7 +107,7 @@ public static class MeshOptionsReader
             InboxRetention = settings.Duration("mesh.state.inbox-retention", Minute, TimeSpan.FromDays(365)),
             Upstreams = UpstreamReader.Read(settings),
             Tls = TlsOptionsReader.Read(settings),
-            Serializers = [.. settings.List("mesh.remoting.serializers")],
+            Serializers = JoinTypeNames(settings.List("mesh.remoting.serializers")),
             Tokens = TokenReader.Read(settings),
         };
         options = options with
@@ -219,4 +219,10 @@ public static class MeshOptionsReader
         NodeOptionsReader.ListenAddress(settings, "petabridge.cmd.host"),
         settings.Number("petabridge.cmd.port", 0, 65_535),
         settings.Flag("petabridge.cmd.log-palettes-on-startup"));
+
+    /// <summary>A list in one string is split at each comma, also at the comma between a type and its assembly.</summary>
+    private static ImmutableArray<string> JoinTypeNames(ImmutableArray<string> entries) =>
+        entries.Length % 2 == 0 && !entries.Any(entry => entry.Contains(',', StringComparison.Ordinal))
+            ? [.. entries.Chunk(2).Select(pair => string.Join(", ", pair))]
+            : entries;
 }

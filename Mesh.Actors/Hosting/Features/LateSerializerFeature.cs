@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Mesh.Configuration;
 using Mesh.Telemetry;
 using Mesh.Transport;
 using Microsoft.Extensions.DependencyInjection;
@@ -8,7 +9,7 @@ namespace Mesh.Hosting;
 
 /// <summary>Repeats the startup check of serializers when they have changed, and raises an alarm if the check fails.</summary>
 /// <remarks>The node keeps running, because an application may depend on a serializer that an extension adds on its first use.</remarks>
-internal sealed class LateSerializerFeature(NodeContext node, ImmutableArray<string> named, IServiceProvider services) : INodeFeature
+internal sealed class LateSerializerFeature(NodeContext node, MeshOptions options, IServiceProvider services) : INodeFeature
 {
     private object[] _checked = [];
     private ImmutableArray<string> _faults = [];
@@ -38,7 +39,7 @@ internal sealed class LateSerializerFeature(NodeContext node, ImmutableArray<str
             return;
         }
 
-        var faults = SerializationSelfTest.Run(system, named);
+        var faults = SerializationSelfTest.Run(system, options);
         foreach (var fault in faults.Except(_faults))
         {
             node.Log.LateSerializerFound(fault);

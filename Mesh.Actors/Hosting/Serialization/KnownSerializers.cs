@@ -60,7 +60,7 @@ internal static class KnownSerializers
 
             yield return known is null || MayBeNamed(identifier)
                 ? $"Serializer {name} (identifier {identifier}) is not allowed to read messages from other nodes. "
-                  + $"Add the serializer to {Key}, or remove it from akka.actor.serializers."
+                  + $"Add the serializer to {Key}, or remove it from akka.actor.serializers. In AddMesh, call .Set(\"{Key}\", \"{name}\")."
                 : $"Serializer {name} has the identifier {identifier}, which is reserved for {known.Name}. "
                   + "Give the serializer another identifier.";
         }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Akka.Configuration;
 using Mesh.Serialization;
 
 namespace Mesh.Hosting;
@@ -21,13 +22,17 @@ internal static class ModuleSerializers
 
     /// <summary>
     /// Settings for the <c>akka</c> section that put a guard under each alias. A module adds its own configuration later, but only as a
-    /// fallback, so its bindings select the guard.
+    /// fallback, so its bindings select the guard. An alias for which the application names its own class stays as it is.
     /// </summary>
-    public static string Hocon { get; } = string.Concat(Installed.Select(serializer => $$"""
+    public static string BuildHocon(Config own) => string.Concat(Installed.Where(serializer => !IsReplaced(serializer, own)).Select(serializer => $$"""
         actor.serializers.{{serializer.Alias}} = "{{serializer.Guard.FullName}}, Mesh.Actors"
         actor.serialization-settings.{{serializer.Alias}} { guards = "{{serializer.Type}}", identifier = {{serializer.Identifier}} }
 
         """));
+
+    private static bool IsReplaced(ModuleSerializer serializer, Config own) =>
+        own.GetString($"akka.actor.serializers.{serializer.Alias}")?.Split(',')[0].Trim() is { } named
+        && named != serializer.Type.Split(',')[0] && named != serializer.Guard.FullName;
 }
 
 /// <summary>A serializer of an optional Akka.NET package.</summary>

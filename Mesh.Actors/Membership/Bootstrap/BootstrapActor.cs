@@ -135,6 +135,12 @@ internal sealed partial class BootstrapActor : ReceiveActor, IWithTimers
 
     private void OnClusterStatus(BootstrapMessage message, int incarnation, ClusterStatus other)
     {
+        if (!IsMember && _self.HasNameRole && other.HasMemberWithoutNameRoles)
+        {
+            _host.End(ExitCode.BadConfiguration, NameRoleMonitor.Error); // before the join, which would move keys to this node
+            return;
+        }
+
         if (!IsMember)
         {
             OnAnswer(message);
@@ -274,7 +280,10 @@ internal sealed partial class BootstrapActor : ReceiveActor, IWithTimers
         var reachableVoters = _rules.Voters.Count(voter => voter == _self.Address || Members.Any(member =>
             Voters.AddressOf(member.Address) == voter && member.Reachable && IsJoiningOrUp(member) && !_host.IsSuspect(member)));
         var isForming = !Members.Any(member => member.Status is MemberStatus.Up or MemberStatus.Leaving or MemberStatus.Exiting);
-        return new ClusterStatus(_host.ClusterId ?? default, reachableVoters >= _rules.Majority, reachableVoters, isForming);
+        return new ClusterStatus(_host.ClusterId ?? default, reachableVoters >= _rules.Majority, reachableVoters, isForming)
+        {
+            HasMemberWithoutNameRoles = Members.Any(NameRoleMonitor.CannotReadNameRole),
+        };
     }
 
     private Address? Oldest()

@@ -43,10 +43,12 @@ internal static class BootstrapFormat
             case InCluster answer:
                 Write(writer, answer.Incarnation, answer.Status);
                 Write(writer, answer.Voters);
+                writer.Write(answer.Status.HasMemberWithoutNameRoles);
                 break;
             case ClusterAnnouncement announcement:
                 Write(writer, announcement.Incarnation, announcement.Status);
                 Write(writer, announcement.Voters);
+                writer.Write(announcement.Status.HasMemberWithoutNameRoles);
                 break;
             case InNone answer:
                 Write(writer, answer.Seeds);
@@ -84,14 +86,23 @@ internal static class BootstrapFormat
                 ReadsCompactRoles = reader.BaseStream.Position < reader.BaseStream.Length && reader.ReadBoolean(),
                 ReadsNameRoles = reader.BaseStream.Position < reader.BaseStream.Length && reader.ReadBoolean(),
             }),
-            "formation-in-cluster-1" => new InCluster(reader.ReadInt32(), ReadStatus(reader)) { Voters = ReadVoters(reader) },
-            "formation-call-1" => new ClusterAnnouncement(reader.ReadInt32(), ReadStatus(reader)) { Voters = ReadVoters(reader) },
+            "formation-in-cluster-1" => ReadInCluster(reader),
+            "formation-call-1" => ToAnnouncement(ReadInCluster(reader)),
             "formation-in-none-1" => new InNone(ReadSeeds(reader), ReadSeeds(reader).FirstOrDefault()) { Voters = ReadVoters(reader) },
             "formation-refused-1" => new Refused(reader.ReadBoolean(), ReadReasons(reader)),
             "formation-wait-1" => new Wait(ReadText(reader)),
             _ => null,
         };
     }
+
+    private static InCluster ReadInCluster(BinaryReader reader)
+    {
+        var (incarnation, status, voters) = (reader.ReadInt32(), ReadStatus(reader), ReadVoters(reader));
+        var hasOlderMember = reader.BaseStream.Position == reader.BaseStream.Length || reader.ReadBoolean(); // older nodes send no flag
+        return new(incarnation, status with { HasMemberWithoutNameRoles = hasOlderMember }) { Voters = voters };
+    }
+
+    private static ClusterAnnouncement ToAnnouncement(InCluster answer) => new(answer.Incarnation, answer.Status) { Voters = answer.Voters };
 
     private static void Write(BinaryWriter writer, VoterList? voters)
     {

@@ -77,6 +77,9 @@ internal sealed record JoiningNode(
     /// <summary>Whether the node finds a member's name in a role; false from nodes before 1.9.0.</summary>
     public bool ReadsNameRoles { get; init; }
 
+    /// <summary>Whether the node's own name is in a role. It is not sent, because only the node itself needs it.</summary>
+    public bool HasNameRole { get; init; }
+
     /// <summary>Its voters, if they differ from the configured seeds.</summary>
     public VoterList? ChangedVoters => List is > 0 and var number ? new(number, Seeds) : null;
 
@@ -88,4 +91,8 @@ internal sealed record JoiningNode(
 /// <param name="HasQuorum">Whether that member can reach a majority of the voters.</param>
 /// <param name="ReachableVoters">How many voters it can reach, including itself.</param>
 /// <param name="IsForming">Whether no member is Up yet: a majority voted for the cluster, and may join it.</param>
-internal sealed record ClusterStatus(ClusterId Id, bool HasQuorum, int ReachableVoters, bool IsForming = false);
+internal sealed record ClusterStatus(ClusterId Id, bool HasQuorum, int ReachableVoters, bool IsForming = false)
+{
+    /// <summary>Whether a member runs a release before 1.9.0, which cannot find a node's name in a role.</summary>
+    public bool HasMemberWithoutNameRoles { get; init; }
+}

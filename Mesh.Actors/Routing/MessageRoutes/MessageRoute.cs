@@ -55,7 +55,9 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
         }
         else
         {
-            queues.Add(key!, new RoutedCall(this, rule, key!, letter, Activity.Current?.Context ?? default, AmbientContext.Current));
+            // Some dispatchers run all messages of an actor's mailbox in the execution context of the sender that has woken the actor.
+            var context = ActorCell.GetCurrentSelfOrNoSender() is null ? AmbientContext.Current : null;
+            queues.Add(key!, new RoutedCall(this, rule, key!, letter, Activity.Current?.Context ?? default, context));
         }
 
         return true;
@@ -64,12 +66,22 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
     /// <summary>Reports a message whose type the route does not list.</summary>
     public void DropUnlisted(object message, IActorRef? sender, IActorRef self)
     {
-        var exception = new NotSupportedException(
-            $"The route to '{Service}' does not list {message.GetType()}. Add On<{message.GetType().Name}> to "
-            + $"AddRoute<{definition.RegistryKey.Name}, {definition.Contract.Name}>.");
+        var exception = new NotSupportedException(message is PoisonPill or Kill
+            ? "A route runs as long as its node. To finish its messages, stop the host."
+            : $"The route to '{Service}' does not list {message.GetType()}. Add On<{message.GetType().Name}> to "
+                + $"AddRoute<{definition.RegistryKey.Name}, {definition.Contract.Name}>.");
 
         // Two routes would otherwise answer each other's failures forever.
         Drop(CreateLetter(message, message is Status ? null : sender, self), exception);
+    }
+
+    /// <summary>Reports that the application has stopped the route's actor, unless the whole node stops.</summary>
+    public void OnActorStopped()
+    {
+        if (CoordinatedShutdown.Get(system).ShutdownReason is null)
+        {
+            node.Log.RouteStopped(Service);
+        }
     }
 
     private static Letter CreateLetter(object message, IActorRef? sender, IActorRef self) =>

@@ -28,7 +28,11 @@ internal sealed class RouteMailbox(Settings settings, Config config) : MailboxTy
 
         public void Enqueue(IActorRef receiver, Envelope envelope)
         {
-            if (envelope.Message is IAutoReceivedMessage || !route.TryAccept(envelope.Message, envelope.Sender, receiver))
+            if (envelope.Message is PoisonPill or Kill)
+            {
+                route.DropUnlisted(envelope.Message, envelope.Sender, receiver);
+            }
+            else if (envelope.Message is IAutoReceivedMessage || !route.TryAccept(envelope.Message, envelope.Sender, receiver))
             {
                 _forActor.Enqueue(receiver, envelope);
             }

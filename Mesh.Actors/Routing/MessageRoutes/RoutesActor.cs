@@ -24,6 +24,8 @@ internal sealed class RoutesActor(MessageRouteSet routes) : UntypedActor
     /// <summary>Gets only what its <see cref="RouteMailbox"/> does not recognize, such as a message that a scheduler has wrapped.</summary>
     private sealed class RouteActor(MessageRoute route) : UntypedActor
     {
+        protected override void PostStop() => route.OnActorStopped();
+
         protected override void OnReceive(object message)
         {
             if (!route.TryAccept(message, Sender, Self))

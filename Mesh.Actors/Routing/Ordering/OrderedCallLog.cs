@@ -23,4 +23,11 @@ internal static partial class OrderedCallLog
         LogLevel.Warning,
         "Routed messages are waiting: no node offers the service '{Service}'. Start a node that has the service, or add it with AddService.")]
     public static partial void RouteWaitsForService(this ILogger log, string service);
+
+    [LoggerMessage(
+        2944,
+        LogLevel.Error,
+        "Route stopped: the actor of the route to '{Service}' has stopped, so its later messages are dead letters. Do not call Stop for a "
+        + "route. Restart this node.")]
+    public static partial void RouteStopped(this ILogger log, string service);
 }

@@ -32,6 +32,11 @@ internal sealed class AllowedTypeBinder(AllowedMessages allowed) : ISerializatio
         var type = serializedType.Name.StartsWith("<>z__ReadOnly", StringComparison.Ordinal) && serializedType.GenericTypeArguments is [var item]
             ? typeof(List<>).MakeGenericType(item)
             : serializedType;
+        if (type.IsAssignableTo(typeof(Exception)))
+        {
+            throw new SerializationException($"A message cannot contain a {type}, because Akka.NET's JSON cannot read it back. Send its text.");
+        }
+
         if (!allowed.Contains(type))
         {
             throw CreateError(type.ToString());

@@ -19,6 +19,7 @@ namespace Mesh.Serialization;
 public sealed class RefusingSerializer : SerializerWithStringManifest
 {
     private readonly string _refused;
+    private readonly string? _original; // the replaced serializer, if an application can allow it
 
     /// <summary>Creates the serializer. Called by Akka.NET.</summary>
     /// <param name="system">The actor system that owns the serializer.</param>
@@ -32,6 +33,7 @@ public sealed class RefusingSerializer : SerializerWithStringManifest
         ArgumentNullException.ThrowIfNull(settings);
 
         _refused = settings.GetString("refused");
+        _original = settings.GetString("original");
         Identifier = settings.GetInt("identifier");
     }
 
@@ -44,8 +46,10 @@ public sealed class RefusingSerializer : SerializerWithStringManifest
     /// <summary>Always throws, because this serializer writes no messages.</summary>
     /// <exception cref="SerializationException">Always.</exception>
     public override byte[] ToBinary(object obj) => throw new SerializationException(
-        $"Cannot send {obj?.GetType()} to another node: the type has no serializer of its own, and Mesh does not allow {_refused} between "
-        + "nodes. Assign a serializer to the type in akka.actor.serialization-bindings, and list the serializer in mesh.remoting.serializers.");
+        $"Cannot send {obj?.GetType()} to another node: Mesh does not allow {_refused} between nodes, because a message could name any type. "
+        + (_original is null
+            ? "Send a type that has a serializer in akka.actor.serialization-bindings, and list that serializer in mesh.remoting.serializers."
+            : $"If only trusted nodes can reach mesh.node.port, call .Set(\"mesh.remoting.serializers\", \"{_original}\") in AddMesh on every node."));
 
     /// <summary>Always throws, because this serializer reads no messages.</summary>
     /// <exception cref="SerializationException">Always.</exception>

@@ -26,10 +26,11 @@ internal sealed class SelectionPaths : IEqualityComparer<string>
     public static bool IsDropped(ActorSystem system, string path) =>
         FindSettings(system) is { UntrustedMode: true } settings && !settings.TrustedSelectionPaths.Contains(path);
 
-    /// <summary>Whether a path can match only actors of the application. A wildcard or a step upward could also reach Mesh's actors.</summary>
+    /// <summary>Whether a path can match only the application's actors and routes. A wildcard or a step upward could also reach Mesh's actors.</summary>
     public static bool BelongsToApplication(string path) => path.Split('/') switch
     {
         var parts when parts.Contains("..") => false,
+        ["", "user", "mesh", "routes", _] => true,
         ["", "user", var top, ..] => top != "" && !top.Equals("mesh", StringComparison.OrdinalIgnoreCase) && !top.AsSpan().ContainsAny(Special),
         ["", "system", "sharding", ..] => true,
         ["", "system", var top, ..] => top.StartsWith("singletonManager", StringComparison.Ordinal),

@@ -40,6 +40,16 @@ public sealed class BootstrapFormatTests : IAsyncLifetime
     }
 
     [Fact]
+    public void Read_AnswerOfAnEarlierRelease_HasAMemberWithoutNameRoles()
+    {
+        const string Manifest = "formation-in-cluster-1";
+        var bytes = _serializer.ToBinary(new InCluster(1, new(ClusterId.New(), true, 1)));
+
+        Assert.False(Assert.IsType<InCluster>(_serializer.FromBinary(bytes, Manifest)).Status.HasMemberWithoutNameRoles);
+        Assert.True(Assert.IsType<InCluster>(_serializer.FromBinary(bytes[..^1], Manifest)).Status.HasMemberWithoutNameRoles);
+    }
+
+    [Fact]
     public void Read_QueryOfAnEarlierRelease_DoesNotReadCompactRoles()
     {
         const string Manifest = "formation-question-1";

@@ -122,6 +122,7 @@ public sealed class ClusterToolTests(PostgresServer postgres) : IClassFixture<Po
     [InlineData("/user/worker", true)]
     [InlineData("/user/workers/*", true)]
     [InlineData("/user/meshes", true)]
+    [InlineData("/user/mesh/routes/account", true)]
     [InlineData("/system/sharding/cartCoordinator/singleton/coordinator", true)]
     [InlineData("/user/mesh/lease", false)]
     [InlineData("/user/mesh#0/lease", false)]

@@ -29,6 +29,7 @@ public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.tes
         ["seeds"] = akka => akka.WithClustering(new() { SeedNodes = ["akka.tcp://shop@127.0.0.1:8081"] }),
         ["resolver"] = akka => akka.WithClustering(new() { SplitBrainResolver = SplitBrainResolverOption.Default }),
         ["no resolver"] = akka => akka.AddHocon("akka.cluster.downing-provider-class = \"\"", HoconAddMode.Prepend),
+        ["verification"] = akka => akka.AddHocon("akka.actor.serialize-messages = on", HoconAddMode.Prepend),
         ["role"] = akka => akka.WithClustering(new() { Roles = ["voter"] }),
         ["provider"] = akka => akka.WithActorRefProvider(ProviderSelection.Local.Instance),
         ["provider in HOCON"] = akka => akka.AddHocon("akka.actor.provider = local", HoconAddMode.Prepend),
@@ -63,6 +64,7 @@ public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.tes
     [InlineData("seeds", "akka.cluster.seed-nodes", "mesh.node.seeds")]
     [InlineData("resolver", "akka.cluster.downing-provider-class", "SplitBrainResolver")]
     [InlineData("no resolver", "akka.cluster.downing-provider-class", "SplitBrainResolver")]
+    [InlineData("verification", "akka.actor.serialize-messages", "Remove")]
     [InlineData("role", "akka.cluster.roles", "voter")]
     [InlineData("provider", "akka.actor.provider", "cluster provider")]
     [InlineData("provider in HOCON", "akka.actor.provider", "cluster provider")]
@@ -215,13 +217,13 @@ public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.tes
         {
             if (!isAddedByAnActor)
             {
-                akka.WithCustomSerializer("own", [typeof(Tenant)], system => new OwnSerializer(system));
+                akka.AddHocon(OwnSerializer.Hocon, HoconAddMode.Prepend);
             }
 
             akka.WithActors((system, _) =>
             {
                 hasStartedActors = true;
-                system.Settings.InjectTopLevelFallback($"akka.actor.serializers.own = \"{typeof(OwnSerializer).AssemblyQualifiedName}\"");
+                system.Settings.InjectTopLevelFallback(OwnSerializer.Hocon);
             });
         }));
 
@@ -229,6 +231,54 @@ public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.tes
 
         Mentions.All(exception.Message, "OwnSerializer", "mesh.remoting.serializers");
         Assert.Equal(isAddedByAnActor, hasStartedActors);
+    }
+
+    [Fact]
+    public async Task ConfigureAkka_AppendedLoggers_AreUsed()
+    {
+        await using var nodes = new RealNodes();
+
+        var host = await nodes.StartAsync(mesh => mesh.ConfigureAkka(akka => akka.AddHocon("akka.loggers = []", HoconAddMode.Append)));
+
+        Assert.Empty(host.GetSystem().Settings.Loggers);
+    }
+
+    [Fact]
+    public async Task Deployment_OwnSerializerUnderAnAliasOfPersistence_KeepsThatAlias()
+    {
+        const string Alias = "akka.actor.serializers.akka-persistence-snapshot";
+        await using var nodes = new RealNodes();
+
+        var host = await nodes.StartAsync(mesh => mesh.Set(Alias, OwnSerializer.Name).Set("mesh.remoting.serializers", OwnSerializer.Name));
+
+        Assert.Equal(OwnSerializer.Name, host.GetSystem().Settings.Config.GetString(Alias));
+    }
+
+    [Fact]
+    public async Task ConfigureAkka_WithCustomSerializer_NeedsNoSetting()
+    {
+        await using var nodes = new RealNodes();
+
+        var host = await nodes.StartAsync(mesh => mesh.ConfigureAkka(akka =>
+            akka.WithCustomSerializer("own", [typeof(Tenant)], system => new OwnSerializer(system))));
+
+        Assert.IsType<OwnSerializer>(host.GetSystem().Serialization.FindSerializerForType(typeof(Tenant)));
+    }
+
+    [Fact]
+    public async Task Set_SerializersAsTheErrorAndThePageWriteThem_AllowsEach()
+    {
+        const string Delivery = "Akka.Cluster.Serialization.ReliableDeliverySerializer, Akka.Cluster";
+        await using var nodes = new RealNodes();
+        var message = new Akka.Delivery.ProducerController.RegisterConsumer<string>(TestActor);
+        var refusing = (await nodes.StartAsync(mesh => mesh.ConfigureAkka(_ => { }))).GetSystem();
+        Mentions.All(Assert.ThrowsAny<Exception>(() => refusing.Serialization.Serialize(message)).Message, "mesh.remoting.serializers", Delivery);
+
+        var host = await nodes.StartAsync(mesh => mesh
+            .Set("mesh.remoting.serializers", $"{Delivery}, {OwnSerializer.Name}")
+            .ConfigureAkka(akka => akka.AddHocon(OwnSerializer.Hocon, HoconAddMode.Prepend)));
+
+        Assert.NotEmpty(host.GetSystem().Serialization.Serialize(message));
     }
 
     [Fact]
@@ -267,6 +317,10 @@ public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.tes
 
     public sealed class OwnSerializer(ExtendedActorSystem actors) : SerializerWithStringManifest(actors)
     {
+        public static string Name { get; } = $"{typeof(OwnSerializer).FullName}, Mesh.Coexistence.Tests";
+
+        public static string Hocon { get; } = $"akka.actor.serializers.own = \"{Name}\"";
+
         public override int Identifier => 777;
 
         public override string Manifest(object o) => "";

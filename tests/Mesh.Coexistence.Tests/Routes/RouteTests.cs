@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Akka.Actor;
+using Akka.Actor.Dsl;
 using Akka.Event;
 using Akka.TestKit;
 using Mesh.Contracts;
@@ -183,7 +184,7 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
         route.Tell(new Wait("a"), ActorRefs.NoSender);
 
         trace.Start();
-        AmbientContext.Run(context, () => route.Tell(new FindTenant("a"), TestActor));
+        await Task.Run(() => AmbientContext.Run(context, () => route.Tell(new FindTenant("a"), TestActor))); // the test's thread counts as an actor
         trace.Stop(); // the sender's context and span have ended before the message runs
         route.Tell(new FindTenant("a"), TestActor);
         _gate.Opened.SetResult();
@@ -193,6 +194,32 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
         Assert.Equal(["wait", "findTenant", "findTenant"], filter.Methods);
         Assert.Equal(["route ledger", "request ledger", "attempt ledger", "run ledger"], spans.Select(span => span.OperationName));
         Assert.Equal(trace.SpanId, spans.First().ParentSpanId);
+    }
+
+    [Fact]
+    public async Task Route_ActorRunsInTheContextOfAnEarlierSender_DoesNotPassThatContextOn()
+    {
+        await using var cluster = await StartAsync();
+        var (route, _) = Observe(cluster);
+        var context = cluster.Nodes[0].Services.GetRequiredService<TypedClient>().ContextTypes.Get<Tenant>().AddTo(null, new Tenant("other"));
+        var actor = Sys.ActorOf(dsl => dsl.ReceiveAny((message, _) => AmbientContext.Run(context, () => route.Forward(message))));
+
+        Assert.IsType<Status.Success>(await actor.Ask(new FindTenant("a"), Patience));
+    }
+
+    [Fact]
+    public async Task Route_PoisonPillAndThenStop_SurvivesTheFirstAndLogsTheSecond()
+    {
+        await using var cluster = await StartAsync();
+        var (route, dropped) = Observe(cluster);
+
+        route.Tell(PoisonPill.Instance, ActorRefs.NoSender);
+
+        Assert.Same(PoisonPill.Instance, (await dropped.ExpectMsgAsync<Dropped>()).Message);
+        Assert.Equal(1, await route.Ask<int>(new Append("a", 1), Patience));
+        cluster.Nodes[0].Services.GetRequiredService<ActorSystem>().Stop(route);
+        await cluster.Settle();
+        Mentions.Any(_log, "Route stopped", "'ledger'");
     }
 
     [Fact]

@@ -229,17 +229,15 @@ public sealed class ThreeNodeTests(ThreeNodes nodes) : IClassFixture<ThreeNodes>
     }
 
     [Fact]
-    public async Task RoutingActor_RequestFromReadme_IsAnsweredByOwner()
+    public async Task RoutingActor_RequestThroughASelection_IsAnsweredByOwner()
     {
         var system = _cluster[0].System;
         var ring = _cluster[0].RingOf("echo");
         var owner = ring.Members[ring.OwnerAt(Ring.PositionOf("anna"))].Name;
 
-        // recipe: README.md
         var router = system.ActorSelection("/user/mesh/router");
         var request = new MeshRequest(Service: "echo", Key: "anna", Payload: "hello"u8.ToArray());
-        var result = await router.Ask<RequestResult>(request, TimeSpan.FromSeconds(30)); // check result.IsReplied
-        // end recipe
+        var result = await router.Ask<RequestResult>(request, TimeSpan.FromSeconds(30));
 
         Assert.Equal(Outcome.Replied, result.Outcome);
         Assert.Equal(owner, result.Node);

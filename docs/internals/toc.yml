@@ -49,6 +49,8 @@
     href: benchmarks/events.md
   - name: Node failover
     href: benchmarks/failover.md
+  - name: Routes and Sharding
+    href: benchmarks/routes.md
   - name: Overload and a starved node
     href: benchmarks/overload.md
 - name: Design decisions

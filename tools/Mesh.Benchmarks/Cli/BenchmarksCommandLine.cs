@@ -34,6 +34,7 @@ internal static class BenchmarksCommandLine
         RingVerb.Command,
         ScaleVerb.Command,
         FailoverVerb.Command,
+        RoutesVerb.Command,
         OverloadVerb.Command,
         GatewayVerb.Command,
         ForwardVerb.Command,

@@ -35,6 +35,10 @@ internal static class Contestants
         ("mesh-outbox-rows", "wolverine-rows-lightweight"),
         ("mesh-tables", "ef-core"),
         ("mesh-tables", "mesh-replica"),
+        ("mesh-route", "akka-entities"),
+        ("mesh-route", "akka-entities-tuned"),
+        ("mesh-route-stored", "akka-journal"),
+        ("mesh-route-stored", "akka-journal-tuned"),
         ("mesh-tls", "mesh"),
         ("mesh-observed", "mesh"),
         ("mesh-gateway-observed", "mesh-gateway"),
@@ -119,11 +123,22 @@ internal static class Contestants
     internal static ImmutableArray<IContender> WithJobs { get; } =
         [MeshContender.LightJobs, MeshContender.Jobs, MeshContender.Workers, HangfireContender.Polling, HangfireContender.LongPolling];
 
+    /// <summary>A route and Akka.Cluster.Sharding, with state in memory.</summary>
+    internal static ImmutableArray<IContender> RoutesInMemory { get; } =
+        [MeshContender.Route, ShardedOrdersContender.InMemory, ShardedOrdersContender.InMemoryTuned];
+
+    /// <summary>The same with state in PostgreSQL.</summary>
+    internal static ImmutableArray<IContender> StoredRoutes { get; } =
+        [MeshContender.StoredRoute, ShardedOrdersContender.Stored, ShardedOrdersContender.StoredTuned];
+
     private static IEnumerable<IContender> WithMessageBacklogs =>
         [MeshContender.Messages, MeshContender.TableMessages];
 
     private static IEnumerable<IContender> WithRecords =>
-        [.. Typed, MeshContender.Filtered, MeshContender.TypedAsMessagePack, MeshContender.Soak, MeshContender.Workflows, .. Stored];
+    [
+        .. Typed, MeshContender.Filtered, MeshContender.TypedAsMessagePack, MeshContender.Soak, MeshContender.Workflows, .. Stored,
+        .. RoutesInMemory, .. StoredRoutes,
+    ];
 
     private static IEnumerable<IContender> Known =>
         All.Union(InFailover).Union(WithRecords).Union(UnderTls).Union(WithTelemetry).Union(GatewayWithTelemetry)

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Reflection;
+using Akka.Actor;
 using Akka.Configuration;
+using Akka.Hosting;
 using Mesh.Benchmarks.Backlogs;
 using Mesh.Benchmarks.Contenders.Outbox;
 using Mesh.Benchmarks.Contenders.Postgres;
@@ -392,6 +394,26 @@ internal sealed class MeshContender : IContender
         mesh => mesh.AddService<EchoHandler>(MeshContenderNode.Service),
         (host, place) => new AskingNode(host, place));
 
+    /// <summary><see cref="TypedState"/>, called through a route.</summary>
+    internal static MeshContender Route { get; } = new(
+        "mesh-route",
+        "seed mode; Ask through a route; each call changes the state in memory",
+        AddOrdersRoute,
+        CreateRouteNode,
+        hasCallerOutside: false);
+
+    /// <summary><see cref="Replica"/>, called through a route.</summary>
+    internal static MeshContender StoredRoute { get; } = new(
+        "mesh-route-stored",
+        "replica mode, which includes TLS between nodes; Ask through a route; each call changes the state in PostgreSQL",
+        AddOrdersRoute,
+        CreateRouteNode,
+        hasCallerOutside: false)
+    {
+        IsStored = true,
+        IsReplica = true,
+    };
+
     /// <inheritdoc/>
     public string Name { get; }
 
@@ -436,6 +458,16 @@ internal sealed class MeshContender : IContender
     private static ValueTask<Order> Add(IMesh mesh, string key, RequestOptions options) => mesh.Get<IOrders>(key, options).AddAsync(Order.Sample);
 
     private static ValueTask<Order> Read(IMesh mesh, string key, RequestOptions options) => mesh.Get<IOrders>(key, options).ReadAsync();
+
+    private static void AddOrdersRoute(MeshBuilder mesh) => mesh
+        .AddService<IOrders, OrdersService>()
+        .AddRoute<AddOrder, IOrders>(route => route.On<AddOrder>(message => message.Key).Call((orders, message) => orders.AddAsync(message.Order)));
+
+    private static TypedNode CreateRouteNode(IHost host, ContenderPlace place)
+    {
+        var route = host.Services.GetRequiredService<ActorRegistry>().Get<AddOrder>();
+        return new(host, place, (_, key, _) => new(route.Ask<Order>(new AddOrder(key, Order.Sample), place.Timeout)));
+    }
 
     private static async ValueTask SaveAsync(IServiceProvider services, string key, OrderPlaced message)
     {

@@ -15,6 +15,7 @@ namespace Mesh.Benchmarks.Processes;
 [JsonDerivedType(typeof(NodeHasFinished), "obeyed")]
 [JsonDerivedType(typeof(LoopFigures), "closed-loop")]
 [JsonDerivedType(typeof(OpenLoopFigures), "open-loop")]
+[JsonDerivedType(typeof(WaitFigures), "waits")]
 [JsonDerivedType(typeof(CompiledMethods), "compiled")]
 [JsonDerivedType(typeof(RemoteKey), "remote-key")]
 [JsonDerivedType(typeof(HeapSize), "heap")]

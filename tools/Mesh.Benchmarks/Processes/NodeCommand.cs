@@ -14,6 +14,7 @@ namespace Mesh.Benchmarks.Processes;
 /// <summary>A command for a node's process: one line of JSON on its input. A new type needs an attribute here.</summary>
 [JsonDerivedType(typeof(RunClosedLoop), "closed-loop")]
 [JsonDerivedType(typeof(RunOpenLoop), "open-loop")]
+[JsonDerivedType(typeof(MeasureWaits), "measure-waits")]
 [JsonDerivedType(typeof(SwitchTelemetry), "switch-telemetry")]
 [JsonDerivedType(typeof(CountCompiled), "count-compiled")]
 [JsonDerivedType(typeof(LoadKeys), "load-keys")]

@@ -9,7 +9,7 @@ namespace Mesh.Benchmarks.Contenders.Akka;
 /// <param name="target">The router, or the shard region.</param>
 /// <param name="place">The place of this process in the cluster.</param>
 /// <param name="targetKnows">Returns how many nodes the target sends to.</param>
-internal sealed class AkkaNode(
+internal class AkkaNode(
     ActorSystem system, IActorRef target, ContenderPlace place, Func<IActorRef, Task<int>> targetKnows) : IContenderNode
 {
     private readonly Cluster _cluster = Cluster.Get(system);
@@ -22,16 +22,18 @@ internal sealed class AkkaNode(
     }
 
     /// <inheritdoc/>
-    public async ValueTask<bool> EchoAsync(string key, byte[] payload) => IsAnswer(await SendAsync(key, payload));
+    public virtual async ValueTask<bool> EchoAsync(string key, byte[] payload) => IsAnswer(await SendAsync(key, payload));
 
     /// <inheritdoc/>
-    public Task<LoopCount> LoopAsync(Loop loop) => loop.RunAsync(SendAsync, IsAnswer);
+    public virtual Task<LoopCount> LoopAsync(Loop loop) => loop.RunAsync(SendAsync, IsAnswer);
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync() => await system.Terminate();
 
-    private ValueTask<EchoReply> SendAsync(string key, byte[] payload) =>
-        new(target.Ask<EchoReply>(new EchoRequest(key, payload), place.Timeout));
+    /// <summary>Sends one request.</summary>
+    protected ValueTask<TReply> AskAsync<TReply>(object request) => new(target.Ask<TReply>(request, place.Timeout));
+
+    private ValueTask<EchoReply> SendAsync(string key, byte[] payload) => AskAsync<EchoReply>(new EchoRequest(key, payload));
 
     private static bool IsAnswer(EchoReply reply) => reply.Payload.Length == Workload.PayloadBytes;
 

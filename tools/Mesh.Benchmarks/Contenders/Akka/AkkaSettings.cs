@@ -3,7 +3,7 @@ using Akka.Configuration;
 
 namespace Mesh.Benchmarks.Contenders.Akka;
 
-/// <summary>The settings that both Akka contenders share.</summary>
+/// <summary>The settings that all Akka contenders share.</summary>
 internal static class AkkaSettings
 {
     /// <summary>The role of the nodes that host keys.</summary>
@@ -50,7 +50,7 @@ internal static class AkkaSettings
 
     /// <summary>Starts an actor system, which then joins the cluster.</summary>
     /// <param name="place">The place of this process in the cluster.</param>
-    /// <param name="own">The settings of one of the two contenders.</param>
+    /// <param name="own">The settings of one contender.</param>
     internal static ActorSystem Start(ContenderPlace place, string own)
     {
         var settings = Config($"{own}\n{OfPlace(place)}");

@@ -41,6 +41,6 @@ internal sealed class AkkaShardingContender : IContender
     /// Counts the regions that the coordinator knows. Shards that are placed before it knows all regions would leave too few for
     /// the last one.
     /// </summary>
-    private static async Task<int> CountAsync(IActorRef region) =>
+    internal static async Task<int> CountAsync(IActorRef region) =>
         (await region.Ask<CurrentRegions>(GetCurrentRegions.Instance, RegionPatience)).Regions.Count;
 }

@@ -1,4 +1,5 @@
 using Akka.Cluster.Sharding;
+using Mesh.Benchmarks.Contenders.Typed;
 
 namespace Mesh.Benchmarks.Contenders.Akka;
 
@@ -9,5 +10,5 @@ internal sealed class KeyExtractor() : HashCodeMessageExtractor(Shards)
     internal const int Shards = 30;
 
     /// <inheritdoc/>
-    public override string? EntityId(object message) => (message as EchoRequest)?.Key;
+    public override string? EntityId(object message) => (message as EchoRequest)?.Key ?? (message as AddOrder)?.Key;
 }

@@ -14,6 +14,8 @@
     href: ../../samples/Chat/README.md
   - name: Shop with EF Core and RabbitMQ
     href: ../../samples/Shop/README.md
+  - name: Bank on Akka.NET
+    href: ../../samples/AkkaBank/README.md
   - name: Aspire
     href: ../../samples/Aspire/README.md
   - name: Access log

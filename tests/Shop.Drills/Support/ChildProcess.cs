@@ -39,10 +39,17 @@ public sealed class ChildProcess : IAsyncDisposable
         ];
     }
 
+    /// <summary>Sends a signal, such as <c>STOP</c>.</summary>
+    public async Task SignalAsync(string signal)
+    {
+        using var kill = Process.Start("sh", ["-c", $"kill -{signal} {_process.Id}"]);
+        await kill.WaitForExitAsync();
+    }
+
     /// <summary>Sends SIGTERM, and waits for the exit.</summary>
     public async Task StopAsync()
     {
-        using var signal = Process.Start("sh", ["-c", $"kill -TERM {_process.Id}"]);
+        await SignalAsync("TERM");
         await Wait.UntilAsync("the process exits", () => Task.FromResult(_process.HasExited));
     }
 

@@ -27,8 +27,8 @@ jobs:
           - containment overload
           - scale soak
           - bank replicas events alerts
-          - applications brokers contexts upgrades
-          - containers memory compose systemd release
+          - applications brokers routes contexts upgrades
+          - containers memory compose branches systemd release
           - kubernetes
     steps:
       - uses: actions/checkout@v5

@@ -56,7 +56,7 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
         else
         {
             // Some dispatchers run all messages of an actor's mailbox in the execution context of the sender that has woken the actor.
-            var context = ActorCell.GetCurrentSelfOrNoSender() is null ? AmbientContext.Current : null;
+            var context = IsInActor() ? null : AmbientContext.Current;
             queues.Add(key!, new RoutedCall(this, rule, key!, letter, Activity.Current?.Context ?? default, context));
         }
 
@@ -83,6 +83,9 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
             node.Log.RouteStopped(Service);
         }
     }
+
+    /// <summary>Only actors of this node count, because Akka.TestKit leaves its own actor on the threads that a test has used.</summary>
+    private bool IsInActor() => ActorCell.GetCurrentSelfOrNoSender() is ActorRefWithCell current && current.Underlying.System == system;
 
     private static Letter CreateLetter(object message, IActorRef? sender, IActorRef self) =>
         new(message, sender.IsNobody() || sender is DeadLetterActorRef ? null : sender, self);

@@ -184,7 +184,7 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
         route.Tell(new Wait("a"), ActorRefs.NoSender);
 
         trace.Start();
-        await Task.Run(() => AmbientContext.Run(context, () => route.Tell(new FindTenant("a"), TestActor))); // the test's thread counts as an actor
+        AmbientContext.Run(context, () => route.Tell(new FindTenant("a"), TestActor));
         trace.Stop(); // the sender's context and span have ended before the message runs
         route.Tell(new FindTenant("a"), TestActor);
         _gate.Opened.SetResult();
@@ -202,7 +202,8 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
         await using var cluster = await StartAsync();
         var (route, _) = Observe(cluster);
         var context = cluster.Nodes[0].Services.GetRequiredService<TypedClient>().ContextTypes.Get<Tenant>().AddTo(null, new Tenant("other"));
-        var actor = Sys.ActorOf(dsl => dsl.ReceiveAny((message, _) => AmbientContext.Run(context, () => route.Forward(message))));
+        var actor = cluster.Nodes[0].Services.GetRequiredService<ActorSystem>()
+            .ActorOf(dsl => dsl.ReceiveAny((message, _) => AmbientContext.Run(context, () => route.Forward(message))));
 
         Assert.IsType<Status.Success>(await actor.Ask(new FindTenant("a"), Patience));
     }

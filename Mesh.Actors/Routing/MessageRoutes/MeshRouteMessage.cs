@@ -17,16 +17,17 @@ public sealed class MeshRouteMessage<TContract, TMessage>
     /// <summary>Turns each message into a call, whose result is the reply to the sender. A null result becomes <c>Status.Success</c>.</summary>
     /// <typeparam name="TResult">The type of the reply.</typeparam>
     /// <param name="call">Calls the service, for the key of the message. The key's next message waits until the task has ended.</param>
+    [OverloadResolutionPriority(2)] // an async lambda fits all overloads, and its result must not be dropped
     public MeshRouteBuilder<TContract> Call<TResult>(Func<TContract, TMessage, ValueTask<TResult>> call) =>
         Add(call, async (service, message) => await call(service, message).ConfigureAwait(false));
 
     /// <inheritdoc cref="Call{TResult}(Func{TContract, TMessage, ValueTask{TResult}})"/>
-    [OverloadResolutionPriority(1)] // an async lambda fits both kinds of task
     public MeshRouteBuilder<TContract> Call<TResult>(Func<TContract, TMessage, Task<TResult>> call) =>
         Add(call, async (service, message) => await call(service, message).ConfigureAwait(false));
 
     /// <summary>Turns each message into a call without a result. The reply to the sender is <c>Status.Success</c>.</summary>
     /// <param name="call">Calls the service, for the key of the message. The key's next message waits until the task has ended.</param>
+    [OverloadResolutionPriority(1)]
     public MeshRouteBuilder<TContract> Call(Func<TContract, TMessage, ValueTask> call) => Add(call, async (service, message) =>
     {
         await call(service, message).ConfigureAwait(false);
@@ -34,7 +35,7 @@ public sealed class MeshRouteMessage<TContract, TMessage>
     });
 
     /// <inheritdoc cref="Call(Func{TContract, TMessage, ValueTask})"/>
-    [OverloadResolutionPriority(1)]
+    [OverloadResolutionPriority(-1)]
     public MeshRouteBuilder<TContract> Call(Func<TContract, TMessage, Task> call) => Add(call, async (service, message) =>
     {
         await call(service, message).ConfigureAwait(false);

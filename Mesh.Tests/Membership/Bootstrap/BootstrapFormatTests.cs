@@ -33,7 +33,7 @@ public sealed class BootstrapFormatTests : IAsyncLifetime
     {
         const string Manifest = "formation-question-1";
         var bytes = _serializer.ToBinary(new ClusterQuery(new(1, 2, "x", List(1), "b", At('a'), 1) { ClusterName = "shop" }));
-        var ofEarlierRelease = bytes[..^"\u0004shop\0".Length];
+        var ofEarlierRelease = bytes[..^"\u0004shop\0\0".Length];
 
         Assert.Equal("shop", Assert.IsType<ClusterQuery>(_serializer.FromBinary(bytes, Manifest)).Asker.ClusterName);
         Assert.Null(Assert.IsType<ClusterQuery>(_serializer.FromBinary(ofEarlierRelease, Manifest)).Asker.ClusterName);

@@ -90,7 +90,8 @@ internal sealed class NodePair : IAsyncDisposable
         {
             AddServices = mesh => mesh.AddService<IVault, Vault>().AddService<Inspection.IBell, Inspection.BellService>()
                 .AddService<IMetronome, MetronomeService>().AddService<Inspection.ITicket, Inspection.TicketService>()
-                .AddWorkflow<IDelivery, SampleWorkflow>().AddLimit("carrier", limit => limit.Concurrency = 1),
+                .AddWorkflow<IDelivery, SampleWorkflow>().AddLimit("carrier", limit => limit.Concurrency = 1)
+                .AddRoute<NodePair, IMetronome>(route => route.On<string>(key => key).Call((metronome, _) => metronome.Tick())),
         });
         _hosts.Add(host);
         await host.StartAsync();

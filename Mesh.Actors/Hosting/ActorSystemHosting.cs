@@ -95,7 +95,7 @@ internal static class ActorSystemHosting
             runtime.Node.Log.SerializerCheckIncomplete();
         }
 
-        if (SerializationSelfTest.Run(system, runtime.Options) is { IsEmpty: false } faults)
+        if (SerializationSelfTest.Run(system, NamedSerializers.Find(system, runtime.Options)) is { IsEmpty: false } faults)
         {
             runtime.End(ExitCode.BadConfiguration, string.Join(' ', faults));
             services.OnActorsStarted(ActorRefs.Nobody);

@@ -39,7 +39,7 @@ internal sealed class LateSerializerFeature(NodeContext node, MeshOptions option
             return;
         }
 
-        var faults = SerializationSelfTest.Run(system, options);
+        var faults = SerializationSelfTest.Run(system, NamedSerializers.Find(system, options));
         foreach (var fault in faults.Except(_faults))
         {
             node.Log.LateSerializerFound(fault);

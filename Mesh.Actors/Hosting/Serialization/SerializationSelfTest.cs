@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Akka.Serialization;
 using Akka.Util;
-using Mesh.Configuration;
 using Mesh.Serialization;
 
 namespace Mesh.Hosting;
@@ -13,15 +11,6 @@ namespace Mesh.Hosting;
 /// </summary>
 internal static class SerializationSelfTest
 {
-    /// <summary>Tests the serializers of a node. A call of <c>WithCustomSerializer</c> in <c>ConfigureAkka</c> counts as naming a serializer.</summary>
-    public static ImmutableArray<string> Run(ActorSystem system, MeshOptions options)
-    {
-        var custom = options.HasApplicationActors && system.Settings.Setup.Get<SerializationSetup>() is { HasValue: true } setup
-            ? setup.Value.CreateSerializers((ExtendedActorSystem)system).Select(details => details.Serializer.GetType().TypeQualifiedName())
-            : [];
-        return Run(system, [.. options.Serializers.Union(custom)]);
-    }
-
     /// <summary>
     /// Tests the serializers of a running actor system. Takes a millisecond, plus the time of the first exceptions in a process.
     /// </summary>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Hosting;
+using Mesh.Configuration;
 using Mesh.Transport;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -67,7 +68,7 @@ internal sealed class ApplicationStartup(MeshRuntime runtime, ApplicationAkka ap
 
     /// <summary>Extensions such as Akka.Persistence add their serializers when an actor first uses them.</summary>
     private void CheckActors(ActorSystem system) =>
-        EndOnErrors([.. SerializationSelfTest.Run(system, runtime.Options), .. tools.FindErrors(system)]);
+        EndOnErrors([.. SerializationSelfTest.Run(system, NamedSerializers.Find(system, runtime.Options)), .. tools.FindErrors(system)]);
 
     /// <summary>Also throws if an earlier check of Mesh has ended the node.</summary>
     private void EndOnErrors(ImmutableArray<string> errors)

@@ -41,8 +41,7 @@ internal static class KeyComponents
         services.AddSingleton<MessageReceivers>();
         services.AddSingleton(provider => CreateBudget(provider, bindView(provider)));
         services.AddSingleton<SharedConnections>();
-        services.AddSingleton<RollbackSetting>(
-            provider => service => provider.GetRequiredService<MeshRuntime>().Options.DefinitionOf(service).OnRollback);
+        services.AddSingleton(provider => new RollbackRules(provider.GetRequiredService<MeshRuntime>().Options.Services));
         services.AddSingleton<KeyRowParser>();
         services.AddSingleton<WorkingCopySupport>();
         services.AddSingleton<StoredKeySupport>();

@@ -6,24 +6,32 @@ using Microsoft.EntityFrameworkCore.ChangeTracking;
 
 namespace Mesh.EntityFrameworkCore.Outbox;
 
-/// <summary>The unsaved changes whose messages a rollback has discarded. With <c>on-rollback = restore-state</c>, no save may store them.</summary>
+/// <summary>The rule of <c>restore-state</c>: a rollback discards its messages, and no save may store the changes that they belong to.</summary>
 /// <remarks>A later send does not lift the refusal, because Mesh cannot know which change that send belongs to.</remarks>
-internal sealed class OrphanedChanges
+internal sealed class OrphanedChanges(TrackedMessages tracked) : RolledBackMessages
 {
     private readonly Dictionary<object, OutgoingMessage> _lostByEntity = new(ReferenceEqualityComparer.Instance);
 
-    public void Add(DbContext context, IEnumerable<object> entities, OutgoingMessage lost)
+    public override void OnRolledBack(DbContext context, List<TrackedMessage> messages, Predicate<TrackedMessage> hasLostAcceptedChanges)
     {
-        foreach (var entity in entities)
+        if (messages is not [.., var last])
         {
-            _lostByEntity[entity] = lost;
+            return;
         }
 
+        // A message that a save has seen belongs to the changes of that save. Any change may belong to another message.
+        var changed = EntitySnapshot.GetChanges(context).Select(entry => entry.Entity);
+        foreach (var entity in last.WasSeen ? changed.Where(tracked.LatestSave!.ContainsKey) : changed)
+        {
+            _lostByEntity[entity] = last.Message;
+        }
+
+        messages.ForEach(tracked.DiscardRolledBack);
         context.ChangeTracker.Tracked -= OnTracked;
         context.ChangeTracker.Tracked += OnTracked; // EF Core removes the handler when a context returns to its pool
     }
 
-    public void ThrowIfSaved(DbContext context)
+    public override void BeginSave(DbContext context)
     {
         if (_lostByEntity.Count > 0 && EntitySnapshot.GetChanges(context).Find(change => _lostByEntity.ContainsKey(change.Entity)) is { } entry)
         {
@@ -35,8 +43,6 @@ internal sealed class OrphanedChanges
         }
     }
 
-    public void Clear() => _lostByEntity.Clear();
-
     /// <summary>An entity that the application attaches again begins a new attempt.</summary>
-    private void OnTracked(object? sender, EntityTrackedEventArgs tracked) => _lostByEntity.Remove(tracked.Entry.Entity);
+    private void OnTracked(object? sender, EntityTrackedEventArgs attached) => _lostByEntity.Remove(attached.Entry.Entity);
 }

@@ -29,13 +29,21 @@ internal sealed class OutboxInterceptor
     private bool _isInKey; // Mesh saves such a context, unless its method has failed
     private bool _hasCheckedKeys; // since the last save
 
-    public bool HasLostMessagesOfState => _tracked.HasLostMessagesOfState;
+    public bool HasLostMessagesOfState => _tracked.Rule is { HasLostMessagesOfState: true };
 
     public bool HasLostCommittedMessages => _tracked.Committed.HasUnwritten;
 
     public bool HasUnsavedMessages => _tracked.Unseen.Exists(message => message.IsPending);
 
-    public Action<bool> Mark(DbContext context, bool isNamed, bool guardsState) => _tracked.Mark(context, isNamed, guardsState);
+    public Action<bool> Mark(DbContext context, bool isNamed, TablePart? call)
+    {
+        if (call is not null)
+        {
+            _tracked.UseRule(call.RollbackRule.Setting);
+        }
+
+        return _tracked.Mark(context, isNamed, call);
+    }
 
     public void OnSavepointCommitted() => _tracked.Committed.Add(_tracked.Unseen.Where(message => message.IsPending));
 
@@ -254,7 +262,7 @@ internal sealed class OutboxInterceptor
         _isInKey = MeshExecutionStrategy.Find(context)?.Session is { Transactions.HasEnded: false };
         pending = _outbox.AddId(pending);
         var row = OutboxModel.CreateRow(pending.Message);
-        _tracked.OnRollback = MeshExecutionStrategy.Find(context)?.Session?.Part.OnRollback ?? _outbox.OnRollback;
+        _tracked.UseRule(MeshExecutionStrategy.Find(context)?.Session?.Part.RollbackRule.Setting ?? _outbox.OnRollback);
         _tracked.Add(context, row, pending);
         context.SaveChangesFailed -= OnSaveFailed;
         context.SaveChangesFailed += OnSaveFailed; // EF Core removes the handler when a context returns to its pool
@@ -308,7 +316,7 @@ internal sealed class OutboxInterceptor
 
         if (_tracked.All.Count == 0)
         {
-            _tracked.Orphaned.ThrowIfSaved(context);
+            _tracked.Rule?.BeginSave(context);
             return;
         }
 

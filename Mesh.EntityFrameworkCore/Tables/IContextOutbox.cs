@@ -1,3 +1,4 @@
+using Mesh.Persistence;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -23,8 +24,8 @@ internal interface IContextOutbox
     /// <summary>Returns the action for a rollback to a new savepoint. Its argument is whether changes of the key are undone too.</summary>
     /// <param name="context">The context.</param>
     /// <param name="isNamed">Whether <c>CreateSavepoint</c> has created the savepoint.</param>
-    /// <param name="guardsState">Whether the loss of an earlier message counts for <see cref="HasLostMessagesOfState"/>.</param>
-    Action<bool> Mark(DbContext context, bool isNamed, bool guardsState);
+    /// <param name="call">The method of a key that has created the savepoint; null outside a key.</param>
+    Action<bool> Mark(DbContext context, bool isNamed, TablePart? call);
 
     /// <summary>Called when a key's method has committed its own transaction.</summary>
     void OnSavepointCommitted();

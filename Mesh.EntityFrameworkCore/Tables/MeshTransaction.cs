@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Mesh.Configuration;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
@@ -76,8 +75,7 @@ internal sealed class MeshTransaction(
         var context = Connection.Context;
         var session = MeshExecutionStrategy.Find(context)?.Session is { Part.CanWrite: true } writing ? writing : null;
         var undoCall = session?.Transactions.Mark();
-        var guardsState = session?.Part is { OnRollback: OnRollback.Unspecified } part && part.HasChangedState;
-        var undoSends = IContextOutbox.Find(context)?.Mark(context, isNamed: name != SavepointTransaction.Name, guardsState);
+        var undoSends = IContextOutbox.Find(context)?.Mark(context, isNamed: name != SavepointTransaction.Name, session?.Part);
         _savepoints.Add((name, Undo));
 
         void Undo()

@@ -1,7 +1,6 @@
 using System.Data;
 using System.Data.Common;
 using Mesh.Capabilities;
-using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Persistence;
 using Mesh.Storage;
@@ -140,7 +139,7 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
         }
 
         var hasSentSinceRollback = part.SentCount > _sentAtRollback || IContextOutbox.Find(context) is { HasUnsavedMessages: true };
-        if (part.OnRollback == OnRollback.RestoreState && hasSentSinceRollback)
+        if (part.RollbackRule.RefusesSendsAfterLostChange && hasSentSinceRollback)
         {
             throw part.Refuse(
                 $"Cannot store the method's messages, because its context still has a rolled-back change of {notStored.Metadata.DisplayName()}, "

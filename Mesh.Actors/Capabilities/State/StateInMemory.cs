@@ -100,9 +100,9 @@ internal sealed partial class StateInMemory<T> : KeyState
             work?.OnKeyDeleted();
         }
 
-        public override Undo Mark(bool refusesUndoingTwice)
+        public override Undo Mark(RollbackRule rule)
         {
-            var restored = _restored ??= new(key._json, WriteValue, refusesUndoingTwice);
+            var restored = _restored ??= new(key._json, WriteValue, rule.CreateCheck());
             var refusal = restored.Check();
             var marked = (Value: _value, _originalJson, Change: _change, _isCleared);
             var markedJson = _value is null || IsImmutable ? null : WriteValue();

@@ -32,8 +32,7 @@ internal abstract class RequestState : CallChanges
     public abstract bool HasChanges { get; }
 
     /// <summary>Creates a savepoint. Returns a function that restores the state.</summary>
-    /// <param name="refusesUndoingTwice">Whether the call fails if it seems to undo a restored change by hand.</param>
-    public abstract Undo Mark(bool refusesUndoingTwice);
+    public abstract Undo Mark(RollbackRule rule);
 
     /// <inheritdoc cref="CallChanges.EndAsync"/>
     public abstract void End();

@@ -1,4 +1,3 @@
-using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.TypedServices;
 
@@ -97,14 +96,14 @@ internal sealed class UnitOfWork : CallChanges
     }
 
     /// <summary>Creates a savepoint. Returns a function that undoes what the call changes and sends from now on.</summary>
-    /// <remarks>With <see cref="OnRollback.KeepState"/>, the function discards only messages and events.</remarks>
-    public Undo Mark(OnRollback onRollback)
+    /// <remarks>If the rule keeps the state, the function discards only messages and events.</remarks>
+    public Undo Mark(RollbackRule rule)
     {
         var marks = new Dictionary<WorkPart, Undo>();
         lock (Access)
         {
             _initialMarks ??= [];
-            _keepsState = onRollback == OnRollback.KeepState;
+            _keepsState = rule.KeepsState;
         }
 
         for (var part = _firstPart; part is not null; part = part.Next)
@@ -112,7 +111,7 @@ internal sealed class UnitOfWork : CallChanges
             marks[part] = MarkPart(part);
         }
 
-        var undoState = _keepsState ? null : State.Mark(refusesUndoingTwice: onRollback == OnRollback.Unspecified);
+        var undoState = _keepsState ? null : State.Mark(rule);
         return () =>
         {
             var hasChanged = undoState?.Invoke() ?? false;

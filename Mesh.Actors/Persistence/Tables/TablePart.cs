@@ -2,7 +2,6 @@ using System.Data;
 using System.Data.Common;
 using System.Transactions;
 using Mesh.Capabilities;
-using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Invoking;
 using Mesh.Storage;
@@ -36,7 +35,6 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     private volatile BorrowedConnection? _borrowed;
     private Exception? _failure; // fails the call even if the method catches it
     private volatile bool _hasEnded;
-    private OnRollback? _onRollback;
     private bool _isEnlisted;
     private bool _hasUndoneChanges; // reported only if the call succeeds, because a failure undoes everything anyway
 
@@ -65,7 +63,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// <inheritdoc cref="RequestState.HasChanges"/>
     public bool HasChangedState => _work.State.HasChanges;
 
-    public OnRollback OnRollback => _onRollback ??= Services.GetRequiredService<RollbackSetting>()(_work.Contract.Name);
+    public RollbackRule RollbackRule => field ??= Services.GetRequiredService<RollbackRules>().Get(_work.Contract.Name);
 
     /// <summary>The number of messages that the call has sent with <see cref="IMessages"/>, or has saved with its context.</summary>
     public int SentCount => (_work.FindPart<MessagePart>()?.Messages.Count ?? 0) + _inserted.Count;
@@ -130,7 +128,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// <inheritdoc cref="UnitOfWork.Mark"/>
     public Undo MarkCall()
     {
-        var undo = _work.Mark(OnRollback);
+        var undo = _work.Mark(RollbackRule);
         return () =>
         {
             var hasChanged = undo();
@@ -274,9 +272,9 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// <inheritdoc/>
     public override void Apply()
     {
-        if (_hasUndoneChanges && OnRollback == OnRollback.Unspecified)
+        if (_hasUndoneChanges)
         {
-            _node.ThrottledLog.Of(_work.Contract.Name).KeyChangesRolledBack(_work.Contract.Name);
+            RollbackRule.OnChangesUndone(_node, _work.Contract.Name);
         }
 
         if (_transaction is not null)

@@ -3,18 +3,12 @@ using System.Collections.Concurrent;
 namespace Mesh.Contracts;
 
 /// <summary>The sends of one attempt of a message to a stateless service. Thread-safe.</summary>
-internal sealed class MessageSends
+internal class MessageSends
 {
     /// <summary>Bounds the memory of an attempt.</summary>
     private const int MaxSends = 1_000;
 
     private ConcurrentQueue<Guid[]>? _sends; // most attempts send nothing
-
-    /// <summary>Derives the IDs of sends that have no message ID; null if the service delivers repeated sends.</summary>
-    public required CallingRequest? Names { get; init; }
-
-    /// <summary>How long the inbox keeps a derived ID.</summary>
-    public required TimeSpan DerivedRetention { get; init; }
 
     /// <summary>Whether the attempt has made more sends than this object keeps.</summary>
     public bool HasOverflowed { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }

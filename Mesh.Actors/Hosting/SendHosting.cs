@@ -27,7 +27,7 @@ internal static class SendHosting
                 provider.GetService<NpgsqlDataSource>,
                 provider.GetRequiredService<NodeContext>().RequestClock),
             provider.GetRequiredService<MeshRuntime>().Options.InboxRetention,
-            service => provider.GetRequiredService<MeshRuntime>().Options.DefinitionOf(service).RepeatedSends == RepeatedSends.Deliver,
+            service => RepeatedSendRule.Get(provider.GetRequiredService<MeshRuntime>().Options.DefinitionOf(service)),
             provider.GetRequiredService<SendCounts>(),
             provider.GetRequiredService<NodeContext>().RequestClock));
     }

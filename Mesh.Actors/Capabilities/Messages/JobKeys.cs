@@ -71,13 +71,6 @@ internal static class JobKeys
         };
     }
 
-    /// <summary>Chooses the keys for a running message. An equal job gets the same key in each attempt of that message.</summary>
-    public static ChooseJobKey FromRunningMessage(CallingRequest running) => (service, call, context) =>
-    {
-        var id = running.NextId(service, key: null, HashCall(call.Method, call.Arguments, context));
-        return Derive(ParsedRequestId.Parse(id).CallName);
-    };
-
     /// <summary>Hashes everything that distinguishes two calls to one receiver.</summary>
     public static byte[] HashCall(string method, byte[] arguments, RequestContext? context)
     {
@@ -87,6 +80,7 @@ internal static class JobKeys
         return content.GetHashAndReset();
     }
 
-    private static string Derive(string name) =>
+    /// <summary>Returns the key that a name always leads to.</summary>
+    public static string Derive(string name) =>
         Prefix + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)).AsSpan(0, IdBytes));
 }

@@ -60,7 +60,8 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         var answer = changes.RunningAnswer = final is null && stored.ReplyTo is { } replyTo ? new(replyTo) : null;
         var outbox = ((IKeyOutbox)changes).Settings;
         var statelessCall = context.Service.Class is { IsStateless: true } ? RunningCall.Own : null;
-        var sends = statelessCall is null ? null : SendMemory.Begin(key, context.Served.Definition, call);
+        var sendRule = RepeatedSendRule.Get(context.Served.Definition);
+        var sends = statelessCall is null ? null : sendRule.Begin(key, context.Served.Definition, id, options);
         statelessCall?.Sends = sends;
         changes.RunningChecks = key.Service == TopicKey.Service ? stored.Checks?.WithFilters(outbox.GetSendFilters()) : null;
         changes.RunningSentAt = key.Service == TopicKey.Service ? message.FindQueueTime(context.Clock.GetUtcNow()) : null;
@@ -80,7 +81,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         context.EndBackgroundMethod();
         if (sends is not null && failure is not null)
         {
-            failure = await SendMemory.EndFailedAsync(context, message, sends, failure.Value).ConfigureAwait(false);
+            failure = await sendRule.EndFailedAsync(context, message, sends, failure.Value).ConfigureAwait(false);
         }
 
         if (failure is null && final is not null)

@@ -1,5 +1,4 @@
 using System.Transactions;
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Persistence;
 using Mesh.Primitives;
@@ -11,11 +10,11 @@ namespace Mesh.MailDelivery;
 /// <param name="external">Records the messages.</param>
 /// <param name="scopes">Stores the messages of a send in a <see cref="TransactionScope"/>.</param>
 /// <param name="retention">How long the inbox keeps a message ID.</param>
-/// <param name="deliversRepeatedSends">Returns whether a service has <c>repeated-sends = deliver</c>.</param>
+/// <param name="getRule">Returns the rule of a service.</param>
 /// <param name="counts">Counts the outcomes.</param>
 /// <param name="clock">The clock of deadlines.</param>
 internal sealed class InboxSender(
-    ExternalMessages external, ScopeSender scopes, TimeSpan retention, Func<string, bool> deliversRepeatedSends, SendCounts counts,
+    ExternalMessages external, ScopeSender scopes, TimeSpan retention, Func<string, RepeatedSendRule> getRule, SendCounts counts,
     TimeProvider clock)
 {
     private const int MaxIdLength = 1_024;
@@ -25,12 +24,6 @@ internal sealed class InboxSender(
 
     /// <summary>How long a stored send waits for its turn at a workflow with a backlog, which slows the producers of that backlog.</summary>
     private static readonly TimeSpan MaxBackPressure = TimeSpan.FromSeconds(1);
-
-    /// <summary>
-    /// How long the inbox keeps a random ID. A send without a message ID gets a random ID, which must outlast only the retries before its
-    /// deadline.
-    /// </summary>
-    private static readonly TimeSpan RandomIdRetention = TimeSpan.FromHours(1);
 
     public async ValueTask SendAsync(
         Action<IOutgoingMessages> write, SendOptions options, RequestContext? context, CancellationToken cancellationToken)
@@ -46,41 +39,35 @@ internal sealed class InboxSender(
             scopes.ThrowIfCannotJoin(transaction);
         }
 
-        // The rows of a scope commit in each attempt, so its messages must not be dropped as repeated.
-        var deriving = transaction is null && options.MessageId is null && RunningCall.Own is { Sends.Names: not null } own ? own : null;
-        var recorded = external.Record(write, context, sender: null, GetJobKeys(options.MessageId, deriving?.Sends?.Names));
+        var ids = RunningCall.Own is { Sends: { } attempt } own
+            ? getRule(own.Service).CreateIds(attempt, options.MessageId, retention, isInScope: transaction is not null)
+            : new(options.MessageId, retention, attempt: null);
+        var recorded = external.Record(write, context, sender: null, ids.CreateJobKeys());
         if (recorded.Count == 0)
         {
             return;
         }
 
         var (items, result) = transaction is null
-            ? await CommitAsync(recorded, options, deriving, cancellationToken).ConfigureAwait(false)
-            : scopes.IsStoreInMemory ? await HoldAsync(transaction, recorded, options, cancellationToken).ConfigureAwait(false)
-            : await JoinAsync(transaction, recorded, options, cancellationToken).ConfigureAwait(false);
-        if (options.MessageId is null && FindRetriedWork() is { } retried && !deliversRepeatedSends(retried.Service))
+            ? await CommitAsync(recorded, options, ids, cancellationToken).ConfigureAwait(false)
+            : scopes.IsStoreInMemory ? await HoldAsync(transaction, recorded, options, ids, cancellationToken).ConfigureAwait(false)
+            : await JoinAsync(transaction, recorded, options, ids, cancellationToken).ConfigureAwait(false);
+        if (options.MessageId is null && FindRetriedWork() is { } retried)
         {
-            foreach (var message in result.Stored.DistinctBy(item => item.Receiver).Select(item => item.Messages[0]))
-            {
-                external.GetLog(message).SendMayRepeat(retried.Service, retried.Key, message.To.Service, message.To.Key);
-            }
+            getRule(retried.Service).OnSentInRetry(external, retried, result);
         }
 
         var duplicates = items.ExceptBy(result.Stored.Select(stored => stored.Id), item => item.Id).DistinctBy(item => item.Receiver);
-        foreach (var message in options.MessageId is null && deriving is null ? [] : duplicates.Select(item => item.Messages[0]))
+        foreach (var message in ids.CanBeDuplicate ? duplicates.Select(item => item.Messages[0]) : [])
         {
-            if (deriving is not null)
-            {
-                external.GetLog(message).EqualSendDropped(deriving.Service, deriving.Key, message.To.Service, message.To.Key);
-            }
-
+            ids.OnDuplicate(external, message);
             options.OnDuplicate?.Invoke(message.To.Service, message.To.Key);
         }
     }
 
     /// <summary>Stores the messages in a transaction of the store.</summary>
     private async ValueTask<(InboxItem[] Items, SendResult Result)> CommitAsync(
-        List<PendingMessage> recorded, SendOptions options, RunningCall? deriving, CancellationToken cancellationToken)
+        List<PendingMessage> recorded, SendOptions options, SendIds ids, CancellationToken cancellationToken)
     {
         OutgoingMessage[] messages = [.. recorded.Select(pending => pending.Message)];
         if (OpenTransactions.Exist)
@@ -88,7 +75,7 @@ internal sealed class InboxSender(
             external.GetLog(messages[0]).SentOutsideTransaction(recorded[0].Call.Method, messages[0].To.Service);
         }
 
-        var items = CreateItems(recorded, options.MessageId, deriving);
+        var items = ids.CreateItems(recorded);
         var open = await external.Store.GetAsync(cancellationToken).ConfigureAwait(false);
         var deadlineAt = clock.Monotonic() + (options.Deadline ?? DefaultDeadline);
         SendResult? result = null;
@@ -121,14 +108,12 @@ internal sealed class InboxSender(
 
     /// <summary>Stores the messages in the application's transaction. They are counted and announced after its commit.</summary>
     private async ValueTask<(InboxItem[] Items, SendResult Result)> JoinAsync(
-        Transaction transaction, List<PendingMessage> recorded, SendOptions options, CancellationToken cancellationToken)
+        Transaction transaction, List<PendingMessage> recorded, SendOptions options, SendIds ids, CancellationToken cancellationToken)
     {
         using var deadline = new StoreDeadline(clock, options.Deadline ?? DefaultDeadline, cancellationToken);
         try
         {
-            var (items, result) = await scopes
-                .SendAsync(transaction, recorded, named => CreateItems(named, options.MessageId, deriving: null), deadline.OrStopped)
-                .ConfigureAwait(false);
+            var (items, result) = await scopes.SendAsync(transaction, recorded, ids.CreateItems, deadline.OrStopped).ConfigureAwait(false);
             transaction.TransactionCompleted += (_, completed) =>
             {
                 if (completed.Transaction?.TransactionInformation.Status == TransactionStatus.Committed)
@@ -147,11 +132,11 @@ internal sealed class InboxSender(
 
     /// <summary>Stores the messages when the transaction has committed, because the store of a test cannot join a transaction.</summary>
     private async ValueTask<(InboxItem[] Items, SendResult Result)> HoldAsync(
-        Transaction transaction, List<PendingMessage> recorded, SendOptions options, CancellationToken cancellationToken)
+        Transaction transaction, List<PendingMessage> recorded, SendOptions options, SendIds ids, CancellationToken cancellationToken)
     {
         var open = await external.Store.GetAsync(cancellationToken).ConfigureAwait(false);
         await external.AdmitAsync(open, recorded, mayHoldConnection: false).ConfigureAwait(false);
-        var items = CreateItems(recorded, options.MessageId, deriving: null);
+        var items = ids.CreateItems(recorded);
         transaction.TransactionCompleted += (_, completed) =>
         {
             if (completed.Transaction?.TransactionInformation.Status != TransactionStatus.Committed)
@@ -173,25 +158,15 @@ internal sealed class InboxSender(
         return (items, new(CommitOutcome.Committed) { Stored = items });
     }
 
-    private static ChooseJobKey GetJobKeys(string? messageId, CallingRequest? running)
-    {
-        if (messageId is not null)
-        {
-            return JobKeys.FromMessageId(messageId);
-        }
-
-        return running is null ? JobKeys.Unique : JobKeys.FromRunningMessage(running);
-    }
-
     /// <summary>Returns the key whose message, reminder or step is being retried by the current code; null outside a retry.</summary>
-    private static (string Service, string Key)? FindRetriedWork()
+    private static DurableKey? FindRetriedWork()
     {
         if (RunningCall.CurrentChain is { BelongsToRetry: true } chain)
         {
-            return (chain.Service, chain.Key);
+            return new(chain.Service, chain.Key);
         }
 
-        return RetriedStep.Current is { } step ? (step.Service, step.Key) : null;
+        return RetriedStep.Current is { } step ? new(step.Service, step.Key) : null;
     }
 
     private static void Validate(SendOptions options)
@@ -218,48 +193,6 @@ internal sealed class InboxSender(
             Outcome.Unknown,
             Reason.StoreUnavailable)
         : SenderStore.Rejected(Reason.StoreUnavailable, $"{result.Detail}.");
-
-    /// <summary>
-    /// Returns the ID of a message that a running message sends. Like a nested call, the message has the same ID in each attempt if it
-    /// has the same content. An ID without the content would drop a different message of a later attempt.
-    /// </summary>
-    private static Guid DeriveId(CallingRequest running, PendingMessage pending)
-    {
-        var (to, call) = (pending.Message.To, pending.Call);
-        if (call.Deferral is { Name: Deferral.JobName } && !JobKeys.IsJobKey(to.Key))
-        {
-            return Guid.NewGuid(); // a chosen ID has its own rule, and a replacement must not lose its cancellation or its job
-        }
-
-        var content = JobKeys.HashCall(call.Method + call.Deferral?.Identity, call.Arguments, call.Context);
-        return InboxItem.CreateId(to, ParsedRequestId.Parse(running.NextId(to.Service, to.Key, content)).CallName);
-    }
-
-    private InboxItem[] CreateItems(List<PendingMessage> recorded, string? messageId, RunningCall? deriving)
-    {
-        if (deriving?.Sends is { Names: { } running } sends)
-        {
-            InboxItem[] derived = [.. recorded.Select(pending => new InboxItem(DeriveId(running, pending), sends.DerivedRetention, [pending.Message]))];
-            sends.Add(derived.Select(item => item.Id));
-            return derived;
-        }
-
-        // No later send can repeat only some of the jobs under a random ID, so those jobs share one row of the inbox.
-        var receivers = recorded.GroupBy(
-            pending => pending.IsJob && messageId is null ? (DurableKey?)null : pending.Message.To, pending => pending.Message);
-        InboxItem[] items =
-        [
-            .. receivers.Select(receiver => messageId is null
-                ? new InboxItem(Guid.NewGuid(), RandomIdRetention, [.. receiver])
-                : new InboxItem(InboxItem.CreateId(receiver.Key!.Value, messageId), retention, [.. receiver])),
-        ];
-        if (messageId is not null && RunningCall.Own?.Sends is { Names: null } delivered)
-        {
-            delivered.Add(items.Select(item => item.Id));
-        }
-
-        return items;
-    }
 
     private void Count(InboxItem[] items, SendResult? result)
     {

@@ -44,6 +44,19 @@ internal sealed record Deferral(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? DueAfter { get; init; }
 
+    /// <summary>Whether a key has sent the delayed message to itself.</summary>
+    [JsonPropertyName("own")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsOwn { get; init; }
+
+    /// <summary>
+    /// For the cancellation <see cref="AllName"/>, the number of the message that has deleted the key; null for a deletion outside a
+    /// message. The later messages of other senders stay.
+    /// </summary>
+    [JsonPropertyName("deletedIn")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? DeletedIn { get; init; }
+
     [JsonIgnore]
     public bool IsCancellation => Due is null;
 
@@ -55,8 +68,11 @@ internal sealed record Deferral(
     public static Deferral? Parse(byte[] json) => JsonSerializer.Deserialize<Deferral>(json) is { Method: not null } read ? read : null;
 
     /// <summary>Returns the call that cancels the delayed message with a name.</summary>
-    public static StoredCall CreateCancellation(string name, DateTimeOffset? dueAfter = null) =>
-        new(CancelMethod, JsonSerializer.SerializeToUtf8Bytes(new { name })) { Deferral = new(CancelMethod, name) { DueAfter = dueAfter } };
+    public static StoredCall CreateCancellation(string name, DateTimeOffset? dueAfter = null, long? deletedIn = null) =>
+        new(CancelMethod, JsonSerializer.SerializeToUtf8Bytes(new { name }))
+        {
+            Deferral = new(CancelMethod, name) { DueAfter = dueAfter, DeletedIn = deletedIn },
+        };
 
     /// <summary>Validates a message that is sent after a delay.</summary>
     public static Deferral CreateAfter(RecordedCall call, string? name, TimeSpan delay, DateTimeOffset now) =>

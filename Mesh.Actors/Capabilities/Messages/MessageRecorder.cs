@@ -231,14 +231,14 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         where T : class
     {
         var recorded = RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json);
-        Send(to, recorded, Deferral.CreateAfter(recorded, name, delay, Settings.Clock.GetUtcNow()));
+        Send(to, recorded, Deferral.CreateAfter(recorded, name, delay, Settings.Clock.GetUtcNow()) with { IsOwn = to == Sender });
     }
 
     private void SendAt<T>(DurableKey to, DateTimeOffset dueTime, Func<T, ValueTask> call, string? name)
         where T : class
     {
         var recorded = RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json);
-        Send(to, recorded, Deferral.CreateAt(recorded, name, dueTime, Settings.Clock.GetUtcNow()));
+        Send(to, recorded, Deferral.CreateAt(recorded, name, dueTime, Settings.Clock.GetUtcNow()) with { IsOwn = to == Sender });
     }
 
     internal void Cancel(DurableKey to, string name)

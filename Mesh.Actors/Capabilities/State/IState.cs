@@ -57,7 +57,8 @@ public interface IState<T>
     /// in the mailbox after its send, and again when it is due. Such a message still runs, and can give the key new state. To prevent
     /// that, let its method return if the state is empty. If the message has a name, you can also call
     /// <see cref="IMailbox{T}.CancelMessage"/> in the request that deletes the key, which wins before the due time. With the
-    /// service's <c>strict-deletion</c>, the deletion also cancels the delayed messages in the mailbox that are not yet due.
+    /// service's <c>strict-deletion</c>, which <c>UseDefaults</c> turns on, the deletion also cancels the delayed messages in
+    /// the mailbox that are not yet due. If a message deletes the key, the later messages of other senders stay.
     /// </para>
     /// <para>
     /// Call <c>Unsubscribe</c> for subscriptions that the key has not recorded: those beyond the limit for one key (event 2383), those

@@ -22,7 +22,7 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         var (key, deferral) = (context.Key, call.Deferral!);
         if (deferral.Name == Deferral.AllName)
         {
-            CancelAll(changes, key, before: message.Seq);
+            CancelAll(changes, key, deferral, message.Seq);
             return null;
         }
 
@@ -205,11 +205,11 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         where TState : class, new() => authorization.CheckAsync(
             context.Service.Class, context.Key, sender, call, context.Served.Definition.BackgroundTimeout, context.Clock);
 
-    /// <summary>Removes the delayed messages that were still in the mailbox when their key was deleted.</summary>
-    private void CancelAll<TState>(KeyChanges<TState> changes, DurableKey key, long before)
+    /// <summary>Removes the delayed messages that precede the deletion of their key, and were still in the mailbox then.</summary>
+    private void CancelAll<TState>(KeyChanges<TState> changes, DurableKey key, Deferral cancellation, long number)
         where TState : class, new()
     {
-        foreach (var (name, _) in changes.Reminders.OnlyDelayedMessages().All.Where(entry => entry.Value.SetIn < before))
+        foreach (var (name, _) in changes.Reminders.OnlyDelayedMessages().All.Where(entry => DelayRules.PrecedesDeletion(entry.Value, cancellation, number)))
         {
             changes.Reminders = changes.Reminders.Remove(name);
             Count(changes, key, DelayOutcome.Canceled);

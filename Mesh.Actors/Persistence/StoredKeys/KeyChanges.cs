@@ -248,7 +248,11 @@ internal sealed class KeyChanges<T>(
         }
 
         return HasStrictDeletion
-            ? [Deferral.CreateCancellation(Deferral.JobName).ToMessage(key), Deferral.CreateCancellation(Deferral.AllName).ToMessage(key)]
+            ?
+            [
+                Deferral.CreateCancellation(Deferral.JobName).ToMessage(key),
+                Deferral.CreateCancellation(Deferral.AllName, deletedIn: RunningMessage?.Seq).ToMessage(key),
+            ]
             : [Deferral.CreateCancellation(Deferral.JobName, dueAfter: Settings.Clock.GetUtcNow()).ToMessage(key)];
     }
 

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Mesh.TestKit;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh;
@@ -15,6 +16,17 @@ public sealed class MeshTestOptions
     /// a test fails.
     /// </summary>
     public Action<string>? Log { get; init; }
+
+    /// <summary>
+    /// The application's configuration, such as its <c>appsettings.json</c>. The nodes read its section <c>Mesh</c>, as <c>AddMesh</c> does.
+    /// <see cref="Hocon"/> overrides these settings.
+    /// </summary>
+    /// <remarks>
+    /// The nodes then ignore the application's databases, directories, certificates, audit file and upstreams, whether the configuration
+    /// or code names them. Only <see cref="Hocon"/> can name those. Services that take an <see cref="IConfiguration"/> do not get this one,
+    /// because it can have the application's connection strings.
+    /// </remarks>
+    public IConfiguration? Configuration { get; init; }
 
     /// <summary>
     /// Settings for all nodes, in the HOCON format of configuration files, for example <c>mesh.services.cart.passivate-after = 30m</c>.

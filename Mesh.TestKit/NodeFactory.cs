@@ -120,9 +120,24 @@ internal sealed class NodeFactory(
         ];
         return layers.SelectMany(layer => layer.Faults).ToImmutableArray() is { IsEmpty: false } faults
             ? throw new MeshConfigurationException(faults)
-            : layers.Aggregate(
-                ProgramConfig.Load(mesh, new ConfigurationBuilder().Build(), AppContext.BaseDirectory, NoVariables).Hocon,
-                (below, layer) => MergedConfig.Create(layer.Values, below));
+            : layers.Aggregate(LoadApplication(name, mesh, layers[1].Values), (below, layer) => MergedConfig.Create(layer.Values, below));
+    }
+
+    private Config LoadApplication(string name, MeshBuilder mesh, Config test)
+    {
+        var configuration = options.Configuration ?? new ConfigurationBuilder().Build();
+        var application = ProgramConfig.Load(mesh, configuration, AppContext.BaseDirectory, NoVariables).Hocon;
+        if (options.Configuration is null)
+        {
+            return application;
+        }
+
+        if (name == ClientName && string.Join(", ", IsolatedSettings.FindRemoved(application)) is { Length: > 0 } removed)
+        {
+            log.Add($"The test cluster ignores the application's {removed}. To give a test such a setting, put it into MeshTestOptions.Hocon.");
+        }
+
+        return IsolatedSettings.Apply(application, test, NamesStoreInHocon(test));
     }
 
     /// <summary>Whether the test names a store of its own, or nodes are to have none.</summary>

@@ -84,7 +84,11 @@ internal static class ActorSystemHosting
     {
         var (runtime, services) = (provider.GetRequiredService<MeshRuntime>(), provider.GetRequiredService<ServiceStartup>());
         runtime.Identify(system);
-        LogUnread(provider.GetRequiredService<Deployment>(), runtime.Options, provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh"));
+        LogUnread(
+            provider.GetRequiredService<Deployment>(),
+            runtime.Options,
+            provider.GetRequiredService<CallRegistrations>(),
+            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh"));
         if (runtime.Plane.Identity is { UsesPinning: false })
         {
             TlsPlatform.Current.Report(runtime.Node);
@@ -122,15 +126,15 @@ internal static class ActorSystemHosting
         services.OnActorsStarted(mesh);
     }
 
-    private static void LogUnread(Deployment deployment, MeshOptions options, ILogger log)
+    private static void LogUnread(Deployment deployment, MeshOptions options, CallRegistrations calls, ILogger log)
     {
-        var settings = new SettingsReader(deployment.Hocon, MeshConfig.Reference(static _ => null));
+        var settings = deployment.Reader;
         foreach (var section in UnreadSections.Find(settings).Where(section => section.Meant is not null))
         {
             log.SectionUnread(section.ToString());
         }
 
-        foreach (var (setting, why) in IneffectiveSettings.Find(options.Services, settings))
+        foreach (var (setting, why) in IneffectiveSettings.Find(options.Services, settings).Concat(calls.FindIgnoredSettings(settings)))
         {
             log.SettingHasNoEffect(setting, why);
         }

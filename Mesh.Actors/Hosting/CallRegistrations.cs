@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Mesh.Contracts;
 using Mesh.Invoking;
+using Mesh.Primitives;
 using Mesh.TypedServices;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -88,9 +89,17 @@ internal sealed class CallRegistrations
         from error in new JsonTypeCheck(json, context.Type.Assembly).FaultsOf(context.Type, "the value")
         select $"The context type {TypeNames.Of(context.Type)} is invalid: {error}";
 
+    /// <summary>Returns each given setting of <c>mesh.authorization</c> that has no effect, with the reason and the remedy.</summary>
+    public IEnumerable<(string Setting, string Why)> FindIgnoredSettings(SettingsReader settings) =>
+        from option in AuthorizationSettings.GetValues(Authorization)
+        where settings.IsGiven(option.Key) && settings.Flag(option.Key) != option.IsOn
+        select (option.Key, Authorizes
+            ? "the options of AddAuthorization set another value in code. Remove one of the two."
+            : "the application does not call AddAuthorization. Call that method, or remove the setting.");
+
     public ContextTypes CreateContextTypes(JsonSerializerOptions json) => new([.. _contexts.Select(context => context.CreateType(json))]);
 
-    public void AddTo(IServiceCollection services, JsonSerializerOptions json)
+    public void AddTo(IServiceCollection services, JsonSerializerOptions json, AuthorizationSettings settings)
     {
         var types = new ContextTypes([.. _contexts.Select(context => context.AddTo(services, json))]);
         ImmutableArray<Func<IServiceProvider, IMeshFilter>> incoming = Authorizes ? [CreateFactory<AuthorizationFilter>(), .. Incoming] : [.. Incoming];
@@ -105,6 +114,7 @@ internal sealed class CallRegistrations
             return;
         }
 
+        Authorization.Settings = settings;
         services.AddSingleton(Authorization);
 
         // A web application adds the authorization middleware by itself, which needs more services. Those need routing.

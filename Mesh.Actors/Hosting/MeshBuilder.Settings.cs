@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Mesh.Hosting;
@@ -28,6 +29,19 @@ public sealed partial class MeshBuilder
 
     /// <summary>What code has set.</summary>
     internal Config Settings => HoconTree.ConfigOf(_settings);
+
+    /// <summary>
+    /// Selects the defaults that a release recommends. Call this method in every new application. Each explicit setting overrides the
+    /// level, regardless of the order of the calls. Without a level, Mesh has the defaults of release 1.8.1.
+    /// </summary>
+    /// <param name="level">The level. The deployment's <c>mesh.defaults</c> overrides it.</param>
+    /// <remarks>In a running cluster, upgrade all nodes first, and raise the level in a second deployment.</remarks>
+    /// <exception cref="InvalidOperationException">The node was given its complete configuration. Set <c>mesh.defaults</c> there.</exception>
+    public MeshBuilder UseDefaults(MeshDefaults level)
+    {
+        ThrowIfConfigured($"{DefaultsLevels.Key} = {level}");
+        return Set(DefaultsLevels.Key, level.ToString());
+    }
 
     /// <summary>
     /// Sets any key of <c>reference.conf</c>, such as <c>mesh.node.port</c>. HOCON files, the host's configuration and <c>MESH_</c>
@@ -114,24 +128,42 @@ public sealed partial class MeshBuilder
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
         ArgumentNullException.ThrowIfNull(configure);
 
+        return SetServiceSettings(["mesh", "services", name], configure);
+    }
+
+    /// <summary>
+    /// Changes the settings of all services, as <c>mesh.service-defaults</c> does. The settings of one service and the deployment's
+    /// configuration override these settings.
+    /// </summary>
+    /// <param name="configure">Changes the settings.</param>
+    /// <exception cref="InvalidOperationException">The node was given its complete configuration, so code cannot change it.</exception>
+    public MeshBuilder ConfigureServiceDefaults(Action<ServiceSettings> configure)
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        ThrowIfConfigured("mesh.service-defaults");
+        return SetServiceSettings(["mesh", "service-defaults"], configure);
+    }
+
+    private MeshBuilder SetServiceSettings(string[] section, Action<ServiceSettings> configure)
+    {
         var settings = new ServiceSettings();
         configure(settings);
         foreach (var (key, value) in settings.Given())
         {
-            HoconTree.Set(_settings, ["mesh", "services", name, key], HoconTree.Text(value, Origin));
+            HoconTree.Set(_settings, [.. section, key], HoconTree.Text(value, Origin));
         }
 
         return this;
     }
 
     /// <summary>Throws at the line that is wrong, so that a fault can name whose code it is.</summary>
-    private void ThrowIfConfigured()
+    private void ThrowIfConfigured(string setting = "the setting", [CallerMemberName] string method = "")
     {
         if (IsConfigured)
         {
             throw new InvalidOperationException(
-                $"{nameof(Set)} and {nameof(AddHoconFile)} cannot be used here, because this node was given its complete configuration. "
-                + "Put the setting into that configuration, or call AddMesh on the host builder (IHostApplicationBuilder).");
+                $"{method} cannot be used here, because this node was given its complete configuration. "
+                + $"Put {setting} into that configuration, or call AddMesh on the host builder (IHostApplicationBuilder).");
         }
     }
 }

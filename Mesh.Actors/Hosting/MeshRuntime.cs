@@ -146,6 +146,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 options.Json)
                 .Append(NodeQueryHandler.Handler.Of(NodeQueryKinds.EndedJobs, (_, _) => provider.GetRequiredService<JobCounts>().GetHistory()))
                 .Append(NodeQueryHandler.Handler.Of(NodeQueryKinds.Pauses, (_, _) => ConfirmPauses()))
+                .Append(NodeQueryHandler.Handler.Of(NodeQueryKinds.Defaults, (_, _) => provider.GetRequiredService<NodeDefaults>()))
                 .Append(NodeQueryHandler.Handler.Of(
                     NodeQueryKinds.CancelJob, (query, _) => provider.GetRequiredService<JobCanceler>().Signal(query)))
                 .Append(NodeQueryHandler.Handler.Of(

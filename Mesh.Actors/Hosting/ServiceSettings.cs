@@ -6,7 +6,8 @@ namespace Mesh;
 
 /// <summary>
 /// The settings of a service in code. Each property corresponds to a key of <c>mesh.services.NAME</c>. A property that is null uses the
-/// value from <c>mesh.service-defaults</c>. The deployment's configuration overrides these settings.
+/// value from <c>mesh.service-defaults</c>, which <see cref="MeshBuilder.ConfigureServiceDefaults"/> changes. The deployment's
+/// configuration overrides these settings.
 /// </summary>
 public sealed class ServiceSettings
 {

@@ -45,7 +45,7 @@ internal sealed class WorkflowHosting : IMeshExtension
 
     public void AddTo(IServiceCollection services, Deployment deployment, MeshOptions options)
     {
-        var settings = WorkflowSettings.Read(deployment.Hocon);
+        var settings = WorkflowSettings.Read(deployment.Settings);
         settings = settings with
         {
             Limits = LimitSettings.ToJson(Limits),

@@ -13,4 +13,7 @@ internal sealed record Deployment(Config Hocon)
 
     /// <summary>The same on top of the reference and the environment, so that every setting has a value.</summary>
     public Config Settings { get; } = MergedConfig.Create(Hocon, MeshConfig.Reference(Environment.GetEnvironmentVariable));
+
+    /// <summary>Reads the effective settings, after <see cref="MeshOptionsReader"/> has validated them.</summary>
+    public SettingsReader Reader => field ??= new(Hocon, MeshConfig.Reference(Environment.GetEnvironmentVariable));
 }

@@ -4,8 +4,10 @@ using System.Text.Json;
 using Mesh.Administration;
 using Mesh.Broadcasting;
 using Mesh.Hosting;
+using Mesh.Invoking;
 using Mesh.MailDelivery;
 using Mesh.Persistence;
+using Mesh.Primitives;
 using Mesh.Schedules;
 using Mesh.Transport;
 using Mesh.TypedServices;
@@ -111,6 +113,12 @@ public sealed record MeshOptions(
 
     /// <summary>The value of <c>mesh.cluster.compact-roles</c>.</summary>
     internal bool HasCompactRoles { get; init; }
+
+    /// <summary>The name of the level of defaults, for display. The other options already have the level's values.</summary>
+    internal string DefaultsLevel { get; init; } = DefaultsLevels.None;
+
+    /// <summary>The section <c>mesh.authorization</c>.</summary>
+    internal AuthorizationSettings Authorization { get; init; }
 
     /// <summary>Whether the application calls <c>ConfigureAkka</c>.</summary>
     internal bool HasApplicationActors { get; init; }

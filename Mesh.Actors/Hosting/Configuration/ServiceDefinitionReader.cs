@@ -93,7 +93,7 @@ internal static class ServiceDefinitionReader
         if (service is { CancelsOnlyScheduledJobs: true, HasStrictDeletion: true })
         {
             yield return $"{section}.cancel-job is scheduled; it must be any, because strict-deletion cancels a job in any state. "
-                + $"To keep this value, set {section}.strict-deletion to off.";
+                + $"The defaults level V1_9 turns strict-deletion on. To keep this value, set {section}.strict-deletion to off.";
         }
 
         if (service is { IsStrict: true, Policy: not OwnerPolicy })

@@ -7,14 +7,29 @@ namespace Mesh.Primitives;
 
 /// <summary>Reads typed settings, and collects all errors instead of stopping at the first.</summary>
 /// <remarks>An invalid value reads as some valid one, so that reading can continue; the caller discards it.</remarks>
-/// <param name="config">The deployment's configuration; may already include the reference.</param>
-/// <param name="reference">The default values.</param>
-internal sealed class SettingsReader(Config config, Config reference)
+internal sealed class SettingsReader
 {
-    private readonly ImmutableSortedDictionary<string, Setting> _given = SettingsTree.Leaves(config);
-    private readonly ImmutableSortedDictionary<string, Setting> _defaults = SettingsTree.Leaves(reference);
+    private readonly ImmutableSortedDictionary<string, Setting> _given;
+    private readonly ImmutableSortedDictionary<string, Setting> _defaults;
     private readonly List<string> _faults = [];
     private readonly HashSet<string> _faulty = new(StringComparer.Ordinal);
+
+    /// <param name="config">The deployment's configuration; may already include the reference.</param>
+    /// <param name="reference">The default values. The values of the configured level of defaults replace them.</param>
+    public SettingsReader(Config config, Config reference)
+    {
+        (_given, _defaults) = (SettingsTree.Leaves(config), SettingsTree.Leaves(reference));
+        foreach (var (key, value) in DefaultsLevels.GetValues(Find(DefaultsLevels.Key)?.Text))
+        {
+            // An application's own file can have the name reference.conf, so the value is compared too.
+            if (_given.GetValueOrDefault(key) is { IsDefault: true } included && included == _defaults.GetValueOrDefault(key, included))
+            {
+                _given = _given.SetItem(key, value);
+            }
+
+            _defaults = _defaults.SetItem(key, value);
+        }
+    }
 
     /// <summary>The errors so far, one sentence each, without duplicates. A URL in the wrong setting loses its password.</summary>
     internal ImmutableArray<string> Faults => [.. _faults.Select(Setting.Printable).Select(PostgresUrl.Redact).Distinct()];
@@ -22,7 +37,7 @@ internal sealed class SettingsReader(Config config, Config reference)
     /// <summary>All settings of the deployment.</summary>
     internal ImmutableSortedDictionary<string, Setting> Given => _given;
 
-    /// <summary>All settings of the reference.</summary>
+    /// <summary>All settings of the reference, with the values of the level of defaults.</summary>
     internal ImmutableSortedDictionary<string, Setting> Defaults => _defaults;
 
     /// <summary>Adds an error: the key, the value found and the value wanted.</summary>
@@ -64,7 +79,7 @@ internal sealed class SettingsReader(Config config, Config reference)
     /// <summary>Whether the deployment sets this key.</summary>
     internal bool Has(string path) => _given.ContainsKey(path);
 
-    /// <summary>Whether the value of this key does not come from <c>reference.conf</c>, which the configuration may include.</summary>
+    /// <summary>Whether the value of this key comes from neither the level of defaults nor <c>reference.conf</c>.</summary>
     internal bool IsGiven(string path) => Find(path) is { IsDefault: false };
 
     /// <summary>Reads a whole number within an inclusive range.</summary>
@@ -214,9 +229,11 @@ internal sealed class SettingsReader(Config config, Config reference)
         return default;
     }
 
-    private Setting? Find(string path) => _given.GetValueOrDefault(path) ?? _defaults.GetValueOrDefault(path);
+    /// <summary>Returns the effective value of a key as it was written.</summary>
+    internal Setting? Find(string path) => _given.GetValueOrDefault(path) ?? _defaults.GetValueOrDefault(path);
 
-    private static bool? OnOrOff(string text) =>
+    /// <summary>Parses a flag; returns null for any other text.</summary>
+    internal static bool? OnOrOff(string text) =>
         text.ToLowerInvariant() switch { "on" or "true" or "yes" => true, "off" or "false" or "no" => false, _ => null };
 
     private static int? Whole(string text) =>

@@ -1,0 +1,36 @@
+using Mesh.Administration;
+using Mesh.Invoking;
+using Mesh.Primitives;
+
+namespace Mesh.Hosting;
+
+/// <summary>Reads the effective values of the settings that a level of defaults can change.</summary>
+internal static class NodeDefaultsReader
+{
+    public static NodeDefaults Read(SettingsReader settings, CallRegistrations calls)
+    {
+        var values = DefaultsLevels.Keys
+            .Where(key => !key.StartsWith(AuthorizationSettings.Section, StringComparison.Ordinal))
+            .ToDictionary(key => key, key => Normalize(settings.Text(key)));
+        foreach (var (key, isOn) in calls.Authorizes ? AuthorizationSettings.GetValues(calls.Authorization) : [])
+        {
+            values[key] = Format(isOn);
+        }
+
+        values[DefaultsLevels.Key] = DefaultsLevels.ReadName(settings);
+        return new(values);
+    }
+
+    /// <summary>Lists the values of a node that differ from those of its level, with their origins.</summary>
+    public static IEnumerable<string> FindOverrides(NodeDefaults defaults, SettingsReader settings) =>
+        from level in DefaultsLevels.GetValues(defaults.Values[DefaultsLevels.Key])
+        let value = defaults.Values.GetValueOrDefault(level.Key)
+        where value is not null && value != level.Value.Text
+        let origin = Normalize(settings.Text(level.Key)) == value ? settings.Find(level.Key)!.Origin : "AddAuthorization"
+        select origin is null ? $"{level.Key} = {value}" : $"{level.Key} = {value} ({origin})";
+
+    /// <summary>Gives equal values the same spelling, such as <c>on</c> for <c>True</c>.</summary>
+    private static string Normalize(string text) => SettingsReader.OnOrOff(text) is { } isOn ? Format(isOn) : text.ToLowerInvariant();
+
+    private static string Format(bool isOn) => isOn ? "on" : "off";
+}

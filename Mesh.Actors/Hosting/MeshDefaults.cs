@@ -1,0 +1,18 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace Mesh;
+
+/// <summary>
+/// A level of defaults, which is the list of settings that one release recommends. A released level never changes, so an upgrade of Mesh
+/// does not change your application's defaults. See <see cref="MeshBuilder.UseDefaults"/>.
+/// </summary>
+public enum MeshDefaults
+{
+    /// <summary>
+    /// The defaults of Mesh 1.9. A rollback restores a key's state, and a retry delivers each send that has no message ID. Deleting a key
+    /// cancels its job and its delayed messages, and a canceled workflow stays canceled. <c>AddAuthorization</c> also checks the calls of
+    /// workflows, sends without a user, and authentication schemes.
+    /// </summary>
+    [SuppressMessage("Naming", "CA1707", Justification = "The underscore separates the parts of a version.")]
+    V1_9 = 1,
+}

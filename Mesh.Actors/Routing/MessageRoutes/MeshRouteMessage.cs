@@ -11,8 +11,18 @@ public sealed class MeshRouteMessage<TContract, TMessage>
 {
     private readonly MeshRouteBuilder<TContract> _route;
     private readonly Func<TMessage, string> _getKey;
+    private bool _replies = true;
 
     internal MeshRouteMessage(MeshRouteBuilder<TContract> route, Func<TMessage, string> getKey) => (_route, _getKey) = (route, getKey);
+
+    /// <summary>
+    /// Makes the message one-way: its sender gets neither a result nor a failure. A failure is logged, and published as <c>Dropped</c>.
+    /// </summary>
+    public MeshRouteMessage<TContract, TMessage> WithoutReply()
+    {
+        _replies = false;
+        return this;
+    }
 
     /// <summary>Turns each message into a call, whose result is the reply to the sender. A null result becomes <c>Status.Success</c>.</summary>
     /// <typeparam name="TResult">The type of the reply.</typeparam>
@@ -48,6 +58,9 @@ public sealed class MeshRouteMessage<TContract, TMessage>
         return _route.Add(new(
             typeof(TMessage),
             message => _getKey((TMessage)message),
-            (mesh, key, message) => getReply(mesh.Get<TContract>(key), (TMessage)message)));
+            (mesh, key, message) => getReply(mesh.Get<TContract>(key), (TMessage)message))
+        {
+            Replies = _replies,
+        });
     }
 }

@@ -37,7 +37,7 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
             return false;
         }
 
-        var letter = CreateLetter(message, sender, self);
+        var letter = CreateLetter(message, rule.Replies ? sender : null, self);
         string? key;
         try
         {
@@ -73,6 +73,16 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
 
         // Two routes would otherwise answer each other's failures forever.
         Drop(CreateLetter(message, message is Status ? null : sender, self), exception);
+    }
+
+    /// <summary>Reports a listed message that was sent after the route's actor had stopped.</summary>
+    public void DropLate(object message, IActorRef? sender, IActorRef self)
+    {
+        if (definition.FindRule(message) is { } rule)
+        {
+            Drop(CreateLetter(message, rule.Replies ? sender : null, self), new InvalidOperationException(
+                "The route has stopped. Send last messages in a task of CoordinatedShutdown, and not in PostStop."));
+        }
     }
 
     /// <summary>Reports that the application has stopped the route's actor, unless the whole node stops.</summary>
@@ -162,8 +172,14 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
         letter.Reply(new Status.Failure(exception));
     }
 
-    private void PublishDropped(in Letter letter, Exception exception) =>
-        system.EventStream.Publish(new Dropped(letter.Message, exception.Message, letter.Sender ?? system.DeadLetters, letter.Route));
+    /// <summary>A route can subscribe to dead letters, so publishing the loss of a dead letter would never end.</summary>
+    private void PublishDropped(in Letter letter, Exception exception)
+    {
+        if (letter.Message is not AllDeadLetters)
+        {
+            system.EventStream.Publish(new Dropped(letter.Message, exception.Message, letter.Sender ?? system.DeadLetters, letter.Route));
+        }
+    }
 
     /// <summary>A message with its sender, which is null if the message has none.</summary>
     private readonly record struct Letter(object Message, IActorRef? Sender, IActorRef Route)

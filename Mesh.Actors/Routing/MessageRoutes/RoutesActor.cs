@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Mesh.Membership;
 using Mesh.Primitives;
 
@@ -9,9 +10,7 @@ internal sealed class RoutesActor(MessageRouteSet routes) : UntypedActor
 {
     public const string Name = "routes";
 
-    protected override void PreStart() => routes.Actors.TrySetResult(routes.All.ToDictionary(
-        route => route.Definition.RegistryKey,
-        route => Context.ActorOf(ActorProps.Create(() => new RouteActor(route)).WithMailbox(RouteMailbox.Section), route.Service)));
+    protected override void PreStart() => routes.Actors.TrySetResult(routes.All.ToDictionary(route => route.Definition.RegistryKey, Start));
 
     protected override void OnReceive(object message)
     {
@@ -19,6 +18,13 @@ internal sealed class RoutesActor(MessageRouteSet routes) : UntypedActor
         {
             Unhandled(message);
         }
+    }
+
+    private static IActorRef Start(MessageRoute route)
+    {
+        var actor = Context.ActorOf(ActorProps.Create(() => new RouteActor(route)).WithMailbox(RouteMailbox.Section), route.Service);
+        Context.System.EventStream.Subscribe(new LateMessages(route, actor), typeof(AllDeadLetters));
+        return actor;
     }
 
     /// <summary>Gets only what its <see cref="RouteMailbox"/> does not recognize, such as a message that a scheduler has wrapped.</summary>

@@ -73,7 +73,9 @@ public class GuardedSerializer : SerializerWithStringManifest
         Type? type = null;
         if (_known?.TryGetValue(manifest, out type) == false)
         {
-            throw new SerializationException($"Mesh does not accept this type of {_inner.GetType().Name} message from the network.");
+            throw new SerializationException(
+                $"Mesh does not accept this type of {_inner.GetType().Name} message from the network. To stop an actor on another node, send "
+                + "it your own message instead of PoisonPill, Kill or Stop.");
         }
 
         if (_depth == MaxDepth)

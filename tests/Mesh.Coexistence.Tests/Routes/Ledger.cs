@@ -61,6 +61,8 @@ public sealed class Ledger(IState<Entries> state, Gate gate, IMeshContext<Tenant
 
 public sealed record Append(string Key, int Number);
 
+public sealed record Note(string Key, int Number);
+
 public sealed record Read(string Key);
 
 public sealed record Wait(string Key);
@@ -77,6 +79,8 @@ public sealed class Ledgers
         .AddService<ILedger, Ledger>()
         .AddRoute<Ledgers, ILedger>(route => route
             .On<Append>(m => m.Key).Call((ledger, m) => ledger.Append(m.Number))
+            .On<Note>(m => m.Key).WithoutReply().Call((ledger, m) => ledger.Append(m.Number))
+            .On<Akka.Event.Dropped>(_ => "audit").Call((ledger, _) => ledger.Wait())
             .On<Read>(m => m.Key).Call((ledger, _) => ledger.Read())
             .On<Wait>(m => m.Key).Call((ledger, _) => ledger.Wait())
             .On<Crash>(m => m.Key).Call((ledger, _) => ledger.Crash())

@@ -118,7 +118,7 @@ public sealed class OrderedRequestTests
     private void AddGate(IServiceCollection services) => services.AddSingleton(_gate);
 
     private Task<MeshTestCluster> StartAsync(int nodes, FakeTimeProvider clock) =>
-        MeshTestCluster.StartAsync(
+        CurrentMesh.StartAsync(
             nodes, clock, AddNumbers, new() { Services = AddGate, Timeout = RealNodes.Patience, Hocon = "mesh.requests.max-deadline = 10m" });
 
     public sealed class Numbers(IState<Entries> state, Gate gate) : KeyedActor

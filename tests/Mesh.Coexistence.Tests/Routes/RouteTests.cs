@@ -44,6 +44,53 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
     }
 
     [Fact]
+    public async Task WithoutReply_CallSucceedsOrFails_TellsTheSenderNothingAndReportsTheFailure()
+    {
+        await using var cluster = await StartAsync();
+        var ((route, dropped), probe) = (Observe(cluster), CreateTestProbe());
+
+        foreach (var message in new object[] { new Note("a", 7), new Note("a", -1), new Read("a") })
+        {
+            route.Tell(message, probe);
+        }
+
+        Assert.Equal([7], await probe.ExpectMsgAsync<ImmutableList<int>>());
+        Assert.Equal(new Note("a", -1), (await dropped.ExpectMsgAsync<Dropped>()).Message);
+    }
+
+    [Fact]
+    public async Task Route_SubscribesToDroppedMessagesAndIsFull_LogsThemWithoutPublishingThemAgain()
+    {
+        await using var cluster = await StartAsync(more: mesh => mesh.ConfigureService("ledger", ledger => ledger.MailboxLimit = 1));
+        var ((route, dropped), events) = (Observe(cluster), cluster.Nodes[0].Services.GetRequiredService<ActorSystem>().EventStream);
+        events.Subscribe<Dropped>(route);
+
+        for (var number = 0; number < 5; number++)
+        {
+            events.Publish(new Dropped(number, "A test.", TestActor, TestActor));
+        }
+
+        Assert.Equal([0, 1, 2, 3, 4], dropped.ReceiveN(5).Cast<Dropped>().Select(one => one.Message));
+        Mentions.Any(_log, "ledger", nameof(Dropped));
+        _gate.Opened.SetResult();
+    }
+
+    [Fact]
+    public async Task Tell_AfterTheRouteHasStopped_IsLoggedAndAnswered()
+    {
+        await using var cluster = await StartAsync();
+        var ((route, _), probe) = (Observe(cluster), CreateTestProbe());
+        await probe.WatchAsync(route);
+        cluster.Nodes[0].Services.GetRequiredService<ActorSystem>().Stop(route); // the first of all actors, as can happen in a shutdown
+        await probe.ExpectTerminatedAsync(route);
+
+        route.Tell(new Append("a", 1), probe);
+
+        Mentions.All((await probe.ExpectMsgAsync<Status.Failure>()).Cause.Message, "has stopped", "PostStop");
+        Mentions.Any(_log, "ledger", nameof(Append), "has stopped");
+    }
+
+    [Fact]
     public async Task Route_OwnersAreKilledAndANodeJoins_EachMessageTakesEffectOnceAndInOrder()
     {
         await using var cluster = await StartAsync(nodes: 3);
@@ -307,7 +354,7 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
     }
 
     private Task<MeshTestCluster> StartAsync(int nodes = 1, Action<MeshBuilder>? more = null, Action<IServiceCollection>? services = null) =>
-        MeshTestCluster.StartAsync(
+        CurrentMesh.StartAsync(
             nodes,
             new FakeTimeProvider(),
             (mesh => Ledgers.AddTo(mesh)) + more,

@@ -135,7 +135,7 @@ public sealed class SharedCommitTests(ITestOutputHelper output)
     }
 
     private Task<MeshTestCluster> StartAsync(Action<MeshBuilder> configure) =>
-        MeshTestCluster.StartAsync(3, _clock, configure, new() { Log = output.WriteLine });
+        CurrentMesh.StartAsync(3, _clock, configure, new() { Log = output.WriteLine });
 
     internal sealed class PassingFilter : IMeshFilter
     {

@@ -3,7 +3,7 @@ using Mesh.Configuration;
 
 namespace Mesh.Tests.Support;
 
-/// <summary>The options of a node, from the shipped defaults and a test's settings.</summary>
+/// <summary>The options of a node, from the recommended defaults and a test's settings.</summary>
 internal static class TestOptions
 {
     private static readonly Lazy<MeshOptions> Defaults = new(() => Read("")); // read once: thousands of tests and simulated nodes ask
@@ -14,6 +14,7 @@ internal static class TestOptions
     {
         var (options, faults) = MeshOptionsReader.Read(ConfigurationFactory.ParseString(
             $$"""
+            mesh.defaults = V1_9
             mesh.node { name = node1, data-port = 0 }
             {{hocon}}
             """));

@@ -91,7 +91,7 @@ public sealed class AllowMessagesTests
         var log = new ConcurrentQueue<string>();
         Type[] allowed = [typeof(Box)];
         await using var cluster = new SerializingCluster(
-            await MeshTestCluster.StartAsync(
+            await CurrentMesh.StartAsync(
                 1, new FakeTimeProvider(), mesh => mesh.AllowMessages(allowed), new() { Log = log.Enqueue }),
             log);
         allowed = [typeof(Unlisted)];

@@ -59,8 +59,8 @@ public sealed class ReadmeTests(SharedPostgres postgres) : IClassFixture<SharedP
         // recipe: README.md
         builder.Services.AddSingleton(carrier).AddDbContext<ShopDb>(options => options.UseNpgsql(connectionString));
         builder.AddMesh(mesh => mesh
+            .UseDefaults(MeshDefaults.V1_9)
             .UsePostgresCluster(connectionString).UseDbContext<ShopDb>()
-            .Set("mesh.service-defaults.on-rollback", "restore-state").Set("mesh.service-defaults.repeated-sends", "deliver")
             .AddService<IStock, StockService>().AddWorkflow<IShipping, Shipping>());
 
         var app = builder.Build();

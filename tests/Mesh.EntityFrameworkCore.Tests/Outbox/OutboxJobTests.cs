@@ -32,7 +32,7 @@ public sealed class OutboxJobTests(SharedPostgres postgres) : IClassFixture<Shar
     [PostgresFact]
     public async Task Enqueue_AnotherJobAfterARollback_KeepsBothJobs()
     {
-        await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+        await using var app = await ShopApp.StartWithoutLevelAsync(await postgres.CreateDatabaseAsync());
         var db = app.CreateContext();
         db.Orders.Add(new() { Id = 1, CustomerName = "anna" });
         string first;
@@ -54,7 +54,7 @@ public sealed class OutboxJobTests(SharedPostgres postgres) : IClassFixture<Shar
     [InlineData(true)]
     public async Task Enqueue_SaveIsRepeatedAfterARollback_StoresEachJobOnce(bool enqueuesAgain)
     {
-        await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+        await using var app = await ShopApp.StartWithoutLevelAsync(await postgres.CreateDatabaseAsync());
         var db = app.CreateContext();
         db.Orders.Add(new() { Id = 1, CustomerName = "anna" });
         string[] ids;

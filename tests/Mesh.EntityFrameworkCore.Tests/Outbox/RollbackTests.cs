@@ -10,7 +10,7 @@ public sealed class RollbackTests(SharedPostgres postgres) : IClassFixture<Share
     [PostgresFact]
     public async Task Save_AfterEachKindOfRollback_DoesNotStoreTheMessage()
     {
-        await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+        await using var app = await ShopApp.StartWithoutLevelAsync(await postgres.CreateDatabaseAsync());
         var db = app.CreateContext();
         await using (await db.Database.BeginTransactionAsync())
         {
@@ -45,7 +45,7 @@ public sealed class RollbackTests(SharedPostgres postgres) : IClassFixture<Share
     [PostgresFact]
     public async Task Save_RepeatedInANewTransaction_StoresTheRowWithOneMessage()
     {
-        await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+        await using var app = await ShopApp.StartWithoutLevelAsync(await postgres.CreateDatabaseAsync());
         var db = app.CreateContext();
         db.Orders.Add(new());
         for (var attempt = 1; attempt <= 3; attempt++)
@@ -69,7 +69,7 @@ public sealed class RollbackTests(SharedPostgres postgres) : IClassFixture<Share
     [PostgresFact]
     public async Task Save_StoresTheRowOfAFailedTransactionAndAnother_HasAMessageForEach()
     {
-        await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+        await using var app = await ShopApp.StartWithoutLevelAsync(await postgres.CreateDatabaseAsync());
         var db = app.CreateContext();
         for (var order = 1; order <= 2; order++)
         {

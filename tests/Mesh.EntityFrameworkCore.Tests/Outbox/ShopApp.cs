@@ -41,7 +41,7 @@ internal sealed class ShopApp : IAsyncDisposable
     {
         var app = new ShopApp($"{connectionString};Connection Idle Lifetime=1;Connection Pruning Interval=1");
         register ??= services => services.AddDbContext<ShopDb>(options => options.UseNpgsql(app.ConnectionString).UseMeshOutbox());
-        app.Cluster = await MeshTestCluster.StartAsync(
+        app.Cluster = await CurrentMesh.StartAsync(
             1,
             app.Clock,
             mesh => mesh.AddContext<Tenant>().AddFilter<TenantFilter>()
@@ -58,6 +58,10 @@ internal sealed class ShopApp : IAsyncDisposable
         await app.QueryAsync(app.CreateContext().Database.GenerateCreateScript());
         return app;
     }
+
+    /// <summary>Like <see cref="StartWithTablesAsync"/>, for a test of the values that apply without a level of defaults.</summary>
+    public static Task<ShopApp> StartWithoutLevelAsync(string connectionString, Action<IServiceCollection>? register = null) =>
+        StartWithTablesAsync(connectionString, register, $"{InPostgres(connectionString)}\n{CurrentMesh.WithoutLevel}");
 
     public static string InPostgres(string connectionString) => $"mesh.state.postgres = \"\"\"{connectionString}\"\"\"";
 

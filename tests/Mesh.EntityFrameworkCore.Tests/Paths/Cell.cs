@@ -38,17 +38,10 @@ internal sealed record Cell
     });
 
     /// <summary>Sending code that Mesh runs a second time arrives once.</summary>
-    public static Cell OncePerSender { get; } = Probe(async (app, path) =>
-    {
-        var trial = await new Trial(app) { SenderRunsTwice = true }.RunAsync(path);
-        await app.AdvanceAsync(RetryTime);
-        for (var round = 0; round < 20 && (trial.SenderRuns < 2 || trial.Arrivals.IsEmpty); round++)
-        {
-            await app.AdvanceAsync(LongTime);
-        }
+    public static Cell OncePerSender { get; } = ArrivesOnceFromTwoRuns(hasId: false);
 
-        Assert.Equal((null, true, 1), (trial.Error, trial.SenderRuns > 1, trial.Arrivals.Count));
-    });
+    /// <summary>Sending code that Mesh runs a second time arrives once if it sends with a message ID.</summary>
+    public static Cell OncePerSenderWithId { get; } = ArrivesOnceFromTwoRuns(hasId: true);
 
     /// <summary>The token of a destination that hangs is canceled.</summary>
     public static Cell TimesOut { get; } = Probe(async (app, path) =>
@@ -134,4 +127,16 @@ internal sealed record Cell
     private static Cell Probe(Func<PathCluster, Func<Trial, Task>, Task> probe) => new() { RunProbeAsync = probe };
 
     private Cell WithReason(string reason) => this with { Reason = reason };
+
+    private static Cell ArrivesOnceFromTwoRuns(bool hasId) => Probe(async (app, path) =>
+    {
+        var trial = await new Trial(app) { SenderRunsTwice = true, Id = hasId ? $"{Guid.NewGuid()}" : null }.RunAsync(path);
+        await app.AdvanceAsync(RetryTime);
+        for (var round = 0; round < 20 && (trial.SenderRuns < 2 || trial.Arrivals.IsEmpty); round++)
+        {
+            await app.AdvanceAsync(LongTime);
+        }
+
+        Assert.Equal((null, true, 1), (trial.Error, trial.SenderRuns > 1, trial.Arrivals.Count));
+    });
 }

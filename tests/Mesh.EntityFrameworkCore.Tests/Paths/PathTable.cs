@@ -187,13 +187,13 @@ internal static class PathTable
         },
         new(
             "SendAsync in a message to a stateless service",
-            trial => trial.InMessageAsync<IStateless>(sender => sender.Mesh.SendAsync(trial.WriteMessage)))
+            trial => trial.InMessageAsync<IStateless>(sender => sender.Mesh.SendAsync(trial.WriteMessage, new() { MessageId = trial.Id })))
         {
             Authorization = Authorized,
             Filters = FilteredAs(MeshSendKind.Message, MeshCallKind.Message),
             Context = Carried,
             Size = LimitedTo(1024),
-            Deduplication = OncePerSender,
+            Deduplication = OncePerSenderWithId,
             Timeout = TimesOut,
         },
         new("job in a key's commit", trial => trial.InCommitAsync<ISender>(key => trial.Enqueue(key.Messages)), "IMessages.Enqueue")
@@ -216,13 +216,13 @@ internal static class PathTable
         },
         new(
             "job from a message to a stateless service",
-            trial => trial.InMessageAsync<IStateless>(sender => sender.Mesh.SendAsync(trial.Enqueue)))
+            trial => trial.InMessageAsync<IStateless>(sender => sender.Mesh.SendAsync(trial.Enqueue, new() { MessageId = trial.Id })))
         {
             Authorization = Authorized,
             Filters = FilteredAs(MeshSendKind.Message, MeshCallKind.Message),
             Context = Carried,
             Size = LimitedTo(1024),
-            Deduplication = OncePerSender,
+            Deduplication = OncePerSenderWithId,
             Timeout = TimesOut,
         },
         new(
@@ -272,13 +272,13 @@ internal static class PathTable
         },
         new(
             "delayed message from SendAsync in a message to a stateless service",
-            trial => trial.InMessageAsync<IStateless>(sender => sender.Mesh.SendAsync(trial.WriteDelayedMessage)))
+            trial => trial.InMessageAsync<IStateless>(sender => sender.Mesh.SendAsync(trial.WriteDelayedMessage, new() { MessageId = trial.Id })))
         {
             Authorization = Authorized,
             Filters = FilteredAs(MeshSendKind.Message, MeshCallKind.Message),
             Context = Carried,
             Size = LimitedTo(64),
-            Deduplication = OncePerSender,
+            Deduplication = OncePerSenderWithId,
             Timeout = TimesOut,
         },
         new(
@@ -350,13 +350,13 @@ internal static class PathTable
         new(
             "event from SendAsync in a message to a stateless service",
             trial => trial.InMessageAsync<IStateless>(
-                sender => sender.Mesh.SendAsync(messages => messages.Publish(trial.Key, new Announced(trial.Text)))))
+                sender => sender.Mesh.SendAsync(messages => messages.Publish(trial.Key, new Announced(trial.Text)), new() { MessageId = trial.Id })))
         {
             Authorization = EventHasNoCaller,
             Filters = FilteredAs(MeshSendKind.Publish, MeshCallKind.Event),
             Context = Carried,
             Size = LimitedTo(64),
-            Deduplication = OncePerSender,
+            Deduplication = OncePerSenderWithId,
             Timeout = TimesOut,
         },
         new("transient event", PathSteps.PublishTransientAsync, "IMesh.PublishAsync")

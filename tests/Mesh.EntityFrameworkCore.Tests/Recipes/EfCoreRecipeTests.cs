@@ -38,6 +38,7 @@ public sealed class EfCoreRecipeTests(SharedPostgres postgres) : IClassFixture<S
         Orders.AddShopDb(builder.Services, connectionString);
         builder.Services.AddSingleton(_received).AddSingleton(_ => NpgsqlDataSource.Create(connectionString)).AddSingleton<OrderWriter>();
         builder.AddMesh(mesh => mesh
+            .UseDefaults(MeshDefaults.V1_9)
             .UsePostgresCluster(connectionString).AddWorkflow<IShipping, Shipping>().AddService<IJournal, JournalService>());
         await using var app = builder.Build();
         Orders.MapOrders(app);
@@ -72,9 +73,9 @@ public sealed class EfCoreRecipeTests(SharedPostgres postgres) : IClassFixture<S
         // recipe: docs/guides/ef-core.md
         builder.Services.AddDbContext<WarehouseDb>(options => options.UseNpgsql(connectionString));
         builder.AddMesh(mesh => mesh
+            .UseDefaults(MeshDefaults.V1_9)
             .UsePostgresCluster(connectionString)
             .UseDbContext<WarehouseDb>()
-            .Set("mesh.service-defaults.on-rollback", "restore-state")
             .AddService<IShelf, ShelfService>());
         // end recipe
         await using var app = builder.Build();
@@ -99,8 +100,8 @@ public sealed class EfCoreRecipeTests(SharedPostgres postgres) : IClassFixture<S
             nodes: 1,
             TimeProvider.System,
             mesh => mesh
+                .UseDefaults(MeshDefaults.V1_9)
                 .UseDbContext<WarehouseDb>()
-                .Set("mesh.service-defaults.on-rollback", "restore-state")
                 .AddService<IShelf, ShelfService>(),
             new MeshTestOptions
             {
@@ -176,7 +177,7 @@ public sealed class EfCoreRecipeTests(SharedPostgres postgres) : IClassFixture<S
 
     private Task<MeshTestCluster> StartClusterAsync(
         string connectionString, Action<MeshBuilder> configure, Action<IServiceCollection> add) =>
-        MeshTestCluster.StartAsync(1, TimeProvider.System, configure, new()
+        CurrentMesh.StartAsync(1, TimeProvider.System, configure, new()
         {
             Hocon = $"{InPostgres(connectionString)}\nmesh.requests.default-deadline = 30s",
             Services = services => add(services.AddSingleton(_received)),

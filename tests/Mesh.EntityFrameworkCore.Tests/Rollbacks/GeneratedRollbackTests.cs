@@ -1,4 +1,5 @@
 using Dapper;
+using Mesh.Configuration;
 using Mesh.EntityFrameworkCore.Tests.Tables;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
@@ -7,38 +8,67 @@ using Npgsql;
 namespace Mesh.EntityFrameworkCore.Tests.Rollbacks;
 
 /// <summary>Compares what random scripts store with <see cref="RollbackModel"/>.</summary>
-public sealed class GeneratedRollbackTests(StockFixture fixture) : IClassFixture<StockFixture>
+/// <remarks><c>MESH_ROLLBACK_SEEDS</c> sets the number of scripts.</remarks>
+public sealed class GeneratedRollbackTests(RollbackChoiceTests.Clusters clusters) : IClassFixture<RollbackChoiceTests.Clusters>
 {
-    private const int Seeds = 75;
+    private static readonly int Seeds = int.TryParse(Environment.GetEnvironmentVariable("MESH_ROLLBACK_SEEDS"), out var seeds) ? seeds : 75;
 
-    private static readonly string[] Refusals = ["Cannot save the context", "Cannot store the state", "Cannot repeat the save"];
+    private static readonly string[] Refusals =
+        ["Cannot save the context", "Cannot store the state", "Cannot repeat the save", "Cannot store the method's messages", "Cannot save Line"];
 
-    private StockCluster Stock => fixture.Stock;
+    private StockCluster Stock { get; set; } = null!;
 
-    [PostgresFact]
-    public Task Script_OutsideAKey_StoresWhatTheModelStores() => RunAllAsync(isInKey: false);
+    [PostgresTheory]
+    [InlineData("restore-state", OnRollback.RestoreState)]
+    [InlineData("keep-state", OnRollback.KeepState)]
+    [InlineData("unspecified", OnRollback.Unspecified)]
+    public Task Script_OutsideAKey_StoresWhatTheModelStores(string setting, OnRollback rule) => RunAllAsync(setting, rule, isInKey: false);
 
-    [PostgresFact]
-    public Task Script_InAKey_StoresWhatTheModelStoresOrIsRefused() => RunAllAsync(isInKey: true);
+    [PostgresTheory]
+    [InlineData("restore-state", OnRollback.RestoreState)]
+    [InlineData("keep-state", OnRollback.KeepState)]
+    [InlineData("unspecified", OnRollback.Unspecified)]
+    public Task Script_InAKey_StoresWhatTheModelStoresOrIsRefused(string setting, OnRollback rule) => RunAllAsync(setting, rule, isInKey: true);
 
-    private async Task RunAllAsync(bool isInKey)
+    /// <summary>Returns what the model stores after a script has ended with an error or without, or a text that no script stores.</summary>
+    private static string GetExpected(RollbackScript script, bool isInKey, Exception? error)
     {
+        var (model, modeled) = (script.Model, script.Model.Finish());
+        if (model.Refusals.Any(refusal => refusal.Key < script.CompletedSteps && refusal.Value.IsRequired))
+        {
+            return "a refused save";
+        }
+
+        if (error is null)
+        {
+            return model.MustBeRefused ? "a refusal" : modeled;
+        }
+
+        if (model.Refusals.TryGetValue(script.CompletedSteps, out var save) && error.Message.Contains("Cannot save Line", StringComparison.Ordinal))
+        {
+            return isInKey ? "" : save.Committed;
+        }
+
+        var isRefused = isInKey && (model.MayBeRefused || model.MustBeRefused)
+            && Refusals.Any(refusal => error.Message.Contains(refusal, StringComparison.Ordinal));
+        return isRefused ? "" : "no error";
+    }
+
+    private async Task RunAllAsync(string setting, OnRollback rule, bool isInKey)
+    {
+        Stock = clusters[setting];
         await Stock.QueryAsync<int>(
             $"insert into lines (key, code) values ('', '{RollbackScript.TakenCode}') on conflict (code) do nothing");
         var (failures, refusals) = (new List<string>(), 0);
         for (var seed = 1; seed <= Seeds; seed++)
         {
-            var script = new RollbackScript(seed, isInKey);
+            var script = new RollbackScript(seed, isInKey, rule);
             var key = Stock.Scripts.Add(run => script.RunAsync(run.Db, run.Key, run));
             var error = await Record.ExceptionAsync(
                 () => isInKey ? Stock.Get(key).ChangeOnlyTables().AsTask() : RunOutsideAsync(script, key));
-            var modeled = script.Model.Finish();
-            var isRefused = isInKey && (script.Model.MayBeRefused || script.Model.MustBeRefused)
-                && Refusals.Any(refusal => error?.Message.Contains(refusal, StringComparison.Ordinal) == true);
-            var expected = isRefused ? "" : script.Model.MustBeRefused ? "a refusal" : modeled;
-            var stored = await ReadStoredAsync(key);
-            refusals += isRefused ? 1 : 0;
-            if (stored != expected || (error is not null && !isRefused))
+            var (expected, stored) = (GetExpected(script, isInKey, error), await ReadStoredAsync(key));
+            refusals += error is null ? 0 : 1;
+            if (stored != expected)
             {
                 failures.Add($"Seed {seed}: {script}\n  expected: {expected}\n  stored: {stored}\n  error: {error?.Message}");
             }

@@ -4,7 +4,7 @@ using Mesh.EntityFrameworkCore.Tests.Tables;
 namespace Mesh.EntityFrameworkCore.Tests.Rollbacks;
 
 /// <summary>What Mesh refuses, reports and accepts after a rollback in a key's method.</summary>
-public sealed class KeyRollbackReportTests(StockFixture fixture) : IClassFixture<StockFixture>
+public sealed class KeyRollbackReportTests(StockFixtureWithoutLevel fixture) : IClassFixture<StockFixtureWithoutLevel>
 {
     private StockCluster Stock => fixture.Stock;
 

@@ -40,7 +40,7 @@ public sealed class KeyRollbackTests(SharedPostgres postgres) : IClassFixture<Sh
     [PostgresFact]
     public async Task Rollback_KeyIsChangedOrDeleted_KeepsOnlyTheChangesBeforeAndAfter()
     {
-        await using var stock = await StartAsync();
+        await using var stock = await StartAsync(OnRollback.Unspecified);
 
         foreach (var deletesKey in new[] { false, true })
         {
@@ -113,7 +113,7 @@ public sealed class KeyRollbackTests(SharedPostgres postgres) : IClassFixture<Sh
     [PostgresFact]
     public async Task Rollback_ListIsUndoneByHand_IsRefusedUnlessTheStateIsCleared()
     {
-        await using var stock = await StartAsync();
+        await using var stock = await StartAsync(OnRollback.Unspecified);
         var wallet = stock.Cluster.Get<IWallet>("a");
 
         foreach (var changesElement in new[] { false, true })

@@ -14,7 +14,7 @@ public sealed class OutboxRollbackTests(SharedPostgres postgres) : IClassFixture
     [PostgresFact]
     public async Task Save_EntityIsChangedAfterARollback_DiscardsTheMessageAndWarns()
     {
-        await using var app = await StartAsync();
+        await using var app = await ShopApp.StartWithoutLevelAsync(await postgres.CreateDatabaseAsync());
         var db = app.CreateContext();
         var order = db.Orders.Add(new() { CustomerName = "a name that is too long" }).Entity;
         await using (await db.Database.BeginTransactionAsync())
@@ -34,7 +34,7 @@ public sealed class OutboxRollbackTests(SharedPostgres postgres) : IClassFixture
     public async Task Save_StrategyRetries_KeepsTheMessageWithAnotherTimestampButNotWithOtherValues()
     {
         var (connection, failure) = (await postgres.CreateDatabaseAsync(), new TransientFailure(FailingStep.Commit));
-        await using var app = await ShopApp.StartWithTablesAsync(
+        await using var app = await ShopApp.StartWithoutLevelAsync(
             connection, services => services.AddDbContext<ShopDb, StampedDb>(options => failure.Configure(options, connection)));
 
         foreach (var secondName in new[] { "declined", "paid" })
@@ -64,7 +64,7 @@ public sealed class OutboxRollbackTests(SharedPostgres postgres) : IClassFixture
     public async Task Save_RetriedByHandWithAnotherTimestamp_KeepsTheMessage()
     {
         var connection = await postgres.CreateDatabaseAsync();
-        await using var app = await ShopApp.StartWithTablesAsync(
+        await using var app = await ShopApp.StartWithoutLevelAsync(
             connection, services => services.AddDbContext<ShopDb, StampedDb>(options => options.UseNpgsql(connection).UseMeshOutbox()));
         var db = app.CreateContext();
         db.Orders.Add(new());
@@ -84,7 +84,7 @@ public sealed class OutboxRollbackTests(SharedPostgres postgres) : IClassFixture
     public async Task Save_AfterARollback_DiscardsTheMessageIfATextTokenOrAComplexCollectionDiffers()
     {
         var connection = await postgres.CreateDatabaseAsync();
-        await using var app = await ShopApp.StartWithTablesAsync(
+        await using var app = await ShopApp.StartWithoutLevelAsync(
             connection, services => services.AddDbContext<ShopDb, ParcelDb>(options => options.UseNpgsql(connection).UseMeshOutbox()));
 
         await SaveTwiceAsync("status", parcel => parcel.Status = "failed");

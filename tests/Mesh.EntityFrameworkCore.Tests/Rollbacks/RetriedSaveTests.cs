@@ -16,7 +16,7 @@ public sealed class RetriedSaveTests(SharedPostgres postgres) : IClassFixture<Sh
     {
         using var cancellation = new CancellationTokenSource();
         var (connection, audit) = (await postgres.CreateDatabaseAsync(), new Audit(isCanceled ? cancellation : null));
-        await using var app = await ShopApp.StartWithTablesAsync(
+        await using var app = await ShopApp.StartWithoutLevelAsync(
             connection,
             services => services.AddDbContext<ShopDb, BillDb>(
                 options => options.UseNpgsql(connection).AddInterceptors(audit).UseMeshOutbox()));

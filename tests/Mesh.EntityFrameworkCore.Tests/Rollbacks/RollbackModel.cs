@@ -1,3 +1,5 @@
+using Mesh.Configuration;
+
 namespace Mesh.EntityFrameworkCore.Tests.Rollbacks;
 
 internal enum Operation
@@ -28,8 +30,13 @@ internal sealed record Step(Operation Operation, int Id = 0, int Version = 0)
     public override string ToString() => $"{Operation}({Id},{Version})";
 }
 
-/// <summary>What a script must store: all that no rollback covers, except as the table in <c>sending.md</c> says.</summary>
-internal sealed class RollbackModel
+/// <summary>A save that has changes from before the next <c>ChangeTracker.Clear</c>, after a rollback has discarded messages.</summary>
+/// <param name="IsRequired">Whether the save would store a row without its message. Otherwise, the save may also succeed.</param>
+/// <param name="Committed">What is stored if the script ends there, outside a key.</param>
+internal sealed record SaveRefusal(bool IsRequired, string Committed);
+
+/// <summary>What a script must store: all that no rollback covers, except as <c>sending.md</c> and <c>transactions.md</c> say.</summary>
+internal sealed class RollbackModel(OnRollback rule)
 {
     public const int Invalid = -1;
 
@@ -41,9 +48,14 @@ internal sealed class RollbackModel
     private readonly HashSet<int> _rolledBackMessages = [];
     private readonly HashSet<int> _messagesWithoutState = [];
     private readonly HashSet<int> _rolledBackRows = [];
+    private readonly HashSet<int> _rowsWithoutMessages = [];
     private readonly List<Frame> _frames = [];
+    private readonly Dictionary<int, SaveRefusal> _refusals = [];
     private Dictionary<int, int> _attempt = [];
+    private int _steps;
     private int _saves;
+    private bool _hasDiscardedMessages; // since the context was cleared
+    private bool _tracksUndoneRows; // since the context was cleared
     private bool _hasRolledBackTransaction;
     private bool _isStateRestored; // since the latest savepoint was created
     private bool _hasSavedWithoutState;
@@ -53,11 +65,14 @@ internal sealed class RollbackModel
 
     public IReadOnlyDictionary<int, int> UnsavedRows => _rows;
 
+    /// <summary>The saves that <c>restore-state</c> refuses, by the index of their step.</summary>
+    public IReadOnlyDictionary<int, SaveRefusal> Refusals => _refusals;
+
     /// <summary>Whether a key's method has left changes that Mesh cannot tell from those of a rollback.</summary>
     public bool MayBeRefused { get; private set; }
 
     /// <summary>Whether a key's method must fail, because Mesh would otherwise store its state without a message, or the reverse.</summary>
-    public bool MustBeRefused => _hasSavedWithoutState || _isStateInDoubt;
+    public bool MustBeRefused => rule == OnRollback.Unspecified && (_hasSavedWithoutState || _isStateInDoubt);
 
     public void Apply(Step step)
     {
@@ -79,11 +94,17 @@ internal sealed class RollbackModel
                 _isStateInDoubt |= step.Operation == Operation.ChangeState && _isStateRestored;
                 break;
             case Operation.Save or Operation.SaveWithoutAccepting:
+                if (_hasDiscardedMessages && _rows.Count > 0)
+                {
+                    _refusals[_steps] = new(_rowsWithoutMessages.Overlaps(_rows.Keys), Format(Depth > 0 ? _written[.._frames[0].Written] : _written));
+                }
+
                 Save(accepts: step.Operation == Operation.Save);
                 break;
             case Operation.Clear:
                 _rows.Clear();
                 _messages.Clear();
+                (_hasDiscardedMessages, _tracksUndoneRows) = (false, false);
                 break;
             case Operation.Begin or Operation.CreateSavepoint:
                 _frames.Add(new(_written.Count, _saves, [.. _rows.Keys], [.. _messages], _isStateInDoubt));
@@ -98,21 +119,28 @@ internal sealed class RollbackModel
                 _frames.RemoveRange(kept, Depth - kept);
                 break;
         }
+
+        _steps++;
     }
 
     /// <summary>Applies Mesh's final save, which ignores the rows of a rolled-back transaction, and returns what is stored.</summary>
     public string Finish()
     {
-        MayBeRefused = _hasRolledBackTransaction && _rows.Count > 0;
+        MayBeRefused = (_hasRolledBackTransaction && _rows.Count > 0)
+            || (rule == OnRollback.RestoreState && (_tracksUndoneRows || (_hasDiscardedMessages && _rows.Count > 0)));
         _rolledBackRows.ToList().ForEach(row => _rows.Remove(row));
+        var isOrphanSaved = _rowsWithoutMessages.Overlaps(_rows.Keys);
         Save(accepts: true);
-        return string.Join(' ', _written.Order(StringComparer.Ordinal));
+        return isOrphanSaved ? "a refusal" : Format(_written);
     }
+
+    private static string Format(List<string> written) => string.Join(' ', written.Order(StringComparer.Ordinal));
 
     private void Save(bool accepts)
     {
         // The exception "repeated save": a rolled-back message is stored only together with the same rows.
-        if (_attempt.Count == 0 || _attempt.Except(_rows).Any())
+        var isRepeated = rule == OnRollback.KeepState ? _attempt.Keys.All(_rows.ContainsKey) : !_attempt.Except(_rows).Any();
+        if (_attempt.Count == 0 || !isRepeated)
         {
             _messages.RemoveAll(_rolledBackMessages.Contains);
         }
@@ -140,10 +168,23 @@ internal sealed class RollbackModel
         // The exception "unsaved before the savepoint": such rows and messages belong to the save that writes them.
         var undone = _written[frame.Written..];
         _written.RemoveRange(frame.Written, undone.Count);
+        _tracksUndoneRows |= undone.Exists(name => name.StartsWith("row", StringComparison.Ordinal));
+        if (rule == OnRollback.KeepState)
+        {
+            _written.AddRange(undone.Where(name => name == "state"));
+        }
+
         var hasLostMessage = frame.Messages.Any(_accepted.Contains);
         _isStateInDoubt = frame.WasStateInDoubt || (hasLostMessage && _written.Contains("state"));
 
-        var later = _messages.Except(frame.Messages).ToList();
+        var later = rule == OnRollback.KeepState && !isTransaction ? [] : _messages.Except(frame.Messages).ToList();
+        if (rule == OnRollback.RestoreState && later.Count > 0)
+        {
+            _hasDiscardedMessages = true;
+            _rowsWithoutMessages.UnionWith(later.TrueForAll(_tried.Contains) ? _rows.Keys.Intersect(_attempt.Keys) : _rows.Keys);
+            _messages.RemoveAll(later.Contains);
+        }
+
         if (undone.Contains("state"))
         {
             _isStateRestored = true;

@@ -1,3 +1,4 @@
+using Mesh.Configuration;
 using Mesh.EntityFrameworkCore.Tests.Outbox;
 using Mesh.EntityFrameworkCore.Tests.Tables;
 using Microsoft.EntityFrameworkCore;
@@ -13,10 +14,12 @@ internal sealed class RollbackScript
 
     private readonly List<Step> _steps = [];
     private readonly Random _random;
+    private readonly bool _clearsAfterRollbacks;
 
-    public RollbackScript(int seed, bool isInKey)
+    public RollbackScript(int seed, bool isInKey, OnRollback rule)
     {
-        _random = new(seed);
+        (_random, Model) = (new(seed), new(rule));
+        _clearsAfterRollbacks = rule == OnRollback.RestoreState && seed % 2 == 0; // as the manual says; most other scripts are refused
         for (var count = _random.Next(5, 16); count > 0; count--)
         {
             AddRandomSteps(isInKey);
@@ -34,7 +37,10 @@ internal sealed class RollbackScript
         }
     }
 
-    public RollbackModel Model { get; } = new();
+    public RollbackModel Model { get; }
+
+    /// <summary>The number of steps that the latest run has completed.</summary>
+    public int CompletedSteps { get; private set; }
 
     private int NextId => _steps.Count + 1;
 
@@ -44,6 +50,7 @@ internal sealed class RollbackScript
     {
         var rows = new Dictionary<int, Line>();
         IDbContextTransaction transaction = null!;
+        CompletedSteps = 0;
         foreach (var (operation, id, version) in _steps)
         {
             var code = version == RollbackModel.Invalid ? TakenCode : $"{key}/row{id}v{version}";
@@ -54,8 +61,7 @@ internal sealed class RollbackScript
                 Operation.Send => Do(() => Send(db.Messages(), id)),
                 Operation.SendFromKey => Do(() => Send(run!.Messages, id)),
                 Operation.ChangeState => Do(() => run!.State.Value = new() { Count = run.State.Value.Count + 1 }),
-                Operation.Save or Operation.SaveWithoutAccepting when version == 1 =>
-                    Assert.ThrowsAsync<DbUpdateException>(() => db.SaveChangesAsync()),
+                Operation.Save or Operation.SaveWithoutAccepting when version == 1 => SaveInvalidAsync(),
                 Operation.Save or Operation.SaveWithoutAccepting => db.SaveChangesAsync(operation == Operation.Save),
                 Operation.Clear => Do(db.ChangeTracker.Clear),
                 Operation.Begin => BeginAsync(),
@@ -66,6 +72,21 @@ internal sealed class RollbackScript
                 Operation.RollbackToSavepoint => transaction.RollbackToSavepointAsync($"s{id}"),
                 _ => transaction.ReleaseSavepointAsync($"s{id}"),
             });
+            CompletedSteps++;
+        }
+
+        async Task SaveInvalidAsync()
+        {
+            try
+            {
+                await db.SaveChangesAsync();
+            }
+            catch (DbUpdateException)
+            {
+                return;
+            }
+
+            Assert.Fail("An invalid row was saved.");
         }
 
         async Task BeginAsync() => transaction = await db.Database.BeginTransactionAsync();
@@ -175,5 +196,9 @@ internal sealed class RollbackScript
     {
         _steps.Add(new(operation, id, version));
         Model.Apply(_steps[^1]);
+        if (_clearsAfterRollbacks && operation is Operation.Rollback or Operation.Dispose or Operation.RollbackToSavepoint)
+        {
+            Add(Operation.Clear);
+        }
     }
 }

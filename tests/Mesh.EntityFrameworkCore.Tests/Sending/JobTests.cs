@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Mesh.Hosting;
+using Mesh.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 
@@ -85,7 +86,7 @@ public sealed class JobTests
                 Assert.Empty(attempts); // fails the first attempt
             }
         };
-        await using var cluster = await StartAsync();
+        await using var cluster = await StartAsync(chores => chores.RepeatedSends = RepeatedSends.Unspecified);
 
         await GetMesh(cluster).EnqueueAsync<IChores>(chores => chores.Run(1));
         await cluster.WaitUntilIdleAsync();
@@ -136,7 +137,7 @@ public sealed class JobTests
 
     private static IMesh GetMesh(MeshTestCluster cluster) => cluster.Nodes[0].Services.GetRequiredService<IMesh>();
 
-    private Task<MeshTestCluster> StartAsync(Action<ServiceSettings>? configure = null) => MeshTestCluster.StartAsync(
+    private Task<MeshTestCluster> StartAsync(Action<ServiceSettings>? configure = null) => CurrentMesh.StartAsync(
         1,
         _clock,
         mesh => mesh.AddService<IChores, Chores>(chores => configure?.Invoke(chores)),

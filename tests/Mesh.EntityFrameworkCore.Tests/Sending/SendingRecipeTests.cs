@@ -31,10 +31,10 @@ public sealed class SendingRecipeTests(SharedPostgres postgres) : IClassFixture<
     {
         var failure = new TransientFailure(retried);
         var connection = await postgres.CreateDatabaseAsync();
-        await using var cluster = await MeshTestCluster.StartAsync(
+        await using var cluster = await CurrentMesh.StartAsync(
             1,
             new FakeTimeProvider(TimeProvider.System.GetUtcNow()), // no sweep runs, so each event needs its notification
-            mesh => mesh.Set("mesh.service-defaults.on-rollback", "restore-state")
+            mesh => mesh
                 .UseDbContext<BankDb>().AddService<IAccount, AccountService>().AddService<ITotal, TotalService>(),
             new()
             {

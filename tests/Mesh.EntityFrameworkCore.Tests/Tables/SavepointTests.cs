@@ -8,13 +8,14 @@ namespace Mesh.EntityFrameworkCore.Tests.Tables;
 
 /// <summary>The usual code for transactions and for the outbox, in a key's method.</summary>
 [Collection(StockTests.Name)]
-public sealed class SavepointTests(StockFixture fixture)
+public sealed class SavepointTests(StockFixture fixture, StockFixtureWithoutLevel withoutLevel) : IClassFixture<StockFixtureWithoutLevel>
 {
-    private StockCluster Stock => fixture.Stock;
+    private StockCluster Stock { get; set; } = fixture.Stock;
 
     [PostgresFact]
     public async Task Transactions_CommittedRolledBackDisposedAndLeftOpen_StoreOnlyTheCommittedRowsAndMessages()
     {
+        Stock = withoutLevel.Stock; // the level refuses a send after a rollback, until the context is cleared
         var receiver = Stock.Scripts.Add(run => run.SaveLineAsync());
         var key = Stock.Scripts.Add(async run =>
         {
@@ -59,6 +60,7 @@ public sealed class SavepointTests(StockFixture fixture)
     [PostgresFact]
     public async Task Rollback_WithUnsavedChanges_FinalSaveSeesOnlyTheMessagesBeforeAndAfter()
     {
+        Stock = withoutLevel.Stock; // the level refuses a send after a rollback, until the context is cleared
         var (receiver, seen) = (Stock.Scripts.Add(run => run.SaveLineAsync()), -1);
         var key = Stock.Scripts.Add(async run =>
         {
@@ -160,6 +162,7 @@ public sealed class SavepointTests(StockFixture fixture)
     [PostgresFact]
     public async Task RollbackToSavepoint_NameIsReusedInEitherKindOfTransaction_DiscardsRowsAndMessagesTogether()
     {
+        Stock = withoutLevel.Stock; // the level refuses a send after a rollback, until the context is cleared
         var receiver = Stock.Scripts.Add(run => run.SaveLineAsync());
         var key = Stock.Scripts.Add(async run =>
         {

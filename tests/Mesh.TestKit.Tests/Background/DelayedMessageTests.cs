@@ -35,6 +35,8 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
     {
         ValueTask Plan(string job, bool fails);
 
+        ValueTask PlanLater(string job);
+
         ValueTask PlanHourly(string job);
 
         ValueTask DeleteAndCancel(string name);
@@ -194,7 +196,7 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
     [Fact]
     public async Task DeleteKey_DelayedMessagesAreStillInTheMailbox_KeepsThoseThatAreNotCanceled()
     {
-        await StartDelaysAsync();
+        await StartDelaysAsync(jobs => jobs.StrictDeletion = false);
         await _cluster.PauseAsync(Jobs);
         await DelayAsync("kept");
         await DelayAsync("canceled");
@@ -207,9 +209,27 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
     }
 
     [Fact]
-    public async Task DeleteKey_RunsInAMessage_CancelsOnlyTheDelayedMessagesSentBeforeIt()
+    public async Task DeleteKey_EarlierMessageHasSentADelayedMessageToItsKey_CancelsItAlthoughItIsBehindTheDeletion()
     {
         await StartDelaysAsync();
+
+        await _cluster.SendAsync(messages =>
+        {
+            messages.To<IPlanner>("p").Send(planner => planner.PlanLater("own"));
+            messages.To<IPlanner>("p").Send(planner => planner.DeleteAndCancel("unrelated"));
+            messages.To<IPlanner>("p").SendAfter(Hour, planner => planner.Plan("later", false));
+        });
+
+        await PassAsync(Hour);
+        Assert.Equal("later", await PassAsync(Hour));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task DeleteKey_RunsInAMessage_CancelsOnlyTheDelayedMessagesSentBeforeIt(bool isStrict)
+    {
+        await StartDelaysAsync(jobs => jobs.StrictDeletion = isStrict);
 
         await SendAsync(mailbox =>
         {
@@ -538,6 +558,12 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         {
             messages.To<IJobs>("a").SendAfter(Hour, jobs => jobs.Run(job));
             return fails ? throw MeshException.Refused("failed", "The plan has failed.") : default;
+        }
+
+        public ValueTask PlanLater(string job)
+        {
+            messages.To<IPlanner>(key.Value).SendAfter(Hour, planner => planner.Plan(job, false));
+            return default;
         }
 
         public ValueTask PlanHourly(string job)

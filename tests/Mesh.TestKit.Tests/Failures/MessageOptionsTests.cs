@@ -95,7 +95,7 @@ public sealed class MessageOptionsTests(ITestOutputHelper output) : ParcelTest(o
     [Fact]
     public async Task TimeoutSeconds_OfSixHours_KeepsTheIdsOfSendsForTwoAttempts()
     {
-        await StartAsync<Parcels>();
+        await StartAsync<Parcels>(hocon: CurrentMesh.WithoutLevel);
         Depot.Run = run => run.Mesh.SendAsync(messages => messages.To<ICarrier>("c").Send(carrier => carrier.Count())).AsTask();
 
         await SendAsync("p1");

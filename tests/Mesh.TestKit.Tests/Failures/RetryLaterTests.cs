@@ -125,7 +125,7 @@ public sealed class RetryLaterTests(ITestOutputHelper output) : ParcelTest(outpu
     [InlineData(100)]
     public async Task StatelessMessage_IsPostponed_KeepsTheIdsOfItsSendsForADayLonger(double hours)
     {
-        await StartAsync<Parcels>();
+        await StartAsync<Parcels>(hocon: CurrentMesh.WithoutLevel);
         Depot.Run = async run =>
         {
             await run.Mesh.SendAsync(messages => messages.To<ICarrier>("c").Send(carrier => carrier.Count()));

@@ -148,7 +148,7 @@ public sealed class DeliveryCheckTests
     private async Task<MeshTestCluster> StartAsync()
     {
         var isWorker = false;
-        var cluster = await MeshTestCluster.StartAsync(
+        var cluster = await CurrentMesh.StartAsync(
             1,
             _clock,
             mesh => _ = isWorker

@@ -138,7 +138,7 @@ public sealed class RepeatedSendTests(ITestOutputHelper output) : ClusterTest(ou
     {
         var cluster = await StartAsync(
             mesh => mesh.AddService<IErrands, ErrandsService>(errands => errands.RepeatedSends = choosesInCode ? RepeatedSends.Deliver : null),
-            hocon);
+            $"{CurrentMesh.WithoutLevel}\n{hocon}");
         Work.Run = (job, _) =>
         {
             if (job == "import")

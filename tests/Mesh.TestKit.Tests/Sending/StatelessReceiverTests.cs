@@ -92,7 +92,7 @@ public sealed class StatelessReceiverTests
     [InlineData("2|3|3 2 4", "2 3 4")] // a later attempt can send something else
     public async Task SendAsync_InAMessageThatIsRetried_SendsEachMessageOnce(string sendsOfAttempts, string expected)
     {
-        await using var cluster = await StartAsync(1, _ => { });
+        await using var cluster = await StartAsync(1, _ => { }, RemoveLevel);
         var mesh = cluster.Nodes[0].Services.GetRequiredService<IMesh>(); // a singleton would have this object
         var attempts = new Queue<string>();
         _handle = async number =>
@@ -132,7 +132,7 @@ public sealed class StatelessReceiverTests
     [InlineData("2", "2", false, false)]
     public async Task SendAsync_BatchInAMessageThatIsRetried_ReportsWhatItDid(string batches, string expected, bool drops, bool mayRepeat)
     {
-        await using var cluster = await StartAsync(1, _ => { });
+        await using var cluster = await StartAsync(1, _ => { }, RemoveLevel);
         var mesh = cluster.Nodes[0].Services.GetRequiredService<IMesh>();
         var duplicates = new List<string>();
         var attempts = new Queue<string>(batches.Split('|'));
@@ -158,7 +158,7 @@ public sealed class StatelessReceiverTests
     [InlineData("m1", 1)]
     public async Task SendAsync_InAServiceThatARetriedMessageCalls_WarnsUnlessItHasAnId(string? messageId, int received)
     {
-        await using var cluster = await StartAsync(1, _ => { });
+        await using var cluster = await StartAsync(1, _ => { }, RemoveLevel);
         var mesh = cluster.Nodes[0].Services.GetRequiredService<IMesh>();
         _handle = async number =>
         {
@@ -186,7 +186,7 @@ public sealed class StatelessReceiverTests
     [InlineData(ServiceSettings.UnlimitedAttempts, 86_400)]
     public async Task SendAsync_InAMessage_IsRememberedForItsRetriesAndAnHour(int attempts, int secondsOfRetries)
     {
-        await using var cluster = await StartAsync(1, mailer => mailer.MessageAttempts = attempts);
+        await using var cluster = await StartAsync(1, mailer => mailer.MessageAttempts = attempts, RemoveLevel);
         var mesh = cluster.Nodes[0].Services.GetRequiredService<IMesh>();
         _handle = number => number == 1 ? mesh.SendAsync(messages => Write(messages, ["b"], [2])).AsTask() : Task.CompletedTask;
 
@@ -247,13 +247,15 @@ public sealed class StatelessReceiverTests
         await cluster.Settle();
     }
 
+    private static void RemoveLevel(MeshBuilder mesh) => mesh.Set("mesh.defaults", "none");
+
     private bool HasWarned(string text) =>
         _log.Any(line => new[] { text, "mailer/a", "mailer/b", "MessageId" }.All(part => line.Contains(part, StringComparison.Ordinal)));
 
     private IEnumerable<int> GetReceived(string key) => _received.Where(one => one.Key == key).Select(one => one.Number);
 
     private Task<MeshTestCluster> StartAsync(int nodes, Action<ServiceSettings> settings, Action<MeshBuilder>? configure = null) =>
-        MeshTestCluster.StartAsync(
+        CurrentMesh.StartAsync(
             nodes,
             _clock,
             mesh =>

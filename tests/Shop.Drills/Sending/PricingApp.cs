@@ -28,6 +28,7 @@ public static class PricingApp
         if (hasNode)
         {
             builder.AddMesh(mesh => mesh
+            .UseDefaults(MeshDefaults.V1_9)
                 .UsePostgresCluster(database)
                 .UseDbContext<ShopDb>()
                 .AddService<IPricing, PricingService>(pricing => pricing.BackgroundTimeout = TimeLimit)
@@ -37,7 +38,7 @@ public static class PricingApp
         }
         else
         {
-            builder.AddMeshOutbox(mesh => mesh.UsePostgresCluster(database));
+            builder.AddMeshOutbox(mesh => mesh.UseDefaults(MeshDefaults.V1_9).UsePostgresCluster(database));
         }
 
         var app = builder.Build();

@@ -10,8 +10,9 @@ internal static class UpgradeScenarios
     /// <summary>The last build whose packages said 1.5.0. It has many changes since that release, and is therefore named by its commit.</summary>
     internal const string LastBuildOf15 = "35dfcca5";
 
+    internal const double JoinsWithin = 60;
+
     private const string WithTables2 = "0.9.0"; // the last one that knows version 2 of the stored tables
-    private const double JoinsWithin = 60;
 
     /// <summary>The last commit of each release.</summary>
     private static readonly Dictionary<string, string> Commits = new()

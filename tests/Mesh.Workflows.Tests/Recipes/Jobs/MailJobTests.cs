@@ -19,7 +19,8 @@ public sealed class MailJobTests
         await using var cluster = await MeshTestCluster.StartAsync(
             nodes: 1,
             clock,
-            mesh => mesh.AddService<IMailJobs, MailJobs>().AddSchedule<IMailJobs>("digest", "0 19 * * *", "UTC", jobs => jobs.SendDigest()),
+            mesh => mesh.UseDefaults(MeshDefaults.V1_9).AddService<IMailJobs, MailJobs>()
+                .AddSchedule<IMailJobs>("digest", "0 19 * * *", "UTC", jobs => jobs.SendDigest()),
             new() { Services = services => services.AddSingleton<IMailer>(mailer) });
 
         await cluster.SendAsync(messages => messages.EnqueueAfter<IMailJobs>(TimeSpan.FromDays(3), jobs => jobs.SendTips("anna")));
@@ -37,7 +38,7 @@ public sealed class MailJobTests
     public async Task ChosenId_JobIsReplaced_RunsOnceAndIsFound()
     {
         var mailer = new FakeMailer();
-        await using var cluster = await MeshTestCluster.StartAsync(
+        await using var cluster = await CurrentMesh.StartAsync(
             nodes: 1,
             new FakeTimeProvider(),
             builder => builder.AddService<IMailJobs, MailJobs>(),
@@ -73,7 +74,7 @@ public sealed class MailJobTests
     public async Task Tips_ProviderFailsFiveTimes_AreDroppedUnlessItAsksForALaterTry(HttpStatusCode status, int tries)
     {
         var (clock, mailer) = (new FakeTimeProvider(), new FakeMailer { Status = status });
-        await using var cluster = await MeshTestCluster.StartAsync(
+        await using var cluster = await CurrentMesh.StartAsync(
             nodes: 1,
             clock,
             mesh => mesh.AddService<IMailJobs, MailJobs>(),

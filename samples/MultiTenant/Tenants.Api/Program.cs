@@ -5,17 +5,13 @@ var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddAuthentication().AddJwtBearer();
 builder.Services.AddAuthorization();
 builder.AddMesh(mesh => mesh
+    .UseDefaults(MeshDefaults.V1_9)
     .AddService<IOrders, OrdersService>()
     .AddService<IOrder, OrderService>()
     .AddService<IStock, StockService>()
     .AddContext<Caller>()
     .AddFilter<TenantFilter>()
-    .AddAuthorization(options =>
-    {
-        options.CheckWorkflowCalls = true;
-        options.CheckSendsWithoutUser = true;
-        options.AllowOperators = true; // pbm has its own authentication
-    }));
+    .AddAuthorization(options => options.AllowOperators = true)); // pbm has its own authentication
 
 var app = builder.Build();
 app.UseMeshProblemDetails();

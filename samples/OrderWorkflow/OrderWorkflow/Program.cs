@@ -8,9 +8,10 @@ builder.Services.AddSingleton<FakeDepot>();
 builder.Services.AddSingleton<ICarrier, FakeCarrier>();
 builder.Services.AddSingleton<IPaymentProvider, FakePaymentProvider>();
 builder.AddMesh(mesh => mesh
+    .UseDefaults(MeshDefaults.V1_9)
     .AddService<IStock, StockService>()
     .AddWorkflow<IOrder, OrderWorkflow>()
-    .AddAuthorization(options => options.CheckWorkflowCalls = options.CheckSendsWithoutUser = true)); // enforces any [Authorize]
+    .AddAuthorization()); // enforces any [Authorize]
 
 var app = builder.Build();
 app.MapMesh("/mesh"); // the HTTP API and the dashboard

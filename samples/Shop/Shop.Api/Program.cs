@@ -16,10 +16,9 @@ builder.Services.AddDbContext<ShopDb>(options => options
 builder.Services.AddScoped<TransactionBehavior>().AddScoped<ChangePriceHandler>().AddScoped<CatalogSeeder>();
 builder.Services.Configure<OrderOptions>(builder.Configuration.GetSection("Orders"));
 builder.AddMesh(mesh => mesh
+    .UseDefaults(MeshDefaults.V1_9)
     .UsePostgresCluster(database)
     .UseDbContext<ShopDb>() // lets services write tables in their commit
-    .Set("mesh.service-defaults.on-rollback", "restore-state") // a rollback in such a service also restores the key's state
-    .Set("mesh.service-defaults.repeated-sends", "deliver") // only a MessageId removes a repeated send
     .AddService<IStock, StockService>()
     .AddService<IPriceJobs, PriceJobs>()
     .AddService<ICatalogReports, CatalogReports>()

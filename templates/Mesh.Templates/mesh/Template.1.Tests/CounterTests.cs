@@ -1,5 +1,4 @@
 using Mesh;
-using Microsoft.Extensions.Time.Testing;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -23,7 +22,7 @@ public sealed class CounterTests(ITestOutputHelper output)
     [Fact]
     public async Task EachKeyHasACountOfItsOwn()
     {
-        await using var cluster = await StartAsync();
+        await using var cluster = await TestCluster.StartAsync(output.WriteLine);
 
         await cluster.Get<ICounter>("anna").Add(2);
         await cluster.Get<ICounter>("bob").Add(5);
@@ -34,14 +33,11 @@ public sealed class CounterTests(ITestOutputHelper output)
     [Fact]
     public async Task WhenANodeCrashesAnotherGoesOnCounting()
     {
-        await using var cluster = await StartAsync();
+        await using var cluster = await TestCluster.StartAsync(output.WriteLine);
         await cluster.Get<ICounter>("anna").Add(2);
 
         await cluster.KillOwnerOf<ICounter>("anna");
 
         Assert.Equal(3, await cluster.Get<ICounter>("anna").Add(1));
     }
-
-    private Task<MeshTestCluster> StartAsync() => MeshTestCluster.StartAsync(
-        nodes: 3, new FakeTimeProvider(), mesh => mesh.AddService<ICounter, CounterService>(), new() { Log = output.WriteLine });
 }

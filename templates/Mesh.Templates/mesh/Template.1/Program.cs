@@ -6,11 +6,7 @@ ThreadPool.GetMinThreads(out var workerThreads, out var ioThreads);
 ThreadPool.SetMinThreads(Math.Max(workerThreads, 32), ioThreads);
 
 var builder = WebApplication.CreateBuilder(args);
-builder.AddMesh(mesh => mesh
-    .Set("mesh.service-defaults.on-rollback", "restore-state") // a rollback of your own tables also restores the key's state
-    .Set("mesh.service-defaults.repeated-sends", "deliver") // a retry sends again, unless the send has a MessageId
-    .AddService<ICounter, CounterService>()
-    .AddAuthorization(options => options.CheckWorkflowCalls = options.CheckSendsWithoutUser = true)); // enforces any [Authorize]
+builder.AddMesh(MeshSetup.Configure);
 builder.Services.AddHealthChecks().AddMesh();
 
 var app = builder.Build();

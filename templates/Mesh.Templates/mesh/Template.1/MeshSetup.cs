@@ -1,0 +1,12 @@
+using Mesh;
+
+namespace Template._1;
+
+/// <summary>The program and its tests both call this class, so the tests run the same services with the same settings.</summary>
+public static class MeshSetup
+{
+    public static void Configure(MeshBuilder mesh) => mesh
+        .UseDefaults(MeshDefaults.V1_9) // the recommended settings; an upgrade of Mesh does not change them
+        .AddService<ICounter, CounterService>()
+        .AddAuthorization(); // enforces any [Authorize]
+}

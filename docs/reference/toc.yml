@@ -1,5 +1,7 @@
 - name: Configuration
   href: configuration.md
+- name: Levels of defaults
+  href: defaults.md
 - name: Limits and defaults
   href: limits.md
 - name: pbm

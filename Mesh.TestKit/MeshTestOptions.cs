@@ -22,9 +22,10 @@ public sealed class MeshTestOptions
     /// <see cref="Hocon"/> overrides these settings.
     /// </summary>
     /// <remarks>
-    /// The nodes then ignore the application's databases, directories, certificates, audit file and upstreams, whether the configuration
-    /// or code names them. Only <see cref="Hocon"/> can name those. Services that take an <see cref="IConfiguration"/> do not get this one,
-    /// because it can have the application's connection strings.
+    /// The nodes then ignore the store, directories, certificates, audit file and upstreams in Mesh's settings, whether the configuration or
+    /// code names them. Only <see cref="Hocon"/> can name those. Services that take an <see cref="IConfiguration"/> do not get this one,
+    /// because it can have the application's connection strings. Mesh cannot replace a database that your own code names, such as an
+    /// Akka.NET journal.
     /// </remarks>
     public IConfiguration? Configuration { get; init; }
 

@@ -134,7 +134,9 @@ internal sealed class NodeFactory(
 
         if (name == ClientName && string.Join(", ", IsolatedSettings.FindRemoved(application)) is { Length: > 0 } removed)
         {
-            log.Add($"The test cluster ignores the application's {removed}. To give a test such a setting, put it into MeshTestOptions.Hocon.");
+            log.Add(
+                $"The test cluster ignores the application's {removed}. A test names its own locations in MeshTestOptions.Hocon, for example "
+                + "its database as mesh.state.postgres.");
         }
 
         return IsolatedSettings.Apply(application, test, NamesStoreInHocon(test));

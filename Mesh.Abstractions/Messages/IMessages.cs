@@ -168,8 +168,8 @@ public interface IMailbox<out T>
     /// A key holds at most 100 delayed messages, with 256 KiB in total. A further message fails at the receiver, and is retried and parked.
     /// With strict order, that message is parked at once, and does not block the mailbox.
     /// Delayed messages keep their key from expiring. <c>DeleteKey</c> cancels those that the key has scheduled, but the deletion of a
-    /// workflow instance does not. A message that is still in the mailbox runs after <c>DeleteKey</c>, unless you call
-    /// <see cref="CancelMessage"/>, or the service has <c>strict-deletion</c>.
+    /// workflow instance does not. Without <c>strict-deletion</c>, which <c>UseDefaults</c> turns on, a message that is still in the mailbox
+    /// runs after <c>DeleteKey</c>, unless you call <see cref="CancelMessage"/>.
     /// </para>
     /// </remarks>
     /// <param name="delay">The delay, from zero to 3,650 days. It counts from this call, and not from the commit.</param>

@@ -17,8 +17,8 @@ public interface IWorkflow<TInput, TResult>
 
     /// <summary>Cancels the token of the workflow's method, which can then compensate. Has no effect on an instance that has ended.</summary>
     /// <remarks>
-    /// Starts that were sent before this call, and are still waiting, run no step. Later starts are not affected, except with
-    /// <c>mesh.workflows.strict-cancellation</c>, where they need <see cref="WorkflowRestart"/> even if no run had begun.
+    /// Starts that were sent before this call, and are still waiting, run no step. With <c>strict-cancellation</c>, which
+    /// <c>UseDefaults</c> turns on, later starts need <see cref="WorkflowRestart"/> even if no run had begun. Otherwise, they are not affected.
     /// </remarks>
     /// <exception cref="MeshException">The instance does not exist, and no start is waiting (<c>not-started</c>).</exception>
     ValueTask CancelAsync();

@@ -21,8 +21,7 @@ namespace Mesh;
 /// LOCAL</c>, locks and deferred constraints last until the key's commit.
 /// </para>
 /// <para>
-/// Set <see cref="ServiceSettings.OnRollback"/>, or <c>mesh.service-defaults.on-rollback</c> for all services, to state whether a rollback
-/// restores the key's state.
+/// A rollback restores the key's state. To keep the state instead, set <see cref="ServiceSettings.OnRollback"/>.
 /// </para>
 /// <para>
 /// After a rollback, Mesh's final save ignores the entities that the context tracked then. After <c>RollbackToSavepoint</c>, unsaved

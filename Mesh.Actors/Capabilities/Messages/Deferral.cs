@@ -44,14 +44,14 @@ internal sealed record Deferral(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? DueAfter { get; init; }
 
-    /// <summary>Whether a key has sent the delayed message to itself.</summary>
+    /// <summary>Whether a key has sent the delayed message or the job to itself.</summary>
     [JsonPropertyName("own")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOwn { get; init; }
 
     /// <summary>
-    /// For the cancellation <see cref="AllName"/>, the number of the message that has deleted the key; null for a deletion outside a
-    /// message. The later messages of other senders stay.
+    /// For a cancellation by <c>strict-deletion</c>, the number of the message that has deleted the key; null for a deletion outside a
+    /// message.
     /// </summary>
     [JsonPropertyName("deletedIn")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -119,6 +119,10 @@ internal sealed record Deferral(
                 nameof(name))
             : name;
     }
+
+    /// <summary>Returns whether this cancellation leaves a message alone, because another sender has sent it after the deleting message.</summary>
+    /// <remarks>What a key sends to itself before its deletion can be behind the deleting message in the mailbox.</remarks>
+    public bool Spares(long? number, StoredCall? call) => number > DeletedIn && call?.Deferral is not { IsOwn: true };
 
     public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this);
 

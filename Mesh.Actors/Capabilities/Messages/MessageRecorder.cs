@@ -210,6 +210,7 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         ThrowIfNoReceiver(to);
         var context = RunFilters(MeshSendKind.Message, to.Service, to.Key, recorded.Method);
         recorded.ThrowIfReceiverRefuses();
+        deferral = deferral is not null && to == Sender ? deferral with { IsOwn = true } : deferral;
         var call = new StoredCall(recorded.Method, recorded.Arguments) { Context = context, Deferral = deferral, PostponedUntil = postponedUntil };
         call = (recorded.IsJob, deferral?.Name) switch
         {
@@ -231,14 +232,14 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         where T : class
     {
         var recorded = RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json);
-        Send(to, recorded, Deferral.CreateAfter(recorded, name, delay, Settings.Clock.GetUtcNow()) with { IsOwn = to == Sender });
+        Send(to, recorded, Deferral.CreateAfter(recorded, name, delay, Settings.Clock.GetUtcNow()));
     }
 
     private void SendAt<T>(DurableKey to, DateTimeOffset dueTime, Func<T, ValueTask> call, string? name)
         where T : class
     {
         var recorded = RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json);
-        Send(to, recorded, Deferral.CreateAt(recorded, name, dueTime, Settings.Clock.GetUtcNow()) with { IsOwn = to == Sender });
+        Send(to, recorded, Deferral.CreateAt(recorded, name, dueTime, Settings.Clock.GetUtcNow()));
     }
 
     internal void Cancel(DurableKey to, string name)

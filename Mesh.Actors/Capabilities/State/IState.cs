@@ -53,12 +53,13 @@ public interface IState<T>
     /// are still delivered, and their methods see empty state.
     /// </para>
     /// <para>
-    /// The deletion cancels the delayed messages that the key has scheduled, but removes nothing from the mailbox. A delayed message waits
-    /// in the mailbox after its send, and again when it is due. Such a message still runs, and can give the key new state. To prevent
-    /// that, let its method return if the state is empty. If the message has a name, you can also call
-    /// <see cref="IMailbox{T}.CancelMessage"/> in the request that deletes the key, which wins before the due time. With the
-    /// service's <c>strict-deletion</c>, which <c>UseDefaults</c> turns on, the deletion also cancels the delayed messages in
-    /// the mailbox that are not yet due. If a message deletes the key, the later messages of other senders stay.
+    /// The deletion cancels the key's job, and its delayed messages that are not yet due. If a message deletes the key, the work that others
+    /// have sent after that message stays. A delayed message that is already due still runs, and can give the key new state. To prevent
+    /// that, let its method return if the state is empty.
+    /// </para>
+    /// <para>
+    /// Without <c>strict-deletion</c>, which <c>UseDefaults</c> turns on, a delayed message that is still in the mailbox after its send also
+    /// runs. If the message has a name, call <see cref="IMailbox{T}.CancelMessage"/> in the request that deletes the key.
     /// </para>
     /// <para>
     /// Call <c>Unsubscribe</c> for subscriptions that the key has not recorded: those beyond the limit for one key (event 2383), those

@@ -59,14 +59,6 @@ internal static class DelayRules
         ? null
         : new(new StoredMessage(Seq: 0, reminder.Method, JsonMarshal.GetRawUtf8Value(reminder.Arguments).ToArray(), Tries: 0) { Id = reminder.Id });
 
-    /// <summary>Returns whether a deletion cancels a delayed message.</summary>
-    /// <param name="delayed">The delayed message.</param>
-    /// <param name="cancellation">What the deletion has put at the end of the mailbox.</param>
-    /// <param name="number">The number of that cancellation.</param>
-    /// <remarks>What a key sends to itself before its deletion can be behind the deleting message in the mailbox.</remarks>
-    public static bool PrecedesDeletion(StoredReminder delayed, Deferral cancellation, long number) => delayed.SetIn < number
-        && (delayed.SetIn < (cancellation.DeletedIn ?? number) || delayed.ParseCall()?.Deferral is { IsOwn: true });
-
     /// <summary>Returns whether a replacement may have been committed before a due time.</summary>
     public static bool IsInTime(MessageName change, DateTimeOffset due, DateTimeOffset now) =>
         !(MessageIds.GetUnixMilliseconds(change.Id, now) > due.ToUnixTimeMilliseconds());

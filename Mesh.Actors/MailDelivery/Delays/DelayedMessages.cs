@@ -28,6 +28,11 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
 
         var name = DelayRules.GetReminderName(deferral, message);
         var existing = changes.Reminders.All.GetValueOrDefault(name);
+        if (existing is not null && deferral.Spares(existing.SetIn, existing.ParseCall()))
+        {
+            return null;
+        }
+
         var failure = await CheckSenderAsync(context, call, changes).ConfigureAwait(false);
         if (failure is null && existing?.ParseCall() is { } removed)
         {
@@ -183,7 +188,8 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         await foreach (var (other, otherCall) in mail.ReadAsync(earlier).ConfigureAwait(false))
         {
             var isCall = otherCall.Deferral is not { IsCancellation: true };
-            if ((deferral.DueAfter is { } deletedAt && (otherCall.Deferral?.Due ?? deletedAt) <= deletedAt)
+            if (deferral.Spares(other.Seq, otherCall)
+                || (deferral.DueAfter is { } deletedAt && (otherCall.Deferral?.Due ?? deletedAt) <= deletedAt)
                 || (isCall && limit is { } sentAt && !JobRules.IsScheduledAfter(new(other), sentAt)))
             {
                 continue;
@@ -209,7 +215,8 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
     private void CancelAll<TState>(KeyChanges<TState> changes, DurableKey key, Deferral cancellation, long number)
         where TState : class, new()
     {
-        foreach (var (name, _) in changes.Reminders.OnlyDelayedMessages().All.Where(entry => DelayRules.PrecedesDeletion(entry.Value, cancellation, number)))
+        var earlier = changes.Reminders.OnlyDelayedMessages().All.Where(entry => entry.Value.SetIn < number);
+        foreach (var (name, _) in earlier.Where(entry => !cancellation.Spares(entry.Value.SetIn, entry.Value.ParseCall())))
         {
             changes.Reminders = changes.Reminders.Remove(name);
             Count(changes, key, DelayOutcome.Canceled);

@@ -250,7 +250,7 @@ internal sealed class KeyChanges<T>(
         return HasStrictDeletion
             ?
             [
-                Deferral.CreateCancellation(Deferral.JobName).ToMessage(key),
+                Deferral.CreateCancellation(Deferral.JobName, deletedIn: RunningMessage?.Seq).ToMessage(key),
                 Deferral.CreateCancellation(Deferral.AllName, deletedIn: RunningMessage?.Seq).ToMessage(key),
             ]
             : [Deferral.CreateCancellation(Deferral.JobName, dueAfter: Settings.Clock.GetUtcNow()).ToMessage(key)];

@@ -80,7 +80,7 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
     {
         if (definition.FindRule(message) is { } rule)
         {
-            Drop(CreateLetter(message, rule.Replies ? sender : null, self), new InvalidOperationException(
+            Drop(CreateLetter(message, rule.Replies && message is not Status ? sender : null, self), new InvalidOperationException(
                 "The route has stopped. Send last messages in a task of CoordinatedShutdown, and not in PostStop."));
         }
     }

@@ -74,8 +74,8 @@ public class GuardedSerializer : SerializerWithStringManifest
         if (_known?.TryGetValue(manifest, out type) == false)
         {
             throw new SerializationException(
-                $"Mesh does not accept this type of {_inner.GetType().Name} message from the network. To stop an actor on another node, send "
-                + "it your own message instead of PoisonPill, Kill or Stop.");
+                $"Mesh does not accept this type of {_inner.GetType().Name} message from the network. If the sender has used "
+                + "PoisonPill, Kill or Stop for an actor on another node, send your own message instead.");
         }
 
         if (_depth == MaxDepth)

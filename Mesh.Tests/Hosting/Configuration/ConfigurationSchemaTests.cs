@@ -7,7 +7,6 @@ using Json.Schema;
 using Mesh.Configuration;
 using Mesh.Hosting;
 using Mesh.Primitives;
-using Mesh.Tests.Support;
 using Microsoft.Extensions.Configuration;
 
 namespace Mesh.Tests.Hosting;

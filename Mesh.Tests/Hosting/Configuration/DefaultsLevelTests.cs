@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using Akka.Configuration;
 using Mesh.Configuration;
-using Mesh.Hosting;
 using Mesh.Primitives;
 using Mesh.Tests.Support;
 using Mesh.Workflows;

@@ -208,6 +208,20 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         Assert.Equal("kept", await PassAsync(Hour));
     }
 
+    [Theory]
+    [InlineData(true, "")]
+    [InlineData(false, "job")]
+    public async Task DeleteKey_RunsInAMessage_CancelsTheJobOnlyIfItWasEnqueuedBefore(bool isJobFirst, string expected)
+    {
+        await StartDelaysAsync();
+        Action<IOutgoingMessages> enqueue = messages => messages.Job<IJobs>("a").EnqueueAfter(Hour, jobs => jobs.Run("job"));
+        Action<IOutgoingMessages> delete = messages => messages.To<IJobs>("a").Send(jobs => jobs.Delete("much later"));
+
+        await _cluster.SendAsync(isJobFirst ? enqueue + delete : delete + enqueue);
+
+        Assert.Equal(expected, await PassAsync(Hour));
+    }
+
     [Fact]
     public async Task DeleteKey_EarlierMessageHasSentADelayedMessageToItsKey_CancelsItAlthoughItIsBehindTheDeletion()
     {

@@ -261,6 +261,7 @@ internal sealed class OutboxInterceptor
         _ = GetSender(context);
         _isInKey = MeshExecutionStrategy.Find(context)?.Session is { Transactions.HasEnded: false };
         pending = _outbox.AddId(pending);
+        FindCommit(context)?.OnSent(pending.Message, pending.Call);
         var row = OutboxModel.CreateRow(pending.Message);
         _tracked.UseRule(MeshExecutionStrategy.Find(context)?.Session?.Part.RollbackRule.Setting ?? _outbox.OnRollback);
         _tracked.Add(context, row, pending);

@@ -67,7 +67,7 @@ public sealed class ServiceFolderTests : IDisposable
         var fault = Assert.Throws<MeshConfigurationException>(() => services.AddMesh(
             ConfigurationFactory.ParseString("mesh.node.name = mine"), mesh => ServiceFolder.Configure(_folder.FullName, mesh, services)));
 
-        Assert.StartsWith($"Failed to add the services of {file}: InvalidOperationException: Set and AddHoconFile", Assert.Single(fault.Faults), StringComparison.Ordinal);
+        Assert.StartsWith($"Failed to add the services of {file}: InvalidOperationException: Set cannot", Assert.Single(fault.Faults), StringComparison.Ordinal);
     }
 
     [Fact]

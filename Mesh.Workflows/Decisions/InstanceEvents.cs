@@ -18,7 +18,10 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
 
     /// <summary>Compares the hashes. A run that was stopped before its start arrived has no input, so no input conflicts with it.</summary>
     public static bool HasOtherInput(Instance instance, RawJson input) =>
-        instance.InputHash != HashInput(input) && instance.InputHash != HashInput(null);
+        instance.InputHash != HashInput(input) && HasInput(instance);
+
+    /// <summary>Returns false for an instance that was stopped before any start had arrived.</summary>
+    public static bool HasInput(Instance instance) => instance.InputHash != HashInput(null);
 
     public static StoredError CreateTermination(string who, string? reason) => StoredError.Create(
         "workflow-terminated", $"{who} terminated the workflow{(string.IsNullOrWhiteSpace(reason) ? "." : $": {reason}")}");

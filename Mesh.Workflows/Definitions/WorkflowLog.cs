@@ -143,6 +143,13 @@ internal static partial class WorkflowLog
     public static partial void TooManyWaitingStarts(this ILogger log, int max, string key, string service);
 
     [LoggerMessage(
+        2566,
+        LogLevel.Warning,
+        "Start ignored: the instance '{Key}' of '{Service}' was canceled or terminated before it began, and stays so. To run it, start it "
+        + "with WorkflowRestart, or use a new key.")]
+    public static partial void StartIgnored(this ILogger log, string key, string service);
+
+    [LoggerMessage(
         2570,
         LogLevel.Warning,
         "Signal may be unhandled: key '{Key}' of '{Service}' may not have read or finished {Count} of its signals, the first of which is "

@@ -28,8 +28,8 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
         var restart = options?.Restart ?? default;
 
         // A stopped start that only repeats the start of a run that has ended is handled as usual.
-        if (Starts.TakeCurrent() is { } stopped
-            && (existing.Id != stopped.Run || existing.IsActive || InstanceEvents.MayStart(existing, restart)))
+        var stopped = Starts.TakeCurrent();
+        if (stopped is not null && (existing.Id != stopped.Run || existing.IsActive || InstanceEvents.MayStart(existing, restart)))
         {
             Starts.Discard(stopped, existing, json, restart);
             return;
@@ -53,6 +53,10 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
         {
             throw MeshException.Refused(
                 "already-started", $"The workflow instance {Name} already exists with another input. Use a new key for each instance.");
+        }
+        else if (stopped is null && !existing.IsActive && !InstanceEvents.HasInput(existing))
+        {
+            engine.Monitor.OnStartIgnored(key); // without an input, Mesh cannot tell a repeated start from a new one
         }
 
         store.MessageAnswer?.Result = ChildWatch.WriteRun(store.Instance.Id);

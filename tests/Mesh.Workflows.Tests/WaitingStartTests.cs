@@ -191,6 +191,7 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
         await Case.StartAsync("now");
 
         Assert.Equal((phase, 0), ((await Case.GetStatusAsync()).Phase, Effects.Length));
+        Assert.True(IsLogged("Start ignored", "WorkflowRestart"));
         await Case.StartAsync("now", Restart);
         Assert.Equal(WorkflowPhase.Completed, (await Cluster.RunToEnd(Case)).Phase);
     }

@@ -57,6 +57,14 @@ internal sealed record Deferral(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? DeletedIn { get; init; }
 
+    /// <summary>
+    /// For a cancellation by <c>strict-deletion</c>, the IDs of the messages that the deleting method has sent through an outbox after the
+    /// deletion; null for none. The outbox stores those messages before the cancellation.
+    /// </summary>
+    [JsonPropertyName("keeps")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Guid[]? Keeps { get; init; }
+
     [JsonIgnore]
     public bool IsCancellation => Due is null;
 
@@ -68,10 +76,10 @@ internal sealed record Deferral(
     public static Deferral? Parse(byte[] json) => JsonSerializer.Deserialize<Deferral>(json) is { Method: not null } read ? read : null;
 
     /// <summary>Returns the call that cancels the delayed message with a name.</summary>
-    public static StoredCall CreateCancellation(string name, DateTimeOffset? dueAfter = null, long? deletedIn = null) =>
+    public static StoredCall CreateCancellation(string name, DateTimeOffset? dueAfter = null, long? deletedIn = null, Guid[]? keeps = null) =>
         new(CancelMethod, JsonSerializer.SerializeToUtf8Bytes(new { name }))
         {
-            Deferral = new(CancelMethod, name) { DueAfter = dueAfter, DeletedIn = deletedIn },
+            Deferral = new(CancelMethod, name) { DueAfter = dueAfter, DeletedIn = deletedIn, Keeps = keeps },
         };
 
     /// <summary>Validates a message that is sent after a delay.</summary>
@@ -120,9 +128,10 @@ internal sealed record Deferral(
             : name;
     }
 
-    /// <summary>Returns whether this cancellation leaves a message alone, because another sender has sent it after the deleting message.</summary>
+    /// <summary>Returns whether this cancellation leaves a message alone, because that message follows the deletion of its key.</summary>
     /// <remarks>What a key sends to itself before its deletion can be behind the deleting message in the mailbox.</remarks>
-    public bool Spares(long? number, StoredCall? call) => number > DeletedIn && call?.Deferral is not { IsOwn: true };
+    public bool Spares(long? number, Guid? id, StoredCall? call) =>
+        call?.Deferral is { IsOwn: true } ? id is { } own && Keeps?.Contains(own) == true : number > DeletedIn;
 
     public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this);
 

@@ -29,7 +29,8 @@ internal interface IKeyOutbox
     DateTimeOffset? RunningSentAt => null;
 
     /// <summary>Returns the messages with which a deleted key cancels the work that waits in its mailbox.</summary>
-    OutgoingMessage[] CreateCancellations() => [];
+    /// <param name="keeps">See <see cref="Deferral.Keeps"/>.</param>
+    OutgoingMessage[] CreateCancellations(Guid[]? keeps = null) => [];
 
     /// <summary>Sends messages, in their order.</summary>
     void Send(IEnumerable<OutgoingMessage> messages);

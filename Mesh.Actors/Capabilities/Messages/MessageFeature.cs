@@ -22,7 +22,7 @@ internal sealed class MessageFeature : IKeyFeature
 /// <summary>The messages and events of one call. They enter the key's outbox only if the call's changes are accepted.</summary>
 internal sealed class MessagePart : WorkPart
 {
-    private (int Position, OutgoingMessage[] Cancellations)? _deletion;
+    private (int Position, OutgoingMessage[] Cancellations, List<Guid> SentLater)? _deletion;
 
     private MessagePart(UnitOfWork work)
     {
@@ -46,7 +46,10 @@ internal sealed class MessagePart : WorkPart
     public static MessagePart Get(UnitOfWork work) => work.GetPart(static work => new MessagePart(work));
 
     /// <summary>The cancellations follow the call's earlier messages, so they spare what the call sends afterward.</summary>
-    public void OnKeyDeleted(OutgoingMessage[] cancellations) => _deletion = (Messages.Count, cancellations);
+    public void OnKeyDeleted(OutgoingMessage[] cancellations) => _deletion = (Messages.Count, cancellations, []);
+
+    /// <summary>Records a delayed message or a job that the call sends to its own key through an outbox.</summary>
+    public void OnSentThroughOutbox(Guid id) => _deletion?.SentLater.Add(id);
 
     /// <summary>A rollback undoes the cancellations only if it undoes the deletion.</summary>
     public override Undo Mark()
@@ -66,7 +69,8 @@ internal sealed class MessagePart : WorkPart
         var sent = Messages.TakeAll();
         if (_deletion is { } deletion)
         {
-            sent = [.. sent.Take(deletion.Position), .. deletion.Cancellations, .. sent.Skip(deletion.Position)];
+            var cancellations = deletion.SentLater.Count == 0 ? deletion.Cancellations : Outbox.CreateCancellations([.. deletion.SentLater]);
+            sent = [.. sent.Take(deletion.Position), .. cancellations, .. sent.Skip(deletion.Position)];
         }
 
         if (sent.Length > 0)

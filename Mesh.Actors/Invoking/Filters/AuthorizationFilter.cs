@@ -37,7 +37,7 @@ internal sealed class AuthorizationFilter(
         var scheme = policy.AuthenticationSchemes.Count == 0 ? "" : $" of the scheme {string.Join(" or ", policy.AuthenticationSchemes)}";
         return MeshException.Unauthenticated(
             $"An authenticated user{scheme} is required to {action}, but the call has none. Authenticate the caller, and pass the user on "
-            + "with WithUser() on the endpoint.");
+            + "with WithUser() on the endpoint. A schedule or other background code passes a MeshUser with WithContext.");
     }
 
     private bool IsExempt(MeshCall call) => (call.IsOperator && options.AllowOperators) || call.Kind switch

@@ -28,7 +28,7 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
 
         var name = DelayRules.GetReminderName(deferral, message);
         var existing = changes.Reminders.All.GetValueOrDefault(name);
-        if (existing is not null && deferral.Spares(existing.SetIn, existing.ParseCall()))
+        if (existing is not null && deferral.Spares(existing.SetIn, existing.Id, existing.ParseCall()))
         {
             return null;
         }
@@ -188,7 +188,7 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         await foreach (var (other, otherCall) in mail.ReadAsync(earlier).ConfigureAwait(false))
         {
             var isCall = otherCall.Deferral is not { IsCancellation: true };
-            if (deferral.Spares(other.Seq, otherCall)
+            if (deferral.Spares(other.Seq, other.Id, otherCall)
                 || (deferral.DueAfter is { } deletedAt && (otherCall.Deferral?.Due ?? deletedAt) <= deletedAt)
                 || (isCall && limit is { } sentAt && !JobRules.IsScheduledAfter(new(other), sentAt)))
             {
@@ -216,7 +216,7 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         where TState : class, new()
     {
         var earlier = changes.Reminders.OnlyDelayedMessages().All.Where(entry => entry.Value.SetIn < number);
-        foreach (var (name, _) in earlier.Where(entry => !cancellation.Spares(entry.Value.SetIn, entry.Value.ParseCall())))
+        foreach (var (name, _) in earlier.Where(entry => !cancellation.Spares(entry.Value.SetIn, entry.Value.Id, entry.Value.ParseCall())))
         {
             changes.Reminders = changes.Reminders.Remove(name);
             Count(changes, key, DelayOutcome.Canceled);

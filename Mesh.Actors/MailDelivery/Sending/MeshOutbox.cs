@@ -64,6 +64,7 @@ internal sealed class MeshOutbox(ExternalMessages external, TimeProvider clock) 
 
         ThrowIfUnsupported();
         PendingMessage[] recorded = [.. external.Record(write, context: null, commit?.Key).Select(AddId)];
+        Array.ForEach(recorded, pending => commit?.OnSent(pending.Message, pending.Call));
         OutgoingMessage[] messages = [.. recorded.Select(pending => pending.Message)];
         if (messages.Length > 0)
         {

@@ -239,7 +239,7 @@ internal sealed class KeyChanges<T>(
 
     /// <inheritdoc/>
     /// <remarks>A workflow instance cancels nothing, because its delayed messages may start the next instance.</remarks>
-    public OutgoingMessage[] CreateCancellations()
+    public OutgoingMessage[] CreateCancellations(Guid[]? keeps = null)
     {
         var key = version.Key;
         if (!DeletionCancelsWork || service is null || WorkflowArguments.IsWorkflow(service.Contract.Type))
@@ -250,8 +250,8 @@ internal sealed class KeyChanges<T>(
         return HasStrictDeletion
             ?
             [
-                Deferral.CreateCancellation(Deferral.JobName, deletedIn: RunningMessage?.Seq).ToMessage(key),
-                Deferral.CreateCancellation(Deferral.AllName, deletedIn: RunningMessage?.Seq).ToMessage(key),
+                Deferral.CreateCancellation(Deferral.JobName, deletedIn: RunningMessage?.Seq, keeps: keeps).ToMessage(key),
+                Deferral.CreateCancellation(Deferral.AllName, deletedIn: RunningMessage?.Seq, keeps: keeps).ToMessage(key),
             ]
             : [Deferral.CreateCancellation(Deferral.JobName, dueAfter: Settings.Clock.GetUtcNow()).ToMessage(key)];
     }

@@ -122,6 +122,15 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         return await beginning.ConfigureAwait(false);
     }
 
+    /// <summary>Called when the method sends a message through an outbox, which may insert the message later.</summary>
+    public void OnSent(OutgoingMessage message, StoredCall call)
+    {
+        if (call.Deferral is { IsOwn: true })
+        {
+            _work.FindPart<MessagePart>()?.OnSentThroughOutbox(message.Id!.Value);
+        }
+    }
+
     /// <summary>Records messages that an outbox has inserted in the transaction.</summary>
     public void OnInserted(IEnumerable<OutgoingMessage> messages) => _inserted.AddRange(messages);
 

@@ -136,6 +136,9 @@ public sealed record ServiceDefinition
     /// <summary>Whether the deletion of a key also cancels the delayed messages and the job in its mailbox.</summary>
     internal bool HasStrictDeletion { get; init; }
 
+    /// <summary>Whether <see cref="HasStrictDeletion"/> spares the work that follows the deletion.</summary>
+    internal bool HasOrderedDeletion { get; init; }
+
     /// <summary>What happens when a retry repeats a send that has no message ID.</summary>
     internal RepeatedSends RepeatedSends { get; init; }
 

@@ -50,7 +50,7 @@ internal sealed record Deferral(
     public bool IsOwn { get; init; }
 
     /// <summary>
-    /// For a cancellation by <c>strict-deletion</c>, the number of the message that has deleted the key; null for a deletion outside a
+    /// For a cancellation by <c>ordered-deletion</c>, the number of the message that has deleted the key; null for a deletion outside a
     /// message.
     /// </summary>
     [JsonPropertyName("deletedIn")]
@@ -58,7 +58,7 @@ internal sealed record Deferral(
     public long? DeletedIn { get; init; }
 
     /// <summary>
-    /// For a cancellation by <c>strict-deletion</c>, the IDs of the messages that the deleting method has sent through an outbox after the
+    /// For a cancellation by <c>ordered-deletion</c>, the IDs of the messages that the deleting method has sent through an outbox after the
     /// deletion; null for none. The outbox stores those messages before the cancellation.
     /// </summary>
     [JsonPropertyName("keeps")]

@@ -28,6 +28,8 @@ internal static class IneffectiveSettings
         new("message-order", (service, _) => service.MessageOrder == MessageOrder.Strict && !service.ReceivesMessages, OnlyStored),
         new("repeated-sends", (service, _) => service.RepeatedSends == RepeatedSends.Deliver && !service.ReceivesMessages,
             "it applies only to services whose messages are in a store. Configure a store, or remove the setting.", ChecksDefault: false),
+        new("ordered-deletion", (service, _) => service is { HasOrderedDeletion: true, HasStrictDeletion: false },
+            "it applies only with strict-deletion = on. Remove the setting."),
         new("max-staleness", (service, _) => service.StaleReads == StaleReads.Never,
             "it applies only together with stale-reads. Set stale-reads to during-outage or always, or remove the setting."),
         new("shared-commits",

@@ -93,7 +93,7 @@ internal static class ServiceDefinitionReader
         if (service is { CancelsOnlyScheduledJobs: true, HasStrictDeletion: true })
         {
             yield return $"{section}.cancel-job is scheduled; it must be any, because strict-deletion cancels a job in any state. "
-                + $"The defaults level V1_9 turns strict-deletion on. To keep this value, set {section}.strict-deletion to off.";
+                + $"To keep this value, set {section}.strict-deletion to off, also if the defaults level V1_9 has turned it on.";
         }
 
         if (service is { IsStrict: true, Policy: not OwnerPolicy })
@@ -130,6 +130,7 @@ internal static class ServiceDefinitionReader
             $"{section}.forget-after", TimeSpan.Zero, TimeSpan.FromDays(365), $"{Defaults}.forget-after"),
         ExpireAfter = settings.Duration($"{section}.expire-after", TimeSpan.Zero, TimeSpan.FromDays(3_650), $"{Defaults}.expire-after"),
         HasStrictDeletion = settings.Flag($"{section}.strict-deletion", $"{Defaults}.strict-deletion"),
+        HasOrderedDeletion = settings.Flag($"{section}.ordered-deletion", $"{Defaults}.ordered-deletion"),
         BackgroundTimeout = settings.DurationOr(
             "auto", $"{section}.background-timeout", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1), $"{Defaults}.background-timeout")
             ?? GetAutomaticBackgroundTimeout(requests),

@@ -95,6 +95,9 @@ internal sealed class KeyChanges<T>(
     /// <summary>The service's <c>strict-deletion</c>.</summary>
     public bool HasStrictDeletion { get; set; }
 
+    /// <summary>The service's <c>ordered-deletion</c>.</summary>
+    public bool HasOrderedDeletion { get; set; }
+
     /// <summary>The total size of the sent messages.</summary>
     public long SentBytes { get; private set; }
 
@@ -165,6 +168,7 @@ internal sealed class KeyChanges<T>(
     {
         Collections = Collections,
         HasStrictDeletion = HasStrictDeletion,
+        HasOrderedDeletion = HasOrderedDeletion,
         _previous = this,
     };
 
@@ -247,13 +251,17 @@ internal sealed class KeyChanges<T>(
             return [];
         }
 
-        return HasStrictDeletion
-            ?
-            [
-                Deferral.CreateCancellation(Deferral.JobName, deletedIn: RunningMessage?.Seq, keeps: keeps).ToMessage(key),
-                Deferral.CreateCancellation(Deferral.AllName, deletedIn: RunningMessage?.Seq, keeps: keeps).ToMessage(key),
-            ]
-            : [Deferral.CreateCancellation(Deferral.JobName, dueAfter: Settings.Clock.GetUtcNow()).ToMessage(key)];
+        if (!HasStrictDeletion)
+        {
+            return [Deferral.CreateCancellation(Deferral.JobName, dueAfter: Settings.Clock.GetUtcNow()).ToMessage(key)];
+        }
+
+        var (deletedIn, kept) = HasOrderedDeletion ? (RunningMessage?.Seq, keeps) : default;
+        return
+        [
+            Deferral.CreateCancellation(Deferral.JobName, deletedIn: deletedIn, keeps: kept).ToMessage(key),
+            Deferral.CreateCancellation(Deferral.AllName, deletedIn: deletedIn, keeps: kept).ToMessage(key),
+        ];
     }
 
     /// <summary>Deletes the key outside a request, with the same effect as <see cref="IState{T}.DeleteKey"/>.</summary>

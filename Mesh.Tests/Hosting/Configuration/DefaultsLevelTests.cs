@@ -41,6 +41,7 @@ public sealed class DefaultsLevelTests
                 "mesh.authorization.check-workflow-calls = on",
                 "mesh.authorization.require-known-scheme = on",
                 "mesh.service-defaults.on-rollback = restore-state",
+                "mesh.service-defaults.ordered-deletion = on",
                 "mesh.service-defaults.repeated-sends = deliver",
                 "mesh.service-defaults.strict-deletion = on",
                 "mesh.workflows.strict-cancellation = on",
@@ -148,7 +149,7 @@ public sealed class DefaultsLevelTests
 
     [Fact]
     public void Read_ScheduledCancellationWithTheLevel_FailsAndNamesTheLevel() => Mentions.All(
-        Assert.Single(TestDeployment.Faults($"{Level}\nmesh.services.jobs.cancel-job = scheduled")), "V1_9", "mesh.services.jobs.strict-deletion");
+        Assert.Single(TestDeployment.Faults($"{Level}\nmesh.services.jobs.cancel-job = scheduled")), "mesh.services.jobs.strict-deletion", "V1_9");
 
     [Fact]
     public void IsGiven_ValuesOfTheLevel_CountAsDefaults()

@@ -223,6 +223,20 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
     }
 
     [Fact]
+    public async Task DeleteKey_StrictWithoutALevel_AlsoCancelsWhatIsBehindTheDeletingMessage()
+    {
+        _cluster = await StartJobsAsync(jobs => jobs.StrictDeletion = true, CurrentMesh.WithoutLevel);
+
+        await SendAsync(mailbox =>
+        {
+            mailbox.Send(jobs => jobs.Delete("much later"));
+            mailbox.SendAfter(Hour, jobs => jobs.Run("after"));
+        });
+
+        Assert.Equal("", await PassAsync(Hour));
+    }
+
+    [Fact]
     public async Task DeleteKey_EarlierMessageHasSentADelayedMessageToItsKey_CancelsItAlthoughItIsBehindTheDeletion()
     {
         await StartDelaysAsync();

@@ -21,6 +21,8 @@ internal sealed record PostgresRegistration
 
     public Func<CancellationToken, ValueTask<string>>? PasswordProvider { get; init; }
 
+    public static bool IsPlaceholder(string connectionString) => connectionString is DataSourcePlaceholder or MissingPlaceholder;
+
     /// <summary>Adds the data source or the password provider to a store, unless the deployment has chosen another store.</summary>
     /// <exception cref="MeshConfigurationException">There is no data source.</exception>
     public StateOptions ApplyTo(StateOptions state, IServiceProvider services)

@@ -33,6 +33,9 @@ internal static class PostgresConnectionString
     /// <summary>Whether a host is the directory of a Unix socket.</summary>
     public static bool IsSocket(string host) => host is ['/' or '@', ..];
 
+    public static bool UsesTcp(NpgsqlConnectionStringBuilder settings) =>
+        !(settings.Host?.Split(',', StringSplitOptions.TrimEntries) ?? []).Any(IsSocket);
+
     /// <summary>Reads an Npgsql connection string, or a <see cref="PostgresUrl"/>.</summary>
     /// <exception cref="ArgumentException">The text is neither.</exception>
     public static NpgsqlConnectionStringBuilder Parse(string given)
@@ -58,12 +61,18 @@ internal static class PostgresConnectionString
     /// </summary>
     /// <param name="given">The user's connection string or URL.</param>
     /// <param name="triesGss">Whether GSS encryption is tried if the connection string names no mode. See <see cref="Gssapi"/>.</param>
+    /// <param name="environment">Returns the value of an environment variable; null for no variables.</param>
     /// <exception cref="ArgumentException">It is no connection string.</exception>
-    public static (NpgsqlConnectionStringBuilder Settings, TargetSessionAttributes Target) Complete(string given, bool triesGss = true)
+    public static (NpgsqlConnectionStringBuilder Settings, TargetSessionAttributes Target) Complete(
+        string given, bool triesGss = true, Func<string, string?>? environment = null)
     {
         var parsed = Parse(given);
-        var isTcp = !(parsed.Host?.Split(',', StringSplitOptions.TrimEntries) ?? []).Any(IsSocket);
-        var defaults = Defaults + (isTcp ? TcpDefaults : "") + (triesGss ? "" : "GSS Encryption Mode=Disable;");
+        if (environment is not null && PostgresUrl.IsUrl(given) && PostgresVariables.FindDemandedMode(parsed, environment) is { } mode)
+        {
+            parsed.SslMode = mode;
+        }
+
+        var defaults = Defaults + (UsesTcp(parsed) ? TcpDefaults : "") + (triesGss ? "" : "GSS Encryption Mode=Disable;");
         var settings = new NpgsqlConnectionStringBuilder(defaults + (PostgresUrl.IsUrl(given) ? parsed.ConnectionString : given))
         {
             NoResetOnClose = true, // the settings of a connection stay

@@ -27,7 +27,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
         try
         {
             var given = access.GetConnectionString(connectionString);
-            var (settings, target) = PostgresConnectionString.Complete(given, Gssapi.KeepsDefault);
+            var (settings, target) = PostgresConnectionString.Complete(given, Gssapi.KeepsDefault, Environment.GetEnvironmentVariable);
             PoolSize = access.GetPoolSize(settings);
             var idleLifetime = TimeSpan.FromSeconds(settings.ConnectionIdleLifetime);
             settings.ConnectionIdleLifetime = settings.ConnectionPruningInterval; // what comes back to Npgsql's pool was idle for that long

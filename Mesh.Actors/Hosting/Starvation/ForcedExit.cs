@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.InteropServices;
 using Akka.Actor;
 using Mesh.FailureDetection;
 using Mesh.Primitives;
@@ -26,6 +28,11 @@ internal sealed class ForcedExit(NodeContext node, TimeSpan drainTimeout, Action
         var exiting = new Thread(() => Environment.Exit(exitCode)) { IsBackground = true };
         exiting.UnsafeStart();
         exiting.Join(ExitHandlerTimeout);
+        if (OperatingSystem.IsLinux() && Environment.ProcessId == 1)
+        {
+            ExitWithoutHandlers(exitCode); // Linux ignores a SIGKILL that the first process of a container sends to itself
+        }
+
         using var process = Process.GetCurrentProcess();
         process.Kill();
     }
@@ -53,4 +60,9 @@ internal sealed class ForcedExit(NodeContext node, TimeSpan drainTimeout, Action
             node.Log.ExitForced(_loggedCode.Value, limit.TotalSeconds);
         }
     }
+
+    [DllImport("libc", EntryPoint = "_exit")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    [SuppressMessage("Interoperability", "SYSLIB1054", Justification = "LibraryImport needs unsafe code, which this assembly does not allow.")]
+    private static extern void ExitWithoutHandlers(int exitCode);
 }

@@ -16,6 +16,9 @@ internal static class PausedMachineScenarios
     private const int AnswersWithin = 10;
     private const int WholeWithin = 60;
 
+    /// <summary>A node that was removed during its pause starts a new process, which can take long on saturated processors.</summary>
+    private const int RestartedAnswersWithin = 30;
+
     /// <summary>How long the pauses of a round last, from and to, and how many machines each hits. A node is removed after 10 to 15 s.</summary>
     private static readonly ImmutableArray<(double Least, double Most, int Machines)> Round = [(2, 5, 1), (4, 8, 2), (8, 15, 1), (5, 8, 1)];
 
@@ -50,7 +53,7 @@ internal static class PausedMachineScenarios
         await bank.RunAsync(async book =>
         {
             var until = Monotonic.Now + lasts.Nanoseconds();
-            var (random, pauses, answered) = (new Random(context.Seed), new List<string>(), new List<TimeSpan?>());
+            var (random, pauses, answered) = (new Random(context.Seed), new List<string>(), new List<Answered>());
             do
             {
                 foreach (var (least, most, machines) in Round)
@@ -71,8 +74,11 @@ internal static class PausedMachineScenarios
             while (Monotonic.Now < until);
 
             context.ReportFigure("paused", string.Join(", ", pauses));
-            context.Promise(
-                "requests through a resumed node are answered", AnswersWithin, answered.Contains(null) ? null : answered.Max());
+            foreach (var nodes in answered.GroupBy(node => node.WasRestarted, node => node.After))
+            {
+                var (kind, limit) = nodes.Key ? ("restarted", RestartedAnswersWithin) : ("resumed", AnswersWithin);
+                context.Promise($"requests through a {kind} node are answered", limit, nodes.Contains(null) ? null : nodes.Max());
+            }
         });
         context.PromiseStrict(await context.CheckAsync(cluster, await counters.EndAsync()));
     }
@@ -93,19 +99,23 @@ internal static class PausedMachineScenarios
     /// <summary>
     /// Returns how long after its pause a node answers all requests; null if it doesn't. One that was removed meanwhile starts again.
     /// </summary>
-    private static async Task<TimeSpan?> AnswersAsync(ScenarioContext context, FaultyNode node, long woken)
+    private static async Task<Answered> AnswersAsync(ScenarioContext context, FaultyNode node, long woken)
     {
         const int Requests = 20;
         while (!await node.AnswersAllAsync(Requests))
         {
             if (Monotonic.Duration(Monotonic.Now - woken).TotalSeconds > WholeWithin)
             {
-                return null;
+                return new(node.StartedAt >= woken, After: null);
             }
 
             await context.DelayAsync(0.1);
         }
 
-        return Monotonic.Duration(Monotonic.Now - Math.Max(woken, node.StartedAt));
+        return new(node.StartedAt >= woken, Monotonic.Duration(Monotonic.Now - Math.Max(woken, node.StartedAt)));
     }
+
+    /// <param name="WasRestarted">Whether a new process has answered.</param>
+    /// <param name="After">The time since the node has resumed or restarted; null if it has not answered.</param>
+    private readonly record struct Answered(bool WasRestarted, TimeSpan? After);
 }

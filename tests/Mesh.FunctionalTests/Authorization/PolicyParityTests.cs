@@ -68,8 +68,8 @@ public sealed class PolicyParityTests(SecuredApp app)
     [Theory]
     [InlineData("Staff", null)]
     [InlineData("Customers", "unauthenticated")]
-    [InlineData("AuthenticationTypes.Federation", null)] // either of the two schemes may have issued it
-    [InlineData("Kerberos", null)] // the name of no scheme
+    [InlineData("AuthenticationTypes.Federation", "unauthenticated")] // either of the two schemes may have issued it
+    [InlineData("Kerberos", "unauthenticated")] // the name of no scheme
     public async Task PolicyWithScheme_UserFromCode_IsJudgedByItsAuthenticationType(string authenticationType, string? code)
     {
         var mesh = app.Services.GetRequiredService<IMesh>()

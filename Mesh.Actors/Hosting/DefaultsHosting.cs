@@ -1,11 +1,12 @@
 using Mesh.Administration;
 using Mesh.Invoking;
 using Mesh.Primitives;
+using Microsoft.Extensions.Logging;
 
 namespace Mesh.Hosting;
 
-/// <summary>Reads the effective values of the settings that a level of defaults can change.</summary>
-internal static class NodeDefaultsReader
+/// <summary>Reads and logs the effective values of the settings that a level of defaults can change.</summary>
+internal static class DefaultsHosting
 {
     public static NodeDefaults Read(SettingsReader settings, CallRegistrations calls)
     {
@@ -21,8 +22,21 @@ internal static class NodeDefaultsReader
         return new(values);
     }
 
+    public static void Log(ILogger log, NodeDefaults defaults, SettingsReader settings)
+    {
+        var level = defaults.Values[DefaultsLevels.Key];
+        if (level == DefaultsLevels.None)
+        {
+            log.DefaultsLevelUsed(level, "This node has the defaults of Mesh 1.8.1. For the recommended defaults, call UseDefaults or set mesh.defaults.");
+            return;
+        }
+
+        var overrides = string.Join(", ", FindOverrides(defaults, settings));
+        log.DefaultsLevelUsed(level, overrides.Length == 0 ? "No default is overridden." : $"Overridden: {overrides}.");
+    }
+
     /// <summary>Lists the values of a node that differ from those of its level, with their origins.</summary>
-    public static IEnumerable<string> FindOverrides(NodeDefaults defaults, SettingsReader settings) =>
+    private static IEnumerable<string> FindOverrides(NodeDefaults defaults, SettingsReader settings) =>
         from level in DefaultsLevels.GetValues(defaults.Values[DefaultsLevels.Key])
         let value = defaults.Values.GetValueOrDefault(level.Key)
         where value is not null && value != level.Value.Text

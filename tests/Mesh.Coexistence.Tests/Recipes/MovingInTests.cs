@@ -50,7 +50,8 @@ public sealed class MovingInTests(PostgresServer postgres) : Akka.TestKit.Xunit2
     [Fact]
     public async Task Deposit_OwnerIsKilled_TakesEffectOnce()
     {
-        await using var cluster = await CurrentMesh.StartAsync(nodes: 3, new FakeTimeProvider(), mesh => AddAccounts(mesh),
+        await using var cluster = await MeshTestCluster.StartAsync(nodes: 3, new FakeTimeProvider(),
+            mesh => AddAccounts(mesh.UseDefaults(MeshDefaults.V1_9)),
             new() { Services = services => services.AddSingleton<AccountJournal>() });
         var (accounts, probe) = (cluster.GetRoute<AccountActor>(), CreateTestProbe());
 

@@ -37,7 +37,7 @@ public sealed class MoneyRecipeTests(ITestOutputHelper output) : IAsyncLifetime
         await _node.StartAsync(mesh =>
         {
             mesh.AddFilter<Outage>();
-            // recipe: docs/guides/messages.md
+            // recipe: docs/guides/failures.md
             mesh.AddService<IAccount, AccountService>(account =>
             {
                 account.MessageAttempts = Mesh.ServiceSettings.UnlimitedAttempts;   // mesh.services.account.message-attempts = unlimited

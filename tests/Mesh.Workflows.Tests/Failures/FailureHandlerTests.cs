@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests.Failures;
 
-// recipe: docs/guides/messages.md
+// recipe: docs/guides/failures.md
 [MeshService("shipping")]
 public interface IShipping
 {

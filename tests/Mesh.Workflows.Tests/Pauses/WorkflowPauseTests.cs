@@ -263,7 +263,7 @@ public sealed class WorkflowPauseTests(ITestOutputHelper output) : PauseTest(out
     }
 }
 
-// recipe: docs/operations/background-work.md
+// recipe: docs/guides/workflow-steps.md
 public sealed class CircuitBreaker(IMeshBackground background) : IStepFilter
 {
     public async Task InvokeAsync(StepCall call, Func<Task> next)

@@ -234,7 +234,7 @@ public sealed class BidWorkflow : IWorkflowDefinition<Offer, int>
 }
 // end recipe
 
-// recipe: docs/guides/workflow-jobs.md
+// recipe: docs/guides/workflow-steps.md
 [MeshService("send-mail")]
 public interface ISendMail : IWorkflow<Mail>, IWorkflowControl<Mail>;
 

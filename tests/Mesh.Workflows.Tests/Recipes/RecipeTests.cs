@@ -249,7 +249,7 @@ public sealed class RecipeTests : IAsyncLifetime
 
         for (var sends = 0; sends < 2; sends++)
         {
-            // recipe: docs/guides/workflow-jobs.md
+            // recipe: docs/guides/workflow-steps.md
             var mail = new Mail("shop", "ann@example.com", "Welcome!");
             await mesh.SendAsync(messages => messages.To<ISendMail>("welcome/ann").Send(instance => instance.StartAsync(mail)));
             // end recipe
@@ -273,7 +273,7 @@ public sealed class RecipeTests : IAsyncLifetime
         await late.StartAsync(new("shop", "cleo", "", notBefore), new() { Timeout = 2 * Day });
         await _cluster.RunToEnd(late);
 
-        // recipe: docs/guides/workflow-jobs.md
+        // recipe: docs/guides/workflow-steps.md
         WorkflowPhase[] unsuccessful = [WorkflowPhase.Failed, WorkflowPhase.Terminated];
         await foreach (var (key, _) in mesh.Query<ISendMail, WorkflowInfo>().Where(instance => unsuccessful.Contains(instance.Phase)))
         {

@@ -70,7 +70,7 @@ public sealed class EfCoreRecipeTests(SharedPostgres postgres) : IClassFixture<S
         var connectionString = await postgres.CreateDatabaseAsync();
         using var ports = new HeldPorts();
         var builder = CreateBuilder(ports);
-        // recipe: docs/guides/ef-core.md
+        // recipe: docs/reference/transactions.md
         builder.Services.AddDbContext<WarehouseDb>(options => options.UseNpgsql(connectionString));
         builder.AddMesh(mesh => mesh
             .UseDefaults(MeshDefaults.V1_9)
@@ -95,7 +95,7 @@ public sealed class EfCoreRecipeTests(SharedPostgres postgres) : IClassFixture<S
         await using var db = new WarehouseDb(new DbContextOptionsBuilder<WarehouseDb>().UseNpgsql(connectionString).Options);
         await db.Database.EnsureCreatedAsync();
 
-        // recipe: docs/guides/ef-core.md
+        // recipe: docs/reference/transactions.md
         await using var cluster = await MeshTestCluster.StartAsync(
             nodes: 1,
             TimeProvider.System,

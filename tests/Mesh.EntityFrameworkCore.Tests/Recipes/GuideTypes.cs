@@ -82,7 +82,7 @@ public sealed class OrderWriter(NpgsqlDataSource database, IMeshOutbox outbox)
 }
 // end recipe
 
-// recipe: docs/guides/ef-core.md
+// recipe: docs/reference/transactions.md
 public sealed record Withdrawal(Guid Id, string Sku, int Count);
 
 public sealed class WarehouseDb(DbContextOptions<WarehouseDb> options) : DbContext(options)
@@ -112,7 +112,7 @@ public sealed class ShelfService(IState<Shelf> state, IMeshDb<WarehouseDb> db, M
 }
 // end recipe
 
-// recipe: docs/guides/ef-core.md
+// recipe: docs/reference/transactions.md
 [MeshService("audit")]
 public interface IAudit
 {

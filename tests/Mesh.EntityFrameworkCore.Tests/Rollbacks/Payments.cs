@@ -2,7 +2,7 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Mesh.EntityFrameworkCore.Tests.Rollbacks;
 
-// recipe: docs/reference/transactions.md
+// recipe: docs/guides/ef-core.md
 public sealed class Bill
 {
     public int Id { get; set; }

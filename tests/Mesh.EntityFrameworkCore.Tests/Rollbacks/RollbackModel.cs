@@ -35,7 +35,7 @@ internal sealed record Step(Operation Operation, int Id = 0, int Version = 0)
 /// <param name="Committed">What is stored if the script ends there, outside a key.</param>
 internal sealed record SaveRefusal(bool IsRequired, string Committed);
 
-/// <summary>What a script must store: all that no rollback covers, except as <c>sending.md</c> and <c>transactions.md</c> say.</summary>
+/// <summary>What a script must store: all that no rollback covers, except as <c>ef-core.md</c> and <c>transactions.md</c> say.</summary>
 internal sealed class RollbackModel(OnRollback rule)
 {
     public const int Invalid = -1;

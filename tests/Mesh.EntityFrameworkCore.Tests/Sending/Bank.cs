@@ -3,7 +3,7 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Mesh.EntityFrameworkCore.Tests.Sending;
 
-// recipe: docs/guides/sending.md
+// recipe: docs/guides/ef-core.md
 public sealed record Deposited(long Cents);
 
 public sealed class Deposit

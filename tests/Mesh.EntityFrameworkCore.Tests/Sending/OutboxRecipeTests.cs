@@ -40,7 +40,7 @@ public sealed class OutboxRecipeTests(SharedPostgres postgres) : IClassFixture<S
             new() { Hocon = ShopApp.InPostgres(connectionString), Services = services => services.AddSingleton(_received) });
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
 
-        // recipe: docs/guides/sending.md
+        // recipe: docs/guides/ef-core.md
         builder.Services.AddDbContext<BankDb>(options => options.UseNpgsql(connectionString).UseMeshOutbox());
         builder.AddMeshOutbox(mesh => mesh.UseDefaults(MeshDefaults.V1_9).UsePostgresCluster(connectionString));
         // end recipe

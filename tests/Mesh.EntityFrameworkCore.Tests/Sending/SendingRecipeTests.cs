@@ -63,7 +63,7 @@ public sealed class SendingRecipeTests(SharedPostgres postgres) : IClassFixture<
     private static async Task ConsumeAsync(
         IMesh mesh, string accountId, long cents, string brokerMessageId, CancellationToken cancellationToken)
     {
-        // recipe: docs/guides/sending.md
+        // recipe: docs/guides/messages.md
         await mesh.SendAsync(
             messages => messages.To<IAccount>(accountId).Send(account => account.Deposit(cents)),
             new() { MessageId = $"deposits/{brokerMessageId}" },

@@ -5,7 +5,7 @@ using Shop.Drills.Support;
 
 namespace Shop.Drills.Sending;
 
-/// <summary>Tests <c>docs/guides/sending.md</c>. Each request has its own product, whose SKU starts with the place.</summary>
+/// <summary>Tests <c>docs/guides/ef-core.md</c>. Each request has its own product, whose SKU starts with the place.</summary>
 public sealed class SendingTests : IAsyncLifetime
 {
     // While the table hold has a row, the COMMIT of a price does not return. The commit of a SKU that ends with "stored" is durable, and

@@ -1,13 +1,5 @@
-- name: Get started
-  href: getting-started/
-- name: Concepts
-  href: concepts/
-- name: Guides
-  href: guides/
-- name: Operations
-  href: operations/
-- name: Reference
-  href: reference/
+- name: Manual
+  href: manual/
 - name: API
   href: ../artifacts/api-reference/
   topicHref: api/index.md

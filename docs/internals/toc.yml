@@ -164,3 +164,7 @@
     href: decisions/0056-many-replicas.md
   - name: 57. Nodes divide the server's connections
     href: decisions/0057-connection-shares.md
+  - name: 58. An Akka.NET application keeps its actors, and reaches services through routes
+    href: decisions/0058-akka-applications.md
+  - name: 59. A default changes only in a new level
+    href: decisions/0059-levels-of-defaults.md

@@ -69,14 +69,16 @@ internal sealed class SampleWork : IAsyncDisposable
     public async Task ParkAsync(string cause, params string[] keys)
     {
         await Cluster.SendAsync(messages => Array.ForEach(keys, key => messages.To<ISampleMail>(key).Send(mail => mail.Deliver(key, cause))));
-        await WaitForAsync("send-mail", BackgroundState.Failed, keys);
+        await WaitForAsync("send-mail", BackgroundState.Failed, keys, BackgroundItemKind.Message);
     }
 
     /// <summary>Starts jobs, and returns when they are in a state. Only four jobs can run, and jobs are queued only behind those.</summary>
     public async Task StartJobsAsync(BackgroundState state, params string[] keys)
     {
         await Task.WhenAll(keys.Select(async key => await Cluster.Get<ISampleShipping>(key).StartAsync(new(key, state))));
-        await WaitForAsync("ship-order", state, keys);
+
+        // The message that grants a limit is listed as running too, before its commit has begun the step.
+        await WaitForAsync("ship-order", state, keys, BackgroundItemKind.Job);
     }
 
     /// <summary>Creates the work of a shop on a bad day.</summary>
@@ -114,8 +116,14 @@ internal sealed class SampleWork : IAsyncDisposable
         await Host.DisposeAsync();
     }
 
-    private Task WaitForAsync(string name, BackgroundState state, string[] keys) => Eventually.Async(
-        async () => !keys.Except(await ListKeysAsync(name, state)).Any(), () => $"the work of {name} is not {state}", Patience);
+    private Task WaitForAsync(string name, BackgroundState state, string[] keys, BackgroundItemKind kind) => Eventually.Async(
+        async () =>
+        {
+            var page = await Background.ListAsync(new() { Name = name, State = state }, limit: 1_000);
+            return !keys.Except(page.Items.Where(item => item.Kind == kind).Select(item => item.Key)).Any();
+        },
+        () => $"the work of {name} is not {state}",
+        Patience);
 
     /// <summary>The external systems, as the services and the steps see them.</summary>
     internal sealed class Outside(SampleWork work)

@@ -12,6 +12,9 @@ internal interface ILinkEvidence
     /// <summary>Returns how long the link to a member has been silent; null without a link.</summary>
     TimeSpan? GetSilence(string address);
 
+    /// <summary>Returns whether a member reports a starved thread pool, and may stay a member without sending heartbeats.</summary>
+    bool IsKeptWhileStarved(string address);
+
     /// <summary>Returns whether a refused certificate separates this node from a member, and the node at fault can still leave.</summary>
     bool IsInDispute(string address);
 

@@ -14,7 +14,8 @@ namespace Mesh.FailureDetection;
 /// Akka's heartbeats share one connection with gossip. TCP delays everything behind a lost packet, for seconds when it is lost
 /// repeatedly; the two connections of a link are seldom delayed at the same time. Links vouch for a member for three acceptable
 /// pauses at most: after that, remoting itself is broken, and the cluster has to know. That limit does not apply while this
-/// node's thread pool is starved, because its own heartbeats are then late.
+/// node's thread pool is starved, because its own heartbeats are then late. With <c>mesh.cluster.keep-starved</c>, it does not apply
+/// to a member that reports a starved pool either.
 /// </para>
 /// <para>
 /// A member that answers, but refuses this node's certificate or has its own refused, is reachable for others. If it were
@@ -84,7 +85,9 @@ internal class LinkAwareFailureDetector : PhiAccrualFailureDetector
     private bool IsVouchedFor =>
         Address is { } address
         && Evidence.TryGetValue(_events, out var evidence)
-        && (evidence.IsInDispute(address) || ((HasRecentHeartbeat || evidence.IsStarved) && evidence.GetSilence(address) <= _acceptablePause));
+        && (evidence.IsInDispute(address)
+            || ((HasRecentHeartbeat || evidence.IsStarved || evidence.IsKeptWhileStarved(address))
+                && evidence.GetSilence(address) <= _acceptablePause));
 
     private bool HasRecentHeartbeat => SinceHeartbeat <= _acceptablePause * PausesVouchedFor;
 

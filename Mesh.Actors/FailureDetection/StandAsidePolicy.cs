@@ -1,38 +1,75 @@
+using Mesh.Membership;
 using Mesh.Primitives;
 
 namespace Mesh.FailureDetection;
 
-/// <summary>Decides whether a starved replica leaves its stored keys to other replicas. Pure.</summary>
-/// <remarks>At least half of the replicas must be healthy, because a method that blocks threads moves with its key.</remarks>
+/// <summary>Decides whether a replica that cannot serve new calls leaves its stored keys to replicas without that problem. Pure.</summary>
 /// <param name="PingInterval">The longest time between two pings of a healthy peer.</param>
 internal readonly record struct StandAsidePolicy(TimeSpan PingInterval)
 {
-    /// <summary>The time in which a stand-in learns that the owner has returned, and then reports the work that it still runs.</summary>
+    /// <summary>A starved pool comes first, because it can cause the symptoms of the other problems.</summary>
+    private static readonly ReplicaProblem[] Causes =
+        [ReplicaProblem.ThreadPoolStarved, ReplicaProblem.StoreLost, ReplicaProblem.PortUnreachable, ReplicaProblem.Draining];
+
+    /// <summary>The longest time in which a stand-in learns that the owner has returned, and reports the work that it still runs.</summary>
     public TimeSpan ReportDelay => (2 * PingInterval) + (3 * PoolHealth.CheckInterval);
 
     /// <summary>Allows for a brief delay on a peer that has just taken over keys.</summary>
-    private TimeSpan HealthValidFor => PingInterval + TimeSpan.FromSeconds(3);
+    private TimeSpan MaxSilenceOfStandIn => PingInterval + TimeSpan.FromSeconds(3);
 
-    /// <summary>Returns the peers that can take this replica's keys. The result is empty if the replica must keep its keys.</summary>
-    /// <param name="pool">This replica's thread pool.</param>
-    /// <param name="standsAside">Whether the replica already stands aside.</param>
-    /// <param name="peers">The peers that have a connection to this replica.</param>
-    public NodeIdentity[] FindStandIns(PoolHealth pool, bool standsAside, IReadOnlyCollection<PeerHealth> peers)
+    /// <param name="own">This replica's health.</param>
+    /// <param name="current">Why the replica already stands aside.</param>
+    /// <param name="peers">The connected peers.</param>
+    /// <param name="now">The monotonic time.</param>
+    public StandAsideDecision Decide(ReplicaHealth own, ReplicaProblem current, IReadOnlyCollection<PeerStatus> peers, TimeSpan now)
     {
-        if (!pool.IsStarved || peers.Any(peer => peer.IsOlderRelease))
+        foreach (var cause in Causes)
         {
-            return [];
+            // Replicas recover from a shared problem at different moments, so a recovering replica does not begin to stand aside.
+            var isAside = cause == current;
+            var hasProblem = (isAside ? own.Problems : own.ActiveProblems).HasFlag(cause);
+            if (hasProblem && FindStandIns(cause, isAside, peers, now) is { Length: > 0 } standIns)
+            {
+                return new(cause, standIns);
+            }
         }
 
-        // A ping from before the starvation proves nothing, because the same cause may have starved all replicas.
-        var maxAge = standsAside || pool.StarvedFor > HealthValidFor ? HealthValidFor : pool.StarvedFor;
-        NodeIdentity[] healthy = [.. peers.Where(peer => peer.SinceHealthy <= maxAge).Select(peer => peer.Node)];
-        return 2 * healthy.Length >= peers.Count + 1 ? healthy : [];
+        return new(ReplicaProblem.None, []);
+    }
+
+    private NodeIdentity[] FindStandIns(ReplicaProblem cause, bool isAside, IReadOnlyCollection<PeerStatus> peers, TimeSpan now)
+    {
+        if (peers.Any(peer => !peer.KnownProblems.HasFlag(cause)))
+        {
+            return []; // that peer would keep calling this replica, or would not respect its held keys
+        }
+
+        var policy = this;
+        NodeIdentity[] standIns =
+        [
+            .. peers.Where(peer => isAside ? policy.MayKeepKeys(peer, cause, now) : policy.MayTakeKeys(peer, cause, now)).Select(peer => peer.Node),
+        ];
+
+        // A method that blocks threads moves with its key, so at least half of the replicas must be healthy.
+        return cause != ReplicaProblem.ThreadPoolStarved || 2 * standIns.Length >= peers.Count + 1 ? standIns : [];
+    }
+
+    private bool MayKeepKeys(PeerStatus peer, ReplicaProblem cause, TimeSpan now) =>
+        peer.Status.CanStandIn && !peer.Status.Problems.HasFlag(cause) && now - peer.ConfirmedAt <= MaxSilenceOfStandIn;
+
+    private bool MayTakeKeys(PeerStatus peer, ReplicaProblem cause, TimeSpan now)
+    {
+        if (peer.IsDraining || !MayKeepKeys(peer, cause, now))
+        {
+            return false;
+        }
+
+        // The keys of a drain move in any case. Otherwise the peer must show that it lacks the problem, which a late pool cannot do.
+        return cause == ReplicaProblem.Draining
+            || ((peer.Status.Symptoms & (cause | ReplicaProblem.ThreadPoolStarved)) == 0 && now - peer.ConfirmedAt <= 2 * PingInterval);
     }
 }
 
-/// <summary>What the pings of a peer say about its thread pool.</summary>
-/// <param name="Node">The peer.</param>
-/// <param name="SinceHealthy">The time since a ping last reported a healthy pool; null if no ping has.</param>
-/// <param name="IsOlderRelease">Whether the pings lack the report. Such a peer would keep sending its calls to a replica that stands aside.</param>
-internal readonly record struct PeerHealth(NodeIdentity Node, TimeSpan? SinceHealthy, bool IsOlderRelease);
+/// <param name="Cause">Why the replica stands aside; none if it keeps its keys.</param>
+/// <param name="StandIns">The peers that can take the keys.</param>
+internal readonly record struct StandAsideDecision(ReplicaProblem Cause, NodeIdentity[] StandIns);

@@ -8,6 +8,9 @@ public readonly record struct Suspicion(SuspicionState State, double Phi, Suspic
 {
     /// <summary>Whether the peer is suspect. Routing avoids suspect peers.</summary>
     public bool IsSuspect => State == SuspicionState.Suspect;
+
+    /// <summary>Whether the peer answers, and is suspect only because of its own report.</summary>
+    internal bool IsStandingAside => Cause is SuspicionCause.ThreadPoolStarved or SuspicionCause.StoreLost or SuspicionCause.DataPortUnreachable;
 }
 
 /// <summary>The health of a peer as one node sees it.</summary>
@@ -55,4 +58,10 @@ public enum SuspicionCause : byte
 
     /// <summary>The peer reports that its thread pool is starved, and leaves its stored keys to other replicas.</summary>
     ThreadPoolStarved = 7,
+
+    /// <summary>The peer reports that it cannot reach the database, and leaves its stored keys to other replicas.</summary>
+    StoreLost = 8,
+
+    /// <summary>The peer reports that other replicas cannot reach its data port, and leaves its stored keys to other replicas.</summary>
+    DataPortUnreachable = 9,
 }

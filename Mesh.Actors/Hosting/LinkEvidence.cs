@@ -12,7 +12,9 @@ namespace Mesh.Hosting;
 /// <param name="links">The node's links.</param>
 /// <param name="directory">The node's view of the node table; null unless the node runs in replica mode.</param>
 /// <param name="getView">Returns the members of the cluster.</param>
-internal sealed class LinkEvidence(DataPlane plane, PeerLinks links, NodeDirectory? directory, Func<MeshView> getView) : ILinkEvidence
+/// <param name="starved">Decides whether starved peers stay members.</param>
+internal sealed class LinkEvidence(DataPlane plane, PeerLinks links, NodeDirectory? directory, Func<MeshView> getView, StarvedMembers starved)
+    : ILinkEvidence
 {
     public bool IsStarved => plane.Node.IsPoolStarved;
 
@@ -22,6 +24,9 @@ internal sealed class LinkEvidence(DataPlane plane, PeerLinks links, NodeDirecto
         links.Active.FirstOrDefault(link => link.Member.Address.ToString() == address)?.HeardAt is { } heard
             ? plane.Clock.Monotonic() - heard
             : null;
+
+    public bool IsKeptWhileStarved(string address) => starved.AreKept && links.Active.Any(link =>
+        link.Status.Problems.HasFlag(ReplicaProblem.ThreadPoolStarved) && link.Member.Address.ToString() == address);
 
     public bool IsInDispute(string address) =>
         plane.Disputes.DurationOf(address) < DisputePolicy.ToleratedFor(plane.Options.Lease.Duration);

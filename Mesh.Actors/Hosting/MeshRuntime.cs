@@ -39,6 +39,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     private readonly RunningRequests _running;
     private readonly bool _watchesProcess; // false in a test cluster, whose nodes share the thread pool and the heap with other tests
     private readonly MemoryWatch _memory;
+    private readonly StarvedMembers _starved;
     private int _ticks;
     private int _ticksWithoutRequests;
 
@@ -132,7 +133,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             Leave = Lifecycle.Leave,
         };
         ManagedNode.Drain.Add(OrderedCalls);
-        PoolWatch = new(ManagedNode, new(ManagedNode, isEnabled: options.Node.IsReplica && options.MayStandAside));
+        _starved = new(options.KeepsStarvedMembers);
+        PoolWatch = new(ManagedNode, options.Node.IsReplica ? CreateStandAside() : null, _starved);
         Features = NodeFeatures.Of(ManagedNode, options, provider);
         State.FeatureChecks = () => Features.Select(feature => feature.Readiness).OfType<ReadinessCheck>();
         Queries = new NodeQueryHandler(
@@ -229,13 +231,13 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
 
     /// <inheritdoc/>
     public bool IsSuspect(MeshMember member) =>
-        Links.All.TryGetValue(member.Identity, out var link) && (!link.EnsureMonitored() || link is { IsSuspect: true, StandsAside: false });
+        Links.All.TryGetValue(member.Identity, out var link) && (!link.EnsureMonitored() || link.Suspicion is { IsSuspect: true, IsStandingAside: false });
 
     /// <summary>Sets this node's incarnation, and enables its shutdown. Called when the actor system has started.</summary>
     public void Identify(ActorSystem system)
     {
         Lifecycle.Start(system);
-        LinkAwareFailureDetector.UseLinks(system.EventStream, new LinkEvidence(Plane, Links, Directory, () => View));
+        LinkAwareFailureDetector.UseLinks(system.EventStream, new LinkEvidence(Plane, Links, Directory, () => View, _starved));
         Identify(Cluster.Get(system).SelfUniqueAddress.Uid);
         if (Directory is not null)
         {
@@ -271,8 +273,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 Leases = host.Definition.IsDurable ? Plane.Leases : null,
                 IsAbsent = Directory is null ? null : IsAbsent,
                 StandAside = Directory is not null && host.Keyed.Definition.IsDurable ? Plane.StandAside : null,
-                RunsMailElsewhere = Directory is not null && Node.Safeguards.IsOn(Safeguard.RunningMailStays)
-                    ? position => Plane.StandAside.HasJustReturned || Links.RunsMail(host.Definition.Name, position)
+                IsHeldElsewhere = Directory is not null && Node.Safeguards.IsOn(Safeguard.RunningWorkStays)
+                    ? position => Plane.StandAside.HasJustReturned || Links.IsHeld(host.Definition.Name, position)
                     : null,
             };
         }
@@ -335,6 +337,14 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Services.Stop();
         _deadlines.Dispose();
         Router.Stop();
+    }
+
+    private StandAsideCoordinator CreateStandAside()
+    {
+        var coordinator = new StandAsideCoordinator(ManagedNode, Self, Options.MayStandAside);
+        Plane.Statuses.Changed = coordinator.OnPeerStatus;
+        ManagedNode.Drain.OfferKeys = coordinator.OnDraining;
+        return coordinator;
     }
 
     private bool IsAbsent(NodeIdentity peer) =>

@@ -171,6 +171,11 @@ internal sealed class Delivery(
                 request.Retry!.Retries++;
                 waiting.Enter(request, request.Retry.NotBefore, wakesOnRouteChange: false);
                 break;
+            case NextStep.Wait when mayHaveRun && ++request.EnsureRetryState().DiscardedRuns > 1:
+                var now = clock.Monotonic();
+                var pause = RetryPolicy.PauseAfterDiscard(request.Retry!.DiscardedRuns, Draw(), request.Deadline - now, options);
+                waiting.Enter(request, now + pause, wakesOnRouteChange: false);
+                break;
             default:
                 var hasTime = request.Deadline - clock.Monotonic() > 2 * MaxWaitFactor * options.MaxBackoff;
                 var notBefore = NextAttemptAt(++request.EnsureRetryState().Waits, hasTime ? Math.Min(GetDoubt(), MaxWaitFactor) : 1);
@@ -179,14 +184,13 @@ internal sealed class Delivery(
         }
     }
 
-    private TimeSpan NextAttemptAt(int nth, int factor = 1)
+    private TimeSpan NextAttemptAt(int nth, int factor = 1) => clock.Monotonic() + (factor * RetryPolicy.Pause(nth, Draw(), options));
+
+    private double Draw()
     {
-        double chance;
         lock (_gate)
         {
-            chance = random.NextDouble();
+            return random.NextDouble();
         }
-
-        return clock.Monotonic() + (factor * RetryPolicy.Pause(nth, chance, options));
     }
 }

@@ -23,9 +23,9 @@ internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink s
 
     public bool IsDraining => services.IsDraining;
 
-    public bool CanStandIn => !StandsAside;
+    public bool CanStandIn => Status.CanStandIn;
 
-    public bool StandsAside => standAside?.StandsAside == true;
+    public ReplicaStatus Status => standAside?.Status ?? ReplicaStatus.None;
 
     public Suspicion Suspicion => default;
 

@@ -34,6 +34,7 @@ internal sealed class RequestSweeps(
         });
 
     /// <summary>Moves the idempotent requests that a suspect has not answered to the next node, if there is one.</summary>
+    /// <remarks>The requests of a key that the suspect holds stay there, because one of them has begun.</remarks>
     public void RerouteFrom(ICandidate suspect) =>
         requests.ForEachInFlight(
             (Sweeps: this, suspect), static (request, generation, state) => state.Sweeps.Reroute(request, generation, state.suspect));
@@ -132,6 +133,7 @@ internal sealed class RequestSweeps(
     {
         if (request.Peer == suspect
             && RetryPolicy.MayLeaveSuspect(request.Idempotent, request.Retry?.Losses ?? 0)
+            && !(request.IsStrict && suspect is IPeer peer && peer.Status.Holds(request.Service, request.Position))
             && dispatcher.HasBetterThan(suspect, request)
             && request.TryClaim(generation))
         {

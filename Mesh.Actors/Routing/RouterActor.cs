@@ -126,6 +126,7 @@ internal sealed class RouterActor : ReceiveActor, IWithTimers
         foreach (var link in _published.All.Values)
         {
             link.ApplyPeerState(); // what the peer published before its link existed
+            link.ApplyPeerStatus();
         }
 
         _published.Active = _links.Active;

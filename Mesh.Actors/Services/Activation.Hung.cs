@@ -11,6 +11,7 @@ internal sealed partial class Activation
 
     private volatile RunningMethod? _method;
     private volatile bool _isAbandoned;
+    private volatile bool _isHeld; // from the first method of a turn until the end of that turn
     private bool _isInHangWatch;
     private byte _overdueChecks;
 
@@ -22,6 +23,32 @@ internal sealed partial class Activation
 
     /// <summary>Receives the activation when a request begins, unless the watch has it already.</summary>
     public HangWatch? HangWatch { private get; init; }
+
+    /// <inheritdoc cref="ServedKey.TryHold"/>
+    public void BeginHold()
+    {
+        _isHeld = true;
+        Interlocked.MemoryBarrier();
+    }
+
+    /// <summary>Returns how far the key's work has come, for the list of held keys.</summary>
+    public WorkPhase GetPhase(TimeSpan now)
+    {
+        using (_gate.Enter())
+        {
+            if (_isAbandoned || (_running is not null && GetMethodDeadline() + RunningRequests.CancellationGrace <= now))
+            {
+                return WorkPhase.Overdue;
+            }
+
+            if (_method is not null)
+            {
+                return WorkPhase.InMethod;
+            }
+
+            return _isHeld ? WorkPhase.Begun : WorkPhase.NotBegun;
+        }
+    }
 
     /// <summary>Called before the application's code begins. From here on, the turn must expect to be abandoned.</summary>
     /// <exception cref="MethodAbandonedException">The activation has been abandoned.</exception>

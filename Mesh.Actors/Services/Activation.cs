@@ -127,6 +127,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
         using (_gate.Enter())
         {
             (_isStuck, _overdueChecks) = (false, 0);
+            _isHeld = false;
             _method = null; // still set if Mesh's own code has thrown
             _running = _first;
             if (_running is not null)

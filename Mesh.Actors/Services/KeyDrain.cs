@@ -4,8 +4,8 @@ namespace Mesh.Services;
 
 /// <summary>Stops the strict keys of a draining node, and keeps them available to the calls that a drain waits for. Thread-safe.</summary>
 /// <remarks>
-/// The keys get another owner only after the drain. A hook or a running method that calls such a key would therefore wait for itself.
-/// Its call runs on this node instead, and may activate a key again. The next round stops that key.
+/// Unless the replica stands aside, the keys get another owner only after the drain. A hook or a running method that calls such a key would
+/// therefore wait for itself. Its call runs on this node instead, and may activate a key again. The next round stops that key.
 /// </remarks>
 /// <param name="hosts">The node's strict services.</param>
 /// <param name="isOnDrainingNode">Returns whether a call's key is on this node, or on another node that drains.</param>
@@ -68,8 +68,9 @@ internal sealed class KeyDrain(IReadOnlyList<KeyedHost> hosts, Func<CallChain, b
         return false;
     }
 
+    /// <summary>Keys that have a stand-in all stop at once, because each is unavailable until it has stopped.</summary>
     private Task StopKeysAsync(bool onlyWithHooks, CancellationToken cancellationToken) =>
-        Task.WhenAll(hosts.Select(host => host.StopKeysAsync(onlyWithHooks, cancellationToken)));
+        Task.WhenAll(hosts.Select(host => host.StopKeysAsync(onlyWithHooks && host.Strict is not { StandsAside: true }, cancellationToken)));
 
     private void Attach(KeyDrain? drain)
     {

@@ -46,6 +46,9 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     /// <summary>The keys that are active here.</summary>
     public ConcurrentDictionary<string, Activation> Activations { get; } = new();
 
+    /// <summary>The keys that are stopping. A key is added here before it is removed from <see cref="Activations"/>.</summary>
+    public ConcurrentDictionary<string, Activation> Stopping { get; } = new();
+
     /// <summary>The requests that are on their way to the <see cref="Owner"/>.</summary>
     public ActivationLine ActivationLine { get; } = new();
 
@@ -322,7 +325,9 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     /// <param name="runsHere">Whether it may run on this thread, and block it.</param>
     internal void Run(KeyedCall call, bool runsHere = false)
     {
-        if (Pool is null && runsHere && DirectExecutor.CanRunHere())
+        // A change that begins now would hold its key, and its commit would wait for the pool. In the pool's queue, it can still move.
+        var mayStall = !call.IsReader && Strict?.StandAside is { IsPoolHealthy: false };
+        if (Pool is null && runsHere && !mayStall && DirectExecutor.CanRunHere())
         {
             call.RunHere();
         }

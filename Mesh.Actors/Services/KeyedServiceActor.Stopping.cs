@@ -14,6 +14,7 @@ internal sealed partial class KeyedServiceActor
     /// <summary>Removes the key, which is stopping; requests for it wait until it has stopped.</summary>
     private StoppingKey Leave(Activation activation)
     {
+        _host.Stopping[activation.Key] = activation;
         Remove(activation);
         return _stopping[activation.Key] = new(activation, new());
     }

@@ -194,7 +194,7 @@ internal sealed partial class KeyedServiceActor
 
     private void LogIfStandIn(Activation activation)
     {
-        if (Keys.IsStandInAt(activation.Position) && Keys.State.RivalsAt(activation.Position) is { Count: > 0 } silent)
+        if (Keys.FindFailedRivalsAt(activation.Position) is { Length: > 0 } silent)
         {
             var (service, names) = (_host.Definition.Name, string.Join(", ", silent.Select(node => node.Name)));
             _host.Log.Of($"{service} {names}").StandsIn(service, names);

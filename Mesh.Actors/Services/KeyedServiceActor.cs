@@ -61,6 +61,7 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
         }
 
         _host.Activations.Clear();
+        _host.Stopping.Clear();
         StopStrict();
         foreach (var waiting in _stopping.Values.SelectMany(key => key.Waiting))
         {
@@ -223,6 +224,7 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
 
     private void OnStopped(Activation activation)
     {
+        _host.Stopping.TryRemove(activation.Key, out _);
         if (!_stopping.Remove(activation.Key, out var stopping))
         {
             Remove(activation); // it closed itself

@@ -25,11 +25,11 @@ internal class ServedKey(KeyedHost host, Activation activation)
     /// <inheritdoc cref="KeyOwnershipGuard.IsStandInAt"/>
     public bool IsStandIn => host.Strict?.IsStandInAt(activation.Position) == true;
 
-    /// <summary>Whether another replica may still run a message or a reminder of the key. A claim would discard that work.</summary>
-    public bool RunsMailElsewhere => host.Strict?.RunsMailElsewhere?.Invoke(activation.Position) == true;
+    /// <summary>Whether another replica may still run work of the key. A claim would discard that work.</summary>
+    public bool IsHeldElsewhere => !activation.IsDetached && host.Strict?.IsHeldElsewhere?.Invoke(activation.Position) == true;
 
-    /// <summary>Whether this replica has left the key to another: it stands aside, or the key's owner has returned.</summary>
-    public bool HasYielded => host.Strict is { StandAside: not null } keys && !keys.MayServeAt(activation.Position);
+    /// <inheritdoc cref="KeyOwnershipGuard.HasYieldedAt"/>
+    public bool HasYielded => host.Strict?.HasYieldedAt(activation.Position) == true;
 
     /// <inheritdoc cref="StandAsideState.Changes"/>
     public int StandAsideChanges => host.Strict?.StandAside?.Changes ?? 0;
@@ -57,6 +57,19 @@ internal class ServedKey(KeyedHost host, Activation activation)
 
     /// <inheritdoc cref="Activation.IsAbandoned"/>
     public bool IsAbandoned => activation.IsAbandoned;
+
+    /// <summary>Keeps the key on this replica until the turn has ended. If the result is false, the turn must run no method.</summary>
+    /// <remarks>The hold comes before the check. So either the list of held keys has this key, or the check sees that the key has moved.</remarks>
+    public bool TryHold()
+    {
+        if (host.Strict is not { StandAside: not null } keys || activation.IsDetached)
+        {
+            return true;
+        }
+
+        activation.BeginHold();
+        return keys.MayServeAt(activation.Position);
+    }
 
     /// <inheritdoc cref="Activation.BeginMethod"/>
     public void BeginMethod(RunningMethod method) => activation.BeginMethod(method);

@@ -65,7 +65,7 @@ internal static partial class ServiceLog
     [LoggerMessage(
         1608,
         LogLevel.Information,
-        "Failover: this node serves stored keys of service '{Service}' in place of {Silent}, which is not responding. "
+        "Failover: this node serves stored keys of service '{Service}' in place of {Silent}, which is not responding or stands aside. "
         + "This continues until the owner recovers or is removed. No action is needed on this node.")]
     public static partial void StandsIn(this ILogger log, string service, string silent);
 

@@ -104,6 +104,17 @@ public sealed class LinkAwareFailureDetectorTests
     }
 
     [Fact]
+    public void IsAvailable_MemberIsKeptWhileStarved_DependsOnlyOnTheLink()
+    {
+        LinkAwareFailureDetector.UseLinks(_events, new FakeEvidence(_ => _silence) { KeepsMember = true });
+        _now += 60_000;
+        Assert.True(_detector.IsAvailable);
+
+        _silence = 2 * Pause;
+        Assert.False(_detector.IsAvailable);
+    }
+
+    [Fact]
     public void ALinkIsAskedOfTheMemberThatIsJudged()
     {
         LinkAwareFailureDetector.UseLinks(_events, new FakeEvidence(address => address == "akka.tcp://mesh@other:4053" ? _silence : null));
@@ -137,6 +148,10 @@ public sealed class LinkAwareFailureDetectorTests
         public bool HasRecentRow { get; init; }
 
         public bool HasJustJoined { get; set; }
+
+        public bool KeepsMember { get; init; }
+
+        public bool IsKeptWhileStarved(string address) => KeepsMember;
 
         public bool IsStarting(string address, TimeSpan maxSilence) => HasJustJoined;
 

@@ -1,13 +1,56 @@
 using Mesh.FailureDetection;
+using Mesh.Membership;
+using static Mesh.Membership.ReplicaProblem;
 
 namespace Mesh.Tests.FailureDetection;
 
 public sealed class StandAsidePolicyTests
 {
     private static readonly StandAsidePolicy Policy = new(TimeSpan.FromMilliseconds(500));
-    private static readonly PoolHealth Starved = PoolHealthTests.After("..........");
-    private static readonly PeerHealth Healthy = new(new("peer", 1), TimeSpan.Zero, IsOlderRelease: false);
-    private static readonly PeerHealth Slow = Healthy with { SinceHealthy = null };
+    private static readonly TimeSpan Now = TimeSpan.FromMinutes(1);
+    private static readonly ReplicaProblem[] All = [ThreadPoolStarved, StoreLost, PortUnreachable, Draining];
+
+    private static readonly PeerStatus Healthy = new(new("peer", 1))
+    {
+        KnownProblems = ThreadPoolStarved | StoreLost | PortUnreachable | Draining,
+        ConfirmedAt = Now,
+    };
+
+    [Fact]
+    public void Decide_OnlyThisReplicaHasAProblem_StandsAsideForThatProblem() =>
+        Assert.All(All, problem => Assert.Equal(problem, Decide(Suffer(problem), None, Healthy)));
+
+    [Fact]
+    public void Decide_AllReplicasHaveTheProblem_NothingMoves() => Assert.All(All, problem =>
+    {
+        var peer = Healthy with { Status = new() { Problems = problem, Symptoms = problem } };
+        Assert.Equal((None, None), (Decide(Suffer(problem), None, peer), Decide(Suffer(problem), problem, peer)));
+    });
+
+    [Fact]
+    public void Decide_PeerHasOnlyASymptom_CountsOnlyToStayAside() => Assert.All(All.Except([Draining]), problem =>
+    {
+        var peer = Healthy with { Status = new() { Symptoms = problem } };
+        Assert.Equal((None, problem), (Decide(Suffer(problem), None, peer), Decide(Suffer(problem), problem, peer)));
+    });
+
+    [Fact]
+    public void Decide_PeerHasAnnouncedItsShutdown_CountsOnlyToStayAside() => Assert.All(All, problem =>
+    {
+        var peer = Healthy with { IsDraining = true };
+        Assert.Equal((None, problem), (Decide(Suffer(problem), None, peer), Decide(Suffer(problem), problem, peer)));
+    });
+
+    [Theory]
+    [InlineData(1.0, true, true)]
+    [InlineData(1.1, false, true)]
+    [InlineData(3.6, false, false)]
+    public void Decide_PeerIsSilent_CountsLongerToStayAside(double seconds, bool begins, bool stays)
+    {
+        var (own, peer) = (Suffer(StoreLost), Healthy with { ConfirmedAt = Now - TimeSpan.FromSeconds(seconds) });
+
+        Assert.Equal((begins, stays), (Decide(own, None, peer) == StoreLost, Decide(own, StoreLost, peer) == StoreLost));
+    }
 
     [Theory]
     [InlineData(0, 0, 0)]
@@ -15,16 +58,54 @@ public sealed class StandAsidePolicyTests
     [InlineData(1, 1, 0)]
     [InlineData(2, 1, 2)]
     [InlineData(2, 2, 0)]
-    public void FindStandIns_Starved_NeedsHalfOfTheReplicas(int healthy, int slow, int standIns) => Assert.Equal(
-        standIns, Policy.FindStandIns(Starved, standsAside: false, [.. Enumerable.Repeat(Healthy, healthy), .. Enumerable.Repeat(Slow, slow)]).Length);
+    public void Decide_Starved_NeedsHalfOfTheReplicas(int healthy, int slow, int standIns)
+    {
+        PeerStatus[] peers = [.. Enumerable.Repeat(Healthy, healthy), .. Enumerable.Repeat(Healthy with { ConfirmedAt = null }, slow)];
+
+        Assert.Equal(standIns, Policy.Decide(Suffer(ThreadPoolStarved), None, peers, Now).StandIns.Length);
+    }
 
     [Fact]
-    public void FindStandIns_PeerHasAnOlderRelease_FindsNone() =>
-        Assert.Empty(Policy.FindStandIns(Starved, standsAside: true, [Healthy, Healthy, Slow with { IsOlderRelease = true }]));
+    public void Decide_PeerRunsRelease18_StandsAsideOnlyForAStarvedPool() => Assert.Equal(
+        [ThreadPoolStarved, None, None, None],
+        All.Select(problem => Decide(Suffer(problem), None, Healthy, Healthy with { KnownProblems = ThreadPoolStarved })));
+
+    [Fact]
+    public void Decide_RecoveryHasBegun_StaysAsideForFiveSecondsButDoesNotBegin()
+    {
+        var recovering = Repeat(Suffer(StoreLost), checks: 19, health => health.Check(default, isStoreLate: false, []));
+        var recovered = recovering.Check(default, isStoreLate: false, []);
+
+        Assert.Equal((None, StoreLost), (Decide(recovering, None, Healthy), Decide(recovering, StoreLost, Healthy)));
+        Assert.Equal(None, Decide(recovered, StoreLost, Healthy));
+    }
+
+    [Fact]
+    public void Check_StoreIsLateWhileThePoolIsStarved_BlamesOnlyThePool() => Assert.Equal(
+        ThreadPoolStarved, Repeat(default, checks: 40, health => health.Check(health.Pool.Check(hasProbeRun: false), isStoreLate: true, [])).Problems);
 
     [Theory]
-    [InlineData(false, 0)]
-    [InlineData(true, 1)]
-    public void FindStandIns_PingIsOlderThanTheStarvation_CountsOnlyToStayAside(bool standsAside, int standIns) =>
-        Assert.Equal(standIns, Policy.FindStandIns(Starved, standsAside, [Healthy with { SinceHealthy = TimeSpan.FromSeconds(1) }]).Length);
+    [InlineData(1, 1, true)]
+    [InlineData(1, 2, false)]
+    [InlineData(0, 0, false)]
+    public void Check_PeersCannotReachThePort_NeedsHalfOfThePeers(int accusers, int others, bool isProblem)
+    {
+        PeerStatus[] peers = [.. Enumerable.Repeat(Healthy with { CannotReachThisNode = true }, accusers), .. Enumerable.Repeat(Healthy, others)];
+
+        Assert.Equal(isProblem, Repeat(default, checks: 8, health => health.Check(default, isStoreLate: false, peers)).Problems == PortUnreachable);
+    }
+
+    private static ReplicaProblem Decide(ReplicaHealth own, ReplicaProblem current, params PeerStatus[] peers) =>
+        Policy.Decide(own, current, peers, Now).Cause;
+
+    private static ReplicaHealth Suffer(ReplicaProblem problem) => Repeat(
+        new() { IsDraining = problem == Draining },
+        checks: 8,
+        health => health.Check(
+            health.Pool.Check(hasProbeRun: problem != ThreadPoolStarved),
+            isStoreLate: problem == StoreLost,
+            [Healthy with { CannotReachThisNode = problem == PortUnreachable }]));
+
+    private static ReplicaHealth Repeat(ReplicaHealth first, int checks, Func<ReplicaHealth, ReplicaHealth> check) =>
+        Enumerable.Range(0, checks).Aggregate(first, (health, _) => check(health));
 }

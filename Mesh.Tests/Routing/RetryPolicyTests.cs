@@ -112,6 +112,15 @@ public sealed class RetryPolicyTests
         Assert.Equal(milliseconds, RetryPolicy.Pause(nth, chance, Options).TotalMilliseconds, 3);
 
     [Theory]
+    [InlineData(2, 1.0, 20, 500)]
+    [InlineData(5, 0.0, 20, 1_000)]
+    [InlineData(50, 1.0, 20, 4_000)]
+    [InlineData(50, 1.0, 3, 1_500)]
+    [InlineData(50, 1.0, 0, 250)]
+    public void PauseAfterDiscard_FurtherRuns_DoublesButLeavesTimeForARun(int runs, double chance, int secondsLeft, double milliseconds) =>
+        Assert.Equal(milliseconds, RetryPolicy.PauseAfterDiscard(runs, chance, TimeSpan.FromSeconds(secondsLeft), Options).TotalMilliseconds, 3);
+
+    [Theory]
     [InlineData(0, 3)]
     [InlineData(19, 3)]
     [InlineData(20, 4)]

@@ -2,7 +2,7 @@ namespace Mesh.Tests.Simulation;
 
 /// <summary>One direction of a connection. Bytes arrive in the order in which they were sent, or not at all.</summary>
 /// <remarks>As with TCP, loss means delay. Data that a cut path holds back arrives some time after the heal.</remarks>
-internal sealed class Channel(World world, Network network, SimSocket from, SimSocket to)
+internal sealed class Channel(World world, Network network, SimSocket from, SimSocket to, int listeningMachine)
 {
     private readonly Queue<byte[]?> _held = new(); // null is the end of the connection
     private TimeSpan _lastArrival;
@@ -11,6 +11,8 @@ internal sealed class Channel(World world, Network network, SimSocket from, SimS
     private int From => from.Process.Machine.Index;
 
     private int To => to.Process.Machine.Index;
+
+    private bool IsCut => network.IsCut(From, To) || network.IsPortBlocked(listeningMachine);
 
     public void Send(byte[] bytes)
     {
@@ -54,7 +56,7 @@ internal sealed class Channel(World world, Network network, SimSocket from, SimS
     /// <summary>Delivers the data that was held back, if the path is whole again.</summary>
     public void Release()
     {
-        if (_held.Count == 0 || network.IsCut(From, To))
+        if (_held.Count == 0 || IsCut)
         {
             return;
         }
@@ -76,7 +78,7 @@ internal sealed class Channel(World world, Network network, SimSocket from, SimS
 
     private void Arrive(byte[]? bytes)
     {
-        if (network.IsCut(From, To) || _held.Count > 0)
+        if (IsCut || _held.Count > 0)
         {
             _held.Enqueue(bytes);
         }
@@ -104,7 +106,7 @@ internal sealed class Channel(World world, Network network, SimSocket from, SimS
 
     private void Break()
     {
-        if (network.IsCut(From, To))
+        if (IsCut)
         {
             _held.Enqueue(null);
             return;

@@ -9,6 +9,7 @@ internal sealed class Network(World world, int machines)
     private static readonly TimeSpan SynRetry = TimeSpan.FromSeconds(1);
 
     private readonly bool[,] _cut = new bool[machines, machines];
+    private readonly bool[] _blockedPorts = new bool[machines];
     private readonly double[,] _loss = new double[machines, machines];
     private readonly TimeSpan[,] _slow = new TimeSpan[machines, machines];
     private readonly TimeSpan[,] _stalledUntil = new TimeSpan[machines, machines];
@@ -36,6 +37,21 @@ internal sealed class Network(World world, int machines)
         {
             Release(dialler, from, listener, to);
             Release(listener, from, dialler, to);
+        }
+    }
+
+    /// <summary>Returns whether a firewall drops the packets of the connections that other machines open to a machine.</summary>
+    public bool IsPortBlocked(int machine) => _blockedPorts[machine];
+
+    public void BlockPort(int machine) => _blockedPorts[machine] = true;
+
+    public void OpenPort(int machine)
+    {
+        _blockedPorts[machine] = false;
+        foreach (var (dialler, listener) in _connections)
+        {
+            dialler.Out.Release();
+            listener.Out.Release();
         }
     }
 
@@ -96,7 +112,7 @@ internal sealed class Network(World world, int machines)
                 return;
             }
 
-            if (!to.IsOn || IsCut(here, there) || IsCut(there, here))
+            if (!to.IsOn || IsPortBlocked(there) || IsCut(here, there) || IsCut(there, here))
             {
                 world.After(SynRetry, () => Try(from, to, done));
             }
@@ -115,8 +131,8 @@ internal sealed class Network(World world, int machines)
     private void Open(SimProcess from, SimProcess to, TaskCompletionSource<ConnectionContext> done)
     {
         var (dialler, listener) = (new SimSocket(from), new SimSocket(to));
-        dialler.Out = new Channel(world, this, dialler, listener);
-        listener.Out = new Channel(world, this, listener, dialler);
+        dialler.Out = new Channel(world, this, dialler, listener, to.Machine.Index);
+        listener.Out = new Channel(world, this, listener, dialler, to.Machine.Index);
         _connections.RemoveAll(pair => pair.Dialler.IsClosed && pair.Listener.IsClosed);
         _connections.Add((dialler, listener));
         to.Schedule(TimeSpan.Zero, () => to.Accept(listener));

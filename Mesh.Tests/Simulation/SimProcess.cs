@@ -97,6 +97,11 @@ internal sealed class SimProcess : WorldProcess
         Runtime.State.View = view;
         _links.Update(view);
         Runtime.Links.All = _links.All;
+        foreach (var link in Runtime.Links.All.Values)
+        {
+            link.ApplyPeerStatus();
+        }
+
         Runtime.Links.Active = _links.Active;
         Runtime.Router.Routes = Runtime.Routes.Build(view, member => _links.To(member.Identity));
         Duties.OnView(view);

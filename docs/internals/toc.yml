@@ -156,7 +156,7 @@
     href: decisions/0052-floods-of-starts.md
   - name: 53. A queue sheds load only after it has missed deadlines
     href: decisions/0053-load-shedding.md
-  - name: 54. A starved replica stands aside
+  - name: 54. A replica that cannot serve stands aside
     href: decisions/0054-standing-aside.md
   - name: 55. A job is one row
     href: decisions/0055-jobs.md

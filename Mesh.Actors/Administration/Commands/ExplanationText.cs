@@ -64,6 +64,8 @@ internal static class ExplanationText
             $"{candidate.Node} is suspect: the cluster reports it as unreachable, and this node has no direct link to it.",
         SuspicionCause.CheckFailed => $"{candidate.Node} is suspect: its health check failed.",
         SuspicionCause.ThreadPoolStarved => $"{candidate.Node} stands aside: its thread pool is starved.",
+        SuspicionCause.StoreLost => $"{candidate.Node} stands aside: it cannot reach the database.",
+        SuspicionCause.DataPortUnreachable => $"{candidate.Node} stands aside: other replicas cannot reach its data port.",
         _ => $"{candidate.Node} is suspect.",
     };
 

@@ -65,6 +65,8 @@ internal static class EventText
             CultureInfo.InvariantCulture, $"it has been silent for unusually long (phi {suspicion.Phi:0.0})"),
         SuspicionCause.Unreachable => "the cluster reports it as unreachable, and there is no direct connection to it",
         SuspicionCause.ThreadPoolStarved => "its thread pool is starved",
+        SuspicionCause.StoreLost => "it cannot reach the database",
+        SuspicionCause.DataPortUnreachable => "other replicas cannot reach its data port",
         _ => "it appears to be unhealthy",
     };
 }

@@ -94,6 +94,8 @@ internal static class NodeConditionPolicy
             "phi-above-threshold" => $"{names} heard nothing from it for too long",
             "unreachable" => $"{names} learned that it is unreachable",
             "thread-pool-starved" => $"{names} learned that its thread pool is starved",
+            "store-lost" => $"{names} learned that it cannot reach the database",
+            "data-port-unreachable" => $"{names} learned that other replicas cannot reach its data port",
             _ => $"{names} began to suspect it",
         };
     }

@@ -129,6 +129,9 @@ public sealed record MeshOptions(
     /// <summary>The value of <c>mesh.cluster.stand-aside</c>.</summary>
     internal bool MayStandAside { get; init; } = true;
 
+    /// <summary>The value of <c>mesh.cluster.keep-starved</c>.</summary>
+    internal bool KeepsStarvedMembers { get; init; }
+
     /// <summary>The value of <c>mesh.drain.force-exit</c>.</summary>
     internal bool MayForceExit { get; init; } = true;
 

@@ -102,6 +102,7 @@ public static class MeshOptionsReader
             RetryJitterPercent = settings.NumberOr("auto", "mesh.requests.retry.background-jitter", 0, RetryJitter.MaxPercent),
             HasCompactRoles = settings.Flag("mesh.cluster.compact-roles"),
             MayStandAside = settings.Flag(ClusterOptionsReader.StandAside),
+            KeepsStarvedMembers = settings.Flag(ClusterOptionsReader.KeepStarved),
             MayForceExit = settings.Flag("mesh.drain.force-exit"),
             SuspectWait = settings.DurationOr("auto", "mesh.state.suspect-wait", TimeSpan.Zero, TimeSpan.FromHours(1)),
             BackgroundConnections = settings.NumberOr("auto", "mesh.state.background-connections", 1, 10_000),

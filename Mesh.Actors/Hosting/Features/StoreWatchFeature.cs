@@ -21,6 +21,7 @@ internal sealed class StoreWatchFeature(ManagedNode node, IServiceProvider servi
         Action<StoreFault?> setFault = fault => node.State.StoreFault = fault;
         var connection = services.GetRequiredService<StoreConnection>();
         var health = services.GetRequiredService<StoreHealth>();
+        node.IsStoreLate = () => health.IsLate;
         var trustsLease = services.GetRequiredService<KeySettings>().TrustsLease;
         var voters = node.Plane.Leases.Voters;
         return connection.Provider?.HealthCheckInterval is { } interval

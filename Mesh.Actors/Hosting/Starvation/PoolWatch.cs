@@ -1,16 +1,18 @@
 using Akka.Actor;
 using Mesh.Administration;
 using Mesh.FailureDetection;
+using Mesh.Membership;
 using Mesh.Primitives;
 
 namespace Mesh.Hosting;
 
-/// <summary>Probes the thread pool, and lets the node act on its starvation. Nothing here waits for a thread of the pool.</summary>
+/// <summary>Probes the thread pool, and runs the checks that must work while the pool is starved. Nothing here waits for a thread of the pool.</summary>
 /// <param name="node">The node.</param>
-/// <param name="standAside">Moves the node's stored keys.</param>
-internal sealed class PoolWatch(ManagedNode node, StandAsideCoordinator standAside) : IThreadPoolWorkItem, IDisposable
+/// <param name="standAside">Moves the node's stored keys; null with seeds.</param>
+/// <param name="starved">Decides whether starved peers stay members.</param>
+internal sealed class PoolWatch(ManagedNode node, StandAsideCoordinator? standAside, StarvedMembers starved) : IThreadPoolWorkItem, IDisposable
 {
-    private readonly StarvationAlarms _alarms = new(node.Context);
+    private readonly StandAsideAlarms _alarms = new(node);
     private readonly TaskCompletionSource _stopped = new();
     private volatile bool _hasProbeRun = true;
     private PoolHealth _health;
@@ -39,8 +41,10 @@ internal sealed class PoolWatch(ManagedNode node, StandAsideCoordinator standAsi
             AskWhetherRemoved();
         }
 
-        standAside.Update(_health, isExiting);
-        _alarms.Update(_health, node.Plane.StandAside.StandsAside, node.Links.Active.Where(link => link.StandsAside).Select(link => link.Name));
+        standAside?.Check(_health, isExiting);
+        _alarms.Update(_health);
+        var isPeerStarved = Array.Exists(node.Links.Active, static link => link.Status.Problems.HasFlag(ReplicaProblem.ThreadPoolStarved));
+        starved.Update(node.State.View, isPeerStarved, node.Context.Clock.Monotonic());
     }
 
     public void Dispose() => _stopped.TrySetResult();
@@ -53,7 +57,7 @@ internal sealed class PoolWatch(ManagedNode node, StandAsideCoordinator standAsi
     /// </summary>
     private void AskWhetherRemoved()
     {
-        foreach (var link in node.Links.Active.Where(link => !node.Plane.InboundPeers.Contains(link.Identity)))
+        foreach (var link in node.Links.Active.Where(link => !node.Plane.Statuses.HasInboundConnection(link.Identity)))
         {
             link.PingNow();
         }

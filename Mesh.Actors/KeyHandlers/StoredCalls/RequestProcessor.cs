@@ -61,6 +61,11 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
             return earlierReply;
         }
 
+        if (call.Request.Kind != RequestKind.Deactivation && !context.Served.TryHold())
+        {
+            return StoreReplies.Moved;
+        }
+
         await runner.RunMethodAsync(call, loaded, context.BeginChanges(loaded, deadline)).ConfigureAwait(false);
 
         // A call that needs no commit starts no batch, so that it does not wait for the store because of later calls.

@@ -73,9 +73,14 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
         var turn = new RunningTurn(request, context.Served.Definition, context.Clock, context.Stopping, cancellationToken);
         try
         {
-            if (!Turns.Ahead.HasBatch && context.Served.RunsMailElsewhere)
+            if (!Turns.Ahead.HasBatch && context.Served.IsHeldElsewhere)
             {
                 return Reply.Empty; // the sweep finds the remaining work when that replica has finished
+            }
+
+            if (!context.Served.TryHold())
+            {
+                return StoreReplies.Moved;
             }
 
             var foundWork = false;

@@ -38,10 +38,10 @@ internal sealed partial class KeyOwnershipGuard
     /// <summary>Whether this replica stands aside; null with seeds, and for state in memory.</summary>
     public StandAsideState? StandAside { get; init; }
 
-    /// <summary>Returns whether another replica may still run a message or a reminder of the key at a position; null with seeds.</summary>
-    public Func<ulong, bool>? RunsMailElsewhere { get; init; }
+    /// <summary>Returns whether another replica may still run work of the key at a position; null with seeds.</summary>
+    public Func<ulong, bool>? IsHeldElsewhere { get; init; }
 
-    /// <summary>Whether this replica leaves the service's keys to other replicas, because its thread pool is starved.</summary>
+    /// <summary>Whether this replica leaves the service's keys to other replicas.</summary>
     public bool StandsAside => StandAside is { StandsAside: true } aside && aside.Covers(RingService ?? State.Service);
 
     /// <summary>Whether this node may answer for keys that it owns from memory now.</summary>
@@ -85,6 +85,19 @@ internal sealed partial class KeyOwnershipGuard
 
     /// <summary>Whether this node can serve a key only in place of another node. An owner that has waited long enough for the key does not.</summary>
     public bool IsStandInAt(ulong position) => OwnershipAt(position) != KeyOwnership.Serve && !HasNoActiveRival(position, isAbsent: _ => false);
+
+    /// <summary>Whether other replicas may change a key that is active here: this replica stands aside, or the key's owner has returned.</summary>
+    public bool HasYieldedAt(ulong position) => StandAside switch
+    {
+        null => false,
+        { Cause: ReplicaProblem.Draining } => OwnershipAt(position) != KeyOwnership.Serve && !HasNoActiveRival(position, IsAbsent!),
+        _ => !MayServeAt(position),
+    };
+
+    /// <summary>Returns the nodes in whose place this node serves a key, without those that are shutting down.</summary>
+    public NodeIdentity[] FindFailedRivalsAt(ulong position) => IsStandInAt(position) && State.RivalsAt(position) is { } rivals
+        ? [.. rivals.Where(node => _states.NodeOf(node)?.State.Draining != true)]
+        : [];
 
     /// <summary>Whether voters have to confirm that this node may answer from memory.</summary>
     public bool NeedsConfirmation => Leases is { Confirmations.IsNeeded: true };

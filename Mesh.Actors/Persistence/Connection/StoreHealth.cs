@@ -48,6 +48,9 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
     /// <summary>Whether the last check failed, or the current check is slow.</summary>
     public bool MayBeLost => _checkError is not null || node.Clock.Monotonic().Ticks - Volatile.Read(ref _checkStartTicks) > SlowCheck.Ticks;
 
+    /// <summary>Whether the last check failed, or the current check has had no answer for half a second.</summary>
+    public bool IsLate => _checkError is not null || node.Clock.Monotonic().Ticks - Volatile.Read(ref _checkStartTicks) > SlowAnswer.Ticks / 2;
+
     /// <summary>Returns whether a check that began after a monotonic time has succeeded.</summary>
     public bool HasSucceededSince(TimeSpan time) => time.Ticks < Volatile.Read(ref _lastSuccessTicks);
 

@@ -121,7 +121,7 @@ internal sealed class StoredKey<T>(DurableKey key, ServedKey served, StoredKeySu
             }
 
             await Sharing.WaitUntilClaimsAreAllowedAsync(cancellationToken).ConfigureAwait(false);
-            if (!served.IsHere)
+            if (!served.IsHere || served.IsHeldElsewhere)
             {
                 return null;
             }
@@ -157,6 +157,11 @@ internal sealed class StoredKey<T>(DurableKey key, ServedKey served, StoredKeySu
     /// <inheritdoc cref="LoadAsync"/>
     public async Task<LoadedState<T>?> ReadUnclaimedAsync(CancellationToken cancellationToken)
     {
+        if (served.IsHeldElsewhere && key.Validate() is null) // a read neither waits for that work, nor discards it with a claim
+        {
+            return await ReadAsync(CurrentCheck, cancellationToken).ConfigureAwait(false);
+        }
+
         if (support.Health.IsSlow && MayReadByComparison)
         {
             return await ReadFromSlowStoreAsync(cancellationToken).ConfigureAwait(false);

@@ -21,6 +21,7 @@ internal static class DefaultsLevels
             ("mesh.service-defaults.repeated-sends", "deliver"),
             ("mesh.service-defaults.strict-deletion", "on"),
             ("mesh.service-defaults.ordered-deletion", "on"),
+            ("mesh.cluster.keep-starved", "on"),
             ("mesh.workflows.strict-cancellation", "on"),
             ("mesh.authorization.check-workflow-calls", "on"),
             ("mesh.authorization.check-sends-without-user", "on"),

@@ -12,6 +12,9 @@ internal static class RetryPolicy
     /// <summary>A request that has lost this many connections is not sent again.</summary>
     public const int MaxLosses = 2;
 
+    /// <summary>With the default backoff, the longest pause after a discarded run is 4 s.</summary>
+    private const int MaxDoublingsAfterDiscard = 4;
+
     /// <summary>The least time that an answer is given to arrive.</summary>
     private static readonly TimeSpan TimeForAnswer = TimeSpan.FromMilliseconds(10);
 
@@ -61,6 +64,21 @@ internal static class RetryPolicy
             options.MinBackoff.TotalMilliseconds * Math.Pow(2, Math.Min(nth, 30)));
         return options.MinBackoff
             + TimeSpan.FromMilliseconds(chance * (longest - options.MinBackoff.TotalMilliseconds));
+    }
+
+    /// <summary>
+    /// The pause before a method whose runs keep being discarded runs again. Two nodes that take a key from each other would otherwise repeat
+    /// its side effects dozens of times.
+    /// </summary>
+    /// <param name="discardedRuns">The number of discarded runs, from 2.</param>
+    /// <param name="chance">A random number from 0 up to 1.</param>
+    /// <param name="timeLeft">Until the deadline. The pause leaves half of that time for the run.</param>
+    /// <param name="options">The longest pause between other attempts.</param>
+    public static TimeSpan PauseAfterDiscard(int discardedRuns, double chance, TimeSpan timeLeft, RetryOptions options)
+    {
+        var longest = options.MaxBackoff * (1 << Math.Min(discardedRuns - 1, MaxDoublingsAfterDiscard));
+        var fitting = TimeSpan.FromTicks(Math.Max(options.MaxBackoff.Ticks, Math.Min(longest.Ticks, timeLeft.Ticks / 2)));
+        return fitting * (0.25 + (0.75 * chance));
     }
 
     private static NextStep JudgeAnswer(in AttemptEnd end, bool mayRetry) => (end.Outcome, end.Reason) switch

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Mesh.FailureDetection;
+using Mesh.Membership;
 
 namespace Mesh.Routing;
 
@@ -71,9 +72,10 @@ internal static class RouteExplainer
 
     private static string InWords(ServiceRoutes routes, RouteRule rule, int owner) => rule switch
     {
-        RouteRule.Owner when routes.Peers[owner].StandsAside => "the owner's thread pool is starved, but this key stays with its owner",
-        RouteRule.StandIn when routes.Peers[owner].StandsAside =>
-            "the owner's thread pool is starved and the key's state is in a store, so the next node stands in for the owner",
+        RouteRule.Owner when routes.Peers[owner].Status is { StandsAside: true } status =>
+            $"the owner stands aside, because {status.AsideBecause.Describe()}, but this key stays with its owner",
+        RouteRule.StandIn when routes.Peers[owner].Status is { StandsAside: true } status =>
+            $"the owner stands aside, because {status.AsideBecause.Describe()}, so the next node stands in for the owner",
         RouteRule.Owner when routes.Peers[owner].IsSuspect || IsEjected(routes, owner) =>
             $"{Fault(routes, owner)}, {WhyAllTheSame(routes, owner)}",
         RouteRule.Owner when IsUnlinked(routes, owner) =>

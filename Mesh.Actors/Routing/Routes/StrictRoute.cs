@@ -16,13 +16,13 @@ internal static class StrictRoute
     public static Route Choose(Ring ring, ReadOnlySpan<IPeer> peers, ulong position, bool isDurable)
     {
         var owner = ring.OwnerAt(position);
-        var standsAside = peers[owner].StandsAside;
+        var standsAside = peers[owner].Status.StandsAside;
         if (!standsAside && !peers[owner].IsSuspect)
         {
             return new Route(owner, RouteRule.Owner);
         }
 
-        if (isDurable && (standsAside || peers[owner].IsAbsent) && StandInFor(ring, peers, position) is { } next)
+        if (isDurable && (standsAside || peers[owner].IsAbsent) && StandInFor(ring, peers, position, standsAside) is { } next)
         {
             return new Route(next, RouteRule.StandIn);
         }
@@ -31,12 +31,14 @@ internal static class StrictRoute
         return new Route(owner, standsAside ? RouteRule.Owner : RouteRule.AwaitsOwner);
     }
 
-    private static int? StandInFor(Ring ring, ReadOnlySpan<IPeer> peers, ulong position)
+    private static int? StandInFor(Ring ring, ReadOnlySpan<IPeer> peers, ulong position, bool ownerStandsAside)
     {
         var list = peers.Length <= OnStack ? stackalloc int[OnStack] : new int[peers.Length];
         foreach (var member in list[..ring.PreferenceListAt(position, list[..peers.Length])])
         {
-            if (peers[member] is { CanStandIn: true, IsSuspect: false, IsDraining: false })
+            // While the owner stands aside, all nodes must choose the same stand-in. A second one would discard the first one's running calls.
+            var peer = peers[member];
+            if (peer.CanStandIn && (ownerStandsAside ? !peer.IsAbsent : peer is { IsSuspect: false, IsDraining: false }))
             {
                 return member;
             }

@@ -14,6 +14,7 @@ internal sealed class Drain(
     NodeContext node, ServiceHosts services, StateGossip states, DrainOptions options, Func<bool> isMember)
 {
     private static readonly TimeSpan HandoverCheck = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan OfferInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly Lock _gate = new();
     private Task? _run;
@@ -21,6 +22,11 @@ internal sealed class Drain(
 
     /// <summary>Returns whether a call's key is on this node, or on another node that drains.</summary>
     public Func<CallChain, bool> IsOnDrainingNode { get; init; } = static _ => false;
+
+    /// <summary>
+    /// Offers the keys that have stopped to other replicas; null with seeds. Called before the first key stops, and then at short intervals.
+    /// </summary>
+    public Action? OfferKeys { get; set; }
 
     /// <summary>Completes when the hosted services that use this node have stopped. Set before the node leaves.</summary>
     public Task ApplicationStopped { get; set; } = Task.CompletedTask;
@@ -104,7 +110,16 @@ internal sealed class Drain(
         var others = Task.WhenAll(participants, DrainAllAsync(host => !DrainPlan.IsLast(host), cancellation));
         await Task.WhenAny(others, othersTimeout).ConfigureAwait(false);
         var keys = new KeyDrain([.. services.All.OfType<KeyedHost>().Where(DrainPlan.IsLast)], IsOnDrainingNode);
-        await Task.WhenAll(others, keys.RunAsync(cancellation)).ConfigureAwait(false);
+        OfferKeys?.Invoke();
+        var stopped = Task.WhenAll(others, keys.RunAsync(cancellation));
+        while (OfferKeys is { } offer && !stopped.IsCompleted)
+        {
+            await stopped.WaitAsync(OfferInterval, node.Clock, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            offer();
+        }
+
+        await stopped.ConfigureAwait(false);
+        OfferKeys?.Invoke();
     }
 
     private Task DrainAllAsync(Func<ServiceHost, bool> which, CancellationToken cancellation) =>

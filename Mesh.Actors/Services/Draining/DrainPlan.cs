@@ -36,8 +36,8 @@ internal static class DrainPlan
         };
 
     /// <summary>
-    /// Whether a service drains last: released strict keys have no owner until the ring changes, which is when all services have
-    /// drained.
+    /// Whether a service drains last: released strict keys that have no stand-in are unavailable until the ring changes, which is when
+    /// all services have drained.
     /// </summary>
     public static bool IsLast(ServiceHost host) => host is KeyedHost { Definition.IsStrict: true };
 

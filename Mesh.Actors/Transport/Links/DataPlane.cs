@@ -29,7 +29,7 @@ internal sealed class DataPlane : IRefusingPort
         Leases = leases;
         States = states;
         Services = services;
-        InboundPeers = new InboundPeers(node.Clock);
+        Statuses = new StatusExchange(node.Clock, StandAside, leases.IsReplica);
         RefusalLog = new RefusalLog(node.ThrottledLog);
         Limiter = new ConnectionLimiter(
             options.Links.MaxConnections, Math.Min(options.Links.MaxConnections, ConnectionLimiter.MaxUnidentified));
@@ -50,7 +50,7 @@ internal sealed class DataPlane : IRefusingPort
 
     public ServiceHosts Services { get; }
 
-    public InboundPeers InboundPeers { get; }
+    public StatusExchange Statuses { get; }
 
     public StandAsideState StandAside { get; } = new();
 

@@ -18,9 +18,6 @@ internal interface ILinkEvents
     /// <param name="answer">The peer's answer as a voter.</param>
     void OnPong(TimeSpan now, TimeSpan roundTrip, in VoterAnswer answer);
 
-    /// <summary>Called after each pong, with the peer's report.</summary>
-    void OnStandAsideReport(StandAsideReport report);
-
     /// <summary>Called when a voter has answered whether it grants this node its lease.</summary>
     /// <param name="now">The current monotonic time.</param>
     /// <param name="round">The number of the round in which it was asked.</param>

@@ -1,5 +1,6 @@
 using Mesh.Contracts;
 using Mesh.FailureDetection;
+using Mesh.Membership;
 
 namespace Mesh.Transport;
 
@@ -12,11 +13,11 @@ internal interface IPeer : ICandidate
     /// <summary>Whether it can stand in for the silent owner of durable keys. Nodes before 0.7.0 can't.</summary>
     bool CanStandIn => false;
 
-    /// <summary>Whether it is suspect, and another node may stand in for it.</summary>
+    /// <summary>Whether another node may stand in for it, because it is silent or stands aside.</summary>
     bool IsAbsent => false;
 
-    /// <summary>Whether it answers pings, but leaves its stored keys to other replicas because its thread pool is starved.</summary>
-    bool StandsAside => false;
+    /// <summary>What the node reports as a replica. The report of a node that has fallen silent does not count.</summary>
+    ReplicaStatus Status => ReplicaStatus.None;
 
     /// <summary>Takes the request and publishes it as in flight, or leaves it with the caller. Doesn't throw.</summary>
     SendResult TrySend(InFlightRequest request);

@@ -17,6 +17,7 @@ internal sealed class InboundLink : IEntrySink
     private readonly InboundRequests _requests;
     private HelloAnswer? _answer; // to the hello; null until that is received
     private NodeIdentity? _peer; // null until the hello was accepted
+    private StatusChannel? _statuses; // the same
     private long _delay; // of the current frame, in microseconds; includes the offset of the two clocks
     private long? _delayOfPing; // of the frame that the last ping came in
     private bool _hasAnswered; // the link itself has queued an answer in this read; requests are answered later
@@ -71,9 +72,9 @@ internal sealed class InboundLink : IEntrySink
             _plane.ThrottledLog.Of(RefusalLog.SubjectOf(_connection)).InboundFailed(fault, Remote);
         }
 
-        if (_peer is not null)
+        if (_statuses is not null)
         {
-            _plane.InboundPeers.OnDisconnected(_peer);
+            _plane.Statuses.Close(_statuses);
         }
 
         _outbox.Close();
@@ -122,6 +123,9 @@ internal sealed class InboundLink : IEntrySink
                 break;
             case EntryKind.StateDigest when IsGreeted:
                 OnDigest(entry.ReadUInt64());
+                break;
+            case EntryKind.Status when _statuses is { HasEntries: true }:
+                _plane.Statuses.OnEntry(_statuses, StatusEntry.Read(ref entry));
                 break;
             default:
                 throw new WireProtocolException($"received an unexpected protocol entry of kind {(byte)kind}");
@@ -214,8 +218,8 @@ internal sealed class InboundLink : IEntrySink
         _outbox.Append(answer, HelloAnswer.MaxBytes, HelloAnswer.Write);
         if (answer.Refusal is null)
         {
-            _plane.InboundPeers.OnConnected(hello.From);
             _peer = hello.From;
+            _plane.Statuses.Open(_statuses = new(hello.From, _outbox, answer.Version, isInbound: true));
             _requests.Version = answer.Version;
             _greeted?.Invoke();
         }
@@ -277,7 +281,7 @@ internal sealed class InboundLink : IEntrySink
         }
 
         var (grantor, now) = (_plane.Leases.Grantor, _plane.Clock.Monotonic());
-        if (_plane.StandAside.Report is { IsEmpty: false } aside)
+        if (!_statuses!.HasEntries && _plane.StandAside.Status is { IsOrdinary: false } aside)
         {
             _outbox.Append((sentAt, aside), StandAsideField.GetPongSize(aside), StandAsideField.WritePong, kick: false);
         }
@@ -300,7 +304,7 @@ internal sealed class InboundLink : IEntrySink
         }
 
         _delayOfPing = _delay;
-        _plane.InboundPeers.OnPing(_peer!, report.IsPoolHealthy);
+        _plane.Statuses.OnPing(_statuses!, report.IsPoolHealthy);
         _requests.Voucher.Learn(report.Series == 0 ? null : new SeriesOfVoter(_peer!, report.Series), list);
     }
 }

@@ -60,7 +60,7 @@ internal sealed partial class Link
         get
         {
             var (pace, lease) = (plane.Options.Detection.PingInterval, plane.Options.Lease.Duration / 4);
-            if (plane.IsOverloadedReplica && _asideReport.IsEmpty && !plane.StandAside.StandsAside && !plane.StandAside.HasJustReturned)
+            if (plane.IsOverloadedReplica && _status.IsOrdinary && !plane.StandAside.StandsAside && !plane.StandAside.HasJustReturned)
             {
                 return 2 * pace; // not while a replica stands aside, because its return relies on the usual pace
             }
@@ -148,7 +148,6 @@ internal sealed partial class Link
             }
 
             _monitor = null;
-            _asideReport = StandAsideReport.None;
             _awaitsFirstDial = false;
             Apply(Judge(plane.Clock.Monotonic()));
         }
@@ -262,8 +261,13 @@ internal sealed partial class Link
         }
 
         var suspicion = _monitor.Judge(now);
-        return _asideReport.StandsAside && !MeansSilence(suspicion)
-            ? new Suspicion(SuspicionState.Suspect, suspicion.Phi, SuspicionCause.ThreadPoolStarved)
-            : suspicion;
+        var cause = _receivedStatus.AsideBecause switch
+        {
+            ReplicaProblem.ThreadPoolStarved => SuspicionCause.ThreadPoolStarved,
+            ReplicaProblem.StoreLost => SuspicionCause.StoreLost,
+            ReplicaProblem.PortUnreachable => SuspicionCause.DataPortUnreachable,
+            _ => SuspicionCause.None, // a drain is no fault, and the peer answers each request that it does not serve
+        };
+        return cause == SuspicionCause.None || MeansSilence(suspicion) ? suspicion : new(SuspicionState.Suspect, suspicion.Phi, cause);
     }
 }

@@ -28,8 +28,8 @@ internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestS
     private volatile bool _isSilent;
     private volatile bool _isDraining;
     private volatile bool _isLeaving;
-    private volatile bool _standsAside;
-    private volatile StandAsideReport _asideReport = StandAsideReport.None;
+    private volatile ReplicaStatus _status = ReplicaStatus.None; // the received status, while it counts
+    private ReplicaStatus _receivedStatus = ReplicaStatus.None;
     private TimeSpan? _refusedAt; // when the peer's port last refused a connection
     private bool _wasAbsent; // at the previous check
     private int _inFlight;
@@ -52,13 +52,27 @@ internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestS
     public bool IsSilent => _isSilent;
 
     /// <inheritdoc/>
-    public bool CanStandIn => _readLease is not null;
+    public bool CanStandIn => _readLease is not null && _status.CanStandIn;
 
     /// <inheritdoc/>
-    public bool IsAbsent => _isSuspect && (_asideReport.StandsAside || GetAbsenceFacts().IsAbsent);
+    public bool IsAbsent => _status.StandsAside || (_isSuspect && GetAbsenceFacts().IsAbsent);
 
     /// <inheritdoc/>
-    public bool StandsAside => _standsAside;
+    public ReplicaStatus Status => _status;
+
+    /// <summary>How long this node's own connection to the peer has failed; null if it works, or if a new peer may still be starting.</summary>
+    public TimeSpan? UnreachedFor
+    {
+        get
+        {
+            lock (_gate)
+            {
+                var mayBeStarting = !HasAnswered && IsNew && _refusedAt is null;
+                var hasFailed = _monitor is not null && _isSilent && !mayBeStarting && !_isDraining && !_isLeaving;
+                return hasFailed ? plane.Clock.Monotonic() - (_monitor!.HeardAt ?? _activatedAt) : null;
+            }
+        }
+    }
 
     /// <inheritdoc cref="AbsenceFacts.HasRefused"/>
     public bool HasRefused => GetAbsenceFacts().HasRefused;
@@ -204,10 +218,27 @@ internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestS
         return suspicion;
     }
 
-    /// <summary>Returns whether the peer still runs a message or a reminder of a key that it does not serve as the owner.</summary>
-    public bool RunsMail(string service, ulong position) => !_isSilent && _asideReport.RunsMail(service, position);
+    /// <summary>Applies the peer's latest <see cref="ReplicaStatus"/>. Called when one is received, and when this link is new.</summary>
+    public void ApplyPeerStatus()
+    {
+        ReplicaStatus before;
+        lock (_gate)
+        {
+            before = _receivedStatus;
+            _receivedStatus = plane.Statuses.Find(Identity)?.Status ?? before;
+            if (ReferenceEquals(before, _receivedStatus))
+            {
+                return;
+            }
 
-    public void OnStandAsideReport(StandAsideReport report) => _asideReport = report;
+            Apply(Judge(plane.Clock.Monotonic()));
+        }
+
+        if (!before.IsOrdinary || !_status.IsOrdinary)
+        {
+            sender.WakeWaiting();
+        }
+    }
 
     private AbsenceFacts GetAbsenceFacts()
     {
@@ -221,7 +252,7 @@ internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestS
             {
                 IsReplica = plane.Leases.IsReplica,
                 HasRefused = _refusedAt > heardAt,
-                HasConnection = IsConnected || plane.InboundPeers.Contains(Identity),
+                HasConnection = IsConnected || plane.Statuses.HasInboundConnection(Identity),
                 IsConnecting = _isReachable && !HasAnswered,
                 IsStopping = _isDraining || _isLeaving,
             };
@@ -279,10 +310,15 @@ internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestS
 
     private void Apply(Suspicion suspicion)
     {
-        _standsAside = suspicion.Cause == SuspicionCause.ThreadPoolStarved;
         _isSuspect = suspicion.IsSuspect;
-        _isSilent = !_standsAside && MeansSilence(suspicion);
+        _isSilent = !suspicion.IsStandingAside && MeansSilence(suspicion);
+        var isOutdated = _monitor is null || _awaitsFirstDial || (_isSilent && !_receivedStatus.IsOrdinary && HasVanished());
+        _status = isOutdated ? ReplicaStatus.None : _receivedStatus;
     }
+
+    /// <summary>A peer with a blocked port is silent on this link, but still sends pings on its own connection.</summary>
+    private bool HasVanished() =>
+        GetAbsenceFacts().IsAbsent && !(plane.Clock.Monotonic() - plane.Statuses.Find(Identity)?.ConfirmedAt < _readLease);
 
     private bool MeansSilence(Suspicion suspicion) =>
         suspicion.IsSuspect && (suspicion.Cause != SuspicionCause.PingUnanswered || suspicion.Phi >= plane.Options.Detection.PhiThreshold);

@@ -18,6 +18,8 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
     private ReplyBatch? _ended; // the continuations that the current read has unblocked
     private int _endedBefore = 16; // the size of that batch after the previous read
     private HelloAnswer? _helloAnswer;
+    private NodeIdentity? _peer; // null until the hello was sent
+    private volatile StatusChannel? _statuses; // null until the hello was accepted
     private int _closed;
     private bool _awaitsBuckets; // a digest was sent and has not been answered
     private ulong _publishedUpTo; // all own ring states up to this number were sent
@@ -45,6 +47,7 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
     /// <summary>Sends the hello and waits for the answer; null if the peer closes the connection without one.</summary>
     public async Task<HelloAnswer?> GreetAsync(Hello hello, CancellationToken cancellation)
     {
+        _peer = hello.To;
         _outbox.Append(hello, Hello.MaxBytes, Hello.Write);
         while (_helloAnswer is null)
         {
@@ -100,6 +103,11 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
     {
         _outbox.Close(); // from here on nothing is published on this connection, so OnLost can find everything that was
         _connection.Abort();
+        if (_statuses is { } statuses)
+        {
+            _plane.Statuses.Close(statuses);
+        }
+
         if (Interlocked.Exchange(ref _closed, 1) == 0)
         {
             _events.OnLost(this, cause);
@@ -223,6 +231,9 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
             case EntryKind.Part when _helloAnswer is not null:
                 OnPart(entry.ReadUInt64(), entry.Take(entry.Remaining));
                 break;
+            case EntryKind.Status when _statuses is { HasEntries: true } statuses:
+                _plane.Statuses.OnEntry(statuses, StatusEntry.Read(ref entry));
+                break;
             default:
                 throw new WireProtocolException($"received an unexpected protocol entry of kind {(byte)kind}");
         }
@@ -234,6 +245,10 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
         if (answer.IsRemoved)
         {
             _events.OnRemoved(answer.Refusal!);
+        }
+        else if (answer.Refusal is null && _peer is not null)
+        {
+            _plane.Statuses.Open(_statuses = new(_peer, _outbox, answer.Version, isInbound: false));
         }
     }
 
@@ -260,7 +275,10 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
         Pings.OnAnswer(sentAt);
         var answer = ReadAnswer(granted, ref entry);
         _events.OnPong(now, now - sentAt, answer);
-        _events.OnStandAsideReport((answer.Grant is null ? null : StandAsideField.Read(ref entry)) ?? StandAsideReport.None);
+        if (_statuses is { } statuses)
+        {
+            _plane.Statuses.OnPong(statuses, (answer.Grant is null ? null : StandAsideField.Read(ref entry)) ?? ReplicaStatus.None);
+        }
     }
 
     private static VoterAnswer ReadAnswer(bool isGranted, ref EntryReader entry)

@@ -26,12 +26,12 @@ internal sealed class PeerLinks
     /// <summary>Returns whether another node may stand in for a member; null if the member has no link.</summary>
     public bool? IsAbsent(NodeIdentity peer) => All.TryGetValue(peer, out var link) ? link.EnsureMonitored() && link.IsAbsent : null;
 
-    /// <summary>Returns whether any peer reports that it still runs a message or a reminder of a key.</summary>
-    public bool RunsMail(string service, ulong position)
+    /// <summary>Returns whether any peer reports that work of a key must still end there.</summary>
+    public bool IsHeld(string service, ulong position)
     {
         foreach (var link in Active)
         {
-            if (link.RunsMail(service, position))
+            if (link.Status.Holds(service, position))
             {
                 return true;
             }

@@ -16,7 +16,7 @@ internal static class Wire
 #elif MESH_WIRE_2_2
     private const ushort Oldest = 2, Newest = 2;
 #else
-    private const ushort Oldest = 1, Newest = 4;
+    private const ushort Oldest = 1, Newest = 5;
 #endif
 
     /// <summary>From this version on, a request may carry its trace context.</summary>
@@ -27,6 +27,9 @@ internal static class Wire
 
     /// <summary>From this version on, a request may carry a <see cref="MetadataBlock"/>.</summary>
     public const ushort WithMetadata = 4;
+
+    /// <summary>From this version on, both sides of a connection between replicas send a <see cref="StatusEntry"/>.</summary>
+    public const ushort WithStatus = 5;
 
     /// <summary>The range of protocol versions that this program supports.</summary>
     public const ushort MinVersion = Oldest;
@@ -84,6 +87,9 @@ internal enum EntryKind : byte
 
     /// <summary>The listener's digest in buckets, because it differs: the dialler then sends the states that differ.</summary>
     StateBuckets = 15,
+
+    /// <summary>The <see cref="Membership.ReplicaStatus"/> of the dialler or the listener.</summary>
+    Status = 16,
 }
 
 [Flags]

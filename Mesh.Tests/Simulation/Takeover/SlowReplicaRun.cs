@@ -41,6 +41,21 @@ internal sealed class SlowReplicaRun
 
     public void Pass(double seconds) => _world.RunUntil(_world.Now + TimeSpan.FromSeconds(seconds));
 
+    /// <summary>Holds the database's answers to a replica, whose check of the database is late meanwhile.</summary>
+    public void SilenceStore(SimProcess process, double seconds)
+    {
+        var until = _world.Now + TimeSpan.FromSeconds(seconds);
+        _server.HoldAnswers(process, TimeSpan.FromSeconds(seconds));
+        process.Runtime.ManagedNode.IsStoreLate = () => _world.Now < until;
+    }
+
+    /// <summary>Starves the victim, and sends no call until it has noticed the delay. A call that began before would end on the victim.</summary>
+    public void StarveVictim()
+    {
+        Victim.StarvePool();
+        Pass(seconds: 0.8);
+    }
+
     /// <summary>Calls every key now, and random keys for some time. Then allows a second for the last answers.</summary>
     public void Load(double seconds)
     {

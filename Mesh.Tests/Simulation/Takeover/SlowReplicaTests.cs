@@ -2,7 +2,7 @@ using Mesh.Hosting;
 
 namespace Mesh.Tests.Simulation.Takeover;
 
-/// <summary>Tests when the stored keys of a dead, frozen or starved replica move. All times are virtual.</summary>
+/// <summary>Tests when the stored keys of a replica move that is dead or frozen, or cannot serve. All times are virtual.</summary>
 public sealed class SlowReplicaTests
 {
     [Fact]
@@ -40,12 +40,12 @@ public sealed class SlowReplicaTests
     public Task Starve_OneReplica_ItsKeysMoveAndReturn(int replicas) => SlowReplicaRun.CheckAsync(replicas, run =>
     {
         var observer = run.Cluster.Processes[^1].Runtime.Node;
-        run.Victim.StarvePool();
+        run.StarveVictim();
         run.Load(seconds: 12);
 
-        AssertAllAnswered(run, minSeconds: 1.5, maxSeconds: 3.5);
+        AssertAllAnswered(run, minSeconds: 1, maxSeconds: 2.5);
         Assert.All(run.ExplainVictimsKeys(), route => Assert.Contains("thread pool", route.Rule, StringComparison.Ordinal));
-        Assert.Equal([run.Victim.Machine.Name], observer.Alarms.All.Single(alarm => alarm.Kind == StarvationAlarms.AlarmKind).Nodes.ToArray());
+        Assert.Equal([run.Victim.Machine.Name], observer.Alarms.All.Single(alarm => alarm.Kind == StandAsideAlarms.StarvedKind).Nodes.ToArray());
 
         run.Victim.FreePool();
         run.Callers.Except = null;
@@ -53,7 +53,7 @@ public sealed class SlowReplicaTests
         Assert.All(run.ExplainVictimsKeys(), route => Assert.NotEqual(route.Owner, route.Chosen));
         run.Load(seconds: 3);
 
-        AssertAllAnswered(run, minSeconds: 1.5, maxSeconds: 3.5);
+        AssertAllAnswered(run, minSeconds: 1, maxSeconds: 2.5);
         Assert.All(run.ExplainVictimsKeys(), route => Assert.Equal(route.Owner, route.Chosen));
         Assert.Empty(observer.Alarms.All.Concat(run.Victim.Runtime.Node.Alarms.All));
     });
@@ -61,11 +61,11 @@ public sealed class SlowReplicaTests
     [Fact]
     public Task Starve_StandAsideIsOff_CallsFail() => SlowReplicaRun.CheckAsync(replicas: 3, mayStandAside: false, scenario: run =>
     {
-        run.Victim.StarvePool();
+        run.StarveVictim();
         run.Load(seconds: 12);
 
         Assert.InRange(run.Callers.Unanswered, 20, run.Callers.Requests);
-        Assert.Equal(StarvationAlarms.AlarmKind, Assert.Single(run.Victim.Runtime.State.Alarms).Kind);
+        Assert.Equal(StandAsideAlarms.StarvedKind, Assert.Single(run.Victim.Runtime.State.Alarms).Kind);
     });
 
     [Theory]
@@ -90,31 +90,31 @@ public sealed class SlowReplicaTests
     [Fact]
     public Task Starve_StandInsStarveToo_KeysReturn() => SlowReplicaRun.CheckAsync(replicas: 3, run =>
     {
-        run.Victim.StarvePool();
+        run.StarveVictim();
         run.Load(seconds: 3);
-        Assert.True(run.Victim.Runtime.Self.StandsAside);
+        Assert.True(run.Victim.Runtime.Self.Status.StandsAside);
 
         run.Cluster.Processes.ForEach(process => process.StarvePool());
         run.Pass(seconds: 5);
 
-        Assert.DoesNotContain(run.Cluster.Processes, process => process.Runtime.Self.StandsAside);
+        Assert.DoesNotContain(run.Cluster.Processes, process => process.Runtime.Self.Status.StandsAside);
     });
 
     [Fact]
     public Task Starve_AnotherReplicaIsKilled_TheLastReplicaServesAllKeys() => SlowReplicaRun.CheckAsync(replicas: 3, run =>
     {
-        run.Victim.StarvePool();
+        run.StarveVictim();
         run.Load(seconds: 3);
         run.Cluster.Kill(run.Cluster.Machines[1], restartAfter: TimeSpan.FromHours(1));
         run.Load(seconds: 5);
 
-        AssertAllAnswered(run, minSeconds: 1.5, maxSeconds: 3.5);
+        AssertAllAnswered(run, minSeconds: 1, maxSeconds: 2.5);
     });
 
     [Fact]
     public Task Starve_ClusterRemovesTheReplica_ItExitsWithoutServingAgain() => SlowReplicaRun.CheckAsync(replicas: 3, run =>
     {
-        run.Victim.StarvePool();
+        run.StarveVictim();
         run.Load(seconds: 3);
         foreach (var peer in run.Cluster.Processes[1..])
         {
@@ -127,8 +127,85 @@ public sealed class SlowReplicaTests
 
         run.Pass(seconds: 1);
 
-        Assert.Equal((false, true), (run.Victim.IsAlive, run.Victim.Runtime.Self.StandsAside));
+        Assert.Equal((false, true), (run.Victim.IsAlive, run.Victim.Runtime.Self.Status.StandsAside));
     });
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public Task SilenceStore_OneReplica_ItsKeysMoveAndReturn(int replicas) => SlowReplicaRun.CheckAsync(replicas, run =>
+    {
+        run.Callers.Except = null;
+        run.SilenceStore(run.Victim, seconds: 14);
+        run.Load(seconds: 12);
+        AssertAside(run, "cannot reach the database");
+
+        run.Load(seconds: 7);
+
+        AssertAllAnswered(run, minSeconds: 1.5, maxSeconds: 5.5); // some methods read a collection, and hold their keys meanwhile
+        AssertReturned(run);
+    });
+
+    [Fact]
+    public Task SilenceStore_AllReplicasThatRecoverInTurn_NothingMoves() => SlowReplicaRun.CheckAsync(replicas: 3, run =>
+    {
+        foreach (var (index, process) in run.Cluster.Processes.Index())
+        {
+            run.SilenceStore(process, seconds: 6 + index);
+        }
+
+        run.Load(seconds: 15);
+
+        Assert.All(run.Cluster.Processes, process => Assert.Equal(0, process.Runtime.Plane.StandAside.Changes));
+    });
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public Task BlockPort_OneReplica_ItsKeysMoveAndReturn(int replicas) => SlowReplicaRun.CheckAsync(replicas, run =>
+    {
+        run.Callers.Except = null;
+        run.Cluster.Network.BlockPort(run.Victim.Machine.Index);
+        run.Load(seconds: 12);
+        AssertAside(run, "cannot reach its data port");
+        Assert.Contains(run.Cluster.Processes[^1].Runtime.Node.Alarms.All, alarm => alarm.Kind == StandAsideAlarms.PortKind);
+
+        run.Cluster.Network.OpenPort(run.Victim.Machine.Index);
+        run.Load(seconds: 7);
+
+        AssertAllAnswered(run, minSeconds: 2, maxSeconds: 4.5);
+        AssertReturned(run);
+    });
+
+    [Fact]
+    public Task BlockPort_AllReplicas_NoneStandsAsideAndEachRaisesAlarms() => SlowReplicaRun.CheckAsync(replicas: 3, run =>
+    {
+        run.Cluster.Processes.ForEach(process => run.Cluster.Network.BlockPort(process.Machine.Index));
+        run.Load(seconds: 11);
+
+        Assert.All(run.Cluster.Processes, process =>
+        {
+            Assert.Equal(0, process.Runtime.Plane.StandAside.Changes);
+            Assert.Equal([StandAsideAlarms.PortKind, StandAsideAlarms.PortKind], process.Runtime.Node.Alarms.All.Select(alarm => alarm.Kind));
+        });
+    });
+
+    private static void AssertAside(SlowReplicaRun run, string cause)
+    {
+        Assert.All(run.ExplainVictimsKeys(), route => Assert.Contains(cause, route.Rule, StringComparison.Ordinal));
+        Assert.All(run.Cluster.Processes, process =>
+        {
+            var alarm = Assert.Single(process.Runtime.Node.Alarms.All, alarm => alarm.Kind == StandAsideAlarms.StandsAsideKind);
+            Assert.Equal(run.Victim.Machine.Name, alarm.Subject);
+            Assert.Contains(cause, alarm.Text, StringComparison.Ordinal);
+        });
+    }
+
+    private static void AssertReturned(SlowReplicaRun run)
+    {
+        Assert.All(run.ExplainVictimsKeys(), route => Assert.Equal(route.Owner, route.Chosen));
+        Assert.Empty(run.Cluster.Processes.SelectMany(process => process.Runtime.Node.Alarms.All));
+    }
 
     private static void AssertAllAnswered(SlowReplicaRun run, double minSeconds, double maxSeconds)
     {

@@ -39,10 +39,19 @@ public sealed class StarvedLinkTests
     {
         var plane = CreatePlane(isReplica: true, doubt: 8);
         using var link = CreateLink(plane);
+        var channel = new StatusChannel(link.Identity, new(new Pipe().Writer, _clock, 1_000, _ => { }), Wire.WithStatus, isInbound: true);
+        var status = new ReplicaStatus { Number = 1, AsideBecause = peerStandsAside ? ReplicaProblem.Draining : ReplicaProblem.None };
 
-        plane.StandAside.SetServices(standsAside ? ["cart"] : null);
+        if (standsAside)
+        {
+            plane.StandAside.GiveUp(ReplicaProblem.ThreadPoolStarved, ["cart"]);
+        }
+
         plane.StandAside.HasJustReturned = hasJustReturned;
-        link.OnStandAsideReport(new StandAsideReport(peerStandsAside, []));
+        plane.Statuses.Open(channel);
+        plane.Statuses.OnEntry(channel, new(status, Seen: 0, CannotReachReceiver: false));
+        link.Activate(isSuspectAtFirst: true);
+        link.ApplyPeerStatus();
 
         Assert.Equal(TimeSpan.FromMilliseconds(500), link.IdlePace);
     }

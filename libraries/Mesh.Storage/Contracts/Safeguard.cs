@@ -131,8 +131,8 @@ internal enum Safeguard
     /// <summary>A node stands in for the owner of a key when its own link finds the owner absent, and not earlier.</summary>
     StandInWhenAbsent,
 
-    /// <summary>When a replica stands aside or returns, a running message or reminder finishes where it began.</summary>
-    RunningMailStays,
+    /// <summary>When a replica stands aside or returns, a running call, message or reminder finishes where it began.</summary>
+    RunningWorkStays,
 
     /// <summary>A read takes no claim while another cluster uses the store.</summary>
     ReadWithoutClaim,

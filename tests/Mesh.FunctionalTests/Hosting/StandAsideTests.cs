@@ -10,9 +10,10 @@ using Npgsql;
 
 namespace Mesh.FunctionalTests.Hosting;
 
-/// <summary>Two real replicas. One finds its thread pool starved, because the test holds its probe back.</summary>
+/// <summary>Two real replicas. One shuts down, or finds its thread pool starved because the test holds its probe back.</summary>
 public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<PostgresServer>
 {
+    private const int Failover = 1608;
     private const int CrashSuspectsFound = 2385;
 
     private readonly Runs _runs = new();
@@ -22,6 +23,9 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
     public interface IWork
     {
         Task<int> Count();
+
+        [ReadOnly]
+        Task<int> Read();
 
         Task SendLongMessages(int count);
 
@@ -45,6 +49,56 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
         }
     }
 
+    [PostgresTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Call_RunsWhenItsKeyMoves_EndsWhereItBegan(bool beginsOnOwner)
+    {
+        var (owner, other, key) = await StartAsync(beginsOnOwner ? "on_owner" : "on_stand_in", Safeguards.All);
+        await using (owner)
+        await using (other)
+        {
+            var held = beginsOnOwner ? null : await StandAsideAsync(owner, other, key);
+            var running = GetWork(other, key).RunLongMessage();
+            await Eventually.Async(() => !_runs.All.IsEmpty, () => "The call has not begun.", Patience);
+            await (held is null ? StandAsideAsync(owner, other, key) : ReturnAsync(owner, other, key, held));
+
+            var next = GetWork(other, key).Count();
+            Assert.Equal(0, await GetWork(other, key).Read());
+            await Eventually.Async(() => other.Runtime.Router.Waiting > 0, () => "The next call does not wait.", Patience);
+            _runs.MayEnd.SetResult();
+            await Task.WhenAll(running, next);
+
+            Assert.Equal(beginsOnOwner ? [(owner.Name, 0), (other.Name, 1)] : [(other.Name, 0), (owner.Name, 1)], _runs.All);
+        }
+    }
+
+    [PostgresFact]
+    public async Task Drain_OneKeyIsBusy_OtherKeysMoveAtOnce()
+    {
+        var (owner, other, busyKey) = await StartAsync("drain", Safeguards.All);
+        await using (owner)
+        await using (other)
+        {
+            var idleKey = FindKey(owner, except: busyKey);
+            await GetWork(other, idleKey).Count();
+            var running = GetWork(other, busyKey).RunLongMessage();
+            await Eventually.Async(() => _runs.All.Count == 2, () => "The call has not begun.", Patience);
+
+            var drain = owner.Runtime.ManagedNode.Drain.RunAsync("a test stops it");
+            await WaitForRouteAsync(other, idleKey, other);
+            var next = GetWork(other, busyKey).Count();
+            await GetWork(owner, idleKey).Count();
+            Assert.False(drain.IsCompleted);
+            Assert.Contains("it is shutting down", other.State.Explain("work", idleKey)!.Rule, StringComparison.Ordinal);
+            _runs.MayEnd.SetResult();
+            await Task.WhenAll(running, next, drain);
+
+            Assert.Equal([(owner.Name, 0), (owner.Name, 0), (other.Name, 1), (other.Name, 1)], _runs.All);
+            Assert.DoesNotContain(Failover, _eventIds);
+        }
+    }
+
     [PostgresFact]
     public async Task Message_RunsWhenItsOwnerStandsAside_FinishesThere() =>
         Assert.Equal(1, await CountRunsAsync("aside", Safeguards.All, beginsOnOwner: true));
@@ -55,7 +109,7 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
 
     [PostgresFact]
     public async Task Message_WithoutTheSafeguard_RunsAgain() =>
-        Assert.True(await CountRunsAsync("unguarded", Safeguards.All.Without(Safeguard.RunningMailStays), beginsOnOwner: true) > 1);
+        Assert.True(await CountRunsAsync("unguarded", Safeguards.All.Without(Safeguard.RunningWorkStays), beginsOnOwner: true) > 1);
 
     [PostgresFact]
     public async Task Messages_TakenBeforeTheOwnerStandsAside_AreNoCrashSuspects()
@@ -76,6 +130,9 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
     }
 
     private static IWork GetWork(TestNode node, string key) => node.Services.GetRequiredService<IMesh>().Get<IWork>(key);
+
+    private static string FindKey(TestNode owner, string? except = null) =>
+        Enumerable.Range(0, 1_000).Select(number => $"{number}").First(key => key != except && owner.State.Explain("work", key)!.Owner == owner.Name);
 
     private static async Task<IThreadPoolWorkItem> StandAsideAsync(TestNode owner, TestNode other, string key)
     {
@@ -111,7 +168,7 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
             var options = new RequestOptions { IsSystemRequest = true, IsReadOnly = true };
             var wake = other.Runtime.Router.SendAsync("work", key, KeyCalls.Mail, options, default).AsTask();
             await Eventually.Async(
-                () => safeguards.IsOn(Safeguard.RunningMailStays) ? wake.IsCompleted : _runs.All.Count > 1, () => "The key is not awake.", Patience);
+                () => safeguards.IsOn(Safeguard.RunningWorkStays) ? wake.IsCompleted : _runs.All.Count > 1, () => "The key is not awake.", Patience);
             _runs.MayEnd.SetResult();
             Assert.Equal(Outcome.Replied, (await wake).Outcome);
 
@@ -132,8 +189,7 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
             () => nodes.All(node => node.State.Peers is [{ Connected: true }] && node.State.Explain("work", "any")?.PreferenceList.Length == 2),
             () => "The replicas have not formed a cluster.",
             Patience);
-        var key = Enumerable.Range(0, 1_000).Select(number => $"{number}").First(one => nodes[0].State.Explain("work", one)!.Owner == nodes[0].Name);
-        return (nodes[0], nodes[1], key);
+        return (nodes[0], nodes[1], FindKey(nodes[0]));
     }
 
     private async Task<TestNode> StartNodeAsync(string schema, Safeguards safeguards)
@@ -144,13 +200,14 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
             mesh.cluster.postgres = "{{postgres.ConnectionTo(schema).EscapeForHocon()}}"
             mesh.node { hostname = "127.0.0.1", port = {{Ports.Free()}}, data-port = {{Ports.Free()}} }
             petabridge.cmd.port = 0
-            mesh.drain.announce = 0ms
+            mesh.drain { announce = 0ms, timeout = 1m }
             mesh.service-defaults.background-timeout = 5m
             mesh.detection { min-deviation = 5s, min-ping-timeout = 30s } # so that a pause of a busy machine moves no key
             """);
         builder.Services.AddSingleton(_runs).AddMesh(config, mesh => mesh.AddService<IWork, Work>(), safeguards);
         var node = await TestNode.StartAsync(builder.Build());
         node.Runtime.PoolWatch.QueueProbe = probe => probe.Execute(); // other tests share the real pool
+        node.Runtime.ManagedNode.IsStoreLate = () => false; // and can delay the database
         return node;
     }
 
@@ -191,6 +248,8 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
             state.Value = new() { Value = state.Value.Value + 1 };
             return Task.FromResult(state.Value.Value);
         }
+
+        public Task<int> Read() => Task.FromResult(state.Value.Value);
 
         public Task SendLongMessages(int count)
         {

@@ -40,6 +40,13 @@ internal sealed class Network(string prefix)
         }
     }
 
+    /// <summary>Drops the packets that other nodes send to a port of a node. That node's own connections still work.</summary>
+    internal async Task BlockPortAsync(int node, int port)
+    {
+        await PrepareAsync().ConfigureAwait(false);
+        await NftAsync($"add rule bridge {Table} f oifname p{node} tcp dport {port} drop").ConfigureAwait(false);
+    }
+
     /// <summary>Drops a percentage of the packets between nodes.</summary>
     internal async Task LoseAsync(int percent, IReadOnlyCollection<int> nodes)
     {

@@ -1,3 +1,4 @@
+using Mesh.Faults.Databases;
 using Mesh.Faults.Services;
 
 namespace Mesh.Faults.Scenarios;
@@ -16,7 +17,32 @@ internal static class DefaultReplicas
         ScenarioContext context, string variable, Func<int, IEnumerable<string>>? getSettings = null)
     {
         var database = await ReplicaScenarios.StartDatabaseAsync(context);
-        var cluster = Prepare(context, Replicas, database.ConnectionString, variable, getSettings);
+        return await FormAsync(context, database, Prepare(context, Replicas, _ => database.ConnectionString, variable, getSettings));
+    }
+
+    /// <summary>Starts a new database and three replicas, each of which reaches the database through its own relay.</summary>
+    internal static async Task<(BacklogStage Stage, DatabaseRelay[] Relays)> StartWithRelaysAsync(ScenarioContext context, string variable)
+    {
+        var database = await ReplicaScenarios.StartDatabaseAsync(context);
+        DatabaseRelay[] relays =
+            [.. Enumerable.Range(0, Replicas).Select(_ => context.DisposeAtEnd(new DatabaseRelay(context.OwnAddress.Host, database.Socket)))];
+        return (await FormAsync(context, database, Prepare(context, Replicas, number => relays[number - 1].ConnectionString, variable)), relays);
+    }
+
+    /// <summary>Creates replicas without starting them.</summary>
+    internal static Cluster Prepare(
+        ScenarioContext context, int replicas, Func<int, string> getConnectionString, string variable, Func<int, IEnumerable<string>>? getSettings = null)
+    {
+        context.IsReplicaMode = true;
+        return context.Prepare(replicas, setUp: (setup, number) => (setup with
+        {
+            Arguments = [.. setup.Arguments, "--config", WriteSettings(context, number, getSettings?.Invoke(number) ?? [])],
+            Variables = setup.Variables.SetItem(BacklogServices.Variable, context.Folder).SetItem(variable, $"{number}"),
+        }).WithStore(getConnectionString(number)));
+    }
+
+    private static async Task<BacklogStage> FormAsync(ScenarioContext context, ScenarioDatabase database, Cluster cluster)
+    {
         await Cluster.StartAsync(cluster.Nodes);
         if (await cluster.AgreeWithinAsync(FormSeconds, cluster.Nodes) is null)
         {
@@ -24,18 +50,6 @@ internal static class DefaultReplicas
         }
 
         return new(context, database, cluster);
-    }
-
-    /// <summary>Creates replicas without starting them.</summary>
-    internal static Cluster Prepare(
-        ScenarioContext context, int replicas, string connectionString, string variable, Func<int, IEnumerable<string>>? getSettings = null)
-    {
-        context.IsReplicaMode = true;
-        return context.Prepare(replicas, setUp: (setup, number) => (setup with
-        {
-            Arguments = [.. setup.Arguments, "--config", WriteSettings(context, number, getSettings?.Invoke(number) ?? [])],
-            Variables = setup.Variables.SetItem(BacklogServices.Variable, context.Folder).SetItem(variable, $"{number}"),
-        }).WithStore(connectionString));
     }
 
     private static string WriteSettings(ScenarioContext context, int replica, IEnumerable<string> lines)

@@ -26,10 +26,11 @@ internal static class DefaultsScenarios
             Variables = setup.Variables.SetItem(BacklogServices.Variable, context.Folder).SetItem(StoredCounterServices.Variable, "on"),
         }).WithStore(database.ConnectionString));
 
-        using var counters = new StoredCounterLoad(context, cluster.Nodes) { SendsWork = true, CallsPerSecond = 25 };
+        using var counters = new StoredCounterLoad(context, cluster.Nodes) { SendsWork = true, CallsPerSecond = 10, RepeatsCalls = true };
         await new BankLoad(context, cluster, database.AskAsync) { Pause = TimeSpan.FromMilliseconds(400), RemindEvery = 5 }
             .RunAsync(_ => counters.RunDuringAsync(DeployInTurnAsync(context, cluster, older)));
         await counters.CheckAsync();
+        context.Promise("no stored call gets an error", counters.Errors.Count == 0, $"{counters.Errors.Values.Sum()} did");
         await OwnerScenarios.CheckWorkAsync(context, new(context, database, cluster), counters.WorkCount);
     }
 

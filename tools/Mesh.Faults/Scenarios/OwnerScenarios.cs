@@ -54,7 +54,7 @@ internal static class OwnerScenarios
         await load.CheckAsync();
     }
 
-    private static async Task WarmUpAsync(ScenarioContext context, StoredCounterLoad load, FaultyNode victim)
+    internal static async Task WarmUpAsync(ScenarioContext context, StoredCounterLoad load, FaultyNode victim)
     {
         await load.RunDuringAsync(context.DelayAsync(WarmUpSeconds));
         var calls = await load.RunDuringAsync(context.DelayAsync(3));
@@ -75,7 +75,7 @@ internal static class OwnerScenarios
         File.Delete(file);
     }
 
-    private static async Task CheckReturnAsync(ScenarioContext context, StoredCounterLoad load, FaultyNode victim)
+    internal static async Task CheckReturnAsync(ScenarioContext context, StoredCounterLoad load, FaultyNode victim)
     {
         var watch = Stopwatch.StartNew();
         var serves = false;
@@ -86,8 +86,8 @@ internal static class OwnerScenarios
 
         var service = serves ? "serves keys" : "serves no key";
         context.Promise(
-            "the replica serves its keys again, or has exited",
-            serves || !victim.IsRunning,
+            "the replica stays a member, and serves its keys again",
+            serves,
             victim.IsRunning ? $"{service} after {watch.Elapsed.TotalSeconds:0} s" : $"exited with code {victim.ExitCode}");
     }
 

@@ -39,7 +39,7 @@ internal sealed class ScaleScenarios(ScenarioContext context, Cluster cluster)
 
         // The suite's own polling would take much of the processors that the replicas share.
         context.IsObserved = false;
-        var cluster = DefaultReplicas.Prepare(context, replicas, GetConnectionString(ReplicaRole), StoredCounterServices.Variable);
+        var cluster = DefaultReplicas.Prepare(context, replicas, _ => GetConnectionString(ReplicaRole), StoredCounterServices.Variable);
         foreach (var node in cluster.Nodes)
         {
             node.SetVariable(NodeSetup.RecordVariable, "");

@@ -5,7 +5,7 @@ using Mesh.Faults.Traffic;
 
 namespace Mesh.Faults.Scenarios;
 
-/// <summary>Changes stored counters at a fixed rate through some replicas. Each call has the default deadline, and is never repeated.</summary>
+/// <summary>Changes stored counters at a fixed rate through some replicas. Each call has the default deadline.</summary>
 internal sealed class StoredCounterLoad(ScenarioContext context, IEnumerable<FaultyNode> through) : IDisposable
 {
     private const int Keys = 61; // odd, so that each key is called through both gateways
@@ -21,8 +21,16 @@ internal sealed class StoredCounterLoad(ScenarioContext context, IEnumerable<Fau
     /// <summary>Whether some calls also send a message, enqueue a job and start a workflow.</summary>
     internal bool SendsWork { get; init; }
 
+    /// <summary>Whether a call without an answer is repeated with its ID, because the scenario also stops the gateways.</summary>
+    internal bool RepeatsCalls { get; init; }
+
+    /// <summary>The reasons of the answers that were errors.</summary>
+    internal IReadOnlyDictionary<string, int> Errors => _caller.Unwanted;
+
     /// <summary>How many calls had such work.</summary>
     internal int WorkCount { get; private set; }
+
+    internal int CallCount => _calls.Count;
 
     /// <summary>Calls each key twice, one call at a time, so that the replicas do not all compile their first call at once.</summary>
     internal async Task WarmUpAsync()
@@ -74,12 +82,19 @@ internal sealed class StoredCounterLoad(ScenarioContext context, IEnumerable<Fau
         context.Promise("each counter is exact", wrong == 0, $"{wrong} of {Keys} wrong");
     }
 
+    /// <summary>Returns how many keys have been answered by more than one node since a call.</summary>
+    internal async Task<int> CountMovedKeysAsync(int firstCall) => (await Task.WhenAll(_calls)).Index().Skip(firstCall)
+        .Where(call => call.Item.IsReplied)
+        .GroupBy(call => call.Index % Keys, call => call.Item.Node)
+        .Count(nodes => nodes.Distinct().Count() > 1);
+
     public void Dispose() => _caller.Dispose();
 
     private Task<CallResult> SendNextAsync()
     {
         int? work = SendsWork && _calls.Count % CallsPerWork == 0 ? WorkCount++ : null;
-        _calls.Add(_caller.CallAsync(CreateCall(_calls.Count, "add", new { work }) with { GiveUpAfter = DefaultDeadline * 1.5 }));
+        var call = CreateCall(_calls.Count, "add", new { work });
+        _calls.Add(_caller.CallAsync(RepeatsCalls ? call with { Id = $"add-{_calls.Count}" } : call with { GiveUpAfter = DefaultDeadline * 1.5 }));
         return _calls[^1];
     }
 

@@ -8,7 +8,7 @@ internal static class VersionScenarios
 {
     internal static Scenario[] All { get; } =
     [
-        new("23b", "a node with protocol versions 1 to 4 joins nodes with version 1", Tier.Change, Needs.Processes, MixedAsync),
+        new("23b", "a node with protocol versions 1 to 5 joins nodes with version 1", Tier.Change, Needs.Processes, MixedAsync),
         new("23c", "a node with only protocol version 2 tries to join", Tier.Change, Needs.Processes, TooNewAsync),
     ];
 

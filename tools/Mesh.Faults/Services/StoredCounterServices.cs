@@ -9,6 +9,9 @@ internal interface IStoredCounter
     /// <summary>Adds one, and returns the count. With a number, the commit also has a message, a job and the start of a workflow.</summary>
     ValueTask<int> Add(int? work);
 
+    /// <summary>Records that it has begun, waits, and adds one.</summary>
+    ValueTask<int> AddSlowly(int number, int milliseconds);
+
     [ReadOnly]
     ValueTask<int> Read();
 }
@@ -62,6 +65,13 @@ internal static class StoredCounterServices
 
             state.Value = new() { Value = state.Value.Value + 1 };
             return Read();
+        }
+
+        public async ValueTask<int> AddSlowly(int number, int milliseconds)
+        {
+            BacklogServices.RecordRun(Counter, number);
+            await Task.Delay(milliseconds);
+            return await Add(work: null);
         }
 
         public ValueTask<int> Read() => new(state.Value.Value);

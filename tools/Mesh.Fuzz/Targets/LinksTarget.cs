@@ -2,7 +2,6 @@ using Mesh.Contracts;
 using Mesh.Fuzz.Targets.Wire;
 using Mesh.Primitives;
 using Mesh.Transport;
-using StandAsideReport = Mesh.Membership.StandAsideReport;
 
 namespace Mesh.Fuzz.Targets;
 
@@ -14,7 +13,7 @@ internal sealed class LinksTarget : FuzzTarget
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
     private static readonly byte[] Greeting = WireSeeds.Framed(WireSeeds.Entry(WireSeeds.Hello, Hello.Write));
-    private static readonly byte[] Acceptance = WireSeeds.Framed(WireSeeds.Entry(new HelloAnswer(1, null), HelloAnswer.Write));
+    private static readonly byte[] Acceptance = WireSeeds.Framed(WireSeeds.Entry(new HelloAnswer(Mesh.Transport.Wire.MaxVersion, null), HelloAnswer.Write));
 
     public override string Name => "links";
 
@@ -88,9 +87,6 @@ internal sealed class LinksTarget : FuzzTarget
         }
 
         public void OnPong(TimeSpan now, TimeSpan roundTrip, in VoterAnswer answer) => Note(roundTrip >= TimeSpan.Zero, $"a round trip takes {roundTrip}");
-
-        public void OnStandAsideReport(StandAsideReport report) =>
-            Note(report.RunningMail.Length <= StandAsideReport.MaxKeys, $"a pong lists {report.RunningMail.Length} keys");
 
         public List<IThreadPoolWorkItem>? OnConfirmation(TimeSpan now, long round, in VoterAnswer answer)
         {

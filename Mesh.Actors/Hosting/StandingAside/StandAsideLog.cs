@@ -1,12 +1,20 @@
+using Mesh.Membership;
 using Microsoft.Extensions.Logging;
 
 namespace Mesh.Hosting;
 
-/// <summary>Log messages about a starved thread pool: events 1450 to 1499 of <c>docs/reference/log-events.md</c>.</summary>
-internal static partial class StarvationLog
+/// <summary>Log messages about replicas that cannot serve calls: events 1450 to 1499 of <c>docs/reference/log-events.md</c>.</summary>
+internal static partial class StandAsideLog
 {
     public const string Remedy =
         "Look for code that blocks threads, such as Task.Wait, Thread.Sleep or synchronous I/O, or give the process more CPU.";
+
+    public static string GetRemedy(ReplicaProblem problem) => problem switch
+    {
+        ReplicaProblem.ThreadPoolStarved => Remedy,
+        ReplicaProblem.StoreLost => "Check the network, firewalls and proxies between that replica and the database.",
+        _ => "Open the data port (mesh.node.data-port) between all replicas.",
+    };
 
     [LoggerMessage(
         1450,
@@ -20,9 +28,8 @@ internal static partial class StarvationLog
     [LoggerMessage(
         1452,
         LogLevel.Warning,
-        "This replica stands aside, because its thread pool is starved. Other replicas serve its stored keys until the pool has recovered. "
-        + "See event 1450 for the remedy.")]
-    public static partial void StandsAside(this ILogger log);
+        "This replica stands aside, because {Why}. Other replicas serve its stored keys until it has recovered. {Remedy}")]
+    public static partial void StandsAside(this ILogger log, string why, string remedy);
 
     [LoggerMessage(1453, LogLevel.Information, "This replica serves its stored keys again, because {Why}.")]
     public static partial void ServesAgain(this ILogger log, string why);

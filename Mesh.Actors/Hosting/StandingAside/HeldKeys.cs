@@ -1,0 +1,35 @@
+using Mesh.Membership;
+using Mesh.Services;
+
+namespace Mesh.Hosting;
+
+/// <summary>Finds the keys whose work must end on this replica, although it does not serve them as their owner.</summary>
+internal static class HeldKeys
+{
+    /// <summary>Returns the hashes of the keys, and stops at one more than a status can list.</summary>
+    /// <param name="services">The services of the replica.</param>
+    /// <param name="cause">Why the replica stands aside; none if it only stands in for other replicas.</param>
+    public static ulong[] List(ServiceHosts services, ReplicaProblem cause)
+    {
+        var hashes =
+            from host in services.Keyed
+            where host.Strict is { StandAside: not null }
+            from key in cause == ReplicaProblem.Draining && host.Strict!.StandsAside ? ListNotStopped(host) : ListRunning(host, cause)
+            select ReplicaStatus.GetHash(host.Definition.Name, key.IsDetached ? host.PositionOf(key.Key) : key.Position);
+        return [.. hashes.Distinct().Take(ReplicaStatus.MaxHeldKeys + 1).Order()];
+    }
+
+    /// <summary>A stopping key still commits its deactivation hook, and hands its messages back.</summary>
+    private static IEnumerable<Activation> ListNotStopped(KeyedHost host) =>
+        host.Activations.Concat(host.Stopping).Select(key => key.Value).Where(key => key.GetPhase(host.Now) != WorkPhase.Overdue);
+
+    private static IEnumerable<Activation> ListRunning(KeyedHost host, ReplicaProblem cause) => host.HangWatch.ListBusy().Where(key =>
+    {
+        // Without the database, the commit cannot succeed here, so a method that has ended must run again elsewhere.
+        var phase = key.GetPhase(host.Now);
+        var mustEndHere = phase == WorkPhase.InMethod || (phase == WorkPhase.Begun && cause != ReplicaProblem.StoreLost);
+
+        // A job has its lease, but a replica with a problem may be unable to renew that lease.
+        return mustEndHere && (key.IsDetached ? cause != ReplicaProblem.None : !host.Strict!.ServesAsOwnerAt(key.Position));
+    });
+}

@@ -1,0 +1,145 @@
+using Akka.Cluster;
+using Mesh.Administration;
+using Mesh.FailureDetection;
+using Mesh.Membership;
+using Mesh.Primitives;
+using Mesh.Transport;
+
+namespace Mesh.Hosting;
+
+/// <summary>Carries out the <see cref="StandAsidePolicy"/>, and keeps the replica's status current. Thread-safe, and needs no pool thread.</summary>
+/// <param name="node">The node, which must be a replica.</param>
+/// <param name="self">The node as a candidate of its own routes.</param>
+/// <param name="isEnabled">Whether this replica may stand aside. It stands in for other replicas in either case.</param>
+internal sealed class StandAsideCoordinator(ManagedNode node, IPeer self, bool isEnabled)
+{
+    /// <summary>How long this replica's connection to a peer must have failed before that peer is told.</summary>
+    private static readonly TimeSpan ReportUnreachedAfter = TimeSpan.FromSeconds(1.5);
+
+    private readonly Lock _gate = new();
+    private readonly StandAsidePolicy _policy = new(node.Plane.Options.Detection.PingInterval);
+    private readonly StandAsideState _state = node.Plane.StandAside;
+    private ReplicaHealth _health;
+    private bool _isExiting;
+    private bool _wasAnyAside;
+    private bool _hadStandIns; // at the previous decision
+    private (ulong Status, TimeSpan Time) _returnedAt;
+
+    /// <summary>Runs one check. Call it every <see cref="PoolHealth.CheckInterval"/>.</summary>
+    /// <param name="pool">The thread pool.</param>
+    /// <param name="isExiting">Whether the node has decided to exit.</param>
+    public void Check(PoolHealth pool, bool isExiting)
+    {
+        _state.Unreached = [.. node.Links.Active.Where(link => link.UnreachedFor >= ReportUnreachedAfter).Select(link => link.Identity)];
+        Update(() =>
+        {
+            var peers = ListPeers();
+            (_health, _isExiting) = (_health.Check(pool, node.IsStoreLate(), peers), isExiting);
+            Decide(peers);
+        });
+
+        // The peers move their own requests, because they now suspect this replica. A drain answers its requests by itself.
+        if (_state.Status is { StandsAside: true, AsideBecause: not ReplicaProblem.Draining } && self.InFlight > 0)
+        {
+            node.Router.RerouteFrom(self);
+        }
+    }
+
+    /// <inheritdoc cref="Services.Drain.OfferKeys"/>
+    public void OnDraining() => Update(() =>
+    {
+        _health = _health with { IsDraining = true };
+        Decide(ListPeers());
+    });
+
+    /// <summary>Applies a peer's new status. If that peer has returned, it learns which of its keys still run here.</summary>
+    public void OnPeerStatus(NodeIdentity peer)
+    {
+        node.Links.All.GetValueOrDefault(peer)?.ApplyPeerStatus();
+        Update(static () => { });
+    }
+
+    private void Update(Action change)
+    {
+        bool hasRouteChanged;
+        lock (_gate)
+        {
+            var (before, wasReturning) = (_state.Status, _state.HasJustReturned);
+            change();
+            PublishStatus();
+            if (before.StandsAside && !_state.Status.StandsAside)
+            {
+                _returnedAt = (_state.Status.Number, node.Context.Clock.Monotonic());
+            }
+
+            _state.HasJustReturned = _state.HasJustReturned && !HaveStandInsReported();
+            hasRouteChanged = before.AsideBecause != _state.Status.AsideBecause || wasReturning != _state.HasJustReturned;
+        }
+
+        node.Plane.Statuses.SendChanges();
+        if (hasRouteChanged)
+        {
+            node.Router.WakeWaiting();
+        }
+    }
+
+    private void Decide(PeerStatus[] peers)
+    {
+        // A replica that exits with a fault takes no keys back. One that drains does, so that its last calls can reach its keys.
+        if (!isEnabled || (_isExiting && _state.StandsAside && _state.Cause != ReplicaProblem.Draining))
+        {
+            return;
+        }
+
+        var (cause, standIns) = _policy.Decide(_health, _state.Cause, peers, node.Context.Clock.Monotonic());
+        var services = node.State.View.Members
+            .Where(member => member.Status == MemberStatus.Up && standIns.Contains(member.Identity))
+            .SelectMany(member => member.Services)
+            .ToHashSet();
+        if (services.Count > 0)
+        {
+            _state.GiveUp(cause, services);
+        }
+        else if (_state.StandsAside && !_hadStandIns) // they also disappear when the cluster removes this node, which it learns by the next check
+        {
+            _state.HasJustReturned = true;
+            _state.Return();
+        }
+
+        _hadStandIns = services.Count > 0;
+    }
+
+    /// <summary>The keys are listed after they were given up, so that no work can begin here without being listed.</summary>
+    private void PublishStatus()
+    {
+        var cause = _state.Cause;
+        var isAnyAside = _state.StandsAside || node.Links.Active.Any(link => link.Status.StandsAside);
+        var mayHold = (isAnyAside || _wasAnyAside || !_state.Status.IsOrdinary) && !(cause == ReplicaProblem.StoreLost && _health.HasLongLostStore);
+        var held = mayHold ? HeldKeys.List(node.Services, cause) : [];
+        _wasAnyAside = isAnyAside;
+
+        // A drain stops its idle keys within moments, so it can wait until the list is complete.
+        var mustWait = cause == ReplicaProblem.Draining && held.Length > ReplicaStatus.MaxHeldKeys;
+        _state.Publish(new()
+        {
+            AsideBecause = mustWait ? ReplicaProblem.None : cause,
+            Problems = _health.Problems,
+            Symptoms = _health.Symptoms,
+            HeldKeys = mustWait ? [] : [.. held.Take(ReplicaStatus.MaxHeldKeys)],
+        });
+    }
+
+    private bool HaveStandInsReported() =>
+        node.Context.Clock.Monotonic() - _returnedAt.Time >= _policy.ReportDelay || ListPeers().All(peer => peer.Seen >= _returnedAt.Status);
+
+    private PeerStatus[] ListPeers()
+    {
+        var links = node.Links.All;
+        return
+        [
+            .. from peer in node.Plane.Statuses.List()
+               where links.ContainsKey(peer.Node)
+               select peer with { IsDraining = links[peer.Node].IsDraining },
+        ];
+    }
+}

@@ -1,0 +1,32 @@
+namespace Mesh.Membership;
+
+/// <summary>The reasons why a replica cannot serve new calls. The values are a wire format.</summary>
+[Flags]
+internal enum ReplicaProblem : byte
+{
+    None = 0,
+    ThreadPoolStarved = 1,
+
+    /// <summary>The check of the database fails, or gets no answer.</summary>
+    StoreLost = 2,
+
+    /// <summary>The replica reaches its peers, but they do not reach its data port.</summary>
+    PortUnreachable = 4,
+
+    /// <summary>The replica is shutting down, and has begun to stop its keys.</summary>
+    Draining = 8,
+}
+
+/// <summary>Describes a <see cref="ReplicaProblem"/> to an operator.</summary>
+internal static class ReplicaProblemText
+{
+    /// <summary>Returns a clause that completes "The replica stands aside, because".</summary>
+    public static string Describe(this ReplicaProblem problem) => problem switch
+    {
+        ReplicaProblem.ThreadPoolStarved => "its thread pool is starved",
+        ReplicaProblem.StoreLost => "it cannot reach the database",
+        ReplicaProblem.PortUnreachable => "other replicas cannot reach its data port",
+        ReplicaProblem.Draining => "it is shutting down",
+        _ => "it cannot serve calls",
+    };
+}

@@ -1,0 +1,76 @@
+using System.Collections.Immutable;
+using Mesh.Membership;
+using Mesh.Primitives;
+
+namespace Mesh.Transport;
+
+/// <summary>A replica's status on the wire. Both sides of a connection send it at the start, and after each change.</summary>
+/// <remarks>
+/// The fields are two numbers of 64 bits, three bytes of <see cref="ReplicaProblem"/>, a flag, a count of 16 bits, and that many hashes of 64
+/// bits. A reader ignores further bytes.
+/// </remarks>
+/// <param name="Status">The sender's status.</param>
+/// <param name="Seen">The number of the receiver's newest status that the sender had applied before it listed its held keys.</param>
+/// <param name="CannotReachReceiver">Whether the sender's own connection to the receiver fails.</param>
+internal readonly record struct StatusEntry(ReplicaStatus Status, ulong Seen, bool CannotReachReceiver)
+{
+    public int Size => 1 + (2 * sizeof(ulong)) + 4 + GetSize(Status.HeldKeys);
+
+    public static int Write(StatusEntry entry, Span<byte> space)
+    {
+        var writer = new EntryWriter(space);
+        writer.WriteByte((byte)EntryKind.Status);
+        writer.WriteUInt64(entry.Status.Number);
+        writer.WriteUInt64(entry.Seen);
+        writer.WriteByte((byte)entry.Status.AsideBecause);
+        writer.WriteByte((byte)entry.Status.Problems);
+        writer.WriteByte((byte)entry.Status.Symptoms);
+        writer.WriteByte(entry.CannotReachReceiver ? (byte)1 : (byte)0);
+        WriteHeldKeys(ref writer, entry.Status.HeldKeys);
+        return writer.Written;
+    }
+
+    /// <exception cref="WireProtocolException">The entry lists too many keys, or is cut off.</exception>
+    public static StatusEntry Read(ref EntryReader entry)
+    {
+        var (number, seen) = (entry.ReadUInt64(), entry.ReadUInt64());
+        var status = new ReplicaStatus
+        {
+            Number = number,
+            AsideBecause = (ReplicaProblem)entry.ReadByte(),
+            Problems = (ReplicaProblem)entry.ReadByte(),
+            Symptoms = (ReplicaProblem)entry.ReadByte(),
+        };
+        var cannotReach = entry.ReadByte() == 1;
+        return new(status with { HeldKeys = ReadHeldKeys(ref entry) }, seen, cannotReach);
+    }
+
+    public static int GetSize(ImmutableArray<ulong> heldKeys) => sizeof(ushort) + (heldKeys.Length * sizeof(ulong));
+
+    public static void WriteHeldKeys(ref EntryWriter writer, ImmutableArray<ulong> heldKeys)
+    {
+        writer.WriteUInt16((ushort)heldKeys.Length);
+        foreach (var hash in heldKeys)
+        {
+            writer.WriteUInt64(hash);
+        }
+    }
+
+    /// <exception cref="WireProtocolException">The list has too many keys, or is cut off.</exception>
+    public static ImmutableArray<ulong> ReadHeldKeys(ref EntryReader entry)
+    {
+        var count = entry.ReadUInt16();
+        if (count > ReplicaStatus.MaxHeldKeys)
+        {
+            throw new WireProtocolException($"a replica lists {count} running keys; the maximum is {ReplicaStatus.MaxHeldKeys}");
+        }
+
+        var hashes = ImmutableArray.CreateBuilder<ulong>(count);
+        while (hashes.Count < count)
+        {
+            hashes.Add(entry.ReadUInt64());
+        }
+
+        return hashes.MoveToImmutable();
+    }
+}

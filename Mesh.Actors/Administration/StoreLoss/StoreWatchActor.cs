@@ -130,7 +130,9 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
         _isChecking = false;
         _checkedStore?.Jobs.Reset();
         var reason = _health.CheckError?.TrimEnd('.');
-        if (!facts.OthersDoBetter)
+
+        // The check needs the thread pool, and a starved replica already stands aside.
+        if (!facts.OthersDoBetter || (_node.IsPoolStarved && _view.Self is { IsReplica: true }))
         {
             _failingAloneSince = null; // moving this node's keys to other nodes would not help
             var requests = _trustsLease ? "change" : "read or change";

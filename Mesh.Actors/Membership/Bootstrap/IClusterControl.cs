@@ -12,6 +12,9 @@ internal interface IClusterControl
     /// <summary>How long the split brain resolver waits; null if the deployment has replaced the resolver, and decides on removals itself.</summary>
     TimeSpan? StableAfter { get; }
 
+    /// <summary>Returns whether a member is known to have seen the latest gossip that this node has.</summary>
+    bool HasSeenGossip(MeshMember member);
+
     /// <summary>Sends a message to the bootstrap of the node at an address. The message may be lost.</summary>
     void Send(HostPort node, BootstrapMessage message);
 

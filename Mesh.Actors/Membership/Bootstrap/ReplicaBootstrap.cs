@@ -39,6 +39,7 @@ internal sealed class ReplicaBootstrap(
     private static readonly TimeSpan JoinInterval = TimeSpan.FromSeconds(1);
 
     private readonly PauseDetector _pauses = new(TimeSpan.FromSeconds(1));
+    private readonly JoinConfirmation _confirmation = new(control.HasSeenGossip, host.IsSuspect);
     private readonly DeadMembers? _deadMembers =
         control.StableAfter is { } stableAfter && node.Safeguards.IsOn(Safeguard.RemoveDeadMembers) ? new(stableAfter, host.IsSuspect) : null;
 
@@ -51,6 +52,7 @@ internal sealed class ReplicaBootstrap(
     private TimeSpan? _joinSentAt;
     private TimeSpan? _joiningSince;
     private TimeSpan? _awaitsMembersSince;
+    private TimeSpan? _unconfirmedSince;
     private TimeSpan? _onSmallerSideSince;
     private TimeSpan? _inSmallerClusterSince;
 
@@ -69,6 +71,7 @@ internal sealed class ReplicaBootstrap(
         var pause = _pauses.Observe(Now);
         _joiningSince += pause;
         _awaitsMembersSince += pause;
+        _unconfirmedSince += pause;
         if (host.View.Self?.Status == MemberStatus.Up)
         {
             _joiningSince = null;
@@ -96,6 +99,7 @@ internal sealed class ReplicaBootstrap(
         else if (IsMember)
         {
             CheckName();
+            CheckJoin();
             CheckSide();
             CheckCluster();
             DownDeadMembers();
@@ -240,6 +244,21 @@ internal sealed class ReplicaBootstrap(
         if (host.View is { Self: { } member } view && DuplicateNamePolicy.HolderOf(member, view.Members) is { } holder)
         {
             host.End(ExitCode.BadConfiguration, DuplicateNamePolicy.Describe(holder));
+        }
+    }
+
+    /// <summary>Exits if this node is a full member that other members do not know. Without the node table, a restart could not help.</summary>
+    private void CheckJoin()
+    {
+        var unaware = _confirmation.FindUnawareMember(host.View);
+        _unconfirmedSince = unaware is null || directory.Settled is null ? null : _unconfirmedSince ?? Now;
+        if (Now - _unconfirmedSince >= SlowClusterFactor * giveUpAfter)
+        {
+            host.End(
+                ExitCode.Removed,
+                $"the member {unaware!.Name} has not learned of this node's join within {Quantity.Show(SlowClusterFactor * giveUpAfter)} "
+                + $"({SlowClusterFactor} times mesh.formation.give-up-after). The member that admitted this node has stopped before it told "
+                + "the others. Restart this node.");
         }
     }
 

@@ -31,6 +31,8 @@ internal sealed class ReplicaBootstrapActor : ReceiveActor, IWithTimers, ICluste
         ? _cluster.System.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after")
         : null;
 
+    bool IClusterControl.HasSeenGossip(MeshMember member) => _cluster.State.SeenBy.Contains(member.Address);
+
     void IClusterControl.Send(HostPort node, BootstrapMessage message) =>
         Context.ActorSelection($"{ControlPlaneAddress.Of(node, tls: true)}/user/mesh/{BootstrapActor.Name}").Tell(message);
 

@@ -71,6 +71,11 @@ internal sealed class MembershipModel(SimReplica self, ReplicaWorld world)
     /// <summary>Whether this node itself does not hear a member.</summary>
     public bool IsSuspect(MeshMember member) => _silent.Any(peer => peer.Member.Node == member.Node);
 
+    /// <summary>Whether a member has received this node's gossip. Akka ignores the gossip of a node that it does not know.</summary>
+    public bool IsKnownTo(MeshMember member) =>
+        _members.Keys.FirstOrDefault(peer => peer.Member.Node == member.Node) is { } known
+        && IsConnectedTo(known) && known.Membership._members.ContainsKey(self);
+
     /// <summary>Runs one tick, and returns the node's view.</summary>
     public MeshView Tick()
     {

@@ -131,6 +131,8 @@ internal sealed class SimReplica : IBootstrapNode, IClusterControl, IAsyncDispos
         Stop();
     }
 
+    bool IClusterControl.HasSeenGossip(MeshMember member) => Membership.IsKnownTo(member);
+
     void IClusterControl.Send(HostPort node, BootstrapMessage message)
     {
         if (message is ClusterQuery)

@@ -65,7 +65,9 @@ internal sealed class ConnectionServer : IHostedService, IDisposable
     {
         _log.MeshVersionRuns(MeshVersion.Current);
         _audit.Check();
-        await _server.StartAsync(new NoHttp(), cancellationToken).ConfigureAwait(false);
+
+        // Binding does not wait for anything, and a cancellation would turn a request to stop into a failed start.
+        await _server.StartAsync(new NoHttp(), CancellationToken.None).ConfigureAwait(false);
         _log.DataPlaneListens(_dataPlane.EndPoint);
         _log.PbmListens(_pbm!.IPEndPoint);
         if (_runtime.Options.Pbm.LogPalettesOnStartup)

@@ -26,7 +26,11 @@ internal sealed class ExitCodeOnStop(MeshRuntime runtime, ProcessExitCode? proce
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StartedAsync(CancellationToken cancellationToken)
+    {
+        ExitCodeOnFault.OnHostStarted();
+        return Task.CompletedTask;
+    }
 
     public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -9,7 +9,6 @@ using Mesh.Configuration;
 using Mesh.Primitives;
 using Mesh.Remoting;
 using Mesh.Routing;
-using Mesh.Storage.Postgres;
 using Mesh.Transport;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -139,14 +138,6 @@ internal static class ActorSystemHosting
         foreach (var (setting, why) in IneffectiveSettings.Find(options.Services, settings).Concat(calls.FindIgnoredSettings(settings)))
         {
             log.SettingHasNoEffect(setting, why);
-        }
-
-        if (options.State.Provider is PostgresStoreProvider { ConnectionString: var given } && !PostgresRegistration.IsPlaceholder(given))
-        {
-            foreach (var (variable, why) in PostgresVariables.FindIgnored(given, Environment.GetEnvironmentVariable))
-            {
-                log.SettingHasNoEffect($"the environment variable {variable}", why);
-            }
         }
 
         foreach (var variable in deployment.Unread)

@@ -2,11 +2,12 @@ using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Npgsql;
 
 namespace Mesh.Hosting;
 
-/// <summary>What <c>UsePostgres</c> has received besides a connection string. At most one member is set.</summary>
+/// <summary>What <c>UsePostgres</c> has received besides a connection string. It has a data source or a password provider, or neither.</summary>
 internal sealed record PostgresRegistration
 {
     /// <summary>
@@ -21,7 +22,8 @@ internal sealed record PostgresRegistration
 
     public Func<CancellationToken, ValueTask<string>>? PasswordProvider { get; init; }
 
-    public static bool IsPlaceholder(string connectionString) => connectionString is DataSourcePlaceholder or MissingPlaceholder;
+    /// <summary>Returns the value of an environment variable.</summary>
+    public Func<string, string?> GetVariable { get; init; } = Environment.GetEnvironmentVariable;
 
     /// <summary>Adds the data source or the password provider to a store, unless the deployment has chosen another store.</summary>
     /// <exception cref="MeshConfigurationException">There is no data source.</exception>
@@ -51,11 +53,24 @@ internal sealed record PostgresRegistration
         {
             var configured = new PostgresTarget(postgres.ConnectionString, access);
             var target = testDatabase?.Choose(configured, services) ?? configured;
-            return target.ConnectionString != MissingPlaceholder
-                ? target
-                : throw new StoreRefusedException(
+            if (target.ConnectionString == MissingPlaceholder)
+            {
+                throw new StoreRefusedException(
                     "The connection string that was passed to UsePostgres or UsePostgresCluster is null. Configure a connection string "
                     + "such as \"Host=db;Database=shop;Username=shop\".");
+            }
+
+            LogIgnoredVariables(target, services);
+            return target;
+        }
+    }
+
+    private void LogIgnoredVariables(PostgresTarget target, IServiceProvider services)
+    {
+        var given = target.Access.DataSource?.ConnectionString ?? target.ConnectionString;
+        foreach (var (variable, why) in PostgresVariables.FindIgnored(given, GetVariable))
+        {
+            services.GetService<ILoggerFactory>()?.CreateLogger("Mesh").SettingHasNoEffect($"the environment variable {variable}", why);
         }
     }
 }

@@ -33,9 +33,6 @@ internal static class PostgresConnectionString
     /// <summary>Whether a host is the directory of a Unix socket.</summary>
     public static bool IsSocket(string host) => host is ['/' or '@', ..];
 
-    public static bool UsesTcp(NpgsqlConnectionStringBuilder settings) =>
-        !(settings.Host?.Split(',', StringSplitOptions.TrimEntries) ?? []).Any(IsSocket);
-
     /// <summary>Reads an Npgsql connection string, or a <see cref="PostgresUrl"/>.</summary>
     /// <exception cref="ArgumentException">The text is neither.</exception>
     public static NpgsqlConnectionStringBuilder Parse(string given)
@@ -72,7 +69,8 @@ internal static class PostgresConnectionString
             parsed.SslMode = mode;
         }
 
-        var defaults = Defaults + (UsesTcp(parsed) ? TcpDefaults : "") + (triesGss ? "" : "GSS Encryption Mode=Disable;");
+        var isTcp = !(parsed.Host?.Split(',', StringSplitOptions.TrimEntries) ?? []).Any(IsSocket);
+        var defaults = Defaults + (isTcp ? TcpDefaults : "") + (triesGss ? "" : "GSS Encryption Mode=Disable;");
         var settings = new NpgsqlConnectionStringBuilder(defaults + (PostgresUrl.IsUrl(given) ? parsed.ConnectionString : given))
         {
             NoResetOnClose = true, // the settings of a connection stay

@@ -13,7 +13,7 @@ public sealed class ConnectionShareTests
         for (var nodes = 1; nodes <= 22; nodes++)
         {
             var share = new ConnectionShare(100, nodes);
-            var budget = ConnectionBudget.GetDefaultLimit(100, 100, nodes, share.Remaining);
+            var budget = ConnectionBudget.GetDefaultLimit(100, 100, nodes, share.GetRemaining(share.Own));
 
             Assert.InRange(nodes * (share.Own + budget), 1, 90);
         }

@@ -8,7 +8,8 @@ internal static partial class ConnectionShareLog
     [LoggerMessage(
         3420,
         LogLevel.Warning,
-        "Too few PostgreSQL connections: {Nodes} nodes need {Needed} connections, and max_connections is {MaxConnections}. The server "
-        + "may refuse nodes and other clients. Raise max_connections, run fewer nodes, or connect through a pooler such as PgBouncer")]
+        "Too few PostgreSQL connections: {Nodes} nodes need {Needed} connections, and the limit is {MaxConnections}. The server "
+        + "may refuse nodes and other clients. Raise max_connections or the connection limit of the role or the database, run fewer nodes, "
+        + "or connect through a pooler such as PgBouncer")]
     public static partial void TooFewConnections(this ILogger log, int nodes, int needed, int maxConnections);
 }

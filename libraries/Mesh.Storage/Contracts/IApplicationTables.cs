@@ -11,10 +11,10 @@ internal interface IApplicationTables
     /// <summary>Whether the store shares a pooler or a data source with the application, which can hold all of its connections.</summary>
     bool IsPooled { get; }
 
-    /// <summary>The number of connections that all clients share; null until a node has opened the store.</summary>
+    /// <summary>The number of connections that the application's role may have on all nodes; null until a node has opened the store.</summary>
     int? ServerConnections { get; }
 
-    /// <summary>See <see cref="ConnectionShare.Remaining"/>; null without a share, or if the application uses a pooler.</summary>
+    /// <summary>See <see cref="ConnectionShare.GetRemaining"/>; null if no such limit applies, for example if the application uses a pooler.</summary>
     int? RemainingConnections => null;
 
     /// <summary>A count of outages, without the latest one while the application's pool may have connections from before it.</summary>

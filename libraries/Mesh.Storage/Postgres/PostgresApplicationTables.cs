@@ -20,7 +20,8 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
 
     private readonly ApplicationConnections _physical = new();
     private volatile Location? _location; // read on first use, so that other applications never run the query
-    private volatile ServerLimit? _limit;
+    private volatile PostgresServerLimit? _limit; // of the application's role, or of Mesh's until the first transaction
+    private volatile string? _otherRole; // the role of the first transaction, unless it is Mesh's
     private bool? _hasPooler; // of the application's connections; checked in the first transaction
     private int _openTransactions;
     private long _reportedOutages;
@@ -34,10 +35,11 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
 
     /// <inheritdoc/>
     /// <remarks>Until a transaction has checked the application's connections for a pooler, the result for Mesh's own applies.</remarks>
-    public int? ServerConnections => (_hasPooler ?? _limit?.HasPooler) == true ? AssumedPoolerConnections : _limit?.MaxConnections;
+    public int? ServerConnections => (_hasPooler ?? _limit?.HasPooler) == true ? AssumedPoolerConnections : _limit?.Connections;
 
     /// <inheritdoc/>
-    public int? RemainingConnections => _hasPooler == true ? null : connections.Limit.Share?.Remaining;
+    public int? RemainingConnections =>
+        _hasPooler != true && _limit is { HasPooler: false } limit ? connections.Limit.GetRemaining(limit) : null;
 
     /// <inheritdoc/>
     public long KnownOutages => Volatile.Read(ref _knownOutages);
@@ -48,9 +50,9 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
     /// <exception cref="DatabaseException">The statement failed.</exception>
     public async Task ReadLimitAsync()
     {
-        var (maxConnections, hasPooler) = await connections.ReadLimitAsync().ConfigureAwait(false);
-        _limit = new(maxConnections, hasPooler);
-        connections.Limit.SetServerConnections(hasPooler ? null : maxConnections);
+        var own = await connections.ReadLimitAsync().ConfigureAwait(false);
+        _limit = _otherRole is { } role ? await connections.ReadLimitAsync(role).ConfigureAwait(false) : own;
+        connections.Limit.SetServerConnections(own.HasPooler ? null : own.Connections);
     }
 
     /// <inheritdoc/>
@@ -62,7 +64,7 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
             throw new StoreRefusedException($"the connection is a {connection.GetType().Name}. It must be an NpgsqlConnection.");
         }
 
-        var location = _location ??= await ReadLocationAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+        var location = _location ??= await PrepareAsync(npgsql.UserName).WaitAsync(cancellationToken).ConfigureAwait(false);
         var transaction = await npgsql.BeginTransactionAsync(IsolationLevel.ReadCommitted, cancellationToken).ConfigureAwait(false);
         var (physical, outages) = (_physical.Get(npgsql), Outages);
         var isTrusted = physical.TrustedAt == outages;
@@ -132,10 +134,17 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
         connection.PostgresParameters.GetValueOrDefault("default_transaction_read_only") == "on"
         || connection.PostgresParameters.GetValueOrDefault("in_hot_standby") == "on";
 
-    private async Task<Location> ReadLocationAsync()
+    /// <summary>Reads what the first transaction needs: the location of Mesh's tables, and the limit of the application's role.</summary>
+    private async Task<Location> PrepareAsync(string? role)
     {
         try
         {
+            if (_limit is not null && role != connections.Role)
+            {
+                _otherRole = role;
+                await ReadLimitAsync().ConfigureAwait(false);
+            }
+
             var rows = await connections
                 .QueryAsync(ApplicationStatements.ReadLocation, [], row => new Location(row.GetString(0), row.GetString(1)))
                 .ConfigureAwait(false);
@@ -187,6 +196,4 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
     }
 
     private sealed record Location(string Schema, string SearchPath);
-
-    private sealed record ServerLimit(int MaxConnections, bool HasPooler);
 }

@@ -19,13 +19,26 @@ internal sealed class PostgresConnectionLimit(PostgresSessions sessions, int poo
     /// <inheritdoc/>
     public ConnectionShare? Share => _share;
 
-    /// <summary>Records <c>max_connections</c> for the next update; null behind a pooler, which has its own limits.</summary>
+    /// <summary>Records the connection limit of Mesh's role for the next update; null behind a pooler, which has its own limits.</summary>
     public void SetServerConnections(int? count)
     {
         lock (_lock)
         {
             _serverConnections = count;
         }
+    }
+
+    /// <summary>Returns the connections that remain for background work on this node; null if the user's pool size turns that limit off.</summary>
+    /// <param name="application">The limit of the application's role.</param>
+    public int? GetRemaining(PostgresServerLimit application)
+    {
+        if (_share is null && application.Connections == application.ServerConnections)
+        {
+            return null;
+        }
+
+        // A large configured pool is a ceiling that a node rarely reaches.
+        return new ConnectionShare(application.Connections, Volatile.Read(ref _nodes)).GetRemaining(Math.Min(Current, ConnectionShare.Max));
     }
 
     /// <inheritdoc/>

@@ -14,6 +14,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
     private readonly OverdueStatements _overdue;
     private long _lost;
     private long _answers;
+    private volatile bool _mayReadCatalogs = true;
     private bool _isReservedReplaced; // since the last successful check
     private bool _isCut; // a connection was lost or could not be made, and none has answered since
 
@@ -28,6 +29,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
         {
             var given = access.GetConnectionString(connectionString);
             var (settings, target) = PostgresConnectionString.Complete(given, Gssapi.KeepsDefault, Environment.GetEnvironmentVariable);
+            Role = settings.Username;
             PoolSize = access.GetPoolSize(settings);
             var idleLifetime = TimeSpan.FromSeconds(settings.ConnectionIdleLifetime);
             settings.ConnectionIdleLifetime = settings.ConnectionPruningInterval; // what comes back to Npgsql's pool was idle for that long
@@ -54,6 +56,9 @@ internal sealed class PostgresConnections : IAsyncDisposable
 
     /// <summary>The maximum number of connections for requests.</summary>
     public int PoolSize { get; }
+
+    /// <summary>The role that the connection string names; null if it names none.</summary>
+    public string? Role { get; }
 
     /// <summary>Limits how much of the pool is used.</summary>
     public PostgresConnectionLimit Limit { get; }
@@ -104,17 +109,25 @@ internal sealed class PostgresConnections : IAsyncDisposable
     public Task<(TFirst, TSecond)> RunPipelineAsync<TFirst, TSecond>(SqlStatement<TFirst> first, SqlStatement<TSecond> second) =>
         UseSessionAsync(session => session.RunPipelineAsync(first, second, IsPooled));
 
-    /// <summary>Returns the server's <c>max_connections</c>, and whether the connection leads through a pooler.</summary>
+    /// <summary>Returns the connection limit of a role, and whether Mesh's connections lead through a pooler.</summary>
+    /// <param name="role">The role; null for that of Mesh's connections.</param>
     /// <exception cref="DatabaseException">The statement failed.</exception>
-    public Task<(int MaxConnections, bool HasPooler)> ReadLimitAsync() => UseSessionAsync(session => session.RunPooledAsync(
-        "select current_setting('max_connections')::int, pg_backend_pid()",
-        _ => { },
-        async rows =>
+    public async Task<PostgresServerLimit> ReadLimitAsync(string? role = null)
+    {
+        if (_mayReadCatalogs)
         {
-            await rows.ReadAsync().ConfigureAwait(false);
-            return (rows.GetInt32(0), rows.GetInt32(1) != session.Connection.ProcessID); // a pooler invents the client's process ID
-        },
-        seconds: 0));
+            try
+            {
+                return await UseSessionAsync(session => PostgresServerLimit.ReadAsync(session, role, readsCatalogs: true)).ConfigureAwait(false);
+            }
+            catch (DatabaseException failure) when (failure.InnerException is PostgresException { SqlState: PostgresErrorCodes.InsufficientPrivilege })
+            {
+                _mayReadCatalogs = false; // a shared server may hide its roles and databases
+            }
+        }
+
+        return await UseSessionAsync(session => PostgresServerLimit.ReadAsync(session, role, readsCatalogs: false)).ConfigureAwait(false);
+    }
 
     /// <summary>Runs a batch on a connection of the application, with the same rules for overdue statements and standbys.</summary>
     /// <exception cref="DatabaseException">The server stopped waiting for a standby.</exception>

@@ -77,6 +77,7 @@ internal sealed class NodeFactory(
             Network = network,
             ClusterTime = new NodeTime(clocks.Cluster, life, work),
             RequestTime = new NodeTime(clocks.Requests, life, work),
+            TestClock = ClusterClocks.RunsInRealTime(clocks.Services) ? null : clocks.Services,
             KeyTime = new NodeTime(clocks.Keys, life, work),
             ServiceTime = new NodeTime(clocks.Services, life, work, clocks.Timers),
         };

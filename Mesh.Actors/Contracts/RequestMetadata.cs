@@ -8,12 +8,15 @@ internal record RequestMetadata(CallChain? Chain, RequestContext? Context, bool 
 {
     private static readonly RequestMetadata OnlyExternal = new(Chain: null, Context: null, IsExternal: true);
 
+    /// <summary>Whether the request was sent in a <see cref="BackgroundFlow"/>.</summary>
+    public bool IsBackground { get; init; }
+
     /// <summary>Returns null if there is nothing to carry.</summary>
-    public static RequestMetadata? Create(CallChain? chain = null, RequestContext? context = null, bool isExternal = false)
+    public static RequestMetadata? Create(CallChain? chain = null, RequestContext? context = null, bool isExternal = false, bool isBackground = false)
     {
-        if (chain is not null || context is not null)
+        if (chain is not null || context is not null || isBackground)
         {
-            return new(chain, context, isExternal);
+            return new(chain, context, isExternal) { IsBackground = isBackground };
         }
 
         return isExternal ? OnlyExternal : null;

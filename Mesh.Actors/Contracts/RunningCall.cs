@@ -55,6 +55,9 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
     /// <summary>Called when the method reads a term that fences nothing; null if the key has a real term.</summary>
     public Action? OnTermRead { get; init; }
 
+    /// <summary>Called when the read-only method of a stored key begins, after the wait for the store; usually null.</summary>
+    public Action? OnReadBegan { get; init; }
+
     /// <summary>Returns a term that the application's code reads.</summary>
     public static long NoteTermRead(long term)
     {

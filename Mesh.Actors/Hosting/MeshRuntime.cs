@@ -70,7 +70,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         var random = new Random((int)Node.Seed);
         _running = new RunningRequests(requestClock, options.Requests.MaxDeadline);
         Services = new ServiceHosts(
-            options.Services.Where(service => service.Type is not null).Select(service => CreateHost(service, substitutes?.Pool)),
+            options.Services.Where(service => service.Type is not null).Select(service => CreateHost(service, substitutes)),
             _running,
             safeguards.IsOn(Safeguard.Deduplication) ? new Deduplicator(requestClock, options.Dedup, _running) : null)
         {
@@ -390,14 +390,23 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         }
     }
 
-    private ServiceHost CreateHost(ServiceDefinition service, Action<IThreadPoolWorkItem>? pool) =>
-        service.IsKeyed
-            ? new KeyedHost(service, Options.Requests.MaxPayloadBytes, Node.RequestClock, _running)
+    private ServiceHost CreateHost(ServiceDefinition service, NodeSubstitutes? substitutes)
+    {
+        var waitLimit = service is { MaxQueueWait: { } max, ShedsLoad: true }
+            ? new QueueWaitLimit(max, substitutes?.TestClock ?? Node.RequestClock, isTestClock: substitutes?.TestClock is not null)
+            : null;
+        var threads = waitLimit is not null && substitutes is null
+            ? new ThreadQueue(waitLimit, static work => WorkPool.Queue(work, preferLocal: false))
+            : null;
+        return service.IsKeyed
+            ? new KeyedHost(service, Options.Requests.MaxPayloadBytes, Node.RequestClock, _running, waitLimit)
             {
                 Node = Node.Name,
                 IsTyped = service.Type!.IsAssignableTo(typeof(ITypedHost)),
                 Log = Node.ThrottledLog,
-                Pool = pool,
+                Pool = substitutes?.Pool,
+                Threads = threads,
+                IsPoolStarved = () => Node.IsPoolStarved,
                 Safeguards = Node.Safeguards,
                 HasOwnFlowControl = service.Name == TopicKey.Service,
                 KeyedServices = Math.Max(1, Options.Services.Count(other => other.IsKeyed)),
@@ -411,15 +420,19 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 Options.Requests.MaxPayloadBytes,
                 Node.RequestClock,
                 Node.Log,
-                _running)
+                _running,
+                waitLimit)
             {
                 Node = Node.Name,
+                Threads = threads,
+                IsPoolStarved = () => Node.IsPoolStarved,
                 IsTyped = service.Type!.IsAssignableTo(typeof(ITypedHost)),
                 Safeguards = Node.Safeguards,
                 Mailboxes = service.Mailboxes is { } keys
-                    ? new((KeyedHost)CreateHost(keys, pool), static payload => KeyCalls.Classify(payload.Span) is not null, KeyCalls.Job)
+                    ? new((KeyedHost)CreateHost(keys, substitutes), static payload => KeyCalls.Classify(payload.Span) is not null, KeyCalls.Job)
                     : null,
             };
+    }
 
     /// <summary>Returns the random seed, which differs between nodes, and stays the same when a node restarts.</summary>
     private static ulong ComputeSeed(NodeOptions node) => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes($"{node.Name}:{node.Port}"));

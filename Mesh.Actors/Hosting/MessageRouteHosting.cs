@@ -45,7 +45,7 @@ internal static class MessageRouteHosting
         return new(
             route,
             runtime.OrderedCalls.GetQueues(ServiceContract.Of(route.Contract, json).Contract!.Name),
-            provider.GetRequiredService<TypedClient>(),
+            new RouteMesh(provider.GetRequiredService<TypedClient>(), runtime.Node.RequestClock),
             runtime.Router,
             runtime.Node,
             provider.GetRequiredService<ActorSystem>());

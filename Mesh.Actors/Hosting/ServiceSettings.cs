@@ -49,6 +49,12 @@ public sealed class ServiceSettings
     /// <summary>The maximum number of requests that can wait for one key.</summary>
     public int? MailboxLimit { get; set; }
 
+    /// <summary>
+    /// How long a call can wait behind other calls before it is rejected as <see cref="Reason.Overloaded"/>.
+    /// <see cref="Timeout.InfiniteTimeSpan"/> means until its deadline.
+    /// </summary>
+    public TimeSpan? MaxQueueWait { get; set; }
+
     /// <summary>The maximum number of keys that can be active in the memory of one node.</summary>
     public int? KeyLimit { get; set; }
 
@@ -128,6 +134,7 @@ public sealed class ServiceSettings
         ("concurrency", Concurrency?.ToString(CultureInfo.InvariantCulture)),
         ("queue-limit", QueueLimit?.ToString(CultureInfo.InvariantCulture)),
         ("mailbox-limit", MailboxLimit?.ToString(CultureInfo.InvariantCulture)),
+        ("max-queue-wait", MaxQueueWait == Timeout.InfiniteTimeSpan ? "off" : Text(MaxQueueWait)),
         ("key-limit", KeyLimit?.ToString(CultureInfo.InvariantCulture)),
         ("passivate-after", Text(PassivateAfter)),
         ("forget-after", Text(ForgetAfter)),

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Mesh.Contracts;
 
 namespace Mesh.Routing;
 
@@ -45,6 +46,7 @@ internal sealed class OrderedRequest : IOrderedCall
         }
         else if (TryLeaveQueue())
         {
+            BackgroundFlow.Enter(); // a rejected request would leave a gap in the sender's order
             var result = await _router.SendForActorAsync(_request, _request.Options with { Deadline = timeLeft }).ConfigureAwait(false);
             _sender.Tell(result, _routingActor);
         }

@@ -41,7 +41,7 @@ internal sealed class AbandonedHandlers(ServiceDefinition service, ILogger log)
     public void Uncount() => Interlocked.Decrement(ref _count);
 
     /// <summary>Logs one line for all handlers abandoned since the last one.</summary>
-    public void LogNew(TimeSpan now)
+    public void LogNew(TimeSpan now, bool isPoolStarved)
     {
         if (Volatile.Read(ref _unlogged) == 0 || now - _loggedAt < LogInterval)
         {
@@ -49,6 +49,14 @@ internal sealed class AbandonedHandlers(ServiceDefinition service, ILogger log)
         }
 
         _loggedAt = now;
-        log.HandlersGivenUp(Interlocked.Exchange(ref _unlogged, 0), service.Name, Volatile.Read(ref _count));
+        var count = Interlocked.Exchange(ref _unlogged, 0);
+        if (isPoolStarved)
+        {
+            log.RequestsStarved(service.Name);
+        }
+        else
+        {
+            log.HandlersGivenUp(count, service.Name, Volatile.Read(ref _count));
+        }
     }
 }

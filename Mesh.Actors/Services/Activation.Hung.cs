@@ -56,9 +56,12 @@ internal sealed partial class Activation
     {
         using (_gate.Enter())
         {
+            CountWait();
             _method = _isAbandoned ? throw new MethodAbandonedException() : method;
             _overdueChecks = 0;
         }
+
+        GetRunning()?.OnMethodBegan();
 
         if (_stopsJob)
         {
@@ -69,8 +72,10 @@ internal sealed partial class Activation
     /// <summary>Called when the application's code has returned. If the result is false, the turn must not use the key's objects.</summary>
     public bool TryEndMethod()
     {
+        GetRunning()?.OnMethodEnded();
         using (_gate.Enter())
         {
+            CountWait();
             _method = null;
             return !_isAbandoned;
         }

@@ -126,6 +126,8 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
         Volatile.Write(ref _lastUsed, now.Ticks);
         using (_gate.Enter())
         {
+            CountWait();
+            _hasEndedCall |= _running?.Kind == RequestKind.Call;
             (_isStuck, _overdueChecks) = (false, 0);
             _isHeld = false;
             _method = null; // still set if Mesh's own code has thrown
@@ -171,7 +173,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
             }
 
             Remove(call, before: null);
-            (_running, _isStuck) = (call, false);
+            (_running, _isStuck, _hasEndedCall) = (call, false, true);
             return true;
         }
     }
@@ -277,9 +279,12 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     private void Append(KeyedCall call)
     {
         var now = call.Host.Now;
+        CountWait();
         call.BeginWait(now);
         if (_last is null)
         {
+            _meter = call.Host.WaitLimit is { } waitLimit ? _meter ?? new(waitLimit) : null;
+            _meter?.Advance(wasBehindCalls: false);
             (Overload ??= new()).Restart(now);
             _first = call;
         }
@@ -289,6 +294,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
         }
 
         _last = call;
+        call.MeterAtEntry = MeterTotal;
         _waiting++;
         Shares?.OnTaken(Places);
     }
@@ -306,6 +312,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
 
         _last = _last == call ? before : _last;
         call.Next = null;
+        call.Waited = MeterTotal - call.MeterAtEntry;
         _waiting--;
         Shares?.OnReleased(Places);
     }

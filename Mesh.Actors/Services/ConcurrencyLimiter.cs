@@ -8,10 +8,12 @@ namespace Mesh.Services;
 /// <remarks>Places are taken and released without the lock. It only guards the queue, which is empty for most services.</remarks>
 /// <param name="definition">The number of places, and how many requests may wait.</param>
 /// <param name="clock">Measures the waits.</param>
-internal sealed class ConcurrencyLimiter(ServiceDefinition definition, TimeProvider clock)
+/// <param name="waitLimit">Null if requests wait until their deadlines.</param>
+internal sealed class ConcurrencyLimiter(ServiceDefinition definition, TimeProvider clock, QueueWaitLimit? waitLimit)
 {
     private readonly Lock _gate = new();
-    private readonly Queue<QueuedRequest> _waiting = new();
+    private readonly Queue<(QueuedRequest Queued, TimeSpan MeterAtEntry)> _waiting = new();
+    private readonly WaitMeter? _meter = waitLimit is null ? null : new(waitLimit);
     private int _running; // at most the concurrency
     private int _waitingCount; // length of _waiting, for readers without the lock
     private volatile TaskCompletionSource? _drained; // not null once draining
@@ -70,7 +72,13 @@ internal sealed class ConcurrencyLimiter(ServiceDefinition definition, TimeProvi
 
         lock (_gate)
         {
-            if (!_waiting.TryPeek(out first) || !condition(first, state))
+            if (!_waiting.TryPeek(out var entry))
+            {
+                return false;
+            }
+
+            first = entry.Queued with { Waited = ReadMeter() - entry.MeterAtEntry };
+            if (!condition(first, state))
             {
                 return false;
             }
@@ -89,7 +97,7 @@ internal sealed class ConcurrencyLimiter(ServiceDefinition definition, TimeProvi
         lock (_gate)
         {
             _drained ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            waiting = [.. _waiting.Select(queued => queued.Request)];
+            waiting = [.. _waiting.Select(entry => entry.Queued.Request)];
             _waiting.Clear();
             Volatile.Write(ref _waitingCount, 0);
         }
@@ -128,12 +136,18 @@ internal sealed class ConcurrencyLimiter(ServiceDefinition definition, TimeProvi
                 Overload.Restart(now);
             }
 
-            _waiting.Enqueue(new(request, now));
+            _waiting.Enqueue((new(request, now), ReadMeter()));
             Interlocked.Increment(ref _waitingCount);
         }
 
         // A thread that released a place at this moment may have missed the queued request.
         return TryTake() ? AdmissionResult.AsNext : AdmissionResult.Later;
+    }
+
+    private TimeSpan ReadMeter()
+    {
+        _meter?.Advance(waitLimit!.IsWarm);
+        return _meter?.Total ?? TimeSpan.Zero;
     }
 
     private bool TryTake()

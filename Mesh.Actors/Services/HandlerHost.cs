@@ -18,13 +18,14 @@ internal sealed class HandlerHost(
     int maxPayloadBytes,
     TimeProvider clock,
     ILogger log,
-    RunningRequests running) : ServiceHost(definition, maxPayloadBytes, clock, running), IRequestOwner
+    RunningRequests running,
+    QueueWaitLimit? waitLimit = null) : ServiceHost(definition, maxPayloadBytes, clock, running, waitLimit), IRequestOwner
 {
     private const int Burst = 32;
 
     private readonly AbandonedHandlers _abandoned = new(definition, log);
     private readonly ThrottledLog _throttledLog = new(log, clock);
-    private readonly ConcurrencyLimiter _limiter = new(definition, clock);
+    private readonly ConcurrencyLimiter _limiter = new(definition, clock, waitLimit);
     private IServiceHandler? _handler = handler;
 
     /// <summary>Handles the requests; null until it is created, which is before this node joins a cluster.</summary>
@@ -59,6 +60,9 @@ internal sealed class HandlerHost(
 
         switch (_limiter.Admit(request, _abandoned))
         {
+            case AdmissionResult.Now when MustWaitForThread(request):
+                WaitForThread(new(request, QueuedAt: null));
+                break;
             case AdmissionResult.Now when !CanRunHere():
                 WorkPool.Queue(
                     static work => work.host.RunWaiting(new(work.request, QueuedAt: null)), (host: this, request), preferLocal: false);
@@ -103,10 +107,10 @@ internal sealed class HandlerHost(
     {
         while (_limiter.TryDequeue(static (first, sweep) => sweep.host.MustLeave(first, sweep.now), (host: this, now), out var left))
         {
-            left.Request.Answer(left.Request.WaitedForUntil <= now ? Expired : Shed.Reject(left.Request, _throttledLog));
+            left.Request.Answer(left.Request.WaitedForUntil <= now ? Expired : Reject(left));
         }
 
-        _abandoned.LogNew(now);
+        _abandoned.LogNew(now, IsPoolStarved());
         Keyed?.Sweep(now);
     }
 
@@ -132,36 +136,43 @@ internal sealed class HandlerHost(
     private bool MustLeave(in QueuedRequest queued, TimeSpan now)
     {
         var wait = new QueueWait(queued.QueuedAt ?? now, now, queued.Request.WaitedForUntil);
-        return wait.Deadline <= now || (_limiter.Overload.RejectsWaiting(wait, _limiter.Waiting - 1) && MayShed(queued.Request));
+        return wait.Deadline <= now
+            || ExceedsWaitLimit(queued.Request, queued.Waited)
+            || (_limiter.Overload.RejectsWaiting(wait, _limiter.Waiting - 1) && MayShed(queued.Request));
     }
+
+    private AttemptReply Reject(in QueuedRequest queued) => ExceedsWaitLimit(queued.Request, queued.Waited)
+        ? Shed.RejectAfterWait(queued.Request, WaitLimit!, queued.ThreadWait ?? TimeSpan.Zero, _throttledLog)
+        : Shed.Reject(queued.Request, _throttledLog);
 
     /// <summary>Runs or rejects a request that may have waited; false if its handler continues asynchronously.</summary>
     private bool RunsSynchronously(in QueuedRequest queued)
     {
         var request = queued.Request;
-        if (queued.QueuedAt is not { } queuedAt)
+        QueueWait? wait = queued.QueuedAt is { } queuedAt ? new(queuedAt, Now, request.WaitedForUntil) : null;
+        var isExcess = wait is not null && _limiter.Overload.RejectsStart(wait.Value, _limiter.Waiting) && MayShed(request);
+        if (isExcess || ExceedsWaitLimit(request, queued.Waited))
         {
-            return RunsSynchronously(request, wait: null);
-        }
-
-        var wait = new QueueWait(queuedAt, Now, request.WaitedForUntil);
-        if (_limiter.Overload.RejectsStart(wait, _limiter.Waiting) && MayShed(request))
-        {
-            request.Answer(Shed.Reject(request, _throttledLog));
+            request.Answer(Reject(queued));
             return true;
         }
 
-        return RunsSynchronously(request, wait);
+        return RunsSynchronously(request, wait, hasWaitedForThread: queued.ThreadWait is not null);
     }
 
     /// <summary>
     /// Runs the request; false if its handler continues asynchronously, in which case its end starts the next request.
     /// </summary>
-    private bool RunsSynchronously(in IncomingRequest request, in QueueWait? wait)
+    private bool RunsSynchronously(in IncomingRequest request, in QueueWait? wait, bool hasWaitedForThread = false)
     {
         if (Begin(request) is not { } begun)
         {
             return true;
+        }
+
+        if (hasWaitedForThread)
+        {
+            Threads!.OnMethodBegan();
         }
 
         var cancellation = CancellationPool.Rent();
@@ -175,12 +186,17 @@ internal sealed class HandlerHost(
                 RunningCall.Inherit(request.Chain); // the handler's own requests carry on the calls that wait for this one
             }
 
+            if (request.Metadata is { IsBackground: true })
+            {
+                BackgroundFlow.Enter();
+            }
+
             try
             {
                 var reply = _handler!.HandleAsync(begun, cancellation.Token);
                 if (!reply.IsCompleted)
                 {
-                    _ = FinishAsync(reply, Running.Add(request, cancellation, this), span, wait);
+                    _ = FinishAsync(reply, Running.Add(request, cancellation, this), span, wait, hasWaitedForThread);
                     return false;
                 }
 
@@ -193,21 +209,27 @@ internal sealed class HandlerHost(
         }
 
         span?.End(answer);
-        RecordEnd(wait, answer.Outcome);
+        RecordEnd(wait, hasWaitedForThread, answer.Outcome, isCanceled: false);
         request.Answer(answer);
         CancellationPool.Return(cancellation);
         return true;
     }
 
-    private void RecordEnd(in QueueWait? wait, Outcome outcome)
+    private void RecordEnd(in QueueWait? wait, bool hasWaitedForThread, Outcome outcome, bool isCanceled)
     {
+        if (hasWaitedForThread)
+        {
+            Threads!.OnMethodEnded();
+        }
+
+        WaitLimit?.OnCallEnded();
         if (wait is { } waited)
         {
-            _limiter.Overload.OnEnded(waited, Now, outcome);
+            _limiter.Overload.OnEnded(waited, Now, outcome, isCanceled);
         }
     }
 
-    private async Task FinishAsync(ValueTask<Reply> reply, RunningRequest request, HandlerSpan? span, QueueWait? wait)
+    private async Task FinishAsync(ValueTask<Reply> reply, RunningRequest request, HandlerSpan? span, QueueWait? wait, bool hasWaitedForThread)
     {
         AttemptReply answer;
         try
@@ -224,7 +246,7 @@ internal sealed class HandlerHost(
         }
 
         span?.End(answer);
-        RecordEnd(wait, answer.Outcome);
+        RecordEnd(wait, hasWaitedForThread, answer.Outcome, request.IsCancelled);
         if (Running.TryEnd(request))
         {
             request.Request.Answer(answer);
@@ -242,12 +264,23 @@ internal sealed class HandlerHost(
     /// </summary>
     private void RunNext()
     {
-        if (_limiter.TryPassOn(out var next))
+        if (!_limiter.TryPassOn(out var next))
+        {
+            return;
+        }
+
+        if (MustWaitForThread(next.Request))
+        {
+            WaitForThread(next);
+        }
+        else
         {
             WorkPool.Queue(
                 static work => work.host.RunWaiting(work.next), (host: this, next), preferLocal: false);
         }
     }
+
+    private void WaitForThread(in QueuedRequest queued) => Threads!.Add(new ThreadWaiter(this, queued), queued.Waited);
 
     /// <summary>
     /// Runs waiting requests while they complete synchronously, up to a limit, so that other work in the thread pool gets its
@@ -257,7 +290,7 @@ internal sealed class HandlerHost(
     {
         for (var i = 1; RunsSynchronously(request); i++)
         {
-            if (i == Burst)
+            if (i == Burst || Threads is { HoldsCalls: true })
             {
                 RunNext();
                 return;
@@ -279,5 +312,10 @@ internal sealed class HandlerHost(
         }
 
         return AnswerOf(fault);
+    }
+
+    private sealed class ThreadWaiter(HandlerHost host, QueuedRequest queued) : IThreadWaiter
+    {
+        public void Resume(TimeSpan threadWait) => host.RunWaiting(queued with { Waited = queued.Waited + threadWait, ThreadWait = threadWait });
     }
 }

@@ -95,7 +95,16 @@ internal sealed class HangWatch(KeyedHost host)
     {
         var activation = call.Activation;
         var method = activation.Method;
-        if (Record(call, method) is { } hung)
+        if (Record(call, method) is not { } hung)
+        {
+            return;
+        }
+
+        if (host.IsPoolStarved())
+        {
+            host.Log.Of(host.Definition.Name).RequestsStarved(host.Definition.Name);
+        }
+        else
         {
             GetLog(activation).RequestHangs(host.Definition.Name, activation.Key, hung.Name);
         }

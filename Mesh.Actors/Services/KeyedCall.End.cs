@@ -50,7 +50,12 @@ internal sealed partial class KeyedCall
     {
         if (_leftQueueAt != Never && !activation.Handler.StoreMayBeLost)
         {
-            activation.Overload!.OnEnded(new(_queuedAt, _leftQueueAt, Deadline), host.Now, answer.Outcome);
+            activation.Overload!.OnEnded(new(_queuedAt, _leftQueueAt, Deadline), host.Now, answer.Outcome, IsInterrupted);
+        }
+
+        if (IsFromCaller)
+        {
+            host.WaitLimit?.OnCallEnded();
         }
 
         var isAnswered = (SharesTurn || activation.IsAbandoned) && Interlocked.Exchange(ref _isAnswered, 1) == 1;
@@ -162,6 +167,7 @@ internal sealed partial class KeyedCall
     /// <summary>Releases the call's resources; false if it was abandoned before.</summary>
     private bool Release()
     {
+        OnMethodEnded();
         _running?.End();
         if (activation.IsAbandoned && !IsReader) // Abandon may be about to cancel the source, so the source must not return to the pool
         {

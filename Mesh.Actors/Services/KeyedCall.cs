@@ -13,7 +13,7 @@ namespace Mesh.Services;
 /// <param name="isRedelivery">Whether an actor of the key stopped before it reached this request.</param>
 internal sealed partial class KeyedCall(
     IncomingRequest request, KeyedHost host, Activation activation, RequestKind kind = RequestKind.Call, bool isRedelivery = false)
-    : IConfirmedWork
+    : IConfirmedWork, IThreadWaiter
 {
     /// <summary>How many calls a thread of the pool runs one after the other before others get their turn.</summary>
     private const int Burst = 32;
@@ -35,12 +35,14 @@ internal sealed partial class KeyedCall(
 
     private TimeSpan _queuedAt = Never;
     private TimeSpan _leftQueueAt = Never;
+    private TimeSpan _threadWait = Never; // set if the call was in the ThreadQueue
     private CancellationTokenSource? _cancellation; // from the start of the call until it ends or is tracked
     private RunningRequest? _tracked;
     private HandlerSpan? _span;
     private RunningCall? _running; // from the start of the handler's code
     private byte _cyclicSweeps;
     private int _isAnswered; // reliable only in a shared turn and in an abandoned activation, where two threads may answer
+    private bool _isMethodReported; // to the ThreadQueue
     private bool _ownsThread; // the thread has no further work once the call has ended
 
     public IncomingRequest Request => request;
@@ -68,6 +70,18 @@ internal sealed partial class KeyedCall(
     /// <summary>The call behind it in the activation's queue, guarded by its lock.</summary>
     public KeyedCall? Next { get; set; }
 
+    /// <summary>The reading of the key's <see cref="WaitMeter"/> when the call entered the queue, guarded by the activation's lock.</summary>
+    public TimeSpan MeterAtEntry { get; set; }
+
+    /// <summary>How long the call has waited behind other calls of its key. Set when the call leaves the queue.</summary>
+    public TimeSpan Waited { get; set; }
+
+    /// <summary>Whether the call has its key's turn, and is in the <see cref="ThreadQueue"/>.</summary>
+    public bool AwaitsThread { get; set; }
+
+    /// <inheritdoc cref="ServiceHost.MustWaitForThread"/>
+    public bool MustWaitForThread => IsFromCaller && host.MustWaitForThread(request);
+
     /// <inheritdoc/>
     public bool IsConfirmed { get; set; }
 
@@ -76,6 +90,8 @@ internal sealed partial class KeyedCall(
     /// for example, report their cancellation with exceptions of their own.
     /// </summary>
     private bool IsInterrupted => _tracked is { IsCancelled: true };
+
+    private bool IsFromCaller => kind is RequestKind.Call or RequestKind.ReadOnlyCall;
 
     private bool IsStored => activation.Handler.IsStored;
 
@@ -108,6 +124,46 @@ internal sealed partial class KeyedCall(
     public bool IsExcess(TimeSpan now, int callsBehind) =>
         _queuedAt != Never && activation.Overload!.RejectsWaiting(new(_queuedAt, now, Deadline), callsBehind) && host.MayShed(request);
 
+    /// <summary>Whether <c>max-queue-wait</c> rejects the call after a given wait.</summary>
+    public bool ExceedsWaitLimit(TimeSpan waited) => IsFromCaller && host.ExceedsWaitLimit(request, waited);
+
+    /// <summary>Records that the call is rejected because it has waited too long, and returns the answer.</summary>
+    public AttemptReply Shed() => ExceedsWaitLimit(Waited)
+        ? host.Shed.RejectAfterWait(request, host.WaitLimit!, _threadWait == Never ? TimeSpan.Zero : _threadWait, host.Log)
+        : host.Shed.Reject(request, host.Log);
+
+    /// <summary>Called when the application's code begins. For a stored key, that is after the key has been loaded.</summary>
+    public void OnMethodBegan()
+    {
+        if (_threadWait != Never && !_isMethodReported)
+        {
+            _isMethodReported = true;
+            host.Threads!.OnMethodBegan();
+        }
+    }
+
+    /// <summary>Called when the application's code has returned, and again when the call ends.</summary>
+    public void OnMethodEnded()
+    {
+        if (_isMethodReported)
+        {
+            _isMethodReported = false;
+            host.Threads!.OnMethodEnded();
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Resume(TimeSpan threadWait)
+    {
+        (_threadWait, Waited) = (threadWait, Waited + threadWait);
+        if (!IsReader)
+        {
+            activation.OnThreadWaitEnded(this, threadWait);
+        }
+
+        Run(Burst);
+    }
+
     /// <summary>Runs the call, which has the turn, on the thread that delivers it.</summary>
     public void RunHere() => Run(BurstHere);
 
@@ -124,7 +180,7 @@ internal sealed partial class KeyedCall(
         var call = this;
         for (var left = burst; call is not null; left--)
         {
-            if (left == 0)
+            if (left == 0 || (call != this && call.MustWaitForThread))
             {
                 host.Run(call);
                 return;
@@ -147,8 +203,13 @@ internal sealed partial class KeyedCall(
             _leftQueueAt = host.Now;
             if (activation.Overload!.RejectsStart(new(_queuedAt, _leftQueueAt, Deadline), activation.WaitingCount) && host.MayShed(request))
             {
-                return EndUnbegun(host.Shed.Reject(request, host.Log));
+                return EndUnbegun(Shed());
             }
+        }
+
+        if (ExceedsWaitLimit(Waited))
+        {
+            return EndUnbegun(Shed());
         }
 
         if (host.Begin(request) is not { } begun)
@@ -208,7 +269,7 @@ internal sealed partial class KeyedCall(
         }
 
         // This may be any component's thread, and must run no service code. An actor has threads of its own.
-        if (activation.Actor is null)
+        if (activation.Actor is null || next.MustWaitForThread)
         {
             host.Run(next);
         }
@@ -230,7 +291,20 @@ internal sealed partial class KeyedCall(
             _span.Enter();
         }
 
-        _running ??= new(request.Service, activation.Key, request.Chain) { OnTermRead = host.OnTermRead };
+        _running ??= new(request.Service, activation.Key, request.Chain)
+        {
+            OnTermRead = host.OnTermRead,
+            OnReadBegan = IsReader && _threadWait != Never ? OnMethodBegan : null,
+        };
         _running.Enter();
+        if (!IsFromCaller || request.Metadata is { IsBackground: true })
+        {
+            BackgroundFlow.Enter();
+        }
+
+        if (_threadWait != Never && !IsStored)
+        {
+            OnMethodBegan();
+        }
     }
 }

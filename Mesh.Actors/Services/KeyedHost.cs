@@ -25,8 +25,8 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     private int _hasWarnedOfTerm;
     private int _timerTurns; // part of _unanswered; each key has at most one, so they need no limit and take no place of a caller
 
-    public KeyedHost(ServiceDefinition definition, int maxPayloadBytes, TimeProvider clock, RunningRequests running)
-        : base(definition, maxPayloadBytes, clock, running)
+    public KeyedHost(ServiceDefinition definition, int maxPayloadBytes, TimeProvider clock, RunningRequests running, QueueWaitLimit? waitLimit = null)
+        : base(definition, maxPayloadBytes, clock, running, waitLimit)
     {
         _clock = clock;
         Background = new(definition.BackgroundLimit ?? Math.Max(1, definition.QueueLimit / 4), Schedule, clock);
@@ -266,7 +266,7 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
 
         foreach (var call in excess)
         {
-            TurnAway(call.Request, Shed.Reject(call.Request, Log));
+            TurnAway(call.Request, call.Shed());
         }
 
         foreach (var call in cyclic)
@@ -327,7 +327,12 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     {
         // A change that begins now would hold its key, and its commit would wait for the pool. In the pool's queue, it can still move.
         var mayStall = !call.IsReader && Strict?.StandAside is { IsPoolHealthy: false };
-        if (Pool is null && runsHere && !mayStall && DirectExecutor.CanRunHere())
+        if (call.MustWaitForThread)
+        {
+            call.AwaitsThread = true;
+            Threads!.Add(call, call.Waited);
+        }
+        else if (Pool is null && runsHere && !mayStall && DirectExecutor.CanRunHere())
         {
             call.RunHere();
         }

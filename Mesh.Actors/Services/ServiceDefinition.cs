@@ -59,6 +59,9 @@ public sealed record ServiceDefinition
     /// <summary>The value of <c>load-shedding</c>.</summary>
     internal bool ShedsLoad { get; init; } = true;
 
+    /// <summary>How long a call may wait behind other calls; null for no limit.</summary>
+    internal TimeSpan? MaxQueueWait { get; init; }
+
     /// <summary>
     /// The maximum number of requests that a handler runs concurrently on one node. The minimum is 1. Does not apply to keyed actors.
     /// </summary>

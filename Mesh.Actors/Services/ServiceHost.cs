@@ -8,7 +8,7 @@ namespace Mesh.Services;
 
 /// <summary>Runs one service's requests on this node. Thread-safe.</summary>
 internal abstract class ServiceHost(
-    ServiceDefinition definition, int maxPayloadBytes, TimeProvider clock, RunningRequests? running = null)
+    ServiceDefinition definition, int maxPayloadBytes, TimeProvider clock, RunningRequests? running = null, QueueWaitLimit? waitLimit = null)
 {
     /// <summary>The most requests of one <see cref="Prefetch"/>.</summary>
     public const int MaxPrefetched = 32;
@@ -29,8 +29,17 @@ internal abstract class ServiceHost(
     /// <summary>The code that still runs after its deadline. The mailboxes of a stateless service have their own list.</summary>
     public HungMethods Hangs { get; } = new();
 
-    /// <summary>The calls that were rejected because a queue could not meet their deadlines.</summary>
+    /// <summary>The calls that were rejected because they had waited too long in a queue.</summary>
     public ShedCalls Shed { get; } = new(definition.Name, RetryAfter);
+
+    /// <summary>Null if calls wait until their deadlines.</summary>
+    public QueueWaitLimit? WaitLimit => waitLimit;
+
+    /// <summary>Null without a <see cref="WaitLimit"/>, and where a test decides which threads run calls.</summary>
+    public ThreadQueue? Threads { get; init; }
+
+    /// <inheritdoc cref="NodeContext.IsPoolStarved"/>
+    public Func<bool> IsPoolStarved { get; init; } = static () => false;
 
     public Safeguards Safeguards { get; init; } = Safeguards.All;
 
@@ -86,7 +95,9 @@ internal abstract class ServiceHost(
     /// </summary>
     public Request? Begin(in IncomingRequest request)
     {
-        var timeLeft = request.WaitedForUntil - clock.Monotonic();
+        var now = clock.Monotonic();
+        Threads?.Probe(now);
+        var timeLeft = request.WaitedForUntil - now;
         if (timeLeft <= TimeSpan.Zero)
         {
             Expire(request);
@@ -117,6 +128,12 @@ internal abstract class ServiceHost(
             && (method.StartsWith("$"u8) || EventMethod.TopicOf(method) is not null);
         return !isInternal && Definition.ShedsLoad && !HasOwnFlowControl && Safeguards.IsOn(Safeguard.LoadShedding);
     }
+
+    /// <summary>Whether a call must be rejected after it has waited for a given time behind other calls.</summary>
+    public bool ExceedsWaitLimit(in IncomingRequest request, TimeSpan waited) => waited >= WaitLimit?.Max && HasWaitLimit(request);
+
+    /// <summary>Whether a call that could start must be added to <see cref="Threads"/>.</summary>
+    public bool MustWaitForThread(in IncomingRequest request) => Threads is { HoldsCalls: true } && HasWaitLimit(request);
 
     /// <summary>Returns the code that has ignored its deadline for at least a given time, including that of messages.</summary>
     public HungMethod[] ListHungFor(TimeSpan time)
@@ -160,7 +177,14 @@ internal abstract class ServiceHost(
     {
         var hung = new HungMethod(Describe(running.Request), running.Request.Key, running.Deadline, () => running.HasEnded);
         Hangs.TryAdd(running, hung);
-        log.Of($"{Definition.Name} {hung.Name}").CallHangs(hung.Name, Definition.Name, hung.Key);
+        if (IsPoolStarved())
+        {
+            log.Of(Definition.Name).RequestsStarved(Definition.Name);
+        }
+        else
+        {
+            log.Of($"{Definition.Name} {hung.Name}").CallHangs(hung.Name, Definition.Name, hung.Key);
+        }
     }
 
     /// <summary>Answers that the deadline passed in a queue.</summary>
@@ -174,4 +198,6 @@ internal abstract class ServiceHost(
     /// <summary>Answers that a bounded queue is full.</summary>
     protected static void Overload(in IncomingRequest request, string what) =>
         request.Answer(AttemptReply.Overloaded(what, RetryAfter));
+
+    private bool HasWaitLimit(in IncomingRequest request) => request.Metadata is not { IsBackground: true } && MayShed(request);
 }

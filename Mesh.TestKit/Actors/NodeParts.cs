@@ -38,6 +38,9 @@ internal sealed class NodeParts : IDisposable
     /// <summary>For what creates and stops the actors of keys: the test's clock, and the cluster's.</summary>
     public required TimeProvider KeyTime { get; init; }
 
+    /// <inheritdoc cref="Hosting.NodeSubstitutes.TestClock"/>
+    public TimeProvider? TestClock { get; init; }
+
     /// <summary>For services: the test's clock.</summary>
     public required TimeProvider ServiceTime { get; init; }
 

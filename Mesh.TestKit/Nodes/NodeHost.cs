@@ -33,7 +33,8 @@ internal static class NodeHost
             (member, _) => Task.FromResult(parts.Network.Connect(config.GetInt("mesh.node.port"), member)),
             parts.Hocon,
             parts.Run,
-            parts.Work));
+            parts.Work,
+            parts.TestClock));
 
         // The type is internal, so only Mesh's own tests can have registered it.
         var safeguards = builder.Services.LastOrDefault(service => service.ServiceType == typeof(Safeguards))?.ImplementationInstance;

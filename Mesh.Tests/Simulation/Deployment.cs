@@ -20,7 +20,7 @@ internal sealed class Deployment
     private static readonly MeshOptions Defaults = TestOptions.Of(
         """
         mesh.ring.points-per-weight = 16
-        mesh.service-defaults { concurrency = 8, queue-limit = 16 }
+        mesh.service-defaults { concurrency = 8, queue-limit = 16, max-queue-wait = off }
         """);
 
     private static readonly ServiceDefinition Accounts = Defaults.ServiceDefaults with

@@ -51,6 +51,7 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
     public async Task<StepReport> RunAsync(WorkflowDefinition definition, NodeContext node, IAttemptControl control)
     {
         StepFlow.Current = this;
+        BackgroundFlow.Enter();
         RetriedStep.Current = Run > 1 ? new(definition.Service, Origin.Key) : null;
         control.Connections?.Lease.Enter();
         var context = AmbientContext.Begin(Origin.Context);

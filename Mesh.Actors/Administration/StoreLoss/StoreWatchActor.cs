@@ -5,6 +5,7 @@ using Mesh.Capabilities;
 using Mesh.Membership;
 using Mesh.Persistence;
 using Mesh.Primitives;
+using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
@@ -37,6 +38,7 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
     private StoreFault? _published;
     private StateStore? _checkedStore; // set by each check: the store may be closed when the result arrives
     private bool _isChecking;
+    private bool _hasBlamedPool; // the last logged failure was event 3304
     private long _checks;
 
     /// <param name="node">The node's name, clock and log.</param>
@@ -172,12 +174,17 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
             return;
         }
 
-        if (!StoreLossPolicy.HasNewCause(_published, fault))
+        if (!StoreLossPolicy.HasNewCause(_published, fault) && (!_hasBlamedPool || _node.IsPoolStarved))
         {
             return;
         }
 
-        if (fault.OthersDoBetter)
+        _hasBlamedPool = _node.IsPoolStarved;
+        if (_hasBlamedPool)
+        {
+            _node.Log.StoreCheckStarved(_health.CheckError ?? "");
+        }
+        else if (fault.OthersDoBetter)
         {
             _node.Log.StoreLostAlone(fault.Why);
         }

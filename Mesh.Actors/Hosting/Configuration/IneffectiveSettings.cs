@@ -30,6 +30,8 @@ internal static class IneffectiveSettings
             "it applies only to services whose messages are in a store. Configure a store, or remove the setting.", ChecksDefault: false),
         new("ordered-deletion", (service, _) => service is { HasOrderedDeletion: true, HasStrictDeletion: false },
             "it applies only with strict-deletion = on. Remove the setting."),
+        new("max-queue-wait", (service, _) => service is { MaxQueueWait: not null, ShedsLoad: false },
+            "it applies only with load-shedding = on. Remove one of the two settings."),
         new("max-staleness", (service, _) => service.StaleReads == StaleReads.Never,
             "it applies only together with stale-reads. Set stale-reads to during-outage or always, or remove the setting."),
         new("shared-commits",

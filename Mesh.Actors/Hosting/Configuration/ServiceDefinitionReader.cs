@@ -115,6 +115,8 @@ internal static class ServiceDefinitionReader
         Affinity = AffinityOf(settings.Choice($"{section}.affinity", ["auto", "preferred", "strict"], $"{Defaults}.affinity")),
         Idempotent = settings.Flag($"{section}.idempotent", $"{Defaults}.idempotent"),
         ShedsLoad = settings.Flag($"{section}.load-shedding", $"{Defaults}.load-shedding"),
+        MaxQueueWait = settings.DurationOr(
+            "off", $"{section}.max-queue-wait", TimeSpan.FromMilliseconds(10), TimeSpan.FromHours(1), $"{Defaults}.max-queue-wait"),
         Hedge = settings.Flag($"{section}.hedge", $"{Defaults}.hedge"),
         Concurrency = settings.Number($"{section}.concurrency", 1, 65_536, $"{Defaults}.concurrency"),
         QueueLimit = settings.Number($"{section}.queue-limit", 0, MaxQueue, $"{Defaults}.queue-limit"),

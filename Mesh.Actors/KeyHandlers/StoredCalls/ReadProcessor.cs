@@ -1,5 +1,6 @@
 using Mesh.Capabilities;
 using Mesh.Configuration;
+using Mesh.Contracts;
 using Mesh.MailDelivery;
 using Mesh.Persistence;
 using Mesh.Storage;
@@ -22,6 +23,7 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
 
         if (FindReadableState(request) is { } loaded)
         {
+            OnMethodBegins();
             return context.Service.HandleAsync(request, GetStateForRead(loaded), cancellationToken);
         }
 
@@ -42,6 +44,8 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
             return context.HandleStoreFailure(exception);
         }
     }
+
+    private static void OnMethodBegins() => RunningCall.Own?.OnReadBegan?.Invoke();
 
     /// <summary>Returns the state in memory if a read may use it without asking the store or the voters; otherwise null.</summary>
     private LoadedState<TState>? FindReadableState(in Request request)
@@ -85,6 +89,7 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
             return rejection;
         }
 
+        OnMethodBegins();
         return await context.Service.HandleAsync(request with { TimeLeft = deadline.TimeLeft }, GetStateForRead(loaded), cancellationToken)
             .ConfigureAwait(false);
     }
@@ -132,6 +137,7 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
 
         var view = context.BeginChanges(loaded, deadline);
         view.Served = context.Served;
+        OnMethodBegins();
         try
         {
             reply = await context.Service.HandleAsync(request with { TimeLeft = deadline.TimeLeft }, view, cancellationToken).ConfigureAwait(false);

@@ -89,8 +89,9 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
     /// <inheritdoc cref="Activation.TryEndMethod"/>
     public bool TryEndMethod()
     {
+        var isActive = Served.TryEndMethod(); // first, because the key's queue counts the time until now as that of the method
         IsRunningMethod = false;
-        return Served.TryEndMethod();
+        return isActive;
     }
 
     /// <summary>Called when the method of a message or a reminder has returned.</summary>

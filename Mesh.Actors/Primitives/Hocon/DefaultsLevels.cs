@@ -22,6 +22,7 @@ internal static class DefaultsLevels
             ("mesh.service-defaults.strict-deletion", "on"),
             ("mesh.service-defaults.ordered-deletion", "on"),
             ("mesh.cluster.keep-starved", "on"),
+            ("mesh.service-defaults.max-queue-wait", "1s"),
             ("mesh.workflows.strict-cancellation", "on"),
             ("mesh.authorization.check-workflow-calls", "on"),
             ("mesh.authorization.check-sends-without-user", "on"),

@@ -109,6 +109,7 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
 
         var span = Spans.OfRoutedMessage(call.Trace, Service, node.Name);
         var context = AmbientContext.Begin(call.Context);
+        BackgroundFlow.Enter();
         try
         {
             call.Letter.Reply(await call.Rule.CallAsync(mesh, call.Key, call.Letter.Message).ConfigureAwait(false) ?? NoResult);

@@ -4,7 +4,7 @@ namespace Mesh.Services;
 
 /// <summary>
 /// Decides which calls one queue rejects (load shedding). After three calls have started late and timed out, a call may wait only a tenth
-/// of its time, until the queue is empty. The rule has no clock and does no I/O. Thread-safe.
+/// of its time, until the queue is empty. A caller's cancellation counts as a timeout. The rule has no clock and does no I/O. Thread-safe.
 /// </summary>
 /// <remarks>Decision 53 gives the reasons. A call that does not wait never reaches this class.</remarks>
 internal sealed class OverloadRule
@@ -26,6 +26,9 @@ internal sealed class OverloadRule
     private const double RunTimeMargin = 1.2;
     private const double BurstShareOfBudget = 0.02;
 
+    /// <summary>A caller that cancels after a shorter wait has lost interest, and not patience.</summary>
+    private static readonly TimeSpan MinWaitBeforeCancellation = TimeSpan.FromMilliseconds(500);
+
     private InlineLock _gate;
     private TimeSpan _emptyAt;
     private TimeSpan _lastStartAt;
@@ -33,6 +36,8 @@ internal sealed class OverloadRule
     private TimeSpan _mayRelapseUntil = TimeSpan.MinValue;
     private TimeSpan _expectsRetriesUntil = TimeSpan.MinValue;
     private TimeSpan _shedBudget; // the longest budget that the queue has failed to meet
+    private TimeSpan _patience = TimeSpan.MaxValue; // the time after which callers cancel, if that has begun the shedding
+    private TimeSpan _lastCanceledAt = TimeSpan.MinValue;
     private TimeSpan _runTime; // the moving average of the calls that have succeeded
     private Timeouts _timeouts;
 
@@ -74,7 +79,7 @@ internal sealed class OverloadRule
             _lastStartAt = wait.LeftAt;
             if (IsRelapse(wait))
             {
-                BeginShedding(wait.LeftAt, wait.Budget, MaxShedding);
+                BeginShedding(wait.LeftAt, wait.Budget, MaxShedding, patience: TimeSpan.MaxValue);
             }
 
             return Rejects(wait, callsBehind);
@@ -82,7 +87,11 @@ internal sealed class OverloadRule
     }
 
     /// <summary>Called when a call that has waited and run has ended.</summary>
-    public void OnEnded(in QueueWait wait, TimeSpan now, Outcome outcome)
+    /// <param name="wait">The call's wait.</param>
+    /// <param name="now">The monotonic time.</param>
+    /// <param name="outcome">The outcome of the run.</param>
+    /// <param name="isCanceled">Whether the call's token was canceled, so that no caller gets the answer.</param>
+    public void OnEnded(in QueueWait wait, TimeSpan now, Outcome outcome, bool isCanceled)
     {
         var runTime = now - wait.LeftAt;
         var isAnswered = outcome is Outcome.Replied or Outcome.Refused;
@@ -91,7 +100,11 @@ internal sealed class OverloadRule
         var hasTimedOut = now >= (isAnswered ? wait.Deadline : wait.Deadline - wait.TenthOfBudget);
         using (_gate.Enter())
         {
-            if (!hasTimedOut)
+            if (isCanceled && !hasTimedOut)
+            {
+                OnCanceled(wait, now);
+            }
+            else if (!hasTimedOut)
             {
                 _timeouts = _timeouts.Offset(runTime);
                 if (isAnswered)
@@ -101,16 +114,34 @@ internal sealed class OverloadRule
             }
             else if (wait.IsLate && wait.QueuedAt >= _emptyAt)
             {
-                _timeouts = _timeouts.Add(runTime, wait.Budget);
-                if (_timeouts.Count == TimeoutsUntilShedding)
-                {
-                    BeginShedding(now, _timeouts.Budget, duration: _timeouts.Budget);
-                }
+                AddTimeout(wait, now, patience: TimeSpan.MaxValue);
             }
         }
     }
 
     private static TimeSpan Max(TimeSpan first, TimeSpan second) => first > second ? first : second;
+
+    private static TimeSpan Min(TimeSpan first, TimeSpan second) => first < second ? first : second;
+
+    /// <summary>Runs that overlap count once, because one token can cancel many calls of a queue that is healthy.</summary>
+    private void OnCanceled(in QueueWait wait, TimeSpan now)
+    {
+        var isLate = (wait with { Deadline = now }).IsLate && wait.Waited >= MinWaitBeforeCancellation;
+        if (isLate && wait.QueuedAt >= _emptyAt && wait.LeftAt >= _lastCanceledAt)
+        {
+            _lastCanceledAt = now;
+            AddTimeout(wait, now, patience: now - wait.QueuedAt);
+        }
+    }
+
+    private void AddTimeout(in QueueWait wait, TimeSpan now, TimeSpan patience)
+    {
+        _timeouts = _timeouts.Add(now - wait.LeftAt, wait.Budget, patience);
+        if (_timeouts.Count == TimeoutsUntilShedding)
+        {
+            BeginShedding(now, _timeouts.Budget, duration: Min(_timeouts.Budget, _timeouts.Patience), _timeouts.Patience);
+        }
+    }
 
     private bool Rejects(in QueueWait wait, int callsBehind)
     {
@@ -125,7 +156,7 @@ internal sealed class OverloadRule
 
     /// <summary>Timeouts of short deadlines say nothing about a call that has more time. The margin allows for the network.</summary>
     private bool IsExcess(in QueueWait wait) =>
-        wait.LeftAt < _shedsUntil && wait.Waited > wait.TenthOfBudget && wait.Budget - _shedBudget <= wait.TenthOfBudget;
+        wait.LeftAt < _shedsUntil && wait.Waited > Min(wait.TenthOfBudget, _patience / 10) && wait.Budget - _shedBudget <= wait.TenthOfBudget;
 
     /// <summary>A key with slow methods would often be idle if its last calls were rejected although they can still succeed.</summary>
     private bool IsSpare(in QueueWait wait, int callsBehind) => callsBehind < SpareCalls && _runTime > TimeSpan.Zero && HasTimeToRun(wait);
@@ -144,16 +175,18 @@ internal sealed class OverloadRule
         return !isInBurst && wait.IsLate && !HasTimeToRun(wait);
     }
 
-    private void BeginShedding(TimeSpan now, TimeSpan budget, TimeSpan duration)
+    private void BeginShedding(TimeSpan now, TimeSpan budget, TimeSpan duration, TimeSpan patience)
     {
+        _patience = patience;
         _shedBudget = now < _shedsUntil ? Max(_shedBudget, budget) : budget;
         (_shedsUntil, _mayRelapseUntil, _timeouts) = (Max(_shedsUntil, now + duration), now + RelapseWindow, default);
     }
 
     /// <summary>A series of calls that have started late and timed out.</summary>
-    private readonly record struct Timeouts(int Count, TimeSpan Wasted, TimeSpan Budget)
+    private readonly record struct Timeouts(int Count, TimeSpan Wasted, TimeSpan Budget, TimeSpan Patience)
     {
-        public Timeouts Add(TimeSpan runTime, TimeSpan budget) => new(Count + 1, Wasted + runTime, Max(Budget, budget));
+        public Timeouts Add(TimeSpan runTime, TimeSpan budget, TimeSpan patience) =>
+            new(Count + 1, Wasted + runTime, Max(Budget, budget), Max(Patience, patience));
 
         /// <summary>Only as much useful work ends the series, because quick calls still succeed in a queue that has collapsed.</summary>
         public Timeouts Offset(TimeSpan runTime) => runTime >= Wasted ? default : this with { Wasted = Wasted - runTime };

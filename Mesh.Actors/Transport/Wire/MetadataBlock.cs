@@ -9,17 +9,18 @@ internal static class MetadataBlock
 {
     private const byte ContextTag = 1;
     private const byte ExternalTag = 2;
+    private const byte BackgroundTag = 3;
     private const int FieldHeaderBytes = 3;
 
     /// <summary>Whether there is anything to write. The call chain has its own field, which older versions know.</summary>
-    public static bool IsNeeded(RequestMetadata metadata) => metadata.Context is not null || metadata.IsExternal;
+    public static bool IsNeeded(RequestMetadata metadata) => metadata.Context is not null || metadata.IsExternal || metadata.IsBackground;
 
     /// <summary>Returns an upper bound of the block's length.</summary>
-    public static int SizeOf(RequestMetadata metadata) => 1 + (2 * FieldHeaderBytes) + (metadata.Context?.Json.Length ?? 0);
+    public static int SizeOf(RequestMetadata metadata) => 1 + (3 * FieldHeaderBytes) + (metadata.Context?.Json.Length ?? 0);
 
     public static void Write(ref EntryWriter writer, RequestMetadata metadata)
     {
-        writer.WriteByte((byte)((metadata.Context is null ? 0 : 1) + (metadata.IsExternal ? 1 : 0)));
+        writer.WriteByte((byte)((metadata.Context is null ? 0 : 1) + (metadata.IsExternal ? 1 : 0) + (metadata.IsBackground ? 1 : 0)));
         if (metadata.Context is { } context)
         {
             WriteField(ref writer, ContextTag, context.Json);
@@ -29,25 +30,31 @@ internal static class MetadataBlock
         {
             WriteField(ref writer, ExternalTag, default);
         }
+
+        if (metadata.IsBackground)
+        {
+            WriteField(ref writer, BackgroundTag, default);
+        }
     }
 
     /// <exception cref="WireProtocolException">The block is incomplete, or its context is invalid.</exception>
-    public static (RequestContext? Context, bool IsExternal) Read(ref EntryReader entry)
+    public static (RequestContext? Context, bool IsExternal, bool IsBackground) Read(ref EntryReader entry)
     {
         RequestContext? context = null;
-        var isExternal = false;
+        var (isExternal, isBackground) = (false, false);
         for (int left = entry.ReadByte(); left > 0; left--)
         {
             var tag = entry.ReadByte();
             var value = entry.Take(entry.ReadUInt16());
             isExternal |= tag == ExternalTag;
+            isBackground |= tag == BackgroundTag;
             if (tag == ContextTag)
             {
                 context = RequestContext.Parse(value) ?? throw new WireProtocolException("the context of a request is invalid or too large");
             }
         }
 
-        return (context, isExternal);
+        return (context, isExternal, isBackground);
     }
 
     private static void WriteField(ref EntryWriter writer, byte tag, ReadOnlySpan<byte> value)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Mesh.Benchmarks.Overload;
 using Mesh.Benchmarks.Replicas;
 using Mesh.Benchmarks.Rings;
 using Mesh.Benchmarks.Scale;
@@ -10,8 +11,12 @@ internal static class BenchmarksCommandLine
 {
     /// <summary>Runs the command line and returns the process's exit code.</summary>
     /// <remarks>A replica bypasses the other verbs, because loading them would add to its measured memory and processor time.</remarks>
-    internal static Task<int> RunAsync(string[] arguments) =>
-        arguments is [ReplicaProgram.Verb] ? ReplicaProgram.RunAsync() : Root().Parse(arguments).InvokeAsync();
+    internal static Task<int> RunAsync(string[] arguments) => arguments switch
+    {
+        [ReplicaProgram.Verb] => ReplicaProgram.RunAsync(),
+        [CallersServer.Verb] => CallersServer.RunAsync(),
+        _ => Root().Parse(arguments).InvokeAsync(),
+    };
 
     private static RootCommand Root() => new("Mesh and its peers, measured side by side.")
     {

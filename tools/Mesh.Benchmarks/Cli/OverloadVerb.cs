@@ -20,7 +20,7 @@ internal static class OverloadVerb
     {
         var command = new Command("overload", "Replies over time with an overloaded key, and with a starved node.")
         {
-            Rounds, Quick, Document, Plot,
+            Rounds, Quick, Document, Plot, OverloadCallersVerb.Command,
         };
         command.SetAction(async (result, cancellationToken) =>
         {

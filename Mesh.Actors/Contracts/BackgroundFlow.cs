@@ -1,0 +1,16 @@
+namespace Mesh.Contracts;
+
+/// <summary>
+/// Marks the code that runs for work that Mesh has already accepted: a message, a job, a reminder, a timer, a workflow's step, or the
+/// message of a route. <c>max-queue-wait</c> does not apply to the calls of that code, because a rejection would fail the work.
+/// </summary>
+internal static class BackgroundFlow
+{
+    private static readonly AsyncLocal<object?> Flow = new();
+    private static readonly object Mark = new();
+
+    public static bool IsCurrent => Flow.Value is not null;
+
+    /// <summary>Marks the current execution context. Call this from code that keeps the change from its own caller.</summary>
+    public static void Enter() => Flow.Value = Mark;
+}

@@ -395,9 +395,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         var waitLimit = service is { MaxQueueWait: { } max, ShedsLoad: true }
             ? new QueueWaitLimit(max, substitutes?.TestClock ?? Node.RequestClock, isTestClock: substitutes?.TestClock is not null)
             : null;
-        var threads = waitLimit is not null && substitutes is null
-            ? new ThreadQueue(waitLimit, static work => WorkPool.Queue(work, preferLocal: false))
-            : null;
+        var threads = waitLimit is not null && substitutes is null ? new ThreadQueue(waitLimit, ProcessThreads.Instance) : null;
         return service.IsKeyed
             ? new KeyedHost(service, Options.Requests.MaxPayloadBytes, Node.RequestClock, _running, waitLimit)
             {

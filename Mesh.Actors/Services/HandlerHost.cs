@@ -111,6 +111,7 @@ internal sealed class HandlerHost(
         }
 
         _abandoned.LogNew(now, IsPoolStarved());
+        Threads?.Sweep();
         Keyed?.Sweep(now);
     }
 

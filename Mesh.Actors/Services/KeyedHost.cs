@@ -244,6 +244,7 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     public override void Sweep(TimeSpan now)
     {
         HangWatch.Check(now);
+        Threads?.Sweep();
         var (expired, cyclic) = (new List<KeyedCall>(0), new List<KeyedCall>(0)); // these allocate nothing until a call is refused
         var excess = new List<KeyedCall>(0);
         for (var left = _crowded.Count; left > 0 && _crowded.TryDequeue(out var activation); left--)

@@ -17,6 +17,7 @@ internal static class BusyMachine
         mesh.upstream-defaults.check.suspect-after = 10s
         mesh.upstream-defaults.slow-start = 0s
         mesh.service-defaults.slow-start = 0s
+        mesh.service-defaults.max-queue-wait = 30s
         """;
 
     /// <summary>The same, and no suspicion of a node that only waits for a processor.</summary>

@@ -1,61 +1,63 @@
 namespace Mesh.Services;
 
 /// <summary>
-/// Holds the calls of one service while the thread pool is behind with its work, and starts a few of them in each round of the pool.
+/// Holds the calls of one service while the thread pool or the processors are busy, and starts a few of them in each round of the pool.
 /// Thread-safe.
 /// </summary>
 /// <remarks>
-/// Without this queue, calls would wait inside the pool, where no limit applies, and where they delay commits, replies and rejections.
-/// A round is one pass through the pool's queue, in which this object has one work item. Decision 61 gives the reasons.
+/// Without this queue, calls would wait inside the pool or the operating system, where no limit applies, and where they delay commits,
+/// replies and rejections. A round is one pass through the pool's queue, in which this object has one work item. Decision 61 gives the
+/// reasons.
 /// </remarks>
 /// <param name="limit">The limit of the service.</param>
-/// <param name="queueWork">Adds an item to the end of the pool's queue.</param>
-internal sealed class ThreadQueue(QueueWaitLimit limit, Action<IThreadPoolWorkItem> queueWork) : IThreadPoolWorkItem
+/// <param name="pool">Runs the rounds.</param>
+internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool) : IThreadPoolWorkItem
 {
     /// <summary>A method may compute after an await, when the round no longer measures its time.</summary>
     public const int CallsPerRound = 8;
 
-    /// <summary>Callers that call in a loop never let the queue become empty, so it also opens after this many quick rounds.</summary>
+    /// <summary>Quick calls can keep the pool busy for a long time, and need no queue. They bypass it after this many quick rounds.</summary>
     public const int QuickRoundsUntilOpen = 32;
 
-    /// <summary>The pool is behind if a probe has waited this long. This is also the interval of the probes.</summary>
-    public static readonly TimeSpan LateAfter = TimeSpan.FromMilliseconds(50);
+    /// <summary>The pool is behind if a probe has not run when the next probe is due.</summary>
+    public static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(50);
 
     private static readonly TimeSpan QuickRound = TimeSpan.FromMilliseconds(5);
 
     private readonly Lock _gate = new();
-    private readonly LinkedList<(IThreadWaiter Call, TimeSpan EnteredAt, TimeSpan EarlierWait)> _waiting = new();
+    private readonly LinkedList<Waiter> _waiting = new();
+    private readonly LinkedList<Func<bool>> _threads = new(); // those that are inside a call from this queue, the latest first
     private readonly WaitMeter _meter = new(limit);
     private readonly PoolProbe _probe = new();
     private long _probedAtTicks = long.MinValue;
     private volatile bool _holdsCalls;
     private TimeSpan? _roundQueuedAt; // null while the pool has no item of this queue
     private int _quickRounds; // in a row
-    private int _methods; // those that this queue has started, and that still run
+    private int _methods; // those that this queue has started, and that have not ended
 
     /// <summary>Whether a call must be added to this queue instead of running.</summary>
     public bool HoldsCalls => _holdsCalls;
 
-    /// <summary>Finds out whether the pool is behind. Called when a call begins, because a timer would need the pool.</summary>
+    /// <summary>Finds out whether the pool is busy. Called when a call begins, because a timer would need the pool.</summary>
     public void Probe(TimeSpan now)
     {
         var probedAt = Volatile.Read(ref _probedAtTicks);
-        if (now.Ticks < probedAt + LateAfter.Ticks || Interlocked.CompareExchange(ref _probedAtTicks, now.Ticks, probedAt) != probedAt)
+        if (now.Ticks < probedAt + ProbeInterval.Ticks || Interlocked.CompareExchange(ref _probedAtTicks, now.Ticks, probedAt) != probedAt)
         {
             return;
         }
 
-        if (!_probe.IsWaiting)
-        {
-            _probe.IsWaiting = true;
-            queueWork(_probe);
-            return;
-        }
-
+        var isBehind = _probe.IsWaiting;
         lock (_gate)
         {
-            (_holdsCalls, _quickRounds) = (true, 0);
-            QueueRound(); // also opens the queue again if no call comes
+            _holdsCalls = isBehind || pool.Busy > pool.MaxComputing || (_holdsCalls && _waiting.Count > 0);
+            _quickRounds = 0;
+        }
+
+        if (!isBehind)
+        {
+            _probe.IsWaiting = true;
+            pool.Queue(_probe);
         }
     }
 
@@ -67,7 +69,16 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, Action<IThreadPoolWorkIt
         lock (_gate)
         {
             CountWait();
-            _waiting.AddLast((call, _meter.Total, earlierWait));
+            _waiting.AddLast(new Waiter(call, _meter.Total, earlierWait));
+            QueueRound();
+        }
+    }
+
+    /// <summary>Called every few milliseconds, because nothing reports that a computing thread has blocked, or that a wait is over.</summary>
+    public void Sweep()
+    {
+        lock (_gate)
+        {
             QueueRound();
         }
     }
@@ -81,46 +92,84 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, Action<IThreadPoolWorkIt
     void IThreadPoolWorkItem.Execute()
     {
         var startedAt = limit.Now;
+        TimeSpan? queuedAt;
         lock (_gate)
         {
-            _quickRounds = startedAt - _roundQueuedAt < QuickRound ? _quickRounds + 1 : 0;
-            _roundQueuedAt = null;
-            _holdsCalls = _waiting.Count > 0 && _quickRounds < QuickRoundsUntilOpen;
-            if (_waiting.Count > 0)
+            (queuedAt, _roundQueuedAt) = (_roundQueuedAt, null);
+        }
+
+        var thread = new LinkedListNode<Func<bool>>(pool.WatchCurrentThread());
+        var started = 0;
+        while (started < CallsPerRound && (started == 0 || limit.Now - startedAt < QuickRound) && TakeNext(thread) is var (call, wait))
+        {
+            started += thread.List is null ? 0 : 1;
+            try
             {
-                QueueRound(); // first, because a call may block this thread
+                call.Resume(wait);
+            }
+            finally
+            {
+                OnReturned(thread);
             }
         }
 
-        var started = 0;
-        while (started < CallsPerRound && (started == 0 || limit.Now - startedAt < QuickRound) && TryTake(out var call, out var wait, out var isOver))
+        if (started > 0)
         {
-            started += isOver ? 0 : 1;
-            call.Resume(wait);
+            CountRound(isQuick: limit.Now - queuedAt < QuickRound);
         }
     }
 
-    private bool TryTake(out IThreadWaiter call, out TimeSpan wait, out bool isOverLimit)
+    /// <summary>Returns a call that must be rejected, or a call that may start on the given thread; null if there is neither.</summary>
+    private (IThreadWaiter Call, TimeSpan Wait)? TakeNext(LinkedListNode<Func<bool>> thread)
     {
         lock (_gate)
         {
-            if (_waiting.First is not { } oldest)
+            if (_waiting.First is not { } next)
             {
-                (call, wait, isOverLimit) = (null!, default, false);
-                return false;
+                return null;
             }
 
             CountWait();
-            var oldestWait = _meter.Total - oldest.Value.EnteredAt;
+            var oldestWait = _meter.Total - next.Value.MeterAtEntry;
+            if (oldestWait + next.Value.EarlierWait < limit.Max)
+            {
+                if (AreProcessorsTaken())
+                {
+                    return null;
+                }
 
-            // Adaptive LIFO: a busy processor makes methods slow, so a call that starts just before the limit would answer too late.
-            var next = oldestWait > limit.Max / 2 && oldestWait + oldest.Value.EarlierWait < limit.Max ? _waiting.Last! : oldest;
+                // Adaptive LIFO: a busy processor makes methods slow, so a call that starts just before the limit would answer too late.
+                next = oldestWait > limit.Max / 2 ? _waiting.Last! : next;
+                _threads.AddFirst(thread);
+            }
+
             _waiting.Remove(next);
-            (call, wait) = (next.Value.Call, _meter.Total - next.Value.EnteredAt);
-            isOverLimit = wait + next.Value.EarlierWait >= limit.Max;
-            return true;
+            QueueRound(); // now, because the call may keep this thread for a long time
+            return (next.Value.Call, _meter.Total - next.Value.MeterAtEntry);
         }
     }
+
+    private void OnReturned(LinkedListNode<Func<bool>> thread)
+    {
+        lock (_gate)
+        {
+            thread.List?.Remove(thread);
+            QueueRound();
+        }
+    }
+
+    private void CountRound(bool isQuick)
+    {
+        lock (_gate)
+        {
+            _quickRounds = isQuick ? _quickRounds + 1 : 0;
+            _holdsCalls &= _quickRounds < QuickRoundsUntilOpen;
+        }
+    }
+
+    /// <summary>Asks only the latest threads, because each question is a system call, and hundreds of threads can be blocked.</summary>
+    private bool AreProcessorsTaken() =>
+        _threads.Count >= pool.MaxComputing && _threads.Take(4 * pool.MaxComputing).Count(isComputing => isComputing()) >= pool.MaxComputing;
 
     private void ChangeMethods(int change)
     {
@@ -135,12 +184,14 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, Action<IThreadPoolWorkIt
 
     private void QueueRound()
     {
-        if (_roundQueuedAt is null)
+        if (_roundQueuedAt is null && _waiting.Count > 0)
         {
-            queueWork(this);
+            pool.Queue(this);
             _roundQueuedAt = limit.Now;
         }
     }
+
+    private readonly record struct Waiter(IThreadWaiter Call, TimeSpan MeterAtEntry, TimeSpan EarlierWait);
 
     private sealed class PoolProbe : IThreadPoolWorkItem
     {

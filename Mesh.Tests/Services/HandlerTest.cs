@@ -24,6 +24,8 @@ public abstract class HandlerTest
 
     private protected RunningRequests Running { get; }
 
+    private protected bool IsPoolStarved { get; set; }
+
     private protected void Pass(ServiceHosts hosts, TimeSpan time)
     {
         Clock.Advance(time);
@@ -51,7 +53,10 @@ public abstract class HandlerTest
         maxPayloadBytes: 100,
         Clock,
         Log,
-        Running);
+        Running)
+    {
+        IsPoolStarved = () => IsPoolStarved,
+    };
 
     /// <summary>Waits until it is released. Depending on the payload, it obeys or ignores its token.</summary>
     private protected sealed class Stubborn : IServiceHandler

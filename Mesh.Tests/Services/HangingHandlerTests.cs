@@ -49,6 +49,22 @@ public sealed class HangingHandlerTests : HandlerTest
     }
 
     [Fact]
+    public void LateHandler_PoolIsStarved_TheLogNamesTheProcessor()
+    {
+        IsPoolStarved = true;
+        var hosts = Hosts();
+        Accept(hosts, 1, "ignore", seconds: 1);
+        for (var second = 0; second < 60; second++)
+        {
+            Pass(hosts, TimeSpan.FromSeconds(1));
+        }
+
+        Assert.NotEmpty(Log.Lines);
+        Assert.All(Log.Lines, line => Assert.StartsWith("Processor overloaded", line.Text, StringComparison.Ordinal));
+        Handler.Release();
+    }
+
+    [Fact]
     public async Task OneLineTellsOfAllThatWereGivenUp()
     {
         var hosts = Hosts(concurrency: 8);

@@ -16,7 +16,7 @@ public enum QueueKind
     StoredKey,
 }
 
-/// <summary>A real host with default settings in virtual time. Its method only waits. Use it without a synchronization context.</summary>
+/// <summary>A real host with default limits in virtual time. Its method only waits. Use it without a synchronization context.</summary>
 internal sealed class OverloadRun : IServiceHandler, IKeyHandler
 {
     private readonly World _world;
@@ -25,16 +25,18 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
     private readonly ServiceHosts _hosts;
     private readonly List<SimulatedCall> _calls = [];
 
-    public OverloadRun(QueueKind kind, int methodMilliseconds, Safeguards? safeguards = null, ulong seed = 1, string hocon = "")
+    public OverloadRun(
+        QueueKind kind, int methodMilliseconds, Safeguards? safeguards = null, ulong seed = 1, string hocon = "", TimeSpan? maxQueueWait = null)
     {
         (_world, _kind, _methodTime) = (new(seed, new(isOn: false)), kind, TimeSpan.FromMilliseconds(methodMilliseconds));
         var clock = new WorldClock(_world);
         var running = new RunningRequests(clock, TimeSpan.FromMinutes(1));
         var definition = TestOptions.Of(hocon).ServiceDefaults with { Name = "s", Affinity = Affinity.Preferred };
         safeguards ??= Safeguards.All;
+        var limit = maxQueueWait is { } max ? new QueueWaitLimit(max, clock) : null;
         Host = kind == QueueKind.Stateless
-            ? new HandlerHost(definition, this, 100, clock, Log, running) { Safeguards = safeguards }
-            : new KeyedHost(definition, 100, clock, running) { Safeguards = safeguards, Log = new ThrottledLog(Log, clock) };
+            ? new HandlerHost(definition, this, 100, clock, Log, running, limit) { Safeguards = safeguards }
+            : new KeyedHost(definition, 100, clock, running, limit) { Safeguards = safeguards, Log = new ThrottledLog(Log, clock) };
         _hosts = new([Host], running);
         Capacity = (kind == QueueKind.Stateless ? definition.Concurrency : 1) / _methodTime.TotalSeconds;
         Sweep();
@@ -54,6 +56,14 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
     public IReadOnlyList<SimulatedCall> Calls => _calls;
 
     public bool IgnoresToken { get; init; }
+
+    /// <summary>The time after which a caller leaves; null if callers wait until their deadlines.</summary>
+    public TimeSpan? Patience { get; init; }
+
+    /// <summary>Whether a caller that leaves cancels its call.</summary>
+    public bool CallersCancel { get; init; }
+
+    public RequestMetadata? Metadata { get; set; }
 
     /// <summary>How often a caller of <see cref="Offer"/> repeats a call that has failed.</summary>
     public int Retries { get; init; }
@@ -93,6 +103,14 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
 
     /// <summary>Starts a caller that sends its next call as soon as it has an answer.</summary>
     public void StartWorker() => Send("a", Deadline, kind: null, _ => StartWorker());
+
+    public void Cancel(SimulatedCall call) => _world.After(TimeSpan.Zero, () =>
+    {
+        if (call.AnsweredAt is null)
+        {
+            _hosts.Cancel(call, id: 0);
+        }
+    });
 
     public void Pass(double seconds)
     {
@@ -144,10 +162,19 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
             keyed.Activations.GetOrAdd(key, keyed.NewActivation).Handler = this;
         }
 
-        var call = new SimulatedCall(_world, Now + deadline, onAnswered);
-        var request = new IncomingRequest(0, call, "s", key, BitConverter.GetBytes(_calls.Count), Now + deadline) { InternalKind = kind };
+        var call = new SimulatedCall(_world, Now + (Patience ?? deadline), onAnswered);
+        var request = new IncomingRequest(0, call, "s", key, BitConverter.GetBytes(_calls.Count), Now + deadline)
+        {
+            InternalKind = kind,
+            Metadata = Metadata,
+        };
         _calls.Add(call);
         _world.After(TimeSpan.Zero, () => Host.Accept(request));
+        if (CallersCancel)
+        {
+            _world.After(Patience!.Value, () => Cancel(call));
+        }
+
         return call;
     }
 

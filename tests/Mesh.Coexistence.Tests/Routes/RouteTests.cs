@@ -214,6 +214,24 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
     }
 
     [Fact]
+    public async Task Route_OtherCallersFillTheKey_RetriesInOrder()
+    {
+        await using var cluster = await StartAsync(more: mesh => mesh.ConfigureService("ledger", ledger => ledger.MailboxLimit = 2));
+        var (route, ledger) = (cluster.GetRoute<Ledgers>(), cluster.Get<ILedger>("a"));
+        var held = ledger.Wait().AsTask();
+        await _gate.Entered.Task.WaitAsync(Patience);
+        Task<int>[] others = [ledger.Append(0).AsTask(), ledger.Append(0).AsTask()];
+        await Assert.ThrowsAsync<MeshException>(() => Task.WhenAny(others).Unwrap()); // the key's queue is full
+
+        Task<int>[] routed = [route.Ask<int>(new Append("a", 1), Patience), route.Ask<int>(new Append("a", 2), Patience)];
+        await Eventually.Async(() => Measure(cluster, "mesh.requests") > 0, () => "the route's call was not rejected", Patience);
+        _gate.Opened.SetResult();
+
+        await Task.WhenAll([held, .. routed]);
+        Assert.Equal([0, 1, 2], await ledger.Read());
+    }
+
+    [Fact]
     public async Task Route_SenderHasAContextAndATrace_FiltersAndSpansGetBoth()
     {
         var (spans, filter) = (new ConcurrentQueue<Activity>(), new RecordingFilter());

@@ -5,11 +5,11 @@ namespace Mesh.EntityFrameworkCore.Tests.Manual;
 
 // recipe: README.md
 [MeshService("stock")]
-public interface IStock { ValueTask<int> Sell(Order order); }
+public interface IStock { ValueTask<int> Sell(Order order, CancellationToken cancellationToken = default); }
 
 public sealed class StockService(IState<Stock> state, IMeshDb<ShopDb> db, IMessages messages) : IStock
 {
-    public ValueTask<int> Sell(Order order)
+    public ValueTask<int> Sell(Order order, CancellationToken cancellationToken)
     {
         if (state.Value.Left == 0)
         {

@@ -64,7 +64,9 @@ public sealed class ReadmeTests(SharedPostgres postgres) : IClassFixture<SharedP
             .AddService<IStock, StockService>().AddWorkflow<IShipping, Shipping>());
 
         var app = builder.Build();
-        app.MapPost("/products/{sku}/orders", (string sku, Order order, IMesh mesh) => mesh.Get<IStock>(sku).Sell(order));
+        app.UseMeshProblemDetails();   // an overloaded key answers with status 429 and Retry-After
+        app.MapPost("/products/{sku}/orders", (string sku, Order order, IMesh mesh, CancellationToken aborted) =>
+            mesh.Get<IStock>(sku).Sell(order, aborted));
         // end recipe
         return app;
     }

@@ -10,8 +10,8 @@ builder.AddMesh(MeshSetup.Configure);
 builder.Services.AddHealthChecks().AddMesh();
 
 var app = builder.Build();
-app.UseMeshProblemDetails(); // gives a failed call its HTTP status, such as 400 for an invalid key
+app.UseMeshProblemDetails(); // gives a failed call its HTTP status, such as 429 with Retry-After for an overloaded key
 app.MapMesh(); // serves the HTTP API, the metrics and the dashboard under /mesh
 app.MapHealthChecks("/health");
-app.MapGet("/counts/{name}", (string name, IMesh mesh) => mesh.Get<ICounter>(name).Show());
+app.MapGet("/counts/{name}", (string name, IMesh mesh, CancellationToken aborted) => mesh.Get<ICounter>(name).Show(aborted));
 app.Run();

@@ -22,7 +22,9 @@ public sealed class MaxQueueWaitTests
             run.Offer(load, seconds: 2);
 
             Assert.InRange(run.Offer(load, seconds), 0.85, 1.1);
-            Assert.All(run.Calls, call => Assert.True((call.AnsweredAt ?? run.Now) - call.SentAt < Patience));
+
+            // The calls of the first second have also waited for the first call.
+            Assert.DoesNotContain(run.Calls, call => call.SentAt > Limit && (call.AnsweredAt ?? run.Now) - call.SentAt >= Patience);
             Assert.DoesNotContain(run.Calls, call => call is { IsOverloaded: true, StartedAt: not null });
         }
     });

@@ -317,6 +317,15 @@ internal sealed class HandlerHost(
 
     private sealed class ThreadWaiter(HandlerHost host, QueuedRequest queued) : IThreadWaiter
     {
-        public void Resume(TimeSpan threadWait) => host.RunWaiting(queued with { Waited = queued.Waited + threadWait, ThreadWait = threadWait });
+        public bool Resume(TimeSpan threadWait)
+        {
+            var hasEnded = host.RunsSynchronously(queued with { Waited = queued.Waited + threadWait, ThreadWait = threadWait });
+            if (hasEnded)
+            {
+                host.RunNext();
+            }
+
+            return hasEnded;
+        }
     }
 }

@@ -43,6 +43,7 @@ internal sealed partial class KeyedCall(
     private byte _cyclicSweeps;
     private int _isAnswered; // reliable only in a shared turn and in an abandoned activation, where two threads may answer
     private bool _isMethodReported; // to the ThreadQueue
+    private bool _hasMethodEnded;
     private bool _ownsThread; // the thread has no further work once the call has ended
 
     public IncomingRequest Request => request;
@@ -145,6 +146,7 @@ internal sealed partial class KeyedCall(
     /// <summary>Called when the application's code has returned, and again when the call ends.</summary>
     public void OnMethodEnded()
     {
+        _hasMethodEnded = true;
         if (_isMethodReported)
         {
             _isMethodReported = false;
@@ -153,7 +155,7 @@ internal sealed partial class KeyedCall(
     }
 
     /// <inheritdoc/>
-    public void Resume(TimeSpan threadWait)
+    public bool Resume(TimeSpan threadWait)
     {
         (_threadWait, Waited) = (threadWait, Waited + threadWait);
         if (!IsReader)
@@ -162,6 +164,7 @@ internal sealed partial class KeyedCall(
         }
 
         Run(Burst);
+        return _hasMethodEnded;
     }
 
     /// <summary>Runs the call, which has the turn, on the thread that delivers it.</summary>

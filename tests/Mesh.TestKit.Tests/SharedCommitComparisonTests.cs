@@ -133,7 +133,7 @@ public sealed class SharedCommitComparisonTests(ITestOutputHelper output, Postgr
         var (clock, random, lines) = (new FakeTimeProvider(), new Random(Seed), new List<string>());
         await using var cluster = await CurrentMesh.StartAsync(nodes: 2, clock, AddServices, new()
         {
-            Hocon = $"{Deadlines}\n{hocon}",
+            Hocon = $"{Deadlines}\nmesh.service-defaults.max-queue-wait = off\n{hocon}",
             Timeout = TimeSpan.FromMinutes(1),
             Log = output.WriteLine,
         });

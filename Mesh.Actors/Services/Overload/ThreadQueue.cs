@@ -14,7 +14,7 @@ namespace Mesh.Services;
 internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool) : IThreadPoolWorkItem
 {
     /// <summary>A method may compute after an await, when the round no longer measures its time.</summary>
-    public const int CallsPerRound = 8;
+    public const int AwaitingCallsPerRound = 8;
 
     /// <summary>Quick calls can keep the pool busy for a long time, and need no queue. They bypass it after this many quick rounds.</summary>
     public const int QuickRoundsUntilOpen = 32;
@@ -99,13 +99,13 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool) : ITh
         }
 
         var thread = new LinkedListNode<Func<bool>>(pool.WatchCurrentThread());
-        var started = 0;
-        while (started < CallsPerRound && (started == 0 || limit.Now - startedAt < QuickRound) && TakeNext(thread) is var (call, wait))
+        var (hasStarted, awaiting) = (false, 0);
+        while (awaiting < AwaitingCallsPerRound && (!hasStarted || limit.Now - startedAt < QuickRound) && TakeNext(thread) is var (call, wait))
         {
-            started += thread.List is null ? 0 : 1;
+            hasStarted |= thread.List is not null;
             try
             {
-                call.Resume(wait);
+                awaiting += call.Resume(wait) ? 0 : 1;
             }
             finally
             {
@@ -113,7 +113,7 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool) : ITh
             }
         }
 
-        if (started > 0)
+        if (hasStarted)
         {
             CountRound(isQuick: limit.Now - queuedAt < QuickRound);
         }
@@ -206,5 +206,6 @@ internal interface IThreadWaiter
 {
     /// <summary>Runs the call on the current thread, or rejects the call if its waits have reached the limit.</summary>
     /// <param name="threadWait">How long the call has waited for this thread behind other calls.</param>
-    void Resume(TimeSpan threadWait);
+    /// <returns>Whether the call will run no more code of the application.</returns>
+    bool Resume(TimeSpan threadWait);
 }

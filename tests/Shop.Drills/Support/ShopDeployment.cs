@@ -72,7 +72,7 @@ public sealed class ShopDeployment : IAsyncDisposable
     public async Task<T> GetAsync<T>(string path) =>
         (await (await ExpectSuccessAsync(HttpMethod.Get, path)).Content.ReadFromJsonAsync<T>())!;
 
-    /// <summary>Sends a request to the replicas in turn, until one of them gives an answer that is not a server error.</summary>
+    /// <summary>Sends a request to the replicas in turn, until one of them gives an answer that is neither a server error nor an overload.</summary>
     public async Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, object? body = null)
     {
         var attempt = Interlocked.Increment(ref _requests);
@@ -88,7 +88,7 @@ public sealed class ShopDeployment : IAsyncDisposable
             try
             {
                 response = await _http.SendAsync(request);
-                return (int)response.StatusCode < 500;
+                return (int)response.StatusCode is < 500 and not 429;
             }
             catch (HttpRequestException)
             {

@@ -24,9 +24,11 @@ internal readonly record struct LastingSymptom
     private int ChecksUntilForgotten { get; init; }
 
     /// <summary>Returns the state after one more check.</summary>
-    public LastingSymptom Check(bool hasSymptom)
+    /// <param name="hasSymptom">Whether this check has found the symptom.</param>
+    /// <param name="isExcused">Whether the replica works despite the symptom, so that the 2 s begin again.</param>
+    public LastingSymptom Check(bool hasSymptom, bool isExcused = false)
     {
-        var inRow = hasSymptom ? ChecksInRow + 1 : 0;
+        var inRow = hasSymptom && !isExcused ? ChecksInRow + 1 : 0;
         var untilForgotten = hasSymptom ? ChecksUntilRecovered : Math.Max(ChecksUntilForgotten - 1, 0);
         return new()
         {

@@ -30,16 +30,17 @@ internal readonly record struct ReplicaHealth
 
     /// <summary>Returns the health after one more check. There is one check in each <see cref="PoolHealth.CheckInterval"/>.</summary>
     /// <param name="pool">The thread pool.</param>
-    /// <param name="isStoreLate">Whether the last check of the database has failed, or the running check is late.</param>
+    /// <param name="store">The check of the database.</param>
     /// <param name="peers">The connected peers.</param>
-    public ReplicaHealth Check(PoolHealth pool, bool isStoreLate, IReadOnlyCollection<PeerStatus> peers)
+    public ReplicaHealth Check(PoolHealth pool, StoreCheckState store, IReadOnlyCollection<PeerStatus> peers)
     {
         // A peer with a late thread pool can blame a port that works.
         var accusers = peers.Count(peer => peer.CannotReachThisNode && !peer.Status.Symptoms.HasFlag(ReplicaProblem.ThreadPoolStarved));
+        var checkedStore = Store.Check(store != StoreCheckState.Prompt, isExcused: store == StoreCheckState.LateWhileCommitting);
         return this with
         {
             Pool = pool,
-            Store = pool.IsHealthy ? Store.Check(isStoreLate) : Store, // the check of the database needs the pool
+            Store = pool.IsHealthy ? checkedStore : Store, // the check of the database needs the pool
             Port = Port.Check(accusers > 0 && 2 * accusers >= peers.Count),
         };
     }

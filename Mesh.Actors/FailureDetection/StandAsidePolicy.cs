@@ -23,7 +23,9 @@ internal readonly record struct StandAsidePolicy(TimeSpan PingInterval)
     /// <param name="now">The monotonic time.</param>
     public StandAsideDecision Decide(ReplicaHealth own, ReplicaProblem current, IReadOnlyCollection<PeerStatus> peers, TimeSpan now)
     {
-        foreach (var cause in Causes)
+        // Another cause would release the keys whose deactivation hooks still run, and those hooks may be what delays the pool.
+        ReplicaProblem[] causes = current == ReplicaProblem.Draining && !own.HasLongLostStore ? [current] : Causes;
+        foreach (var cause in causes)
         {
             // Replicas recover from a shared problem at different moments, so a recovering replica does not begin to stand aside.
             var isAside = cause == current;

@@ -274,7 +274,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 IsAbsent = Directory is null ? null : IsAbsent,
                 StandAside = Directory is not null && host.Keyed.Definition.IsDurable ? Plane.StandAside : null,
                 IsHeldElsewhere = Directory is not null && Node.Safeguards.IsOn(Safeguard.RunningWorkStays)
-                    ? position => Plane.StandAside.HasJustReturned || Links.IsHeld(host.Definition.Name, position)
+                    ? position => IsHeldElsewhere(host.Definition.Name, position)
                     : null,
             };
         }
@@ -346,6 +346,10 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         ManagedNode.Drain.OfferKeys = coordinator.OnDraining;
         return coordinator;
     }
+
+    /// <summary>Beyond a full mesh, a stand-in can have a connection to this node, while this node has no link to it.</summary>
+    private bool IsHeldElsewhere(string service, ulong position) =>
+        Plane.StandAside.HasJustReturned || Links.IsHeld(service, position) || (Plane.States.IsRelaying && Plane.Statuses.IsHeld(service, position));
 
     private bool IsAbsent(NodeIdentity peer) =>
         Node.Safeguards.IsOn(Safeguard.StandInWhenAbsent) && (Links.IsAbsent(peer) ?? Plane.Leases.Removed.Contains(peer));

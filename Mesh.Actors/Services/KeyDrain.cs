@@ -15,6 +15,7 @@ internal sealed class KeyDrain(IReadOnlyList<KeyedHost> hosts, Func<CallChain, b
     public const int MaxRounds = 8;
 
     private volatile bool _isExhausted;
+    private volatile bool _hasStoppedForStandIns;
 
     /// <summary>Whether all rounds have been used, so that no call may activate a key.</summary>
     public bool IsExhausted => _isExhausted;
@@ -52,6 +53,21 @@ internal sealed class KeyDrain(IReadOnlyList<KeyedHost> hosts, Func<CallChain, b
         }
     }
 
+    /// <summary>Stops the stored keys at once, without waiting for the rounds. Called repeatedly while other replicas can take those keys.</summary>
+    /// <remarks>A key that a hook has activated again must stop when the replica stands aside, because it then refuses all calls.</remarks>
+    public void StopForStandIns()
+    {
+        foreach (var host in hosts)
+        {
+            if (host.Strict is { StandAside: not null } keys && (keys.StandsAside || !_hasStoppedForStandIns) && !host.Activations.IsEmpty)
+            {
+                _ = host.StopKeysAsync(onlyWithHooks: false, CancellationToken.None); // the rounds wait for these keys
+            }
+        }
+
+        _hasStoppedForStandIns = true;
+    }
+
     /// <summary>Keys with hooks stop first, so that the keys which they call still have their state in memory.</summary>
     private async Task<bool> TryStopInRoundsAsync(CancellationToken cancellationToken)
     {
@@ -68,9 +84,8 @@ internal sealed class KeyDrain(IReadOnlyList<KeyedHost> hosts, Func<CallChain, b
         return false;
     }
 
-    /// <summary>Keys that have a stand-in all stop at once, because each is unavailable until it has stopped.</summary>
     private Task StopKeysAsync(bool onlyWithHooks, CancellationToken cancellationToken) =>
-        Task.WhenAll(hosts.Select(host => host.StopKeysAsync(onlyWithHooks && host.Strict is not { StandsAside: true }, cancellationToken)));
+        Task.WhenAll(hosts.Select(host => host.StopKeysAsync(onlyWithHooks, cancellationToken)));
 
     private void Attach(KeyDrain? drain)
     {

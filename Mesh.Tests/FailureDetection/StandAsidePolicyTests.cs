@@ -73,8 +73,8 @@ public sealed class StandAsidePolicyTests
     [Fact]
     public void Decide_RecoveryHasBegun_StaysAsideForFiveSecondsButDoesNotBegin()
     {
-        var recovering = Repeat(Suffer(StoreLost), checks: 19, health => health.Check(default, isStoreLate: false, []));
-        var recovered = recovering.Check(default, isStoreLate: false, []);
+        var recovering = Repeat(Suffer(StoreLost), checks: 19, health => health.Check(default, StoreCheckState.Prompt, []));
+        var recovered = recovering.Check(default, StoreCheckState.Prompt, []);
 
         Assert.Equal((None, StoreLost), (Decide(recovering, None, Healthy), Decide(recovering, StoreLost, Healthy)));
         Assert.Equal(None, Decide(recovered, StoreLost, Healthy));
@@ -82,7 +82,19 @@ public sealed class StandAsidePolicyTests
 
     [Fact]
     public void Check_StoreIsLateWhileThePoolIsStarved_BlamesOnlyThePool() => Assert.Equal(
-        ThreadPoolStarved, Repeat(default, checks: 40, health => health.Check(health.Pool.Check(hasProbeRun: false), isStoreLate: true, [])).Problems);
+        ThreadPoolStarved, Repeat(default, checks: 40, health => health.Check(health.Pool.Check(hasProbeRun: false), StoreCheckState.Late, [])).Problems);
+
+    [Fact]
+    public void Check_StoreIsLateWhileCommitsSucceed_IsOnlyASymptom()
+    {
+        var health = Repeat(default, checks: 40, health => health.Check(default, StoreCheckState.LateWhileCommitting, []));
+
+        Assert.Equal((None, StoreLost), (health.Problems, health.Symptoms));
+    }
+
+    [Fact]
+    public void Decide_PoolStarvesDuringADrain_KeepsTheCause() =>
+        Assert.Equal(Draining, Decide(Suffer(ThreadPoolStarved) with { IsDraining = true }, Draining, Healthy));
 
     [Theory]
     [InlineData(1, 1, true)]
@@ -92,7 +104,7 @@ public sealed class StandAsidePolicyTests
     {
         PeerStatus[] peers = [.. Enumerable.Repeat(Healthy with { CannotReachThisNode = true }, accusers), .. Enumerable.Repeat(Healthy, others)];
 
-        Assert.Equal(isProblem, Repeat(default, checks: 8, health => health.Check(default, isStoreLate: false, peers)).Problems == PortUnreachable);
+        Assert.Equal(isProblem, Repeat(default, checks: 8, health => health.Check(default, StoreCheckState.Prompt, peers)).Problems == PortUnreachable);
     }
 
     private static ReplicaProblem Decide(ReplicaHealth own, ReplicaProblem current, params PeerStatus[] peers) =>
@@ -103,7 +115,7 @@ public sealed class StandAsidePolicyTests
         checks: 8,
         health => health.Check(
             health.Pool.Check(hasProbeRun: problem != ThreadPoolStarved),
-            isStoreLate: problem == StoreLost,
+            problem == StoreLost ? StoreCheckState.Late : StoreCheckState.Prompt,
             [Healthy with { CannotReachThisNode = problem == PortUnreachable }]));
 
     private static ReplicaHealth Repeat(ReplicaHealth first, int checks, Func<ReplicaHealth, ReplicaHealth> check) =>

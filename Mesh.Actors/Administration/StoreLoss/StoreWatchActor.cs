@@ -74,6 +74,8 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
         Receive<Status.Failure>(_ => _isChecking = false); // the next check retries
     }
 
+    public required Func<bool> StandsAside { get; init; }
+
     public ITimerScheduler Timers { get; set; } = null!;
 
     protected override void PreStart() => Timers.StartPeriodicTimer("check", Check.Instance, _interval);
@@ -133,8 +135,8 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
         _checkedStore?.Jobs.Reset();
         var reason = _health.CheckError?.TrimEnd('.');
 
-        // The check needs the thread pool, and a starved replica already stands aside.
-        if (!facts.OthersDoBetter || (_node.IsPoolStarved && _view.Self is { IsReplica: true }))
+        // The check needs the thread pool, and other replicas already serve the keys of one that stands aside.
+        if (!facts.OthersDoBetter || (_node.IsPoolStarved && StandsAside()))
         {
             _failingAloneSince = null; // moving this node's keys to other nodes would not help
             var requests = _trustsLease ? "change" : "read or change";

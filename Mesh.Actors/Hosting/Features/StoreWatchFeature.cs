@@ -1,4 +1,5 @@
 using Mesh.Administration;
+using Mesh.FailureDetection;
 using Mesh.Persistence;
 using Mesh.Primitives;
 using Microsoft.Extensions.DependencyInjection;
@@ -21,12 +22,25 @@ internal sealed class StoreWatchFeature(ManagedNode node, IServiceProvider servi
         Action<StoreFault?> setFault = fault => node.State.StoreFault = fault;
         var connection = services.GetRequiredService<StoreConnection>();
         var health = services.GetRequiredService<StoreHealth>();
-        node.IsStoreLate = () => health.IsLate;
+        node.GetStoreCheck = () => GetCheckState(health);
         var trustsLease = services.GetRequiredService<KeySettings>().TrustsLease;
         var voters = node.Plane.Leases.Voters;
         return connection.Provider?.HealthCheckInterval is { } interval
             ? new(Name, publish => ActorProps.Create(() => new StoreWatchActor(
-                node.Context, connection, health, trustsLease, interval, voters, context.Queries, context.Leave, setFault, publish)))
+                node.Context, connection, health, trustsLease, interval, voters, context.Queries, context.Leave, setFault, publish)
+            {
+                StandsAside = () => node.Plane.StandAside.StandsAside,
+            }))
             : null;
+    }
+
+    private static StoreCheckState GetCheckState(StoreHealth health)
+    {
+        if (!health.IsLate)
+        {
+            return StoreCheckState.Prompt;
+        }
+
+        return health.HasCommittedWhileLate ? StoreCheckState.LateWhileCommitting : StoreCheckState.Late;
     }
 }

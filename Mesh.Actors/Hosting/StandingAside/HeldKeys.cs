@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Mesh.Membership;
 using Mesh.Services;
 
@@ -6,18 +7,22 @@ namespace Mesh.Hosting;
 /// <summary>Finds the keys whose work must end on this replica, although it does not serve them as their owner.</summary>
 internal static class HeldKeys
 {
-    /// <summary>Returns the hashes of the keys, and stops at one more than a status can list.</summary>
+    /// <summary>Returns the hashes of as many keys as a status can list.</summary>
     /// <param name="services">The services of the replica.</param>
     /// <param name="cause">Why the replica stands aside; none if it only stands in for other replicas.</param>
-    public static ulong[] List(ServiceHosts services, ReplicaProblem cause)
+    public static ImmutableArray<ulong> List(ServiceHosts services, ReplicaProblem cause)
     {
         var hashes =
             from host in services.Keyed
             where host.Strict is { StandAside: not null }
             from key in cause == ReplicaProblem.Draining && host.Strict!.StandsAside ? ListNotStopped(host) : ListRunning(host, cause)
             select ReplicaStatus.GetHash(host.Definition.Name, key.IsDetached ? host.PositionOf(key.Key) : key.Position);
-        return [.. hashes.Distinct().Take(ReplicaStatus.MaxHeldKeys + 1).Order()];
+        return [.. hashes.Distinct().Take(ReplicaStatus.MaxHeldKeys).Order()];
     }
+
+    /// <summary>Returns whether a status can list all keys that have not stopped.</summary>
+    public static bool CanListAll(ServiceHosts services) =>
+        !services.Keyed.Where(host => host.Strict is { StandAside: not null }).SelectMany(ListNotStopped).Skip(ReplicaStatus.MaxHeldKeys).Any();
 
     /// <summary>A stopping key still commits its deactivation hook, and hands its messages back.</summary>
     private static IEnumerable<Activation> ListNotStopped(KeyedHost host) =>

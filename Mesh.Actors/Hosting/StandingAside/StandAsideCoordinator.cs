@@ -21,8 +21,8 @@ internal sealed class StandAsideCoordinator(ManagedNode node, IPeer self, bool i
     private readonly StandAsideState _state = node.Plane.StandAside;
     private ReplicaHealth _health;
     private bool _isExiting;
-    private bool _wasAnyAside;
-    private bool _hadStandIns; // at the previous decision
+    private HashSet<NodeIdentity> _peersAside = []; // when the held keys were last listed
+    private volatile bool _hadStandIns; // at the previous decision
     private (ulong Status, TimeSpan Time) _returnedAt;
 
     /// <summary>Runs one check. Call it every <see cref="PoolHealth.CheckInterval"/>.</summary>
@@ -34,8 +34,9 @@ internal sealed class StandAsideCoordinator(ManagedNode node, IPeer self, bool i
         Update(() =>
         {
             var peers = ListPeers();
-            (_health, _isExiting) = (_health.Check(pool, node.IsStoreLate(), peers), isExiting);
+            (_health, _isExiting) = (_health.Check(pool, node.GetStoreCheck(), peers), isExiting);
             Decide(peers);
+            PublishStatus();
         });
 
         // The peers move their own requests, because they now suspect this replica. A drain answers its requests by itself.
@@ -46,17 +47,29 @@ internal sealed class StandAsideCoordinator(ManagedNode node, IPeer self, bool i
     }
 
     /// <inheritdoc cref="Services.Drain.OfferKeys"/>
-    public void OnDraining() => Update(() =>
+    public bool OnDraining()
     {
-        _health = _health with { IsDraining = true };
-        Decide(ListPeers());
-    });
+        Update(() =>
+        {
+            _health = _health with { IsDraining = true };
+            Decide(ListPeers());
+            PublishStatus();
+        });
+        return _hadStandIns;
+    }
 
     /// <summary>Applies a peer's new status. If that peer has returned, it learns which of its keys still run here.</summary>
     public void OnPeerStatus(NodeIdentity peer)
     {
         node.Links.All.GetValueOrDefault(peer)?.ApplyPeerStatus();
-        Update(static () => { });
+        Update(() =>
+        {
+            // The peer confirms each new list. A new list for each confirmation would never end.
+            if (!ListPeersAside().SetEquals(_peersAside))
+            {
+                PublishStatus();
+            }
+        });
     }
 
     private void Update(Action change)
@@ -66,7 +79,6 @@ internal sealed class StandAsideCoordinator(ManagedNode node, IPeer self, bool i
         {
             var (before, wasReturning) = (_state.Status, _state.HasJustReturned);
             change();
-            PublishStatus();
             if (before.StandsAside && !_state.Status.StandsAside)
             {
                 _returnedAt = (_state.Status.Number, node.Context.Clock.Monotonic());
@@ -98,7 +110,11 @@ internal sealed class StandAsideCoordinator(ManagedNode node, IPeer self, bool i
             .ToHashSet();
         if (services.Count > 0)
         {
-            _state.GiveUp(cause, services);
+            // A drain stops its idle keys within moments, so it can wait until the list is complete.
+            if (cause != ReplicaProblem.Draining || _state.StandsAside || HeldKeys.CanListAll(node.Services))
+            {
+                _state.GiveUp(cause, services);
+            }
         }
         else if (_state.StandsAside && !_hadStandIns) // they also disappear when the cluster removes this node, which it learns by the next check
         {
@@ -112,22 +128,20 @@ internal sealed class StandAsideCoordinator(ManagedNode node, IPeer self, bool i
     /// <summary>The keys are listed after they were given up, so that no work can begin here without being listed.</summary>
     private void PublishStatus()
     {
-        var cause = _state.Cause;
-        var isAnyAside = _state.StandsAside || node.Links.Active.Any(link => link.Status.StandsAside);
-        var mayHold = (isAnyAside || _wasAnyAside || !_state.Status.IsOrdinary) && !(cause == ReplicaProblem.StoreLost && _health.HasLongLostStore);
-        var held = mayHold ? HeldKeys.List(node.Services, cause) : [];
-        _wasAnyAside = isAnyAside;
-
-        // A drain stops its idle keys within moments, so it can wait until the list is complete.
-        var mustWait = cause == ReplicaProblem.Draining && held.Length > ReplicaStatus.MaxHeldKeys;
+        var (cause, peersAside) = (_state.Cause, ListPeersAside());
+        var mayHold = _state.StandsAside || peersAside.Count > 0 || _peersAside.Count > 0 || !_state.Status.IsOrdinary;
+        var cannotCommit = cause == ReplicaProblem.StoreLost && _health.HasLongLostStore;
+        _peersAside = peersAside;
         _state.Publish(new()
         {
-            AsideBecause = mustWait ? ReplicaProblem.None : cause,
+            AsideBecause = cause,
             Problems = _health.Problems,
             Symptoms = _health.Symptoms,
-            HeldKeys = mustWait ? [] : [.. held.Take(ReplicaStatus.MaxHeldKeys)],
+            HeldKeys = mayHold && !cannotCommit ? HeldKeys.List(node.Services, cause) : [],
         });
     }
+
+    private HashSet<NodeIdentity> ListPeersAside() => [.. node.Links.Active.Where(link => link.Status.StandsAside).Select(link => link.Identity)];
 
     private bool HaveStandInsReported() =>
         node.Context.Clock.Monotonic() - _returnedAt.Time >= _policy.ReportDelay || ListPeers().All(peer => peer.Seen >= _returnedAt.Status);

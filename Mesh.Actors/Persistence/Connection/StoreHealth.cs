@@ -24,6 +24,7 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
     private volatile int _slowChecks; // in a row
     private long _checkStartTicks = long.MaxValue; // MaxValue while no check is running
     private long _lastSuccessTicks = long.MinValue; // the monotonic time at which the last successful check began
+    private long _lateCommitTicks = long.MinValue; // monotonic
     private TaskCompletionSource _nextSuccess = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Completes when the next check has succeeded.</summary>
@@ -50,6 +51,9 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
 
     /// <summary>Whether the last check failed, or the current check has had no answer for half a second.</summary>
     public bool IsLate => _checkError is not null || node.Clock.Monotonic().Ticks - Volatile.Read(ref _checkStartTicks) > SlowAnswer.Ticks / 2;
+
+    /// <summary>Whether a commit has succeeded in the last half second, while <see cref="IsLate"/> was true.</summary>
+    public bool HasCommittedWhileLate => Volatile.Read(ref _lateCommitTicks) > node.Clock.Monotonic().Ticks - (SlowAnswer.Ticks / 2);
 
     /// <summary>Returns whether a check that began after a monotonic time has succeeded.</summary>
     public bool HasSucceededSince(TimeSpan time) => time.Ticks < Volatile.Read(ref _lastSuccessTicks);
@@ -87,6 +91,11 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
         {
             case CommitOutcome.Committed:
                 OnReached();
+                if (IsLate) // avoids a write to shared memory for each commit
+                {
+                    Volatile.Write(ref _lateCommitTicks, node.Clock.Monotonic().Ticks);
+                }
+
                 break;
             case CommitOutcome.ClaimLost:
                 node.ThrottledLog.Of(service).ClaimLost(service);

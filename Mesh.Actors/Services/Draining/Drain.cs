@@ -24,9 +24,10 @@ internal sealed class Drain(
     public Func<CallChain, bool> IsOnDrainingNode { get; init; } = static _ => false;
 
     /// <summary>
-    /// Offers the keys that have stopped to other replicas; null with seeds. Called before the first key stops, and then at short intervals.
+    /// Offers the keys that have stopped to other replicas, and returns whether there is such a replica; null with seeds. Called before the
+    /// first key stops, and then at short intervals.
     /// </summary>
-    public Action? OfferKeys { get; set; }
+    public Func<bool>? OfferKeys { get; set; }
 
     /// <summary>Completes when the hosted services that use this node have stopped. Set before the node leaves.</summary>
     public Task ApplicationStopped { get; set; } = Task.CompletedTask;
@@ -110,12 +111,17 @@ internal sealed class Drain(
         var others = Task.WhenAll(participants, DrainAllAsync(host => !DrainPlan.IsLast(host), cancellation));
         await Task.WhenAny(others, othersTimeout).ConfigureAwait(false);
         var keys = new KeyDrain([.. services.All.OfType<KeyedHost>().Where(DrainPlan.IsLast)], IsOnDrainingNode);
-        OfferKeys?.Invoke();
+        var hasStandIns = OfferKeys?.Invoke() == true;
         var stopped = Task.WhenAll(others, keys.RunAsync(cancellation));
         while (OfferKeys is { } offer && !stopped.IsCompleted)
         {
+            if (hasStandIns)
+            {
+                keys.StopForStandIns();
+            }
+
             await stopped.WaitAsync(OfferInterval, node.Clock, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            offer();
+            hasStandIns = offer();
         }
 
         await stopped.ConfigureAwait(false);

@@ -14,10 +14,13 @@ internal sealed class StatusExchange(TimeProvider clock, StandAsideState own, bo
     private const ReplicaProblem AllProblems =
         ReplicaProblem.ThreadPoolStarved | ReplicaProblem.StoreLost | ReplicaProblem.PortUnreachable | ReplicaProblem.Draining;
 
+    /// <summary>As long as callers wait for a silent owner.</summary>
+    private static readonly TimeSpan HoldValidFor = TimeSpan.FromSeconds(1.5);
+
     private readonly Lock _gate = new();
     private readonly Dictionary<NodeIdentity, Peer> _peers = [];
 
-    /// <summary>Called when a peer's status has changed. The peer is told afterward that the status has been applied.</summary>
+    /// <summary>Called when a peer's status may have changed. The peer is told afterward that the status has been applied.</summary>
     public Action<NodeIdentity>? Changed { get; set; }
 
     /// <summary>Adds a connection whose hello was accepted.</summary>
@@ -92,14 +95,31 @@ internal sealed class StatusExchange(TimeProvider clock, StandAsideState own, bo
         {
             Confirm(channel);
         }
-        else if (Update(channel, known => known with { Status = field }) is { } before && !before.Status.HasSameContent(field))
+        else if (Update(channel, known => known.Status.HasSameContent(field) ? known : known with { Status = field }) is not null)
         {
-            Changed?.Invoke(channel.Peer);
+            Changed?.Invoke(channel.Peer); // also without a change, because the link may have a status from an earlier connection
         }
     }
 
     /// <summary>Sends this replica's status over each connection that has not had it.</summary>
     public void SendChanges() => Array.ForEach(List(), peer => SendChanges(peer.Node));
+
+    /// <summary>Returns whether a peer holds a key, and has just confirmed its status. Needs no link to that peer.</summary>
+    public bool IsHeld(string service, ulong position)
+    {
+        lock (_gate)
+        {
+            foreach (var peer in _peers.Values)
+            {
+                if (peer.Known.Status.Holds(service, position) && clock.Monotonic() - peer.Known.ConfirmedAt < HoldValidFor)
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
+    }
 
     public bool HasInboundConnection(NodeIdentity node)
     {

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Mesh.FailureDetection;
 using Mesh.Storage;
 using Mesh.Tests.Simulation.Bank;
 using Mesh.TypedServices;
@@ -46,7 +47,7 @@ internal sealed class SlowReplicaRun
     {
         var until = _world.Now + TimeSpan.FromSeconds(seconds);
         _server.HoldAnswers(process, TimeSpan.FromSeconds(seconds));
-        process.Runtime.ManagedNode.IsStoreLate = () => _world.Now < until;
+        process.Runtime.ManagedNode.GetStoreCheck = () => _world.Now < until ? StoreCheckState.Late : StoreCheckState.Prompt;
     }
 
     /// <summary>Starves the victim, and sends no call until it has noticed the delay. A call that began before would end on the victim.</summary>

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using Akka.Configuration;
+using Mesh.FailureDetection;
 using Mesh.FunctionalTests.Nodes;
 using Mesh.MailDelivery;
+using Mesh.Membership;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -30,6 +32,12 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
         Task SendLongMessages(int count);
 
         Task RunLongMessage(CancellationToken cancellationToken = default);
+    }
+
+    [MeshService("session")]
+    public interface ISession
+    {
+        Task Open(string work);
     }
 
     [PostgresFact]
@@ -96,6 +104,28 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
 
             Assert.Equal([(owner.Name, 0), (owner.Name, 0), (other.Name, 1), (other.Name, 1)], _runs.All);
             Assert.DoesNotContain(Failover, _eventIds);
+        }
+    }
+
+    [PostgresFact]
+    public async Task Drain_MoreHooksThanAStatusListsCallOneKey_EachCallSucceeds()
+    {
+        var (owner, other, key) = await StartAsync("hooks", Safeguards.All);
+        await using (owner)
+        await using (other)
+        {
+            var mesh = owner.Services.GetRequiredService<IMesh>();
+            var sessions = Enumerable.Range(0, 100_000).Select(number => $"{number}")
+                .Where(session => owner.State.Explain("session", session)!.Owner == owner.Name)
+                .Take(ReplicaStatus.MaxHeldKeys + 20);
+            foreach (var some in sessions.Chunk(100))
+            {
+                await Task.WhenAll(some.Select(session => mesh.Get<ISession>(session).Open(key)));
+            }
+
+            await owner.Runtime.ManagedNode.Drain.RunAsync("a test stops it");
+
+            Assert.Equal(ReplicaStatus.MaxHeldKeys + 20, await GetWork(other, key).Read());
         }
     }
 
@@ -201,13 +231,13 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
             mesh.node { hostname = "127.0.0.1", port = {{Ports.Free()}}, data-port = {{Ports.Free()}} }
             petabridge.cmd.port = 0
             mesh.drain { announce = 0ms, timeout = 1m }
-            mesh.service-defaults.background-timeout = 5m
+            mesh.service-defaults { background-timeout = 5m, deactivate-timeout = 1m, mailbox-limit = 2000 }
             mesh.detection { min-deviation = 5s, min-ping-timeout = 30s } # so that a pause of a busy machine moves no key
             """);
-        builder.Services.AddSingleton(_runs).AddMesh(config, mesh => mesh.AddService<IWork, Work>(), safeguards);
+        builder.Services.AddSingleton(_runs).AddMesh(config, mesh => mesh.AddService<IWork, Work>().AddService<ISession, Session>(), safeguards);
         var node = await TestNode.StartAsync(builder.Build());
         node.Runtime.PoolWatch.QueueProbe = probe => probe.Execute(); // other tests share the real pool
-        node.Runtime.ManagedNode.IsStoreLate = () => false; // and can delay the database
+        node.Runtime.ManagedNode.GetStoreCheck = () => StoreCheckState.Prompt; // and can delay the database
         return node;
     }
 
@@ -231,6 +261,23 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
     public sealed record Total
     {
         public int Value { get; init; }
+    }
+
+    public sealed record Visit
+    {
+        public string Work { get; init; } = "";
+    }
+
+    public sealed class Session(IState<Visit> state, IMesh mesh) : ISession, IKeyLifecycle
+    {
+        public Task Open(string work)
+        {
+            state.Value = new() { Work = work };
+            return Task.CompletedTask;
+        }
+
+        public async ValueTask OnDeactivatingAsync(DeactivationReason reason, CancellationToken cancellationToken) =>
+            await mesh.Get<IWork>(state.Value.Work).Count();
     }
 
     public sealed class Runs

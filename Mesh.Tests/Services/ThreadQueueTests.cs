@@ -1,4 +1,3 @@
-using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Tests.Support;

@@ -1,5 +1,4 @@
 using Mesh.Contracts;
-using Mesh.Membership;
 
 namespace Mesh.Transport;
 

@@ -217,7 +217,7 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
     public async Task Route_OtherCallersFillTheKey_RetriesInOrder()
     {
         await using var cluster = await StartAsync(more: mesh => mesh.ConfigureService("ledger", ledger => ledger.MailboxLimit = 2));
-        var (route, ledger) = (cluster.GetRoute<Ledgers>(), cluster.Get<ILedger>("a"));
+        var (route, ledger) = (Observe(cluster).Route, cluster.Get<ILedger>("a"));
         var held = ledger.Wait().AsTask();
         await _gate.Entered.Task.WaitAsync(Patience);
         Task<int>[] others = [ledger.Append(0).AsTask(), ledger.Append(0).AsTask()];

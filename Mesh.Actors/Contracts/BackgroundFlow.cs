@@ -1,8 +1,8 @@
 namespace Mesh.Contracts;
 
 /// <summary>
-/// Marks the code that runs for work that Mesh has already accepted: a message, a job, a reminder, a timer, a workflow's step, or the
-/// message of a route. <c>max-queue-wait</c> does not apply to the calls of that code, because a rejection would fail the work.
+/// Marks the code that runs for work that Mesh has already accepted: a message, a job, a reminder, a timer, a workflow's step, a
+/// deactivation hook, or the message of a route. <c>max-queue-wait</c> does not apply to its calls, because a rejection would fail the work.
 /// </summary>
 internal static class BackgroundFlow
 {

@@ -35,6 +35,7 @@ internal sealed record Deactivate(DeactivationReason Reason, TimeSpan Timeout, T
         if (chain is not null)
         {
             RunningCall.Inherit(chain); // not as its own call: unlike a method, a hook may use IMesh.SendAsync
+            BackgroundFlow.Enter(); // a hook is not repeated, and the hooks of many keys may call one key
         }
 
         try

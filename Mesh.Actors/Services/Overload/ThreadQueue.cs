@@ -25,7 +25,7 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool) : ITh
     private static readonly TimeSpan QuickRound = TimeSpan.FromMilliseconds(5);
 
     private readonly Lock _gate = new();
-    private readonly LinkedList<Waiter> _waiting = new();
+    private readonly LinkedList<Waiter> _waiting = new(); // the longest total wait first
     private readonly LinkedList<Func<bool>> _threads = new(); // those that are inside a call from this queue, the latest first
     private readonly WaitMeter _meter = new(limit);
     private readonly PoolProbe _probe = new();
@@ -69,7 +69,14 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool) : ITh
         lock (_gate)
         {
             CountWait();
-            _waiting.AddLast(new Waiter(call, _meter.Total, earlierWait));
+            var waiter = new Waiter(call, _meter.Total, WaitsSince: _meter.Total - earlierWait);
+            var older = _waiting.Last;
+            while (older is not null && older.Value.WaitsSince > waiter.WaitsSince)
+            {
+                older = older.Previous;
+            }
+
+            _ = older is null ? _waiting.AddFirst(waiter) : _waiting.AddAfter(older, waiter);
             QueueRound();
         }
     }
@@ -130,8 +137,8 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool) : ITh
             }
 
             CountWait();
-            var oldestWait = _meter.Total - next.Value.MeterAtEntry;
-            if (oldestWait + next.Value.EarlierWait < limit.Max)
+            var oldestWait = _meter.Total - next.Value.WaitsSince;
+            if (oldestWait < limit.Max)
             {
                 if (AreProcessorsTaken())
                 {
@@ -191,7 +198,8 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool) : ITh
         }
     }
 
-    private readonly record struct Waiter(IThreadWaiter Call, TimeSpan MeterAtEntry, TimeSpan EarlierWait);
+    /// <summary>Both times are readings of the meter. <paramref name="WaitsSince"/> includes the call's wait in an earlier queue.</summary>
+    private readonly record struct Waiter(IThreadWaiter Call, TimeSpan MeterAtEntry, TimeSpan WaitsSince);
 
     private sealed class PoolProbe : IThreadPoolWorkItem
     {

@@ -73,7 +73,8 @@ public sealed class MaxQueueWaitTests
     public Task Call_BehindBackgroundWork_Runs() => Task.Run(() =>
     {
         var run = new OverloadRun(QueueKind.StoredKey, 2_000, maxQueueWait: Limit);
-        SimulatedCall[] calls = [.. run.Burst(1), .. run.Burst(1, kind: RequestKind.MailboxTurn), .. run.Burst(1, kind: RequestKind.TimerTurn), .. run.Burst(1)];
+        SimulatedCall[] calls =
+            [.. run.Burst(1), .. run.Burst(1, kind: RequestKind.MailboxTurn), .. run.Burst(1, kind: RequestKind.TimerTurn), .. run.Burst(1)];
         run.Pass(20);
 
         Assert.All(calls, call => Assert.True(call.HasSucceeded));

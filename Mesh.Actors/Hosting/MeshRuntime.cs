@@ -408,7 +408,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 Log = Node.ThrottledLog,
                 Pool = substitutes?.Pool,
                 Threads = threads,
-                IsPoolStarved = () => Node.IsPoolStarved,
+                LacksProcessor = () => Node.LacksProcessor,
                 Safeguards = Node.Safeguards,
                 HasOwnFlowControl = service.Name == TopicKey.Service,
                 KeyedServices = Math.Max(1, Options.Services.Count(other => other.IsKeyed)),
@@ -427,7 +427,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             {
                 Node = Node.Name,
                 Threads = threads,
-                IsPoolStarved = () => Node.IsPoolStarved,
+                LacksProcessor = () => Node.LacksProcessor,
                 IsTyped = service.Type!.IsAssignableTo(typeof(ITypedHost)),
                 Safeguards = Node.Safeguards,
                 Mailboxes = service.Mailboxes is { } keys

@@ -41,7 +41,7 @@ internal sealed class AbandonedHandlers(ServiceDefinition service, ILogger log)
     public void Uncount() => Interlocked.Decrement(ref _count);
 
     /// <summary>Logs one line for all handlers abandoned since the last one.</summary>
-    public void LogNew(TimeSpan now, bool isPoolStarved)
+    public void LogNew(TimeSpan now, bool lacksProcessor)
     {
         if (Volatile.Read(ref _unlogged) == 0 || now - _loggedAt < LogInterval)
         {
@@ -50,7 +50,7 @@ internal sealed class AbandonedHandlers(ServiceDefinition service, ILogger log)
 
         _loggedAt = now;
         var count = Interlocked.Exchange(ref _unlogged, 0);
-        if (isPoolStarved)
+        if (lacksProcessor)
         {
             log.RequestsStarved(service.Name);
         }

@@ -110,7 +110,7 @@ internal sealed class HandlerHost(
             left.Request.Answer(left.Request.WaitedForUntil <= now ? Expired : Reject(left));
         }
 
-        _abandoned.LogNew(now, IsPoolStarved());
+        _abandoned.LogNew(now, LacksProcessor());
         Threads?.Sweep();
         Keyed?.Sweep(now);
     }

@@ -100,7 +100,7 @@ internal sealed class HangWatch(KeyedHost host)
             return;
         }
 
-        if (host.IsPoolStarved())
+        if (host.LacksProcessor())
         {
             host.Log.Of(host.Definition.Name).RequestsStarved(host.Definition.Name);
         }

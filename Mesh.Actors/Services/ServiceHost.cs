@@ -38,8 +38,8 @@ internal abstract class ServiceHost(
     /// <summary>Null without a <see cref="WaitLimit"/>, and where a test decides which threads run calls.</summary>
     public ThreadQueue? Threads { get; init; }
 
-    /// <inheritdoc cref="NodeContext.IsPoolStarved"/>
-    public Func<bool> IsPoolStarved { get; init; } = static () => false;
+    /// <inheritdoc cref="NodeContext.LacksProcessor"/>
+    public Func<bool> LacksProcessor { get; init; } = static () => false;
 
     public Safeguards Safeguards { get; init; } = Safeguards.All;
 
@@ -177,7 +177,7 @@ internal abstract class ServiceHost(
     {
         var hung = new HungMethod(Describe(running.Request), running.Request.Key, running.Deadline, () => running.HasEnded);
         Hangs.TryAdd(running, hung);
-        if (IsPoolStarved())
+        if (LacksProcessor())
         {
             log.Of(Definition.Name).RequestsStarved(Definition.Name);
         }

@@ -49,6 +49,10 @@ internal sealed class NodeContext(string name, TimeProvider clock, ILogger log, 
     /// <summary>Whether the thread pool is starved, or was within the last seconds. Timeouts then say little about their cause.</summary>
     public bool IsPoolStarved { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Whether the node has recently lacked threads or processor time, which is then the likely cause of a timeout.</summary>
+    /// <remarks>The doubt of a node in a test cluster comes from the jumps of its clock.</remarks>
+    public bool LacksProcessor => IsPoolStarved || (LastingDoubt > 1 && Tracker is null);
+
     /// <summary>Whether a test is resetting the node. Background work is then dropped instead of retried.</summary>
     public bool IsResetting
     {

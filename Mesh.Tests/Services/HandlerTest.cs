@@ -24,7 +24,7 @@ public abstract class HandlerTest
 
     private protected RunningRequests Running { get; }
 
-    private protected bool IsPoolStarved { get; set; }
+    private protected bool LacksProcessor { get; set; }
 
     private protected void Pass(ServiceHosts hosts, TimeSpan time)
     {
@@ -55,7 +55,7 @@ public abstract class HandlerTest
         Log,
         Running)
     {
-        IsPoolStarved = () => IsPoolStarved,
+        LacksProcessor = () => LacksProcessor,
     };
 
     /// <summary>Waits until it is released. Depending on the payload, it obeys or ignores its token.</summary>

@@ -49,9 +49,9 @@ public sealed class HangingHandlerTests : HandlerTest
     }
 
     [Fact]
-    public void LateHandler_PoolIsStarved_TheLogNamesTheProcessor()
+    public void LateHandler_NodeLacksProcessor_TheLogNamesTheProcessor()
     {
-        IsPoolStarved = true;
+        LacksProcessor = true;
         var hosts = Hosts();
         Accept(hosts, 1, "ignore", seconds: 1);
         for (var second = 0; second < 60; second++)

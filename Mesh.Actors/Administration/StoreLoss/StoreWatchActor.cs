@@ -38,7 +38,7 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
     private StoreFault? _published;
     private StateStore? _checkedStore; // set by each check: the store may be closed when the result arrives
     private bool _isChecking;
-    private bool _hasBlamedPool; // the last logged failure was event 3304
+    private bool _hasBlamedProcessor; // the last logged failure was event 3304
     private long _checks;
 
     /// <param name="node">The node's name, clock and log.</param>
@@ -166,6 +166,10 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
             _setFault(fault);
             _publish(fault is null ? [] : [new(AlarmKind, _node.Name, [_node.Name], $"{_node.Name}: {fault.Why}")]);
         }
+        else if (_hasBlamedProcessor && fault is not null)
+        {
+            Log(fault); // the processor may have recovered, while the store has not
+        }
     }
 
     private void Log(StoreFault? fault)
@@ -176,13 +180,13 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
             return;
         }
 
-        if (!StoreLossPolicy.HasNewCause(_published, fault) && (!_hasBlamedPool || _node.IsPoolStarved))
+        if (!StoreLossPolicy.HasNewCause(_published, fault) && (!_hasBlamedProcessor || _node.LacksProcessor))
         {
             return;
         }
 
-        _hasBlamedPool = _node.IsPoolStarved;
-        if (_hasBlamedPool)
+        _hasBlamedProcessor = _node.LacksProcessor;
+        if (_hasBlamedProcessor)
         {
             _node.Log.StoreCheckStarved(_health.CheckError ?? "");
         }

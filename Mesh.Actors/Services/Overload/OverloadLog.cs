@@ -38,14 +38,14 @@ internal static partial class OverloadLog
     [LoggerMessage(
         3304,
         LogLevel.Warning,
-        "Processor overloaded: a check of the state store has failed while the thread pool of this node is starved. The database may be "
+        "Processor overloaded: a check of the state store has failed while this node lacks processor time or threads. The database may be "
         + "healthy. " + ProcessorRemedy + " Error: {Why}")]
     public static partial void StoreCheckStarved(this ILogger log, string why);
 
     [LoggerMessage(
         3305,
         LogLevel.Warning,
-        "Processor overloaded: requests of service '{Service}' are still running after their deadlines while the thread pool of this node "
-        + "is starved. " + ProcessorRemedy)]
+        "Processor overloaded: requests of service '{Service}' are still running after their deadlines while this node lacks processor "
+        + "time or threads. " + ProcessorRemedy)]
     public static partial void RequestsStarved(this ILogger log, string service);
 }

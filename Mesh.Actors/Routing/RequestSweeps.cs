@@ -133,8 +133,8 @@ internal sealed class RequestSweeps(
     {
         if (request.Peer == suspect
             && RetryPolicy.MayLeaveSuspect(request.Idempotent, request.Retry?.Losses ?? 0)
+            && dispatcher.HasBetterThan(suspect, request) // first, because the status that offers a stand-in also lists the held keys
             && !(request.IsStrict && suspect is IPeer peer && peer.Status.Holds(request.Service, request.Position))
-            && dispatcher.HasBetterThan(suspect, request)
             && request.TryClaim(generation))
         {
             Abandon(request, "suspect", LoadOutcome.Withdrawn);

@@ -168,5 +168,5 @@
     href: decisions/0058-akka-applications.md
   - name: 59. A default changes only in a new level
     href: decisions/0059-levels-of-defaults.md
-  - name: 61. A call waits one second behind other calls
-    href: decisions/0061-max-queue-wait.md
+  - name: 60. A call waits one second behind other calls
+    href: decisions/0060-max-queue-wait.md

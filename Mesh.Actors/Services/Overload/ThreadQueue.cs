@@ -6,7 +6,7 @@ namespace Mesh.Services;
 /// </summary>
 /// <remarks>
 /// Without this queue, calls would wait inside the pool or the operating system, where no limit applies, and where they delay commits,
-/// replies and rejections. A round is one pass through the pool's queue, in which this object has one work item. Decision 61 gives the
+/// replies and rejections. A round is one pass through the pool's queue, in which this object has one work item. Decision 60 gives the
 /// reasons.
 /// </remarks>
 /// <param name="limit">The limit of the service.</param>

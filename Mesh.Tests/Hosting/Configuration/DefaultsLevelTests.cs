@@ -40,6 +40,7 @@ public sealed class DefaultsLevelTests
                 "mesh.authorization.check-sends-without-user = on",
                 "mesh.authorization.check-workflow-calls = on",
                 "mesh.authorization.require-known-scheme = on",
+                "mesh.cluster.keep-starved = on",
                 "mesh.service-defaults.max-queue-wait = 1s",
                 "mesh.service-defaults.on-rollback = restore-state",
                 "mesh.service-defaults.ordered-deletion = on",

@@ -161,6 +161,7 @@ internal sealed class ServiceStartup(
                 host, typed.Find(host.Definition.Name), connection, runtime.Node, () => runtime.State.View)
             {
                 HoldsReminders = runtime.Options.HoldsReminders,
+                IsRoutedHere = key => runtime.Router.Routes.FindServer(host.Definition.Name, key) == runtime.Self,
             });
         KeptKeySweep.StartAll([.. sweeps], connection, runtime.Node.RequestClock, lifetime.ApplicationStopping);
     }

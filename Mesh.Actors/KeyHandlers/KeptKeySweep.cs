@@ -39,6 +39,9 @@ internal sealed class KeptKeySweep(
     /// <summary>Whether background work is held back after a restore.</summary>
     public bool HoldsReminders { get; init; }
 
+    /// <summary>Returns whether the calls of a key are routed to this node. Every replica may stand in for an owner, but only one is chosen.</summary>
+    public required Func<string, bool> IsRoutedHere { get; init; }
+
     private string Name => host.Definition.Name;
 
     private bool MaySearch => !HoldsReminders && connection.Sharing.RunsMail(Name);
@@ -186,6 +189,7 @@ internal sealed class KeptKeySweep(
     }
 
     private bool NeedsActivation(string key) => host.RefusalOf(host.PositionOf(key), out _) is null
+        && (host.Strict?.IsStandInAt(host.PositionOf(key)) != true || IsRoutedHere(key))
         && !(host.Activations.GetValueOrDefault(key)?.Handler is LiveKeyHandler handler && handler.TryRunDueReminders());
 
     private async Task ActivateAsync(string key)

@@ -14,11 +14,23 @@ internal sealed class KeyDrain(IReadOnlyList<KeyedHost> hosts, Func<CallChain, b
     /// <summary>Hooks that activate each other's keys would never end.</summary>
     public const int MaxRounds = 8;
 
+    private readonly List<(KeyedHost Host, Activation Activation)> _hooked =
+        [.. from host in hosts from key in host.Activations where key.Value.HasDeactivationHook select (host, key.Value)];
+
     private volatile bool _isExhausted;
     private volatile bool _hasStoppedForStandIns;
 
     /// <summary>Whether all rounds have been used, so that no call may activate a key.</summary>
     public bool IsExhausted => _isExhausted;
+
+    /// <summary>Whether the hook of an idle key has not ended. Such a hook must find the keys that it calls with their state in memory.</summary>
+    /// <remarks>A busy key does not count, because all other keys would wait for its call. For one thread at a time.</remarks>
+    public bool AwaitsHooks()
+    {
+        _hooked.RemoveAll(key => key.Host.Activations.GetValueOrDefault(key.Activation.Key) != key.Activation
+            && key.Host.Stopping.GetValueOrDefault(key.Activation.Key) != key.Activation);
+        return _hooked.Exists(static key => key.Activation.GetRunning() is null);
+    }
 
     /// <summary>Returns whether the drain of some node waits for one of these calls.</summary>
     public bool IsAwaited(CallChain? chain)

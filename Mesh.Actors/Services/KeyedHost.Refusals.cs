@@ -94,6 +94,19 @@ internal sealed partial class KeyedHost
         return claim == KeyOwnership.NotOwner ? Moved : HasLostLease ? NoLease : null;
     }
 
+    /// <summary>Whether a key can be in use only on this node, so that a sweep may delete its row if the key is not active here.</summary>
+    /// <remarks>Every replica may stand in for an owner, although the owner or another stand-in may be running a call of the key.</remarks>
+    public bool IsOnlyServerOf(string key)
+    {
+        var position = PositionOf(key);
+        if (RefusalOf(position, out var isGaining) is not null || isGaining || Stopping.ContainsKey(key))
+        {
+            return false;
+        }
+
+        return Strict is not { StandAside: not null } keys || (keys.ServesAsOwnerAt(position) && keys.IsHeldElsewhere?.Invoke(position) != true);
+    }
+
     /// <summary>Why an accepted call must not run any more; null if it may.</summary>
     public AttemptReply? RefusalAtBegin(Activation activation) => Strict switch
     {

@@ -10,12 +10,13 @@ internal static class HeldKeys
     /// <summary>Returns the hashes of as many keys as a status can list.</summary>
     /// <param name="services">The services of the replica.</param>
     /// <param name="cause">Why the replica stands aside; none if it only stands in for other replicas.</param>
-    public static ImmutableArray<ulong> List(ServiceHosts services, ReplicaProblem cause)
+    /// <param name="isDraining">Whether the replica has begun to stop its keys.</param>
+    public static ImmutableArray<ulong> List(ServiceHosts services, ReplicaProblem cause, bool isDraining)
     {
         var hashes =
             from host in services.Keyed
             where host.Strict is { StandAside: not null }
-            from key in cause == ReplicaProblem.Draining && host.Strict!.StandsAside ? ListNotStopped(host) : ListRunning(host, cause)
+            from key in ListKeys(host, cause, isDraining)
             select ReplicaStatus.GetHash(host.Definition.Name, key.IsDetached ? host.PositionOf(key.Key) : key.Position);
         return [.. hashes.Distinct().Take(ReplicaStatus.MaxHeldKeys).Order()];
     }
@@ -23,6 +24,20 @@ internal static class HeldKeys
     /// <summary>Returns whether a status can list all keys that have not stopped.</summary>
     public static bool CanListAll(ServiceHosts services) =>
         !services.Keyed.Where(host => host.Strict is { StandAside: not null }).SelectMany(ListNotStopped).Skip(ReplicaStatus.MaxHeldKeys).Any();
+
+    private static IEnumerable<Activation> ListKeys(KeyedHost host, ReplicaProblem cause, bool isDraining)
+    {
+        if (cause == ReplicaProblem.Draining && host.Strict!.StandsAside)
+        {
+            return ListNotStopped(host);
+        }
+
+        // An owner returns when its last stand-in begins to stop, and must wait for the hooks that run on that stand-in.
+        var hooked = isDraining && cause == ReplicaProblem.None
+            ? ListNotStopped(host).Where(key => key.HasDeactivationHook && !host.Strict!.ServesAsOwnerAt(key.Position))
+            : [];
+        return ListRunning(host, cause).Concat(hooked);
+    }
 
     /// <summary>A stopping key still commits its deactivation hook, and hands its messages back.</summary>
     private static IEnumerable<Activation> ListNotStopped(KeyedHost host) =>

@@ -21,6 +21,7 @@ internal sealed class StandAsideCoordinator(ManagedNode node, IPeer self, bool i
     private readonly StandAsideState _state = node.Plane.StandAside;
     private ReplicaHealth _health;
     private bool _isExiting;
+    private volatile bool _drainMayGiveUp;
     private HashSet<NodeIdentity> _peersAside = []; // when the held keys were last listed
     private volatile bool _hadStandIns; // at the previous decision
     private (ulong Status, TimeSpan Time) _returnedAt;
@@ -47,15 +48,16 @@ internal sealed class StandAsideCoordinator(ManagedNode node, IPeer self, bool i
     }
 
     /// <inheritdoc cref="Services.Drain.OfferKeys"/>
-    public bool OnDraining()
+    public bool OnDraining(bool mayGiveUp)
     {
         Update(() =>
         {
             _health = _health with { IsDraining = true };
+            _drainMayGiveUp |= mayGiveUp;
             Decide(ListPeers());
             PublishStatus();
         });
-        return _hadStandIns;
+        return _drainMayGiveUp && _hadStandIns;
     }
 
     /// <summary>Applies a peer's new status. If that peer has returned, it learns which of its keys still run here.</summary>
@@ -111,7 +113,7 @@ internal sealed class StandAsideCoordinator(ManagedNode node, IPeer self, bool i
         if (services.Count > 0)
         {
             // A drain stops its idle keys within moments, so it can wait until the list is complete.
-            if (cause != ReplicaProblem.Draining || _state.StandsAside || HeldKeys.CanListAll(node.Services))
+            if (cause != ReplicaProblem.Draining || _state.StandsAside || (_drainMayGiveUp && HeldKeys.CanListAll(node.Services)))
             {
                 _state.GiveUp(cause, services);
             }
@@ -137,7 +139,7 @@ internal sealed class StandAsideCoordinator(ManagedNode node, IPeer self, bool i
             AsideBecause = cause,
             Problems = _health.Problems,
             Symptoms = _health.Symptoms,
-            HeldKeys = mayHold && !cannotCommit ? HeldKeys.List(node.Services, cause) : [],
+            HeldKeys = mayHold && !cannotCommit ? HeldKeys.List(node.Services, cause, _health.IsDraining) : [],
         });
     }
 

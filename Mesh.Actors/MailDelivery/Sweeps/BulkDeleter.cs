@@ -90,7 +90,7 @@ internal sealed class BulkDeleter(
             return false;
         }
 
-        if (host.RefusalOf(host.PositionOf(key), out var isGaining) is null && !isGaining)
+        if (host.IsOnlyServerOf(key))
         {
             return true;
         }

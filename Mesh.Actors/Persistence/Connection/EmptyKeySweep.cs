@@ -57,9 +57,7 @@ internal sealed class EmptyKeySweep(IReadOnlyList<KeyedHost> hosts, StoreConnect
         return pages;
 
         // Another cluster that uses the store may have any key in memory.
-        bool IsUnused(string key) => !connection.Sharing.Status.MustCompare
-            && host.RefusalOf(host.PositionOf(key), out var isGaining) is null && !isGaining
-            && !host.Activations.ContainsKey(key);
+        bool IsUnused(string key) => !connection.Sharing.Status.MustCompare && host.IsOnlyServerOf(key) && !host.Activations.ContainsKey(key);
     }
 
     private int CountNodes(KeyedHost host) => getView().Services.TryGetValue(host.Definition.Name, out var offered) ? offered.Members.Length : 1;

@@ -20,6 +20,13 @@ internal sealed record RouteTable(FrozenDictionary<string, ServiceRoutes> Servic
     /// <summary>Whether a service without routes may soon have some: callers take "unknown" as final.</summary>
     public bool MaySoonOffer(string service) => View?.IsUnknown(service) == false;
 
+    /// <summary>Returns the node to which a call of a strict key would be sent; null if there is none, or if the call would wait.</summary>
+    public IPeer? FindServer(string service, string key) =>
+        Services.GetValueOrDefault(service) is { IsStrict: true, Peers.Length: > 0 } routes
+        && routes.Choose(key, Ring.PositionOf(key), []) is { Rule: not RouteRule.AwaitsOwner } route
+            ? routes.Peers[route.Member]
+            : null;
+
     /// <summary>Whether a key is strict, and its owner drains.</summary>
     public bool IsOwnerDraining(string service, string key) =>
         Services.GetValueOrDefault(service) is { IsStrict: true, Peers.Length: > 0 } routes

@@ -24,10 +24,10 @@ internal sealed class Drain(
     public Func<CallChain, bool> IsOnDrainingNode { get; init; } = static _ => false;
 
     /// <summary>
-    /// Offers the keys that have stopped to other replicas, and returns whether there is such a replica; null with seeds. Called before the
-    /// first key stops, and then at short intervals.
+    /// Tells other replicas which keys have not stopped; null with seeds. Takes whether they may serve the other keys, and returns whether
+    /// one of them will. Called before the first key stops, and then at short intervals.
     /// </summary>
-    public Func<bool>? OfferKeys { get; set; }
+    public Func<bool, bool>? OfferKeys { get; set; }
 
     /// <summary>Completes when the hosted services that use this node have stopped. Set before the node leaves.</summary>
     public Task ApplicationStopped { get; set; } = Task.CompletedTask;
@@ -111,21 +111,19 @@ internal sealed class Drain(
         var others = Task.WhenAll(participants, DrainAllAsync(host => !DrainPlan.IsLast(host), cancellation));
         await Task.WhenAny(others, othersTimeout).ConfigureAwait(false);
         var keys = new KeyDrain([.. services.All.OfType<KeyedHost>().Where(DrainPlan.IsLast)], IsOnDrainingNode);
-        var hasStandIns = OfferKeys?.Invoke() == true;
+        OfferKeys?.Invoke(false); // other replicas must not move keys to this one any more
         var stopped = Task.WhenAll(others, keys.RunAsync(cancellation));
         while (OfferKeys is { } offer && !stopped.IsCompleted)
         {
-            if (hasStandIns)
+            await stopped.WaitAsync(OfferInterval, node.Clock, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (offer(!keys.AwaitsHooks()))
             {
                 keys.StopForStandIns();
             }
-
-            await stopped.WaitAsync(OfferInterval, node.Clock, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            hasStandIns = offer();
         }
 
         await stopped.ConfigureAwait(false);
-        OfferKeys?.Invoke();
+        OfferKeys?.Invoke(true);
     }
 
     private Task DrainAllAsync(Func<ServiceHost, bool> which, CancellationToken cancellation) =>

@@ -37,6 +37,7 @@ internal sealed class OverloadRule
     private TimeSpan _expectsRetriesUntil = TimeSpan.MinValue;
     private TimeSpan _shedBudget; // the longest budget that the queue has failed to meet
     private TimeSpan _patience = TimeSpan.MaxValue; // the time after which callers cancel, if that has begun the shedding
+    private TimeSpan _firstCanceledAt = TimeSpan.MaxValue; // since the queue was empty
     private TimeSpan _lastCanceledAt = TimeSpan.MinValue;
     private TimeSpan _runTime; // the moving average of the calls that have succeeded
     private Timeouts _timeouts;
@@ -46,7 +47,7 @@ internal sealed class OverloadRule
     {
         using (_gate.Enter())
         {
-            (_emptyAt, _shedsUntil, _timeouts) = (now, TimeSpan.MinValue, default);
+            (_emptyAt, _shedsUntil, _timeouts, _firstCanceledAt) = (now, TimeSpan.MinValue, default, TimeSpan.MaxValue);
             if (now - _lastStartAt > IdleBudgetsUntilOver * _shedBudget)
             {
                 _mayRelapseUntil = TimeSpan.MinValue;
@@ -127,9 +128,15 @@ internal sealed class OverloadRule
     private void OnCanceled(in QueueWait wait, TimeSpan now)
     {
         var isLate = (wait with { Deadline = now }).IsLate && wait.Waited >= MinWaitBeforeCancellation;
-        if (isLate && wait.QueuedAt >= _emptyAt && wait.LeftAt >= _lastCanceledAt)
+        if (!isLate || wait.QueuedAt < _emptyAt || wait.LeftAt < _lastCanceledAt)
         {
-            _lastCanceledAt = now;
+            return;
+        }
+
+        // The cancellations of one burst prove nothing. A call that has arrived after the first cancellation shows that the overload lasts.
+        (_firstCanceledAt, _lastCanceledAt) = (Min(_firstCanceledAt, now), now);
+        if (wait.QueuedAt >= _firstCanceledAt || now < _mayRelapseUntil)
+        {
             AddTimeout(wait, now, patience: now - wait.QueuedAt);
         }
     }

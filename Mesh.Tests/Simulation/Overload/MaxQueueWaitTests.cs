@@ -43,6 +43,23 @@ public sealed class MaxQueueWaitTests
     });
 
     [Fact]
+    public Task Burst_ThreeCallersCancelInTurn_ShedsNoOtherCall() => Task.Run(() =>
+    {
+        var run = new OverloadRun(QueueKind.StoredKey, 1_000) { HasFixedTimes = true };
+        var calls = run.Burst(10);
+        run.Pass(1);
+        foreach (var call in calls[1..4])
+        {
+            run.Pass(0.2);
+            run.Cancel(call);
+        }
+
+        run.Pass(10);
+
+        Assert.All(calls[4..], call => Assert.True(call.HasSucceeded));
+    });
+
+    [Fact]
     public Task Burst_OneTokenCancelsItsRunningCalls_ShedsNoOtherCall() => Task.Run(() =>
     {
         var run = new OverloadRun(QueueKind.Stateless, 1_000) { HasFixedTimes = true };

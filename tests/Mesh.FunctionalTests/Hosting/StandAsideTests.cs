@@ -98,6 +98,9 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
             var next = GetWork(other, busyKey).Count();
             await GetWork(owner, idleKey).Count();
             Assert.False(drain.IsCompleted);
+
+            // A sweep on the stand-in would delete the row of the busy key, which has no state yet.
+            Assert.False(other.Runtime.Services.Keyed.Single(host => host.Definition.Name == "work").IsOnlyServerOf(busyKey));
             Assert.Contains("it is shutting down", other.State.Explain("work", idleKey)!.Rule, StringComparison.Ordinal);
             _runs.MayEnd.SetResult();
             await Task.WhenAll(running, next, drain);

@@ -120,7 +120,8 @@ public sealed class JobTests
                 Patience);
         }
 
-        Assert.Empty(cluster.Database.Tables.AllMail);
+        // A worker deletes a job after its method has run.
+        await Eventually.Async(() => Task.FromResult(!cluster.Database.Tables.AllMail.Any()), () => "A job is still stored.", Patience);
 
         string[] GetKeys() => [.. host.Activations.Keys];
     }

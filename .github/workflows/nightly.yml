@@ -24,7 +24,7 @@ jobs:
           - topics workflows features properties lowest unoptimized bare
           - format fuzzing prometheus benchmarks http shop wine
           - faults safeguards backlogs
-          - containment overload
+          - containment overload aside
           - scale soak
           - bank replicas events alerts
           - applications brokers routes contexts upgrades

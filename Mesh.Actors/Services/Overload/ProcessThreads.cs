@@ -1,5 +1,4 @@
 using Mesh.Primitives;
-using Microsoft.Win32.SafeHandles;
 
 namespace Mesh.Services;
 
@@ -44,15 +43,14 @@ internal sealed class ProcessThreads : IPoolThreads
 
     public void Queue(IThreadPoolWorkItem work) => WorkPool.Queue(work, preferLocal: false);
 
-    public Func<bool> WatchCurrentThread() => _isComputing ??= OperatingSystem.IsLinux() ? OpenState() : Never;
+    public Func<bool> WatchCurrentThread() => _isComputing ??= OperatingSystem.IsLinux() ? FindState() : Never;
 
-    /// <summary>The file stays open until the garbage collector finds that its thread has ended.</summary>
-    private static Func<bool> OpenState()
+    private static Func<bool> FindState()
     {
         try
         {
-            var stat = File.OpenHandle("/proc/thread-self/stat");
-            return () => IsRunnable(stat);
+            var stat = Directory.ResolveLinkTarget("/proc/thread-self", returnFinalTarget: false) is { } thread ? $"{thread.FullName}/stat" : null;
+            return stat is null ? Never : () => IsRunnable(stat);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -61,14 +59,16 @@ internal sealed class ProcessThreads : IPoolThreads
     }
 
     /// <summary>The file begins with <c>ID (name) STATE</c>. The name has at most 15 bytes, and only numbers follow the state.</summary>
-    private static bool IsRunnable(SafeFileHandle stat)
+    /// <remarks>Each call opens the file. An open file for each thread would outlive that thread, and a starved pool has hundreds of threads.</remarks>
+    private static bool IsRunnable(string path)
     {
         Span<byte> start = stackalloc byte[64];
         try
         {
+            using var stat = File.OpenHandle(path);
             start = start[..RandomAccess.Read(stat, start, fileOffset: 0)];
         }
-        catch (Exception exception) when (exception is IOException or NotSupportedException)
+        catch (Exception exception) when (exception is IOException or NotSupportedException or UnauthorizedAccessException)
         {
             return false;
         }

@@ -5,7 +5,7 @@ namespace Mesh.Faults.Processes;
 /// <summary>The resources that a process uses, as the kernel counts them.</summary>
 /// <param name="Process">The process's id.</param>
 /// <param name="Bytes">Its resident memory.</param>
-/// <param name="Handles">Its open files and sockets.</param>
+/// <param name="Handles">Its open files and sockets, except those of loaded code.</param>
 /// <param name="Threads">Its threads.</param>
 internal sealed record Footprint(int Process, long Bytes, int Handles, int Threads)
 {
@@ -23,7 +23,7 @@ internal sealed record Footprint(int Process, long Bytes, int Handles, int Threa
             return new(
                 process,
                 Number(status, "VmRSS:") * 1024,
-                Directory.GetFiles($"/proc/{process}/fd").Length,
+                Directory.GetFiles($"/proc/{process}/fd").Count(handle => !IsCode(handle)),
                 (int)Number(status, "Threads:"));
         }
         catch (Exception fault) when (fault is IOException or InvalidOperationException)
@@ -47,6 +47,9 @@ internal sealed record Footprint(int Process, long Bytes, int Handles, int Threa
 
     /// <summary>A text for reports.</summary>
     public override string ToString() => $"{Bytes >> 20} MiB, {Handles} handles, {Threads} threads";
+
+    /// <summary>The runtime keeps each assembly open, and a fault runs code that the node has not needed before.</summary>
+    private static bool IsCode(string handle) => Path.GetExtension(new FileInfo(handle).LinkTarget) is ".dll" or ".pdb";
 
     private static long Number(string[] status, string name) => long.Parse(
         status.First(line => line.StartsWith(name, StringComparison.Ordinal))

@@ -27,7 +27,16 @@ public sealed class MeshTestOptions
     /// because it can have the application's connection strings. Mesh cannot replace a database that your own code names, such as an
     /// Akka.NET journal.
     /// </remarks>
-    public IConfiguration? Configuration { get; init; }
+    /// <exception cref="ArgumentException">The value is the section <c>Mesh</c>, and not the configuration that contains that section.</exception>
+    public IConfiguration? Configuration
+    {
+        get;
+        init => field = value is IConfigurationSection section && section.Key.Equals("Mesh", StringComparison.OrdinalIgnoreCase)
+            ? throw new ArgumentException(
+                $"Cannot use the section {section.Path} as a test's configuration. Pass the configuration that contains this section.",
+                nameof(Configuration))
+            : value;
+    }
 
     /// <summary>
     /// Settings for all nodes, in the HOCON format of configuration files, for example <c>mesh.services.cart.passivate-after = 30m</c>.

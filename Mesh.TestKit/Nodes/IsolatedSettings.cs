@@ -29,10 +29,12 @@ internal static class IsolatedSettings
     public static Config Apply(Config application, Config test, bool testNamesStore)
     {
         var values = Locations.ToDictionary(key => key, _ => "");
-        if (application.GetString(Store) != "memory" || testNamesStore)
-        {
-            values[Store] = "auto";
-        }
+        var hasNoStore = "memory".Equals(application.GetString(Store), StringComparison.OrdinalIgnoreCase);
+        values[Store] = hasNoStore && !testNamesStore ? "memory" : "auto";
+
+        // A test's nodes open no pbm port. A public address would be refused without the certificates, and a port can equal a node's port.
+        values["petabridge.cmd.host"] = "127.0.0.1";
+        values["petabridge.cmd.port"] = "0";
 
         // The rules of replica mode still apply, unless the test has chosen a store that replicas cannot use.
         if (FindRemoved(application).Contains(ClusterOptionsReader.Postgres))

@@ -82,6 +82,32 @@ public sealed class ConfigurationTests : IDisposable
             () => StartAsync(mesh => mesh.AddService<Counter>("counter"), "", "Mesh:Cluster:Postgres=" + Database))).Message,
         "mesh.services.counter.affinity = preferred");
 
+    [Theory]
+    [InlineData("Petabridge:Cmd:Host=0.0.0.0")]
+    [InlineData("Petabridge:Cmd:Port=4055")]
+    public async Task Start_ApplicationHasItsOwnPbmAddress_Starts(string setting)
+    {
+        await using var cluster = await StartAsync(_ => { }, "", setting, "Mesh:Tls:Directory=FOLDER/tls");
+        await cluster.Get<IBasket>("anna").Add("tea", 2);
+
+        Assert.Equal("2 tea", await cluster.Get<IBasket>("anna").Show());
+    }
+
+    [Theory]
+    [InlineData("memory")]
+    [InlineData("Memory")]
+    public async Task Start_ApplicationHasNoStore_RefusesMessagesAsInProduction(string store) => Mentions.All(
+        (await Assert.ThrowsAsync<MeshConfigurationException>(() => StartAsync(_ => { }, "", "Mesh:State:Store=" + store))).Message,
+        "need a state store");
+
+    [Fact]
+    public void Configuration_OnlyTheSectionOfMesh_IsRefused()
+    {
+        var section = new ConfigurationBuilder().AddCommandLine(["Mesh:Defaults=V1_9"]).Build().GetSection("Mesh");
+
+        Mentions.All(Assert.Throws<ArgumentException>(() => new MeshTestOptions { Configuration = section }).Message, "contains this section");
+    }
+
     [Fact]
     public async Task Services_OfANode_DoNotSeeTheConnectionStrings()
     {

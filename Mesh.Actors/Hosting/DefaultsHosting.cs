@@ -43,8 +43,16 @@ internal static class DefaultsHosting
         let origin = Normalize(settings.Text(level.Key)) == value ? settings.Find(level.Key)!.Origin : "AddAuthorization"
         select origin is null ? $"{level.Key} = {value}" : $"{level.Key} = {value} ({origin})";
 
-    /// <summary>Gives equal values the same spelling, such as <c>on</c> for <c>True</c>.</summary>
-    private static string Normalize(string text) => SettingsReader.OnOrOff(text) is { } isOn ? Format(isOn) : text.ToLowerInvariant();
+    /// <summary>Gives equal values the same spelling, such as <c>on</c> for <c>True</c>, and <c>1s</c> for <c>1000ms</c>.</summary>
+    private static string Normalize(string text)
+    {
+        if (SettingsReader.OnOrOff(text) is { } isOn)
+        {
+            return Format(isOn);
+        }
+
+        return Quantity.Duration(text) is { } duration ? Quantity.Show(duration) : text.ToLowerInvariant();
+    }
 
     private static string Format(bool isOn) => isOn ? "on" : "off";
 }

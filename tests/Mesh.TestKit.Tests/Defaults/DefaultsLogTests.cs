@@ -32,6 +32,16 @@ public sealed class DefaultsLogTests
             StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("1000ms", "No default is overridden.")]
+    [InlineData("120 seconds", "mesh.service-defaults.max-queue-wait = 2m (set in code).")]
+    public async Task Start_DurationInAnotherUnit_IsComparedByItsValue(string wait, string expected)
+    {
+        await using var cluster = await StartAsync(mesh => mesh.UseDefaults(MeshDefaults.V1_9).Set("mesh.service-defaults.max-queue-wait", wait));
+
+        Mentions.Any(_log, "Level of defaults: V1_9", expected);
+    }
+
     [Fact]
     public async Task Start_LevelAndNoServiceThatItAffects_WarnsOfNothing()
     {

@@ -88,9 +88,25 @@ public static class MeshOutboxHosting
         return reader.Faults.IsEmpty ? value : throw new MeshConfigurationException(reader.Faults);
     }
 
+    /// <summary>A node refuses an unknown key. This process only warns, because release 1.8.1 starts with such a key.</summary>
+    private static void LogUnknownKeys(ILogger log, Config hocon)
+    {
+        var reader = new SettingsReader(hocon, MeshConfig.Reference(static _ => null));
+        foreach (var fault in ConfigKeyChecker.Faults(reader))
+        {
+            reader.Fault(fault); // the reader removes passwords
+        }
+
+        foreach (var fault in reader.Faults)
+        {
+            log.SettingHasNoEffect("a key in the configuration of AddMeshOutbox", fault);
+        }
+    }
+
     private static OutboxSettings CreateSettings(MeshBuilder mesh, Config hocon, IServiceProvider provider)
     {
         var log = provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh");
+        LogUnknownKeys(log, hocon);
         var maxPayloadBytes = Read(hocon, MeshOptionsReader.ReadMaxPayload);
         var pipeline = provider.GetRequiredService<CallPipeline>();
         return new(maxPayloadBytes, static _ => null, mesh.Json, pipeline.GetSendFilters, new ThrottledLog(log, TimeProvider.System))

@@ -8,6 +8,7 @@ using Mesh.Workflows;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace Mesh.Tests.Hosting;
 
@@ -177,6 +178,19 @@ public sealed class DefaultsLevelTests
         using var host = CreateBuilder().AddMeshOutbox(mesh => mesh.UseDefaults(MeshDefaults.V1_9).AddAuthorization()).Build();
 
         Assert.True(host.Services.GetRequiredService<MeshAuthorizationOptions>().CheckSendsWithoutUser);
+    }
+
+    [Fact]
+    public void AddMeshOutbox_MisspelledKey_WarnsOfOnlyThatKey()
+    {
+        using var events = new EventRecorder();
+        var builder = CreateBuilder(("Mesh:Default", "V1_9"), ("Mesh:Services:cart:QueueLimit", "5"));
+        builder.Logging.AddProvider(events);
+        using var host = builder.AddMeshOutbox(mesh => mesh.UsePostgresCluster("Host=127.0.0.1")).Build();
+
+        host.Services.GetRequiredService<IMeshOutbox>();
+
+        Mentions.All(Assert.Single(events.Find(1009)), "Perhaps you meant mesh.defaults", "Mesh:Default");
     }
 
     private static (bool Workflows, bool Sends, bool Schemes) GetChecks(Action<MeshBuilder> configure)

@@ -96,7 +96,7 @@ internal sealed class ConfigurationSchema
         }
 
         // A comment explains a word in a line that begins with that word.
-        var words = Regex.Matches(key.Comment, @"(?m)^([a-z][a-z-]+): ").Select(match => match.Groups[1].Value);
+        var words = Regex.Matches(key.Comment, @"(?m)^([a-z][a-z-]+|V\d+_\d+): ").Select(match => match.Groups[1].Value);
         string[] examples = key.Default is "on" or "off" ? ["on", "off"] : [.. words.Prepend(key.Default!).Except(["", "[]"])];
         if (examples.Length > 0)
         {

@@ -23,6 +23,9 @@ internal sealed class ApplicationAkka(Action<AkkaConfigurationBuilder, IServiceP
     /// <summary>The application's cluster roles, which the node has in addition to <c>mesh.node.roles</c>.</summary>
     public ImmutableArray<string> Roles => [.. Settings.GetStringList(ControlledSettings.Roles, [])];
 
+    /// <summary>The settings that select a dispatcher whose actors can see the request context of an earlier sender.</summary>
+    public IEnumerable<string> ContextSharingSettings => DispatcherCheck.FindContextSharing(MergedConfig.Create(deployment.Hocon, Settings));
+
     /// <exception cref="MeshConfigurationException">The application has set something that Mesh controls.</exception>
     public void Configure(AkkaConfigurationBuilder akka, IServiceProvider provider)
     {

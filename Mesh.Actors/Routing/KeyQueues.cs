@@ -19,22 +19,28 @@ internal sealed class KeyQueues(ServiceDefinition service, WorkTracker? tracker)
     private readonly Lock _gate = new();
     private readonly Dictionary<string, KeyQueue> _queues = []; // has a key as long as that key has a call
     private int _count;
+    private RequestResult? _closedWith;
 
     public string Service => service.Name;
 
     /// <summary>The number of calls that wait or run.</summary>
     public int Count => Volatile.Read(ref _count);
 
-    /// <summary>Queues a call, or rejects it if a limit is reached. The call never runs on the current thread.</summary>
+    /// <summary>Queues a call, or rejects it if a limit is reached or the queues are closed. The call never runs on the current thread.</summary>
     public void Add(string key, IOrderedCall call)
     {
         KeyQueue? created = null;
-        string? exceeded;
+        RequestResult? rejection;
         lock (_gate)
         {
             _queues.TryGetValue(key, out var queue);
-            exceeded = FindExceededLimit(queue);
-            if (exceeded is null)
+            rejection = _closedWith;
+            if (rejection is null && FindExceededLimit(queue) is { } exceeded)
+            {
+                rejection = new() { Outcome = Outcome.Rejected, Reason = Reason.Overloaded, Detail = exceeded, RetryAfter = RetryAfter };
+            }
+
+            if (rejection is null)
             {
                 _count++;
                 queue ??= _queues[key] = created = new(this, key);
@@ -42,9 +48,9 @@ internal sealed class KeyQueues(ServiceDefinition service, WorkTracker? tracker)
             }
         }
 
-        if (exceeded is not null)
+        if (rejection is not null)
         {
-            call.Reject(new() { Outcome = Outcome.Rejected, Reason = Reason.Overloaded, Detail = exceeded, RetryAfter = RetryAfter });
+            call.Reject(rejection.Value);
         }
         else if (created is not null)
         {
@@ -69,6 +75,18 @@ internal sealed class KeyQueues(ServiceDefinition service, WorkTracker? tracker)
         }
 
         return Task.WhenAll(marks);
+    }
+
+    /// <summary>Rejects the calls that have not begun, and all later calls. Returns the number of calls that were waiting.</summary>
+    /// <remarks>A later call must not run, because it would take effect although an earlier call of its sender has not.</remarks>
+    public int Close(in RequestResult rejection)
+    {
+        lock (_gate)
+        {
+            _closedWith = rejection;
+        }
+
+        return RejectWaiting(rejection);
     }
 
     /// <summary>Rejects the calls that have not begun, and returns their number.</summary>

@@ -15,7 +15,8 @@ internal static partial class OrderedCallLog
         2942,
         LogLevel.Warning,
         "Ordered calls abandoned: this node has exited before {Count} routed messages or ordered requests for '{Service}' could run. They "
-        + "were only in memory. Raise mesh.drain.timeout, or use durable messages for work that must survive its node.")]
+        + "were only in memory. Stop their senders earlier, raise mesh.drain.timeout, or use durable messages for work that must survive "
+        + "its node.")]
     public static partial void OrderedCallsAbandoned(this ILogger log, int count, string service);
 
     [LoggerMessage(
@@ -30,4 +31,11 @@ internal static partial class OrderedCallLog
         "Route stopped: the actor of the route to '{Service}' has stopped, so its later messages are dead letters. Do not call Stop for a "
         + "route. Restart this node.")]
     public static partial void RouteStopped(this ILogger log, string service);
+
+    [LoggerMessage(
+        2945,
+        LogLevel.Warning,
+        "Ordered request failed: a request with KeepOrder for key '{Key}' of service '{Service}' has no reply ({Outcome}, {Reason}), and no "
+        + "sender that could be told. Use Ask, or Tell with a sender, to get each result. Cause: {Detail}")]
+    public static partial void OrderedRequestFailed(this ILogger log, string key, string service, Outcome outcome, Reason reason, string? detail);
 }

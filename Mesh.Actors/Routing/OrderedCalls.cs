@@ -19,16 +19,20 @@ internal sealed class OrderedCalls(NodeContext node, StartGate start, Func<strin
     /// <summary>The queues of each service that has a route, or that has got an ordered request.</summary>
     public IEnumerable<KeyQueues> All => _services.Values;
 
+    /// <summary>Reports an ordered request that has no reply, and no sender that could be told so.</summary>
+    public void ReportUnobservedFailure(MeshRequest request, in RequestResult result) =>
+        node.ThrottledLog.Of(request.Service).OrderedRequestFailed(request.Key!, request.Service, result.Outcome, result.Reason, result.Detail);
+
     /// <summary>Returns the queues of a service. They are never removed, so the name must not be one that a caller has made up.</summary>
     public KeyQueues GetQueues(string service) =>
         _services.TryGetValue(service, out var queues) ? queues : _services.GetOrAdd(service, new KeyQueues(getDefinition(service), node.Tracker));
 
-    /// <summary>Rejects the calls that still wait, because the node can send nothing any more.</summary>
+    /// <summary>Rejects the calls that still wait, and all later calls, because the node can send nothing any more.</summary>
     public void OnExited(string description)
     {
         foreach (var queues in All)
         {
-            var rejected = queues.RejectWaiting(new() { Outcome = Outcome.Unreachable, Reason = Reason.NoCandidate, Detail = description });
+            var rejected = queues.Close(new() { Outcome = Outcome.Unreachable, Reason = Reason.NoCandidate, Detail = description });
             if (rejected > 0)
             {
                 node.Log.OrderedCallsAbandoned(rejected, queues.Service);

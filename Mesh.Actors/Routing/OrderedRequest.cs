@@ -17,7 +17,7 @@ internal sealed class OrderedRequest : IOrderedCall
     private readonly MeshRequest _request;
     private readonly IActorRef _sender;
     private readonly IActorRef _routingActor;
-    private readonly TimeProvider _clock;
+    private readonly OrderedCalls _calls;
     private readonly long _arrivedAt;
     private readonly ITimer? _expiry;
     private int _hasLeftQueue;
@@ -26,20 +26,20 @@ internal sealed class OrderedRequest : IOrderedCall
     /// <param name="request">The request. Its deadline is null or valid.</param>
     /// <param name="sender">Gets the result.</param>
     /// <param name="routingActor">The sender of the result.</param>
-    /// <param name="clock">The clock of the deadline.</param>
-    public OrderedRequest(RequestRouter router, MeshRequest request, IActorRef sender, IActorRef routingActor, TimeProvider clock)
+    /// <param name="calls">Has the clock of the deadline, and reports a failure without a sender.</param>
+    public OrderedRequest(RequestRouter router, MeshRequest request, IActorRef sender, IActorRef routingActor, OrderedCalls calls)
     {
-        (_router, _request, _sender, _routingActor, _clock) = (router, request, sender, routingActor, clock);
-        _arrivedAt = clock.GetTimestamp();
+        (_router, _request, _sender, _routingActor, _calls) = (router, request, sender, routingActor, calls);
+        _arrivedAt = calls.Clock.GetTimestamp();
         if (request.Options.Deadline is { } deadline)
         {
-            _expiry = clock.CreateTimer(static self => ((OrderedRequest)self!).Reject(Expired), this, deadline, Timeout.InfiniteTimeSpan);
+            _expiry = calls.Clock.CreateTimer(static self => ((OrderedRequest)self!).Reject(Expired), this, deadline, Timeout.InfiniteTimeSpan);
         }
     }
 
     public async ValueTask RunAsync()
     {
-        var timeLeft = _request.Options.Deadline - _clock.GetElapsedTime(_arrivedAt);
+        var timeLeft = _request.Options.Deadline - _calls.Clock.GetElapsedTime(_arrivedAt);
         if (timeLeft <= TimeSpan.Zero)
         {
             Reject(Expired);
@@ -48,7 +48,7 @@ internal sealed class OrderedRequest : IOrderedCall
         {
             BackgroundFlow.Enter(); // a rejected request would leave a gap in the sender's order
             var result = await _router.SendForActorAsync(_request, _request.Options with { Deadline = timeLeft }).ConfigureAwait(false);
-            _sender.Tell(result, _routingActor);
+            Answer(result);
         }
     }
 
@@ -56,8 +56,18 @@ internal sealed class OrderedRequest : IOrderedCall
     {
         if (TryLeaveQueue())
         {
-            _sender.Tell(_router.Refuse(_request.Service, rejection), _routingActor);
+            Answer(_router.Refuse(_request.Service, rejection));
         }
+    }
+
+    private void Answer(in RequestResult result)
+    {
+        if (!result.IsReplied && (_sender.IsNobody() || _sender is DeadLetterActorRef))
+        {
+            _calls.ReportUnobservedFailure(_request, result);
+        }
+
+        _sender.Tell(result, _routingActor);
     }
 
     /// <summary>The deadline competes with the request's turn, and only the first of them counts.</summary>

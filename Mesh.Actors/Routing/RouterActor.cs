@@ -100,7 +100,7 @@ internal sealed class RouterActor : ReceiveActor, IWithTimers
 
         if (request.KeepOrder && _router.IsValid(request)) // an invalid request is rejected below, and need not wait for that
         {
-            _ordered.GetQueues(request.Service).Add(request.Key!, new OrderedRequest(_router, request, Sender, Self, _ordered.Clock));
+            _ordered.GetQueues(request.Service).Add(request.Key!, new OrderedRequest(_router, request, Sender, Self, _ordered));
             return;
         }
 

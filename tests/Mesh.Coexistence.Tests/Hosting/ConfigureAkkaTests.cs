@@ -233,6 +233,20 @@ public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.tes
         Assert.Equal(isAddedByAnActor, hasStartedActors);
     }
 
+    [Theory]
+    [InlineData("shop-dispatcher.executor = channel-executor", true)]
+    [InlineData("shop-dispatcher.executor = task-executor", true)]
+    [InlineData("shop-dispatcher.type = TaskDispatcher", true)]
+    [InlineData("shop-dispatcher.executor = fork-join-executor", false)]
+    public async Task ConfigureAkka_Dispatcher_WarnsOnlyIfItSharesRequestContexts(string setting, bool sharesContexts)
+    {
+        await using var nodes = new RealNodes();
+
+        await nodes.StartAsync(mesh => mesh.ConfigureAkka(akka => akka.AddHocon(setting, HoconAddMode.Prepend)));
+
+        Assert.Equal(sharesContexts ? [true] : [], nodes.GetLog(2954).Select(line => line.Contains(setting, StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task ConfigureAkka_AppendedLoggers_AreUsed()
     {

@@ -79,6 +79,21 @@ public sealed class OrderedRequestTests
     }
 
     [Fact]
+    public async Task KeepOrder_LimitIsReached_LogsOnlyTheRequestWithoutASender()
+    {
+        await using var nodes = new RealNodes();
+        var router = (await nodes.StartAsync(mesh => AddNumbers(mesh.Set("mesh.services.numbers.queue-limit", "1")), AddGate)).GetActor<MeshRouter>();
+        var held = AskAsync(router, Create("a", Hold));
+        Assert.Equal(Reason.Overloaded, (await AskAsync(router, Create("asked", 0))).Reason);
+
+        router.Tell(Create("told", 0), ActorRefs.NoSender);
+
+        Mentions.All(await nodes.WaitForLogAsync(2945), "'told'", "'numbers'", "mesh.services.numbers.queue-limit");
+        _gate.Opened.SetResult();
+        Assert.True((await held).IsReplied);
+    }
+
+    [Fact]
     public async Task KeepOrder_OverAClusterClientWithoutLocalAffinity_UsesOneRoutingActor()
     {
         await using var nodes = new RealNodes();

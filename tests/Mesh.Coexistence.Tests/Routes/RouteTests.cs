@@ -351,6 +351,25 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
         _gate.Opened.SetResult();
     }
 
+    [Fact]
+    public async Task Tell_AfterTheExitHasDroppedAnEarlierMessage_DoesNotTakeEffect()
+    {
+        await using var cluster = await StartAsync();
+        var (route, services) = (Observe(cluster).Route, cluster.Nodes[0].Services);
+        var running = route.Ask(new Wait("a"), Patience);
+        await _gate.Entered.Task.WaitAsync(Patience);
+        var earlier = route.Ask(new Append("a", 1), Patience);
+
+        services.GetRequiredService<Routing.OrderedCalls>().OnExited("this node has exited."); // the node can still send for a moment
+        var later = route.Ask(new Append("a", 2), Patience);
+        _gate.Opened.SetResult();
+
+        await running;
+        await Assert.ThrowsAsync<MeshException>(() => earlier);
+        await Assert.ThrowsAsync<MeshException>(() => later);
+        Assert.Empty(await services.GetRequiredService<IMesh>().Get<ILedger>("a").Read());
+    }
+
     private static string FindKeyOf(MeshTestCluster cluster, string node) =>
         Enumerable.Range(0, 100).Select(number => $"k{number}").First(key => cluster.OwnerOf<ILedger>(key).Name == node);
 

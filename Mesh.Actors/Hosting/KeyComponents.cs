@@ -65,6 +65,8 @@ internal static class KeyComponents
         services.AddSingleton<MailboxFactory>();
         services.TryAddSingleton<JobLeases>();
         services.AddSingleton(provider => new JobCounts(GetNode(provider).RequestClock));
+        services.AddSingleton<LeaseClock>();
+        services.AddSingleton(provider => new JobDeclines(GetNode(provider), bindView(provider)));
         services.AddSingleton<JobDelivery>();
         services.AddSingleton<JobSupport>();
         services.AddSingleton(provider => new NodeWorkers(provider.GetRequiredService<JobSupport>(), bindView(provider)));

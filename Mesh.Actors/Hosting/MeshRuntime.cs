@@ -305,6 +305,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         var unjoined = new NodeRow(State.Identity.ToString(), Plane.Leases.Voters.Own.ToString(), Cluster: null, stored)
         {
             CertificateHash = Plane.Identity!.Current.CertificateHash,
+            ClusterName = Options.Node.ClusterName,
         };
         return NodeRows.DescribeReplica(unjoined, View, ClusterId, isLeaving: Lifecycle.ShutdownReason is not null);
     }

@@ -64,6 +64,8 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
         _context.IsRunningMethod = false; // still set if the previous method threw
         var turn = request.Kind switch
         {
+            RequestKind.MailboxTurn when request.Payload.Span.SequenceEqual(KeyCalls.HandOverJobs.Span) =>
+                _mailbox.HandOverJobsAsync(request, cancellation),
             RequestKind.MailboxTurn => _mailbox.RunTurnAsync(request, cancellation),
             RequestKind.ReminderChange => new ReminderChangeProcessor<TState>(_context, _mailbox).ChangeAsync(request),
             _ => _requests.WriteAsync(request, cancellation),
@@ -104,6 +106,9 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
         _requests.Abandon();
         return _mailbox.AbandonAsync();
     }
+
+    /// <inheritdoc/>
+    public Task ReleaseJobAsync() => _mailbox.ReleaseJobAsync();
 
     /// <inheritdoc/>
     public Task DisposeLiveObjectsAsync(Deactivate order) => _context.Service.StopAsync(order);

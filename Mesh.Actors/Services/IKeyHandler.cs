@@ -76,6 +76,11 @@ internal interface IKeyHandler
     /// </summary>
     Task AbandonAsync() => Task.CompletedTask;
 
+    /// <summary>
+    /// Called when a drain has timed out while a job runs. Records that the end of this process is no crash of that job. Thread-safe.
+    /// </summary>
+    Task ReleaseJobAsync() => Task.CompletedTask;
+
     /// <summary>Called when an abandoned method has returned after all. Doesn't throw.</summary>
     Task DisposeLiveObjectsAsync(Deactivate order) => Task.CompletedTask;
 }

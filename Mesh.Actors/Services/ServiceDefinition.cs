@@ -154,6 +154,9 @@ public sealed record ServiceDefinition
     /// <summary>Whether a running job is canceled when its key moves, as a message is.</summary>
     internal bool InterruptsMovedJobs { get; init; }
 
+    /// <summary>Whether a job waits for another version if its method has no parameter for one of its arguments.</summary>
+    internal bool JobsNeedKnownArguments { get; init; }
+
     /// <summary>Whether the cause of a failed message ignores the timeouts and crashes of earlier attempts.</summary>
     internal bool ReportsOnlyLastAttempt { get; init; }
 

@@ -139,7 +139,7 @@ public sealed class SuspectMessageTests : MailTest
     public async Task Messages_TakenButTheTurnRanOutOfTime_AreNotSuspects()
     {
         await PayAsync(1, 2, 3, 4);
-        Assert.True(Rig.Store.Get<Suspects>().TryBegin(MailStep.RunAlone, wasInvited: false)); // so that no suspect could run
+        Assert.NotNull(Rig.Store.Get<Suspects>().TryBegin(MailStep.RunAlone, wasInvited: false)); // so that no suspect could run
         Rig.OnDeposit = (cents, _) =>
         {
             Rig.Clock.Advance(cents == 1 ? 2 * MailRules.TurnTime : default);
@@ -163,7 +163,7 @@ public sealed class SuspectMessageTests : MailTest
         };
         await Receiver.Look();
         await Receiver.Content.StopAsync(new(DeactivationReason.Idle, TimeSpan.FromMinutes(1), TimeProvider.System));
-        Assert.True(Rig.Store.Get<Suspects>().TryBegin(MailStep.RunAlone, wasInvited: false)); // so that no suspect could run
+        Assert.NotNull(Rig.Store.Get<Suspects>().TryBegin(MailStep.RunAlone, wasInvited: false)); // so that no suspect could run
 
         var next = Rig.Activate("b");
         await next.Look();

@@ -32,6 +32,21 @@ public sealed class SuspectsTests : IDisposable
     });
 
     [Fact]
+    public Task Window_SuspectsOutlastTheProofTime_DoublesAlthoughNoneHasEnded() => Task.Run(() =>
+    {
+        AddKeys(30, MailStep.RunAsSuspect);
+
+        _clock.Advance(PaceRules.ProofTime);
+        _suspects.ReleaseProven();
+        _turns.ToList().ForEach(turn => turn());
+        _turns.Clear();
+
+        Assert.Equal((8 + 16, 30), (_running.Count, _suspects.Keys));
+        Assert.Equal([24, 6], RunRounds().Select(round => round.Length));
+        Assert.Equal(0, _suspects.Keys);
+    });
+
+    [Fact]
     public Task SuspectsOfASecondCrash_AmongOtherSuspects_RunAloneAndLast() => Task.Run(() =>
     {
         AddKeys(3, MailStep.RunAlone);

@@ -273,6 +273,27 @@ public abstract class JobContract : StoreTest
     }
 
     [StoreFact]
+    public async Task Take_SomeJobsAreSkipped_LeasesTheOthers()
+    {
+        await SendAsync(Job(1), Job(2), Delayed(3, Now), Delayed(4, Now));
+        long[] skipped = [(await FindAsync(1)).Message.Seq, (await FindAsync(3)).Message.Seq];
+
+        var ready = await Jobs.TakeAsync(new(Service, new(Ready: 0, Due: null), Limit: 1, Now, LeaseEnd) { Skipped = skipped });
+        var due = await Jobs.TakeAsync(new(Service, new(Ready: null, Now), Limit: 1, Now, LeaseEnd) { Skipped = skipped });
+
+        Assert.Equal([JobKey(2), JobKey(4)], ready.Concat(due).Select(row => row.Key));
+    }
+
+    [StoreFact]
+    public async Task FindKeysWithDueJobs_KeysInEachCondition_ReturnsReadyAndDueJobsAndCancellations()
+    {
+        await SendAsync(Job(0), Job(1, Cancel), Delayed(2, Now), Delayed(3, LeaseEnd), Message("anna", "run"));
+        string[] keys = [.. Enumerable.Range(0, 5).Select(number => JobKey(number).Key), "anna"];
+
+        Assert.Equal(keys[..3], await Jobs.FindKeysWithDueJobsAsync(Service, keys, Now));
+    }
+
+    [StoreFact]
     public async Task RemoveExpired_MoreRecordsThanABatch_RemovesThemInSteps()
     {
         const int Count = IJobTables.RemovalBatch + 1;

@@ -63,6 +63,10 @@ internal sealed class DecodedMessage(StoredMessage row)
         || (Call is { Deferral: null, ReplyTo: null, IsFollowUp: false } call && JobKeys.BelongsToJob(key, call.Context)
             && !IsSystem && ReminderCallName is null && EventMethod.TopicOf(call.Method) is null);
 
+    /// <summary>Adds the <see cref="StoredFailure.Crashes"/> to the attempts that the row counts.</summary>
+    public MessageTries AddCrashes(MessageTries tries) =>
+        Error is { Crashes: > 0 and var crashes } ? tries with { UnknownEnds = tries.UnknownEnds + crashes } : tries;
+
     public MessageState GetState(DateTimeOffset now)
     {
         if (IsParked)

@@ -12,6 +12,13 @@ internal static partial class TypedServiceLog
         + "If a member was renamed, restore its JSON name with [JsonPropertyName]")]
     public static partial void ArgumentsReplaced(this ILogger log, string method, string service, string key, string differences);
 
+    [LoggerMessage(
+        2374,
+        LogLevel.Warning,
+        "Unknown argument ignored: {Method} of '{Service}' runs for key '{Key}' without the stored argument '{Argument}', because this "
+        + "version has no such parameter. Deploy a new parameter to all nodes before you send it. If you have removed it, no action is needed.")]
+    public static partial void ArgumentIgnored(this ILogger log, string method, string service, string key, string argument);
+
     [LoggerMessage(2361, LogLevel.Warning, "Stored state has unknown members: {Details}")]
     public static partial void StateMembersUnknown(this ILogger log, string details);
 

@@ -142,6 +142,8 @@ internal static class ServiceDefinitionReader
         RecordsJobs = settings.Flag($"{section}.job-records", $"{Defaults}.job-records"),
         CancelsOnlyScheduledJobs = settings.Choice($"{section}.cancel-job", ["any", "scheduled"], $"{Defaults}.cancel-job") == "scheduled",
         InterruptsMovedJobs = settings.Choice($"{section}.moved-jobs", ["finish", "interrupt"], $"{Defaults}.moved-jobs") == "interrupt",
+        JobsNeedKnownArguments =
+            settings.Choice($"{section}.unknown-job-arguments", ["ignore", "wait"], $"{Defaults}.unknown-job-arguments") == "wait",
         ReportsOnlyLastAttempt =
             settings.Choice($"{section}.failure-cause", ["any-attempt", "last-attempt"], $"{Defaults}.failure-cause") == "last-attempt",
         WaitsForAbandoned = settings.Flag($"{section}.wait-for-abandoned", $"{Defaults}.wait-for-abandoned"),

@@ -48,6 +48,34 @@ internal static class ArgumentReader
         return error is null ? ApplyDefaults(method, arguments, out error) : null;
     }
 
+    /// <summary>Returns the name of a stored argument that is not null, and has no parameter; null if there is none.</summary>
+    /// <remarks>Mesh's own additions begin with a dollar sign. Reading the arguments reports invalid JSON.</remarks>
+    public static string? FindUnknown(ContractMethod method, ReadOnlySpan<byte> json)
+    {
+        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = int.MaxValue });
+        try
+        {
+            reader.Read();
+            while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+            {
+                var name = reader.GetString()!;
+                reader.Read();
+                if (reader.TokenType != JsonTokenType.Null && !name.StartsWith('$') && Find(method, name) is null)
+                {
+                    return name;
+                }
+
+                reader.Skip();
+            }
+
+            return null;
+        }
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
     private static object?[] CreateArgumentArray(ContractMethod method) =>
         new object?[method.Parameters.Length + (method.Cancellation < 0 ? 0 : 1)];
 

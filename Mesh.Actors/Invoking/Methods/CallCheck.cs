@@ -49,9 +49,9 @@ internal sealed class CallCheck(ServiceClass service, ContextTypes contextTypes,
         var arguments = isJson
             ? ArgumentReader.Read(method, bytes.Span, out var error, out isExactMatch)
             : ArgumentReader.ReadFormatted(method, bytes, out error);
-        if (!isExactMatch && request.Kind.IsDeferred() && FindRenamedMembers(method, request, bytes) is { } renamed)
+        if (!isExactMatch && request.Kind.IsDeferred() && FindMismatch(method, request, bytes) is { } mismatch)
         {
-            rejection = Postpone(renamed);
+            rejection = Postpone(mismatch);
             return null;
         }
 
@@ -118,14 +118,26 @@ internal sealed class CallCheck(ServiceClass service, ContextTypes contextTypes,
     }
 
     /// <summary>Returns why a deferred call must not run with this version's parameters; null if it may run.</summary>
-    private string? FindRenamedMembers(ContractMethod method, in Request request, ReadOnlyMemory<byte> arguments)
+    private string? FindMismatch(ContractMethod method, in Request request, ReadOnlyMemory<byte> arguments)
     {
         var comparison = MemberComparison.CompareArguments(method, arguments);
         if (!comparison.HasRenamedMembers)
         {
+            var unknown = ArgumentReader.FindUnknown(method, arguments.Span);
+            if (unknown is not null && request.NeedsKnownArguments)
+            {
+                return $"this version of {method.Name} has no parameter for the argument '{unknown}', so the job waits for another version. "
+                    + $"If you have removed the parameter, restore it until the stored jobs have run, or set mesh.services.{Contract.Name}"
+                    + ".unknown-job-arguments = ignore.";
+            }
+
             if (comparison.HasReplacedMembers)
             {
                 warnings.OnArgumentsReplaced(Contract.Name, request.Key, method, comparison);
+            }
+            else if (unknown is not null)
+            {
+                warnings.OnArgumentIgnored(Contract.Name, request.Key, method, unknown);
             }
 
             return null;

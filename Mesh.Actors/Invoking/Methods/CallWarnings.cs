@@ -40,6 +40,10 @@ internal sealed class CallWarnings(NodeContext node)
     public void OnArgumentsReplaced(string service, string? key, ContractMethod method, MemberComparison comparison) =>
         node.ThrottledLog.Of($"{service} {method.Name}").ArgumentsReplaced(method.Name, service, key ?? "", comparison.ToString());
 
+    /// <summary>Logs that a call runs without one of its arguments.</summary>
+    public void OnArgumentIgnored(string service, string? key, ContractMethod method, string argument) =>
+        node.ThrottledLog.Of($"{service} {method.Name} argument").ArgumentIgnored(method.Name, service, key ?? "", argument);
+
     /// <summary>Logs that a call runs, although a value in its stored context has both missing and unknown members.</summary>
     public void OnContextReplaced(string service, string? key, string name, MemberComparison comparison) =>
         node.ThrottledLog.Of($"{service} context {name}")

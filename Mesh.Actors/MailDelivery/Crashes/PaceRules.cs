@@ -14,7 +14,7 @@ internal readonly record struct PaceRules(TimeSpan Wait)
     private const int AloneFactor = 4;
 
     /// <summary>A suspect that has run for this long is not expected to crash its node, unless it runs alone.</summary>
-    private static readonly TimeSpan ProofTime = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan ProofTime = TimeSpan.FromSeconds(10);
 
     /// <summary>The longest wait for a lost node.</summary>
     public TimeSpan MaxWait => Wait * AloneFactor;

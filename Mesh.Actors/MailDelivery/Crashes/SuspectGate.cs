@@ -11,8 +11,6 @@ namespace Mesh.MailDelivery;
 internal sealed class SuspectGate(
     Suspects suspects, Func<Task> requestTurn, TimeProvider clock, TaskCreationOptions resumption, CancellationToken stopping)
 {
-    private const int NotEntered = -1;
-
     /// <summary>The maximum wait for a turn. If a key gets no turn within this time, the next key is invited.</summary>
     private static readonly TimeSpan MaxTurnWait = TimeSpan.FromSeconds(1);
 
@@ -20,7 +18,7 @@ internal sealed class SuspectGate(
     private static readonly TimeSpan MaxExpectedTime = TimeSpan.FromMinutes(10);
 
     private volatile Ticket? _ticket; // from the time at which the key is queued until it uses its invitation
-    private int _entered = NotEntered; // the step with which the key has its place
+    private LinkedListNode<SuspectRun>? _entered; // null unless the key has a place
 
     /// <summary>Whether the key waits in the node's queue. Thread-safe.</summary>
     public bool IsWaiting => _ticket is { Invitation.Task.IsCompleted: false };
@@ -35,8 +33,8 @@ internal sealed class SuspectGate(
 
         var used = _ticket;
         _ticket = null;
-        var hasEntered = suspects.TryBegin(step, wasInvited: used is not null);
-        _entered = hasEntered ? (int)step : NotEntered;
+        _entered = suspects.TryBegin(step, wasInvited: used is not null);
+        var hasEntered = _entered is not null;
         used?.EndInvitation();
         used?.EndExpectation();
         if (!hasEntered)
@@ -53,9 +51,9 @@ internal sealed class SuspectGate(
     /// <summary>Releases the key's place, if it has one. An abandoned turn and the code that abandons it may both call this.</summary>
     public void Exit()
     {
-        if (Interlocked.Exchange(ref _entered, NotEntered) is not NotEntered and var step)
+        if (Interlocked.Exchange(ref _entered, null) is { } run)
         {
-            suspects.End((MailStep)step);
+            suspects.End(run);
         }
     }
 

@@ -22,7 +22,9 @@ internal sealed class Suspects
     private readonly ILogger _log;
     private readonly Queue<TaskCompletionSource> _together = new();
     private readonly Queue<TaskCompletionSource> _alone = new();
-    private SuspectCounts _running;
+    private readonly LinkedList<SuspectRun> _unproven = new(); // the running suspects that share the window, oldest first
+    private SuspectCounts _running; // without the proven suspects
+    private int _proven;
     private SuspectCounts _invited;
     private SuspectCounts _expected; // invited keys that have not tried to begin, even if their invitations have ended
     private TimeSpan? _lastSeenAt; // monotonic time; null unless the node is recovering
@@ -44,7 +46,7 @@ internal sealed class Suspects
         {
             lock (_lock)
             {
-                return Waiting.Total + Started.Total;
+                return Waiting.Total + Started.Total + _proven;
             }
         }
     }
@@ -56,21 +58,26 @@ internal sealed class Suspects
 
     private SuspectCounts Started => new(_running.Together + _invited.Together, _running.Alone + _invited.Alone);
 
-    /// <summary>Lets a suspect run if the limit allows it; <see cref="End"/> must follow.</summary>
+    /// <summary>Lets a suspect run; <see cref="End"/> must follow. Returns null if the limit does not allow it.</summary>
     /// <param name="step">How the suspect must run.</param>
     /// <param name="wasInvited">Whether the key has already waited in the queue. Other keys must not overtake the queue.</param>
-    public bool TryBegin(MailStep step, bool wasInvited)
+    public LinkedListNode<SuspectRun>? TryBegin(MailStep step, bool wasInvited)
     {
-        bool isFirst, mayRun;
+        bool isFirst;
+        LinkedListNode<SuspectRun>? run = null;
         lock (_lock)
         {
             isFirst = _lastSeenAt is null;
             _lastSeenAt = _clock.Monotonic();
-            mayRun = wasInvited
+            var hasCapacity = wasInvited
                 ? SuspectRules.HasCapacity(step, _running, _endedRuns)
                 : GetQueue(step).Count == 0 && SuspectRules.HasCapacity(step, Started, _endedRuns);
-            mayRun = mayRun && Pace.TryBegin(GetKind(step));
-            _running = _running.Add(step, mayRun ? 1 : 0);
+            if (hasCapacity && Pace.TryBegin(GetKind(step)))
+            {
+                _running = _running.Add(step, 1);
+                var started = new SuspectRun(step, _clock.Monotonic());
+                run = step == MailStep.RunAlone ? new(started) : _unproven.AddLast(started);
+            }
         }
 
         if (isFirst)
@@ -78,22 +85,52 @@ internal sealed class Suspects
             _log.SuspectsFound();
         }
 
-        return mayRun;
+        return run;
     }
 
     /// <summary>Called when the suspect's outcome is stored.</summary>
-    public void End(MailStep step)
+    public void End(LinkedListNode<SuspectRun> run)
     {
         Interlocked.Increment(ref _totalRuns);
-        Pace.End(GetKind(step));
+        Pace.End(GetKind(run.Value.Step));
         lock (_lock)
         {
-            _running = _running.Add(step, -1);
-            _endedRuns++;
+            if (run.List is null && run.Value.Step != MailStep.RunAlone)
+            {
+                _proven--;
+            }
+            else
+            {
+                LeaveWindow(run);
+            }
+
             _lastSeenAt = _clock.Monotonic();
         }
 
         Invite();
+    }
+
+    /// <summary>
+    /// Lets the suspects that have run for <see cref="PaceRules.ProofTime"/> count as ended, so that long jobs do not keep other suspects
+    /// waiting. Called regularly.
+    /// </summary>
+    public void ReleaseProven()
+    {
+        var hasReleased = false;
+        lock (_lock)
+        {
+            while (_unproven.First is { } oldest && _clock.Monotonic() - oldest.Value.StartedAt >= PaceRules.ProofTime)
+            {
+                LeaveWindow(oldest);
+                _proven++;
+                hasReleased = true;
+            }
+        }
+
+        if (hasReleased)
+        {
+            Invite();
+        }
     }
 
     /// <summary>Queues a key. <see cref="EndInvitation"/> must follow, unless the key cancels the invitation while it waits.</summary>
@@ -156,6 +193,13 @@ internal sealed class Suspects
 
     private Queue<TaskCompletionSource> GetQueue(MailStep step) => step == MailStep.RunAlone ? _alone : _together;
 
+    private void LeaveWindow(LinkedListNode<SuspectRun> run)
+    {
+        run.List?.Remove(run);
+        _running = _running.Add(run.Value.Step, -1);
+        _endedRuns++;
+    }
+
     private void OnPaceChecked()
     {
         lock (_lock)
@@ -197,3 +241,8 @@ internal sealed class Suspects
         }
     }
 }
+
+/// <summary>A suspect that has begun.</summary>
+/// <param name="Step">How the suspect runs.</param>
+/// <param name="StartedAt">The monotonic time of its start.</param>
+internal readonly record struct SuspectRun(MailStep Step, TimeSpan StartedAt);

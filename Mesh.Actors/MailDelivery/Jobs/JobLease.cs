@@ -23,6 +23,7 @@ internal sealed class JobLease(StateStore store, MessageItem row, DateTimeOffset
     private volatile bool _isReleased;
     private volatile bool _isLost;
     private volatile bool _hasCrashed;
+    private volatile bool _isUnmarked;
 
     public MessageItem Row => row;
 
@@ -34,7 +35,7 @@ internal sealed class JobLease(StateStore store, MessageItem row, DateTimeOffset
 
     private DateTimeOffset Due => DateTimeOffset.FromUnixTimeMilliseconds(Volatile.Read(ref _due));
 
-    private int StartedTries => row.Message.Tries - MessageTries.PerEnd;
+    private int StartedTries => row.Message.Tries - (_isUnmarked ? 0 : MessageTries.PerEnd);
 
     public static DateTimeOffset GetEnd(DateTimeOffset now) => JobRows.ToMilliseconds(now + Duration);
 
@@ -66,6 +67,13 @@ internal sealed class JobLease(StateStore store, MessageItem row, DateTimeOffset
         _isReleased = true;
         var time = RetryAt = due is null ? null : JobRows.ToMilliseconds(due.Value);
         return WriteAsync(() => MoveAsync(tries.Stored, time, body));
+    }
+
+    /// <summary>Removes the mark of the start. The row stays postponed, because the method may run until this process has exited.</summary>
+    public Task UnmarkAsync()
+    {
+        _isUnmarked = true;
+        return WriteAsync(() => _isReleased ? Task.FromResult(true) : MoveAsync(StartedTries, Due, body: null));
     }
 
     /// <summary>Deletes the job, and returns whether it existed. A success counts even if the lease has ended.</summary>

@@ -6,7 +6,8 @@ using Mesh.Workflows;
 namespace Mesh.MailDelivery;
 
 /// <summary>Takes the next step of a job, for a key's mailbox turn and for a worker. Thread-safe.</summary>
-internal sealed class JobDelivery(MessageCall calls, DelayedMessages delayed, JobLeases leases, JobCounts counts, DelayCounts delays)
+internal sealed class JobDelivery(
+    MessageCall calls, DelayedMessages delayed, JobLeases leases, LeaseClock leaseClock, JobCounts counts, DelayCounts delays)
 {
     private int _hasReportedSchema;
 
@@ -19,7 +20,7 @@ internal sealed class JobDelivery(MessageCall calls, DelayedMessages delayed, Jo
     /// <summary>Returns the jobs and the cancellations that matter for a batch. Returns null if the batch must not run now.</summary>
     /// <remarks>A worker takes only the single row of a key, and only if it is not marked. So no lease begins after the key's take.</remarks>
     public async ValueTask<IReadOnlyList<MessageItem>?> ListRowsAsync<TState>(
-        DurableKeyContext<TState> context, IReadOnlyList<StoredMessage> batch, StoreDeadline deadline)
+        DurableKeyContext<TState> context, StoredMailbox mailbox, IReadOnlyList<StoredMessage> batch, StoreDeadline deadline)
         where TState : class, new()
     {
         if (!NeedsRows(context.Key.Key, batch, isStateless: context.Service.Class is { IsStateless: true }))
@@ -28,12 +29,14 @@ internal sealed class JobDelivery(MessageCall calls, DelayedMessages delayed, Jo
         }
 
         var rows = await context.Store.BackgroundJobs.ListAsync(context.Key, deadline.OrStopped).ConfigureAwait(false);
-        var mustWait = leases.Holds(context.Key) || HasLease(rows, context.Clock.GetUtcNow()) || HasDeletedJob(context.Key, batch, rows);
+        var now = await leaseClock.ReadAsync(deadline.OrStopped).ConfigureAwait(false);
+        var hasLease = rows.Any(row => JobRows.IsLeased(row, now) && !mailbox.HasMarked(row.Message.Name));
+        var mustWait = leases.Holds(context.Key) || hasLease || HasDeletedJob(context.Key, batch, rows);
         return mustWait ? null : rows;
     }
 
-    /// <summary>Runs a job or its failure handler, unless the job is a duplicate or has to wait. Returns null if the row is done.</summary>
-    public async Task<DeliveryFailure?> RunAsync<TState>(
+    /// <summary>Runs a job or its failure handler, unless the job is a duplicate or has to wait.</summary>
+    public async Task<AttemptResult> RunAsync<TState>(
         DurableKeyContext<TState> context, JobAttempt attempt, KeyChanges<TState> changes, RunningTurn turn)
         where TState : class, new()
     {
@@ -42,12 +45,19 @@ internal sealed class JobDelivery(MessageCall calls, DelayedMessages delayed, Jo
         {
             changes.Supersede(JobRows.FindDuplicates(attempt.Rows, original.Message.Seq, from: job.Seq).Select(row => row.Message.Name));
             LogDuplicate(context, original);
-            return null;
+            return AttemptResult.Duplicate;
         }
 
         if (await FindWaitAsync(context, attempt, changes, started).ConfigureAwait(false) is { } wait)
         {
             return wait;
+        }
+
+        if (turn.LeavesJobsToWorkers)
+        {
+            // Later jobs with this ID are dropped next, so a sender without access must not keep the ID.
+            var refusal = job.IsDeferredJob ? await delayed.CheckSenderAsync(context, job.Call!.Value, changes).ConfigureAwait(false) : null;
+            return refusal is null ? AttemptResult.LeftToWorkers : AttemptResult.Fail(refusal.Value);
         }
 
         ReportMissingObjects(context);
@@ -67,10 +77,8 @@ internal sealed class JobDelivery(MessageCall calls, DelayedMessages delayed, Jo
             changes.AfterCommit(() => counts.Add(key.Service, outcome.State));
         }
 
-        return failure;
+        return AttemptResult.FromCall(failure);
     }
-
-    private static bool HasLease(IReadOnlyList<MessageItem> rows, DateTimeOffset now) => rows.Any(row => JobRows.IsLeased(row, now));
 
     /// <summary>A worker may have ended its job since the take, which has deleted the duplicates in the batch.</summary>
     private static bool HasDeletedJob(DurableKey key, IReadOnlyList<StoredMessage> batch, IReadOnlyList<MessageItem> rows) =>
@@ -101,7 +109,7 @@ internal sealed class JobDelivery(MessageCall calls, DelayedMessages delayed, Jo
     }
 
     /// <summary>Returns why a job does not begin now; null if it begins.</summary>
-    private async ValueTask<DeliveryFailure?> FindWaitAsync<TState>(
+    private async ValueTask<AttemptResult?> FindWaitAsync<TState>(
         DurableKeyContext<TState> context, JobAttempt attempt, KeyChanges<TState> changes, DateTimeOffset now)
         where TState : class, new()
     {
@@ -111,11 +119,11 @@ internal sealed class JobDelivery(MessageCall calls, DelayedMessages delayed, Jo
             // A sender without access must not occupy the ID until then.
             if (await delayed.CheckSenderAsync(context, job.Call!.Value, changes).ConfigureAwait(false) is { } refusal)
             {
-                return refusal;
+                return AttemptResult.Fail(refusal);
             }
 
             delays.Add(key.Service, DelayOutcome.Scheduled);
-            return DeliveryFailure.FromWait(due);
+            return AttemptResult.Wait(due);
         }
 
         if (JobRules.FindCancellation(attempt.Rows, job.Seq) is { } cancellation)
@@ -125,11 +133,11 @@ internal sealed class JobDelivery(MessageCall calls, DelayedMessages delayed, Jo
                 context.Log.Of($"{key.Service} {job.Method} held").DelayedMessageHeld(job.Method, key.Service, key.Key, cancellation.Message.Seq);
             }
 
-            return DeliveryFailure.FromWait(DelayRules.GetNextCheck(new DecodedMessage(cancellation).FindQueueTime(now) ?? now, now));
+            return AttemptResult.Wait(DelayRules.GetNextCheck(new DecodedMessage(cancellation).FindQueueTime(now) ?? now, now));
         }
 
         var isHeld = context.Settings.HoldsReminders && job.Call?.Deferral is { IsImmediate: false };
-        return isHeld ? DeliveryFailure.FromWait(now + MailRules.HoldRecheckInterval) : null;
+        return isHeld ? AttemptResult.Wait(now + MailRules.HoldRecheckInterval) : null;
     }
 
     private void ReportMissingObjects<TState>(DurableKeyContext<TState> context)

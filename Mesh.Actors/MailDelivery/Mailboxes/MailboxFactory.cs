@@ -9,6 +9,7 @@ internal sealed class MailboxFactory(
     StoreConnection connection,
     MessageCall calls,
     JobDelivery jobs,
+    JobDeclines declines,
     JobCounts jobCounts,
     DelayedMessages delayed,
     MailNotices notices,
@@ -35,7 +36,7 @@ internal sealed class MailboxFactory(
     {
         var gate = new SuspectGate(suspects, turns.RequestAsync, context.Clock, context.Store.Resumption, context.Stopping);
         var mailbox = CreateMailbox(context, turns.Ahead, lease: null);
-        var messages = new MessageProcessor<TState>(context, gate, mailbox, turns.Ahead, calls, jobs, crashes, parkGrace, versions);
+        var messages = new MessageProcessor<TState>(context, gate, mailbox, turns.Ahead, calls, jobs, declines, crashes, parkGrace, versions);
         return new(messages, new(context, gate, crashes, delayed) { Jitter = node.Jitter, Counts = node.Retries }, gate);
     }
 

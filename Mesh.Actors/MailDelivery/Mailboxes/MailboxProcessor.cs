@@ -175,6 +175,38 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
         }
     }
 
+    /// <summary>Runs the turn of a <see cref="JobHandover"/>, unless the key has got a slot meanwhile.</summary>
+    public async ValueTask<Reply> HandOverJobsAsync(Request request, CancellationToken cancellationToken)
+    {
+        var turn = new RunningTurn(request, context.Served.Definition, context.Clock, context.Stopping, cancellationToken)
+        {
+            LeavesJobsToWorkers = true,
+        };
+        if (!Turns.IsDelayed || HasPendingRetry || turn.IsStopping || !context.RunsMail || context.IsPaused
+            || context.Served.IsHeldElsewhere || !context.Served.TryHold())
+        {
+            return Reply.Empty;
+        }
+
+        try
+        {
+            var messages = (_processors ??= factory.CreateProcessors(context, Turns)).Messages;
+            await JobHandover.RunAsync(context, messages, request, turn).ConfigureAwait(false);
+            return Reply.Empty;
+        }
+        catch (Exception exception) when (exception is StoreRefusedException or StoreUnavailableException)
+        {
+            return context.HandleStoreFailure(exception);
+        }
+        catch (IncompatibleStateException exception)
+        {
+            return exception.ToReply(); // the key's next turn records the failure
+        }
+    }
+
+    /// <inheritdoc cref="Services.IKeyHandler.ReleaseJobAsync"/>
+    public Task ReleaseJobAsync() => _processors?.Messages.ReleaseJobAsync() ?? Task.CompletedTask;
+
     /// <summary>Hands unprocessed messages back to the store. Called after the key's last turn.</summary>
     public Task StopAsync(CancellationToken cancellationToken)
     {

@@ -43,6 +43,8 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
     /// <summary>The longest time that a method of the key may take.</summary>
     public required TimeSpan MethodTimeout { private get; init; }
 
+    private string Key => key.Key;
+
     private TimeSpan Now => clock.Monotonic();
 
     private TimeSpan Timeout => MailRules.GetTurnTimeout(MethodTimeout);
@@ -210,7 +212,7 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
     }
 
     /// <summary>One mailbox turn. It receives the reply to the turn's request.</summary>
-    private sealed class MailboxTurn(MailboxTurns turns) : IReplySink, IThreadPoolWorkItem
+    private sealed class MailboxTurn(MailboxTurns turns) : IReplySink, IKeyWork
     {
         private const long NotBegun = -1;
 
@@ -220,6 +222,8 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
         private int _isAnswered;
 
         public Task<AttemptReply> End => _end.Task;
+
+        public string Key => turns.Key;
 
         public BudgetPlace? Place { get; private set; }
 

@@ -16,6 +16,7 @@ internal sealed class MessageProcessor<TState>(
     TakeAhead ahead,
     MessageCall calls,
     JobDelivery jobs,
+    JobDeclines declines,
     CrashPolicy crashes,
     ParkGrace parkGrace,
     ServiceVersions versions)
@@ -26,7 +27,7 @@ internal sealed class MessageProcessor<TState>(
     private MessageName? _suspect; // the suspect that the current batch has run
     private RetryState? _retry;
     private IReadOnlyList<MessageItem> _jobRows = []; // of the current batch
-    private DecodedMessage? _running; // stays set if its method is abandoned
+    private volatile RunningMessage? _running; // stays set if its method is abandoned
 
     /// <inheritdoc cref="StoredMailbox.Limit"/>
     public int Limit => mailbox.Limit;
@@ -83,7 +84,7 @@ internal sealed class MessageProcessor<TState>(
             return delayed;
         }
 
-        if (await jobs.ListRowsAsync(context, messages, deadline).ConfigureAwait(false) is not { } jobRows)
+        if (await jobs.ListRowsAsync(context, mailbox, messages, deadline).ConfigureAwait(false) is not { } jobRows)
         {
             await mailbox.HandBackAsync().ConfigureAwait(false); // the sweep wakes the key when the worker has finished
             return null;
@@ -114,12 +115,21 @@ internal sealed class MessageProcessor<TState>(
         foreach (var message in mailbox.HasStrictOrder ? messages.Take(1) : messages)
         {
             var failure = new DeliveryFailure(detail, NeedsOtherVersion: versions.HasNewerVersion(Key.Service)) { SkipsHandler = true };
-            await mailbox.RecordFailureAsync(new(message), failure).ConfigureAwait(false);
+            await mailbox.RecordAsync(new(message), AttemptResult.Fail(failure)).ConfigureAwait(false);
         }
     }
 
     /// <summary>Counts a failure if the abandoned method belongs to a message.</summary>
-    public Task FailAbandonedAsync() => _running is { } message ? mailbox.RecordAbandonedAsync(message) : Task.CompletedTask;
+    public Task FailAbandonedAsync() => _running is { } running ? mailbox.RecordAbandonedAsync(running.Message) : Task.CompletedTask;
+
+    /// <inheritdoc cref="Services.IKeyHandler.ReleaseJobAsync"/>
+    public Task ReleaseJobAsync() =>
+        _running is { IsJob: true } running ? mailbox.UnmarkAsync(running.Message.Name, running.Before) : Task.CompletedTask;
+
+    /// <summary>Returns whether a taken message can take its step without a slot: a cancellation, or a job that need not run alone.</summary>
+    public bool NeedsNoSlot(StoredMessage row) => mailbox.IsTaken(row.Name)
+        && PlanAttempt(new(row), mailbox.Track(row)) is { Step: not MailStep.RunAlone } attempt
+        && (attempt.IsJob || (row.Method == JobRows.CancelMethod && attempt.Final is null));
 
     /// <inheritdoc cref="StoredMailbox.ReleaseTakenAsync"/>
     public Task StopAsync(CancellationToken cancellationToken) =>
@@ -141,7 +151,7 @@ internal sealed class MessageProcessor<TState>(
         if (retry.Counts)
         {
             var failure = DeliveryFailure.FromCommit(retry.Result);
-            await RecordFailureAsync(new(remaining), failure).ConfigureAwait(false);
+            await RecordAsync(new(remaining), AttemptResult.Fail(failure)).ConfigureAwait(false);
             return new(CommitOutcome.Refused, failure.Detail);
         }
 
@@ -179,9 +189,9 @@ internal sealed class MessageProcessor<TState>(
         }
 
         // A message that uses tables is alone in its batch.
-        if (failed is [{ Failure.HasLostTransaction: true } lost] && await outage.HasOccurredAsync().ConfigureAwait(false))
+        if (failed is [{ Result.Failure: { HasLostTransaction: true } lost } attempt] && await outage.HasOccurredAsync().ConfigureAwait(false))
         {
-            return Pause(lost.Message.Name, MailRules.OutagePause, lost.Failure.Detail);
+            return Pause(attempt.Message.Name, MailRules.OutagePause, lost.Detail);
         }
 
         // A full mailbox of a receiver is not a failure of these messages. They wait, and keep their order.
@@ -209,7 +219,7 @@ internal sealed class MessageProcessor<TState>(
             if (changes.Consumed.Count == 1)
             {
                 var refused = new DecodedMessage(messages.First(message => message.Name == changes.Consumed[0]));
-                failed.Add(new(refused, DeliveryFailure.FromCommit(result)));
+                failed.Add(new(refused, AttemptResult.Fail(DeliveryFailure.FromCommit(result))));
             }
         }
         else if (changes.Consumed.Count > 0)
@@ -217,9 +227,9 @@ internal sealed class MessageProcessor<TState>(
             result = await PlanRetryAsync(changes, outgoing, result, outage).ConfigureAwait(false);
         }
 
-        foreach (var (message, failure) in failed)
+        foreach (var (message, attemptResult) in failed)
         {
-            await RecordFailureAsync(message, failure).ConfigureAwait(false);
+            await RecordAsync(message, attemptResult).ConfigureAwait(false);
         }
 
         if (failed.Count > 0 && !context.Settings.TrustsLease) // stale state may be why they have failed, unnoticed by any commit
@@ -235,7 +245,8 @@ internal sealed class MessageProcessor<TState>(
     /// caller that waits.
     /// </summary>
     private TakeOffer? OfferNextBatch(RunningTurn turn, int consumed, bool isSlow) =>
-        turn.IsTimeUp || turn.IsStopping || _suspect is not null || mailbox.HasStrictOrder || context.Served.WaitingCount > 0
+        turn.IsTimeUp || turn.IsStopping || turn.LeavesJobsToWorkers || _suspect is not null || mailbox.HasStrictOrder
+        || context.Served.WaitingCount > 0
             ? null
             : ahead.Offer(MailboxBatch.GetNextLimit(mailbox.Limit, consumed, isSlow));
 
@@ -259,11 +270,15 @@ internal sealed class MessageProcessor<TState>(
         return new(CommitOutcome.Refused, result.Detail);
     }
 
-    private async Task RecordFailureAsync(DecodedMessage message, DeliveryFailure failure)
+    private async Task RecordAsync(DecodedMessage message, AttemptResult result)
     {
-        if (await mailbox.RecordFailureAsync(message, failure).ConfigureAwait(false) is { } pause)
+        var decline = result.Failure is { NeedsOtherVersion: true } && context.Served.Background.Workers is { IsEnabled: true }
+            && JobRows.IsJob(Key.Key, message.Row.Method)
+            ? declines.DeclineAsOwner(Key.Service, message)
+            : null;
+        if (await mailbox.RecordAsync(message, result, decline).ConfigureAwait(false) is { KeyPause: { } pause })
         {
-            Pause(message.Name, pause, failure.Detail);
+            Pause(message.Name, pause, result.Failure?.Detail);
         }
     }
 
@@ -315,27 +330,26 @@ internal sealed class MessageProcessor<TState>(
             }
 
             hasMessages = true;
-            var failure = await RunAttemptAsync(message, tries, attempt, changes, turn).ConfigureAwait(false);
+            var result = await RunAttemptAsync(message, tries, attempt, changes, turn).ConfigureAwait(false);
             if (changes.Entries?.Failure is not null)
             {
                 break;
             }
 
-            if (failure is null)
+            if (result.RemovesRow)
             {
                 changes.Consume(message.Name);
             }
             else if (MessageBatchRules.CountsFailure(attempt, turn.WasInterrupted))
             {
-                failed.Add(new(message, failure.Value));
+                failed.Add(new(message, result));
             }
             else
             {
-                var due = MailRules.GetImmediateDueTime(context.Clock.GetUtcNow());
-                await mailbox.ReturnAsync(message.Name, tries, due).ConfigureAwait(false);
+                await mailbox.RecordAsync(message, AttemptResult.Interrupted).ConfigureAwait(false);
             }
 
-            if (MessageBatchRules.EndsBatch(attempt, DescribeBatch(changes, turn, hasMessages), hasFailed: failure is not null))
+            if (MessageBatchRules.EndsBatch(attempt, DescribeBatch(changes, turn, hasMessages), hasFailed: !result.RemovesRow))
             {
                 break;
             }
@@ -344,8 +358,9 @@ internal sealed class MessageProcessor<TState>(
         return true;
     }
 
-    private MessageAttempt PlanAttempt(DecodedMessage message, MessageTries tries)
+    private MessageAttempt PlanAttempt(DecodedMessage message, MessageTries stored)
     {
+        var tries = message.AddCrashes(stored);
         var unknownEnds = context.Service.IsTrusted ? 0 : tries.UnknownEnds;
         var final = mailbox.FindFinalFailure(message, tries);
         var step = final is null
@@ -372,8 +387,8 @@ internal sealed class MessageProcessor<TState>(
         HasParticipants = changes.HasParticipants || context.UsesTables,
     };
 
-    /// <summary>Takes the step of a message. Returns null if the message is done.</summary>
-    private async ValueTask<DeliveryFailure?> RunAttemptAsync(
+    /// <summary>Takes the step of a message.</summary>
+    private async ValueTask<AttemptResult> RunAttemptAsync(
         DecodedMessage message, MessageTries tries, MessageAttempt attempt, KeyChanges<TState> changes, RunningTurn turn)
     {
         if (attempt.IsSuspect)
@@ -393,12 +408,17 @@ internal sealed class MessageProcessor<TState>(
             MessageCall.WarnIfOvertaken(context, message, reminderDue);
         }
 
-        _running = message;
-        var failure = MessageBatchRules.FindParkReason(attempt) ?? await (attempt.IsJob
-            ? jobs.RunAsync(context, new(message, tries, attempt.Final, _jobRows), changes, turn)
-            : calls.RunAsync(context, message, changes, turn, isRetry, attempt.Final)).ConfigureAwait(false);
+        if (MessageBatchRules.FindParkReason(attempt) is { } limit)
+        {
+            return AttemptResult.Fail(limit);
+        }
+
+        _running = new(message, tries, attempt.IsJob);
+        var result = attempt.IsJob
+            ? await jobs.RunAsync(context, new(message, message.AddCrashes(tries), attempt.Final, _jobRows), changes, turn).ConfigureAwait(false)
+            : AttemptResult.FromCall(await calls.RunAsync(context, message, changes, turn, isRetry, attempt.Final).ConfigureAwait(false));
         _running = null;
-        return failure;
+        return result;
     }
 
     /// <summary>Returns whether a message may take its step now. Otherwise the key gets another mailbox turn later.</summary>
@@ -420,7 +440,9 @@ internal sealed class MessageProcessor<TState>(
         return true;
     }
 
-    private readonly record struct FailedAttempt(DecodedMessage Message, DeliveryFailure Failure);
+    private readonly record struct FailedAttempt(DecodedMessage Message, AttemptResult Result);
+
+    private sealed record RunningMessage(DecodedMessage Message, MessageTries Before, bool IsJob);
 
     /// <summary>A batch whose methods have run, and whose changes are not known to be stored.</summary>
     /// <param name="Message">A message of the batch. This state ends when that message is gone.</param>

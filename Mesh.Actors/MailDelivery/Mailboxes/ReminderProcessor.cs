@@ -169,30 +169,38 @@ internal sealed class ReminderProcessor<TState>(
         var error = failure.ToStored(now, context.Settings.StoresExceptions)
             .After(started.Error, hasUnknownEnd, context.Served.Definition.ReportsOnlyLastAttempt);
         var failed = MailRules.FailAttempt(started, now, retries) with { Error = error };
-        TimeSpan? named = failure.RetryAfter is { } asked ? RetryLaterRules.Clamp(Jitter.Lengthen(asked, key.Service, key.Key, name)) : null;
-        var since = started.Error?.PostponedSince ?? now;
-        var kept = MailRules.LimitError(
-            failed with { Error = error with { PostponedSince = named is null ? null : since } }, current.Reminders.Remove(name));
+        DateTimeOffset? since = failure.RetryAfter is null ? null : started.Error?.PostponedSince ?? now;
+        var kept = MailRules.LimitError(failed with { Error = error with { PostponedSince = since } }, current.Reminders.Remove(name));
+        var facts = new AttemptFacts(key, new(failed.Tries - 1, UnknownEnds: 0), retries, now)
+        {
+            Jitter = Jitter,
+            ReminderName = name,
+            PostponedSince = kept.Error is null ? started.Due : since, // without space for its error, a reminder forgets that time
+        };
+        var change = RowRules.Decide(AttemptResult.Fail(failure), facts);
+        if (change.Parks)
+        {
+            if (await EndRetriesAsync(current, name, failed, failure).ConfigureAwait(false) is { } ended)
+            {
+                return ended;
+            }
 
-        // A reminder that has no space for its error cannot remember its first postponement.
-        if (named is { } later && RetryLaterRules.IsFree(now - (kept.Error is null ? started.Due : since)))
+            change = RowRules.Decide(AttemptResult.Fail(failure with { NeedsOtherVersion = true }), facts);
+        }
+
+        var delay = change.Due!.Value - now;
+        if (change.Action == RowAction.Postpone)
         {
             Counts.AddPostponed(key.Service);
             context.Log.Of($"{key.Service} {MessageCodec.GetMethod(started.Method)} postponed")
-                .WorkPostponed(key.Service, key.Key, name, later, failure.Detail);
-            var postponed = kept with { Tries = failed.Tries - 1, Next = now + later };
-            return (await ReplaceAsync(current, name, postponed).ConfigureAwait(false)).Result;
+                .WorkPostponed(key.Service, key.Key, name, delay, failure.Detail);
         }
-
-        if (retries.IsExhausted(failed.Tries) && !failure.NeedsOtherVersion
-            && await EndRetriesAsync(current, name, failed, failure).ConfigureAwait(false) is { } ended)
+        else
         {
-            return ended;
+            LogFailure(name, started, failure, delay);
         }
 
-        var delay = RetryLaterRules.GetCountedDelay(named, Jitter.Shorten(failed.NextAttemptAt - now, key.Service, key.Key, name, failed.Tries));
-        LogFailure(name, started, failure, delay);
-        return (await ReplaceAsync(current, name, kept with { Next = now + delay }).ConfigureAwait(false)).Result;
+        return (await ReplaceAsync(current, name, kept with { Tries = change.Tries.Failures, Next = change.Due }).ConfigureAwait(false)).Result;
     }
 
     /// <summary>Replaces a reminder with its next occurrence, if it has one, and then calls its method, which may change it again.</summary>

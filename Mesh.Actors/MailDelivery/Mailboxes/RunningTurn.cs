@@ -28,6 +28,9 @@ internal sealed class RunningTurn(
     /// </summary>
     public bool HasEmptiedMailbox { get; set; }
 
+    /// <summary>Whether the turn has no slot, and must run no method. See <see cref="JobHandover"/>.</summary>
+    public bool LeavesJobsToWorkers { get; init; }
+
     /// <summary>The reply of the last call. Valid only if <see cref="CallAsync"/> has returned null.</summary>
     public Reply LastReply { get; private set; }
 
@@ -70,6 +73,7 @@ internal sealed class RunningTurn(
                 Metadata = CreateMetadata(call),
                 TimeLeft = timeout,
                 MayHaveRun = true,
+                NeedsKnownArguments = call.Job is not null && settings.JobsNeedKnownArguments,
                 IsStored = true,
                 AwaitsAnswer = call.Stored.ReplyTo is not null,
                 NeedsAuthorization = call.Stored.Checks is { HasAuthorization: false },

@@ -25,7 +25,6 @@ internal sealed class StoredMailbox(
     private readonly TakenMessages _taken = new();
     private int _standAsideChanges = served.StandAsideChanges; // at the last take
     private bool _tookAsStandIn;
-    private (MessageTries Tries, DateTimeOffset? Due) _lastReturned;
     private bool _wasBlocked; // under strict order: a failed message blocked the mailbox at the last check
 
     /// <inheritdoc cref="MailboxTurns.Ahead"/>
@@ -93,6 +92,12 @@ internal sealed class StoredMailbox(
     /// <inheritdoc cref="TakenMessages.Track"/>
     public MessageTries Track(StoredMessage message) => _taken.Track(message);
 
+    /// <summary>Returns whether this node has taken a message, and has neither finished nor returned it.</summary>
+    public bool IsTaken(MessageName message) => _taken.Find(message) is not null;
+
+    /// <inheritdoc cref="TakenMessages.HasMarked"/>
+    public bool HasMarked(MessageName message) => _taken.HasMarked(message);
+
     /// <summary>Called when a commit has removed messages from the mailbox.</summary>
     public void OnConsumed(IReadOnlyList<MessageName> messages, bool isSlow)
     {
@@ -106,104 +111,60 @@ internal sealed class StoredMailbox(
         Limit = HasStrictOrder ? Math.Min(limit, MailboxBatch.FirstLimit) : limit;
     }
 
-    /// <summary>Logs a failed attempt, and schedules the message's retry or its failure handler, or parks the message.</summary>
-    /// <returns>The time for which the key must pause if the message keeps its position; otherwise null.</returns>
-    public async Task<TimeSpan?> RecordFailureAsync(DecodedMessage message, DeliveryFailure failure)
+    /// <summary>Stores and logs the result of an attempt that does not remove its message.</summary>
+    /// <param name="message">The message.</param>
+    /// <param name="result">How the attempt has ended.</param>
+    /// <param name="decline">Set if this node leaves a job that it cannot run to other nodes.</param>
+    public async Task<RowChange> RecordAsync(DecodedMessage message, AttemptResult result, JobDecline? decline = null)
     {
-        var before = _taken.Find(message.Name) ?? message.Tried;
-        if (failure.WaitsUntil is { } time)
+        var stored = _taken.Find(message.Name) ?? message.Tried;
+        var before = result.End is AttemptEnd.Failed or AttemptEnd.LeftToWorkers ? message.AddCrashes(stored) : stored;
+        var final = result.Failure is null ? null : FindFinalFailure(message, before);
+        var facts = new AttemptFacts(key, before, GetRetries(message), clock.GetUtcNow())
         {
-            await ReturnAsync(message.Name, before with { UnknownEnds = 0 }, time).ConfigureAwait(false);
-            return null;
+            Jitter = Jitter,
+            PostponedSince = message.Error?.PostponedSince,
+            HasHandler = HasHandler(message),
+            RunsHandler = final is not null,
+            HasStrictOrder = HasStrictOrder,
+            VersionPause = decline?.Pause ?? MailRules.VersionPause,
+        };
+        var change = RowRules.Decide(result, facts);
+        if (result.Failure is { } failure)
+        {
+            RowChangeLog.Write(log, message, failure, facts, change);
         }
 
-        var pause = await RetryOrParkAsync(message, before, failure).ConfigureAwait(false);
-        if (_lastReturned.Due is null && message.IsJob(key))
+        var error = CreateError(message, result.Failure, facts, change, final);
+        var body = error is null ? null : MessageCodec.SetError(message.Row.Body, error with { DeclinedBy = decline?.Nodes });
+        await ReturnAsync(message.Name, change.Tries, change.Due, body).ConfigureAwait(false);
+        if (change.Action == RowAction.Postpone)
+        {
+            Counts.AddPostponed(key.Service);
+        }
+        else if (change.Parks && message.IsJob(key))
         {
             JobCounts.Add(key.Service, MeshJobState.Failed);
         }
 
-        return pause;
-    }
-
-    private async Task<TimeSpan?> RetryOrParkAsync(DecodedMessage message, MessageTries before, DeliveryFailure failure)
-    {
-        if (failure.IsForbidden)
-        {
-            await ParkForbiddenAsync(message, failure).ConfigureAwait(false);
-            return null;
-        }
-
-        if (FindFinalFailure(message, before) is { } final && failure != final.Unhandled)
-        {
-            await RecordHandlerFailureAsync(message, before, final, failure).ConfigureAwait(false);
-            return null;
-        }
-
-        var now = clock.GetUtcNow();
-        var method = message.Method;
-        if (failure.LacksSpace && HasStrictOrder) // these attempts exempt the message from the order
-        {
-            log.Of($"{key.Service} {method}").MessageParked(null, key.Service, method, key.Key, message.Seq, before.All + 1, failure.Detail);
-            await ReturnAsync(message.Name, MessageTries.Forbidden, due: null, AddError(message, failure)).ConfigureAwait(false);
-            return null;
-        }
-
-        TimeSpan? named = failure.RetryAfter is { } asked ? RetryLaterRules.Clamp(Jitter.Lengthen(asked, key.Service, key.Key, name: "")) : null;
-        DateTimeOffset? postponedSince = named is null ? null : message.Error?.PostponedSince ?? now;
-        if (named is { } later && postponedSince is { } since && RetryLaterRules.IsFree(now - since))
-        {
-            Counts.AddPostponed(key.Service);
-            log.Of($"{key.Service} {method} postponed").WorkPostponed(key.Service, key.Key, method, later, failure.Detail);
-            await ReturnAsync(message.Name, before with { UnknownEnds = 0 }, now + later, AddError(message, failure, since)).ConfigureAwait(false);
-            return null;
-        }
-
-        var hasNotRun = failure == DeliveryFailure.CrashedProcesses || failure == DeliveryFailure.NoAttemptsLeft;
-        var (failures, delay) = hasNotRun
-            ? (before.All, null)
-            : MailRules.GetRetry(before.Failures, failure.NeedsOtherVersion, GetRetries(message));
-        DateTimeOffset? retryAt = delay is null
-            ? null
-            : now + RetryLaterRules.GetCountedDelay(named, Jitter.Shorten(delay.Value, key.Service, key.Key, name: "", failures));
-        var methodLog = log.Of($"{key.Service} {method} {ApplicationErrors.GetKind(failure.Exception)}");
-        var isForHandler = retryAt is null && !hasNotRun && !failure.SkipsHandler && HasHandler(message);
-        if (isForHandler)
-        {
-            methodLog.LastMessageAttemptFailed(failure.Exception, key.Service, method, key.Key, failures, failure.Detail);
-        }
-        else if (retryAt is null)
-        {
-            methodLog.MessageParked(failure.Exception, key.Service, method, key.Key, message.Seq, failures, failure.Detail);
-        }
-        else
-        {
-            methodLog.MessageFailed(failure.Exception, key.Service, method, key.Key, retryAt.Value - now, failure.Detail);
-            if (failures >= MailRetries.PersistentFailures)
-            {
-                log.Of($"{key.Service} {method} keeps failing")
-                    .MessageKeepsFailing(key.Service, method, key.Key, failures, failure.Detail);
-            }
-        }
-
-        var keepsPosition = retryAt is not null && failure.HasLostTransaction && failures <= MailRules.LostTransactionsInOrder;
-        var due = keepsPosition || isForHandler ? MailRules.GetImmediateDueTime(now) : retryAt;
-        var body = AddError(message, failure, retryAt is null ? null : postponedSince); // an operator's retry begins a new period
-        await ReturnAsync(message.Name, new(failures, UnknownEnds: 0), due, body).ConfigureAwait(false);
-        return keepsPosition ? retryAt - now : null;
+        return change;
     }
 
     /// <summary>Records the failure of an abandoned message. Under strict order, its retry waits until its method has returned.</summary>
     public async Task RecordAbandonedAsync(DecodedMessage message)
     {
-        await RecordFailureAsync(message, DeliveryFailure.Abandoned).ConfigureAwait(false);
-        if (HasStrictOrder && served.Definition.WaitsForAbandoned && _lastReturned is (var tries, { } retryAt)) // a parked message needs no hold
+        var change = await RecordAsync(message, AttemptResult.Fail(DeliveryFailure.Abandoned)).ConfigureAwait(false);
+        if (HasStrictOrder && served.Definition.WaitsForAbandoned && change.Due is { } retryAt) // a parked message needs no hold
         {
-            var hold = new MailboxHold(due => PostponeAsync(message.Name, tries, due, isUrgent: false), retryAt, clock);
+            var hold = new MailboxHold(due => PostponeAsync(message.Name, change.Tries, due, isUrgent: false), retryAt, clock);
             await hold.RenewAsync().ConfigureAwait(false);
             served.AddHold(hold);
         }
     }
+
+    /// <summary>Removes the mark of a running job's start, and postpones the job until this process has exited. Thread-safe.</summary>
+    public Task UnmarkAsync(MessageName job, MessageTries before) =>
+        store.Store.PostponeAsync(key, job, before.Stored, JobLease.GetEnd(clock.GetUtcNow()), CancellationToken.None);
 
     /// <summary>Returns a message to the mailbox with the given attempts. A null due time parks the message.</summary>
     /// <remarks>If the write fails, the message stays tracked, so that this node does not mistake its own mark for a crash.</remarks>
@@ -211,7 +172,6 @@ internal sealed class StoredMailbox(
     {
         await PostponeAsync(message, tries, due, isUrgent: false, body).ConfigureAwait(false);
         _taken.Remove(message);
-        _lastReturned = (tries, due);
     }
 
     /// <summary>Records that a suspect starts, so that a crash of this process counts against it.</summary>
@@ -290,50 +250,38 @@ internal sealed class StoredMailbox(
         return batch;
     }
 
-    /// <summary>
-    /// Parks a forbidden message. A sender without access to the key must not be able to block its mailbox, so strict order ignores this
-    /// message.
-    /// </summary>
-    private Task ParkForbiddenAsync(DecodedMessage message, DeliveryFailure failure)
-    {
-        var method = message.Method;
-        log.Of($"{key.Service} {method}").MessageForbidden(message.Seq, key.Service, method, key.Key, failure.Detail);
-        return ReturnAsync(message.Name, MessageTries.Forbidden, due: null, AddError(message, failure));
-    }
-
     private bool HasHandler(DecodedMessage message) =>
         Class is { HandlesFailures: true } && message.RunsMethod
         && Class.FindCalledMethod(message.Method) is { IsSystem: false };
 
-    /// <summary>Parks a message with both errors, unless its handler has to wait for another version of the service.</summary>
-    private Task RecordHandlerFailureAsync(DecodedMessage message, MessageTries before, FinalFailure final, DeliveryFailure failure)
+    /// <summary>Returns the error that the row gets; null if the row keeps the error that it has.</summary>
+    private StoredFailure? CreateError(DecodedMessage message, DeliveryFailure? result, in AttemptFacts facts, in RowChange change, FinalFailure? final)
     {
-        var (method, now) = (message.Method, clock.GetUtcNow());
-        var methodLog = log.Of($"{key.Service} {method} handler");
-        if (failure.NeedsOtherVersion)
+        var (earlier, crashes) = (message.Error, facts.Before.UnknownEnds);
+        if (change.Action == RowAction.Free && crashes > 0)
         {
-            methodLog.MessageFailed(failure.Exception, key.Service, method, key.Key, MailRules.VersionPause, failure.Detail);
-            return ReturnAsync(message.Name, before, now + MailRules.VersionPause);
+            return (earlier ?? StoredFailure.Crashed(facts.Now)) with { HasUnknownEnd = true, Crashes = crashes };
         }
 
-        var reason = $"its failure handler {(failure.SkipsHandler ? "could not run" : "has failed")}: {failure.Detail}";
-        methodLog.MessageParked(failure.Exception, key.Service, method, key.Key, message.Seq, before.All, reason);
-        var body = MessageCodec.SetError(message.Row.Body, final.Error.WithHandlerFailure(failure.ToStored(now, StoresExceptions)));
-        return ReturnAsync(message.Name, new(before.All, UnknownEnds: 0), due: null, body);
-    }
-
-    /// <summary>Returns the body with the failure. A message that is parked without another attempt keeps the error that it has.</summary>
-    private byte[]? AddError(DecodedMessage message, DeliveryFailure failure, DateTimeOffset? postponedSince = null)
-    {
-        var earlier = message.Error;
-        if (failure == DeliveryFailure.NoAttemptsLeft && earlier is not null)
+        if (result is not { } failure)
         {
             return null;
         }
 
-        var hasUnknownEnd = (_taken.Find(message.Name) ?? message.Tried).UnknownEnds > 0;
-        var error = failure.ToStored(clock.GetUtcNow(), StoresExceptions).After(earlier, hasUnknownEnd, served.Definition.ReportsOnlyLastAttempt);
-        return MessageCodec.SetError(message.Row.Body, error with { PostponedSince = postponedSince, SentIds = failure.SentIds ?? earlier?.SentIds });
+        // The stored attempts now include the crashes.
+        if (change.Action == RowAction.RetryHandler || (failure.Kind == FailureKind.NoAttemptsLeft && earlier is not null))
+        {
+            return earlier is { Crashes: > 0 } ? earlier with { Crashes = 0 } : null;
+        }
+
+        var error = failure.ToStored(facts.Now, StoresExceptions);
+        return change.Action == RowAction.ParkAfterHandler
+            ? final!.Error.WithHandlerFailure(error) with { Crashes = 0 }
+            : error.After(earlier, hasUnknownEnd: crashes > 0, served.Definition.ReportsOnlyLastAttempt) with
+            {
+                PostponedSince = change.PostponedSince,
+                SentIds = failure.SentIds ?? earlier?.SentIds,
+            };
     }
 
     private async Task<IReadOnlyList<StoredMessage>> TakeInOrderAsync(StoreDeadline deadline)

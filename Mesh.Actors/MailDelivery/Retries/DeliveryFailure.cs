@@ -13,24 +13,37 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
 {
     /// <summary>The failure of a call that is parked because it may crash processes.</summary>
     public static DeliveryFailure CrashedProcesses { get; } = new(
-        "the call was started repeatedly without a recorded outcome, so it may be what crashes its process.");
+        "the call was started repeatedly without a recorded outcome, so it may be what crashes its process.")
+    {
+        Kind = FailureKind.CrashLimit,
+    };
 
     /// <summary>The failure of a reminder that is parked after its last attempt, or of a message whose limit has been lowered.</summary>
     public static DeliveryFailure NoAttemptsLeft { get; } = new(
-        "the call has used all attempts that message-attempts, reminder-attempts or [MessageOptions] allows. \"pbm state parked\" shows the cause.");
+        "the call has used all attempts that message-attempts, reminder-attempts or [MessageOptions] allows. \"pbm state parked\" shows the cause.")
+    {
+        Kind = FailureKind.NoAttemptsLeft,
+    };
 
     /// <summary>The failure of a call whose method has not returned.</summary>
     public static DeliveryFailure Abandoned { get; } = new(
         "the method was abandoned, because it kept running after its timeout (background-timeout or TimeoutSeconds). Make the method observe its cancellation token.")
     {
+        Kind = FailureKind.Abandoned,
         HasTimedOut = true,
     };
 
     public static DeliveryFailure UnreadableCall { get; } =
         new("its stored context or schedule (the argument $mesh) is invalid. Export the key, correct the value, and import the key.")
         {
+            Kind = FailureKind.UnreadableCall,
             SkipsHandler = true,
         };
+
+    public FailureKind Kind { get; private init; }
+
+    /// <summary>Whether the call has reached a limit before its method ran, so that this failure uses no further attempt.</summary>
+    public bool HasReachedLimit => Kind is FailureKind.CrashLimit or FailureKind.NoAttemptsLeft;
 
     /// <summary>Whether the call was refused as forbidden. Its context never changes, so a retry would be refused too.</summary>
     public bool IsForbidden { get; init; }
@@ -53,11 +66,6 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
     /// <summary>The delay of <see cref="MeshException.RetryLater"/>; null for any other failure.</summary>
     public TimeSpan? RetryAfter { get; private init; }
 
-    /// <summary>The time for which a job waits that has not run. The wait uses no attempt, and stores no error.</summary>
-    public DateTimeOffset? WaitsUntil { get; private init; }
-
-    public static DeliveryFailure FromWait(DateTimeOffset until) => new("the job has to wait.") { WaitsUntil = until };
-
     public static DeliveryFailure FromRetryLater(string reason, TimeSpan delay) =>
         new(StoredFailure.DescribeRetryLater(reason)) { RetryAfter = delay };
 
@@ -71,7 +79,7 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
     /// <summary>Applies <c>mesh.state.store-exceptions</c>. Mesh's own explanations contain no text of the application, so they stay.</summary>
     public StoredFailure ToStored(DateTimeOffset now, bool storesExceptions)
     {
-        var isOwnExplanation = HasTimedOut || this == CrashedProcesses || this == NoAttemptsLeft || this == UnreadableCall;
+        var isOwnExplanation = HasTimedOut || Kind != FailureKind.Attempt;
         return isOwnExplanation && !storesExceptions ? (this with { Exception = null }).ToStored(now) : ToStored(now).Restrict(storesExceptions);
     }
 
@@ -80,4 +88,23 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
         {
             HasLostTransaction = result.HasLostTransaction,
         };
+}
+
+/// <summary>What has ended the call.</summary>
+internal enum FailureKind
+{
+    /// <summary>The method, a filter or the commit has failed.</summary>
+    Attempt,
+
+    /// <summary>The method has not returned.</summary>
+    Abandoned,
+
+    /// <summary>The stored call cannot be read.</summary>
+    UnreadableCall,
+
+    /// <summary>The call was running in too many crashes.</summary>
+    CrashLimit,
+
+    /// <summary>Earlier failures have used all attempts.</summary>
+    NoAttemptsLeft,
 }

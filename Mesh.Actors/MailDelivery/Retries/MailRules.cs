@@ -89,20 +89,6 @@ internal static class MailRules
         return unknownEnds == crashLimit - 1 ? MailStep.RunAlone : MailStep.RunAsSuspect;
     }
 
-    /// <summary>Returns a failed message's new count of failures and the delay before its retry. A null delay parks the message.</summary>
-    /// <param name="tries">How often the message has failed before.</param>
-    /// <param name="needsOtherVersion">See <see cref="DeliveryFailure"/>. Such a failure is not counted.</param>
-    /// <param name="retries">The service's limits.</param>
-    public static (int Tries, TimeSpan? Delay) GetRetry(int tries, bool needsOtherVersion, MailRetries retries)
-    {
-        if (needsOtherVersion)
-        {
-            return (tries, VersionPause);
-        }
-
-        return (tries + 1, retries.IsExhausted(tries + 1) ? null : retries.GetDelay(tries));
-    }
-
     /// <summary>
     /// Returns the due time for a message that must keep its position. The time must also have passed on the clock of the key's next
     /// owner. Otherwise later messages would overtake the message.

@@ -87,6 +87,7 @@ internal sealed class MailSweep(
                 failingReminders.RemoveStale(service);
             }
 
+            suspects.ReleaseProven();
             suspects.EndRecoveryIfQuiet();
             suspects.Pace.Observe();
             Interlocked.Increment(ref _round);

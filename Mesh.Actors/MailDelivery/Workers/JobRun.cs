@@ -12,7 +12,7 @@ namespace Mesh.MailDelivery;
 /// <summary>The components with which the workers of a node run jobs.</summary>
 internal sealed record JobSupport(
     NodeContext Node, StoreConnection Connection, StoreHealth Health, DurableKeyContextFactory Contexts, MailboxFactory Mailboxes,
-    JobDelivery Delivery, MessageCall Calls, JobLeases Leases);
+    JobDelivery Delivery, MessageCall Calls, JobLeases Leases, LeaseClock LeaseClock, JobDeclines Declines);
 
 /// <summary>One attempt of a leased job. It has a slot of its service while it runs.</summary>
 /// <remarks>
@@ -26,11 +26,12 @@ internal sealed class JobRun : IKeyHandler, IReplySink
     private readonly DurableKeyContext<NoState> _context;
     private readonly DecodedMessage _job;
     private readonly Action<JobRun> _onEnded;
+    private readonly SkippedJobs _skipped;
     private int _hasEnded;
 
-    public JobRun(JobLease lease, KeyedHost host, IKeyRequests service, JobSupport support, Action<JobRun> onEnded)
+    public JobRun(JobLease lease, KeyedHost host, IKeyRequests service, JobSupport support, SkippedJobs skipped, Action<JobRun> onEnded)
     {
-        (Lease, _support, _onEnded, _job) = (lease, support, onEnded, new(lease.Row.Message));
+        (Lease, _support, _skipped, _onEnded, _job) = (lease, support, skipped, onEnded, new(lease.Row.Message));
         _activation = new(lease.Row.Key.Key, position: 0, limit: 1, host.Now) { HangWatch = host.HangWatch, IsDetached = true, Handler = this };
         _context = support.Contexts.Create<NoState>(service, lease.Row.Key, new(host, _activation), _activation.Work);
     }
@@ -66,7 +67,13 @@ internal sealed class JobRun : IKeyHandler, IReplySink
     }
 
     /// <summary>Returns the job to the store without using an attempt.</summary>
-    public Task HandBackAsync() => ReportOutageAsync(Lease.ReleaseAsync(_job.Tried, MailRules.GetImmediateDueTime(_context.Clock.GetUtcNow())));
+    public Task HandBackAsync() => ReportOutageAsync(Mailbox.RecordAsync(_job, AttemptResult.Interrupted));
+
+    public Task ReleaseJobAsync()
+    {
+        _support.Leases.Remove(Lease); // the attempt may never end, and the other nodes of a test cluster share the list
+        return ReportOutageAsync(Lease.UnmarkAsync());
+    }
 
     public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
     {
@@ -90,9 +97,10 @@ internal sealed class JobRun : IKeyHandler, IReplySink
     {
         var empty = LoadedState<NoState>.Parse(_context.Key, new(0, StoredState.None), check: default, static () => false, _context.Settings.Json);
         var changes = _context.BeginChanges(empty);
-        if (await CallAsync(changes, turn).ConfigureAwait(false) is { } failure)
+        var result = await CallAsync(changes, turn).ConfigureAwait(false);
+        if (!result.RemovesRow)
         {
-            await (turn.WasInterrupted ? HandBackAsync() : Mailbox.RecordFailureAsync(_job, failure)).ConfigureAwait(false);
+            await (turn.WasInterrupted ? HandBackAsync() : Mailbox.RecordAsync(_job, result, TryDecline(result))).ConfigureAwait(false);
             return;
         }
 
@@ -104,19 +112,26 @@ internal sealed class JobRun : IKeyHandler, IReplySink
         }
     }
 
-    private Task<DeliveryFailure?> CallAsync(KeyChanges<NoState> changes, RunningTurn turn)
+    private async Task<AttemptResult> CallAsync(KeyChanges<NoState> changes, RunningTurn turn)
     {
-        var tries = _job.Tried;
+        var tries = _job.AddCrashes(_job.Tried);
         var final = tries.Failures == 0 ? null : Mailbox.FindFinalFailure(_job, tries);
         if (tries.Failures > 0 && final is null && Mailbox.GetRetries(_job).IsExhausted(tries.Failures))
         {
-            return Task.FromResult<DeliveryFailure?>(DeliveryFailure.NoAttemptsLeft);
+            return AttemptResult.Fail(DeliveryFailure.NoAttemptsLeft);
         }
 
         return JobDelivery.IsJob(_context, _job)
-            ? _support.Delivery.RunAsync(_context, new(_job, tries, final, Rows: []), changes, turn)
-            : _support.Calls.RunAsync(_context, _job, changes, turn, isRetry: _job.Error is not null, final);
+            ? await _support.Delivery.RunAsync(_context, new(_job, tries, final, Rows: []), changes, turn).ConfigureAwait(false)
+            : AttemptResult.FromCall(
+                await _support.Calls.RunAsync(_context, _job, changes, turn, isRetry: _job.Error is not null, final).ConfigureAwait(false));
     }
+
+    private JobDecline? TryDecline(AttemptResult result) =>
+        result.Failure is { NeedsOtherVersion: true } && _support.Declines.DeclineAsWorker(_context.Key.Service, _job) is { } decline
+        && _skipped.TryAdd(_job.Seq, _context.Clock.Monotonic())
+            ? decline
+            : null;
 
     private async Task ReportOutageAsync(Task work)
     {

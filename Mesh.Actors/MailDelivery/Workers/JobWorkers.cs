@@ -23,6 +23,7 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
 
     private readonly Lock _lock = new();
     private readonly JobCursors _cursors = new();
+    private readonly SkippedJobs _skipped = new();
     private readonly HashSet<JobRun> _runs = [];
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _adoptedSlots;
@@ -44,6 +45,11 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
         && host is { IsSuspended: false, MissingStore: null, Strict: { HasLease: true, StandsAside: false } }
         && getView().Services.GetValueOrDefault(Service)?.Members.FirstOrDefault(member => member.Name == support.Node.Name) is { } self
         && (self.IsReplica || support.Connection.Sharing.RunsMail(Service));
+
+    public WaitingKeys WaitingKeys { get; } = new(host, support);
+
+    /// <summary>Whether another node could run a job for which this node has no free slot.</summary>
+    public bool HasPeers => getView().Services.GetValueOrDefault(Service) is { Members.Length: > 1 };
 
     public bool IsTaking => _isTaking;
 
@@ -186,12 +192,13 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
     {
         var leaseEnd = DateTimeOffset.MinValue;
         using var deadline = new StoreDeadline(Clock, BackgroundTimeouts.Load, cancellationToken);
+        await support.LeaseClock.ReadAsync(deadline.OrStopped).ConfigureAwait(false);
+        var skipped = _skipped.List(Clock.Monotonic(), getView().Services.GetValueOrDefault(Service)?.RingVersion ?? 0);
         var rows = await Store.BackgroundJobs.RunAsync(
             tables =>
             {
-                var now = Clock.GetUtcNow();
-                leaseEnd = JobLease.GetEnd(now);
-                return tables.TakeAsync(new(Service, from, limit, now, leaseEnd));
+                leaseEnd = JobLease.GetEnd(support.LeaseClock.Now);
+                return tables.TakeAsync(new(Service, from, limit, Clock.GetUtcNow(), leaseEnd) { Skipped = skipped });
             },
             deadline.OrStopped).ConfigureAwait(false);
         lock (_lock)
@@ -201,7 +208,7 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
 
         foreach (var row in rows)
         {
-            var run = new JobRun(new(Store, row, leaseEnd, cancellationToken), host, service, support, OnEnded);
+            var run = new JobRun(new(Store, row, leaseEnd, cancellationToken), host, service, support, _skipped, OnEnded);
             if (!TryStart(run))
             {
                 await run.HandBackAsync().ConfigureAwait(false);

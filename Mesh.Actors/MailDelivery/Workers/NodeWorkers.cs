@@ -18,6 +18,7 @@ internal sealed class NodeWorkers(JobSupport support, Func<MeshView> getView) : 
     private readonly LeaseGrace _grace = new();
     private volatile JobWorkers[] _services = [];
     private int _isSearching;
+    private int _isReadingClock;
     private long _nextSearchAt; // monotonic time
 
     /// <summary>The number of attempts that have ended. Each may have made work due.</summary>
@@ -35,7 +36,7 @@ internal sealed class NodeWorkers(JobSupport support, Func<MeshView> getView) : 
         host.Background.Workers = workers;
     }
 
-    /// <summary>Renews the leases, and searches for free jobs. Called in each round of the sweep.</summary>
+    /// <summary>Renews the leases, frees the jobs of waiting keys, and searches for free jobs. Called in each round of the sweep.</summary>
     /// <param name="isForTest">Whether the search ignores the pause after a slow search.</param>
     public void StartRound(bool isForTest)
     {
@@ -45,10 +46,10 @@ internal sealed class NodeWorkers(JobSupport support, Func<MeshView> getView) : 
         }
 
         using var scope = support.Node.Tracker?.Enter();
-        var now = Clock.GetUtcNow();
-        foreach (var run in ListRuns())
+        _ = RenewLeasesAsync();
+        foreach (var workers in _services.Where(workers => workers is { MayTake: true, HasPeers: true }))
         {
-            _ = run.RenewAsync(now);
+            _ = workers.WaitingKeys.RunRoundAsync(isForTest, this, _closing.Token);
         }
 
         if ((isForTest || Clock.Monotonic().Ticks >= Volatile.Read(ref _nextSearchAt)) && Interlocked.Exchange(ref _isSearching, 1) == 0)
@@ -67,7 +68,7 @@ internal sealed class NodeWorkers(JobSupport support, Func<MeshView> getView) : 
         }
 
         string[] names = [.. keys.Select(key => key.Key)];
-        var leaseLimit = GetLeaseLimit();
+        var leaseLimit = GetLeaseLimit(await support.LeaseClock.ReadAsync(cancellationToken).ConfigureAwait(false));
         var skipped = await Store.BackgroundJobs
             .RunAsync(tables => tables.FindWorkerKeysAsync(keys[0].Service, names, leaseLimit), cancellationToken)
             .ConfigureAwait(false);
@@ -110,10 +111,22 @@ internal sealed class NodeWorkers(JobSupport support, Func<MeshView> getView) : 
     private JobRun[] ListRuns() => [.. _services.SelectMany(workers => workers.ListRuns())];
 
     /// <summary>Returns the time after which a lease must end to count. A test cluster needs no grace, because it knows all leases.</summary>
-    private DateTimeOffset GetLeaseLimit()
+    private DateTimeOffset GetLeaseLimit(DateTimeOffset now) => support.Node.Tracker is null ? _grace.Observe(now, Clock.Monotonic()) : now;
+
+    /// <summary>A renewal does not wait for the clock of the database. A new reading applies from the next round.</summary>
+    private async Task RenewLeasesAsync()
     {
-        var now = Clock.GetUtcNow();
-        return support.Node.Tracker is null ? _grace.Observe(now, Clock.Monotonic()) : now;
+        var (runs, now) = (ListRuns(), support.LeaseClock.Now);
+        foreach (var run in runs)
+        {
+            _ = run.RenewAsync(now);
+        }
+
+        if (runs.Length > 0 && Interlocked.Exchange(ref _isReadingClock, 1) == 0)
+        {
+            await ((Task)support.LeaseClock.ReadAsync(_closing.Token).AsTask()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Volatile.Write(ref _isReadingClock, 0);
+        }
     }
 
     /// <summary>Checks all services in one statement, so that the load of an idle node does not grow with the number of services.</summary>
@@ -148,7 +161,7 @@ internal sealed class NodeWorkers(JobSupport support, Func<MeshView> getView) : 
     {
         var startedAt = Clock.Monotonic();
         var found = await tables.FindFreeAsync(services, Clock.GetUtcNow()).ConfigureAwait(false);
-        _grace.Observe(Clock.GetUtcNow(), Clock.Monotonic());
+        _grace.Observe(support.LeaseClock.Now, Clock.Monotonic());
         Volatile.Write(ref _nextSearchAt, startedAt.Ticks + Math.Min(PauseFactor * (Clock.Monotonic() - startedAt).Ticks, MaxPause.Ticks));
         return found;
     }

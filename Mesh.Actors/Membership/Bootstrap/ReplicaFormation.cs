@@ -115,11 +115,26 @@ internal sealed record ReplicaFormation(Safeguards Safeguards)
             return new BootstrapDecision.Waits("a node that started at the same time has not answered yet");
         }
 
+        if (FindOtherName(listing) is { } other)
+        {
+            return new BootstrapDecision.IsRefused(
+            [
+                $"mesh.cluster.name is {listing.Self.ClusterName}; it must be {other.ClusterName}, as on the node {other.Id} at {other.Address}, "
+                + "which uses the same database. If these nodes belong to different applications or environments, give each of them its own "
+                + "database or schema.",
+            ]);
+        }
+
         return listing.MayHaveUnlistedNodes && Safeguards.IsOn(Safeguard.WaitForUnlistedNodes)
             ? new BootstrapDecision.Waits(
                 "nodes of Mesh 1.2.2 or earlier may be using the database, and would answer with stale state. Upgrade or stop those nodes")
             : new BootstrapDecision.Forms();
     }
+
+    /// <summary>Returns a running node with another name. A second cluster would run the stored work of that node's cluster.</summary>
+    private static NodeRow? FindOtherName(NodeListing listing) => listing.Self.ClusterName is { } name
+        ? listing.ContactsAhead.FirstOrDefault(row => NodeListing.IsLive(row) && row.ClusterName is not null && row.ClusterName != name)
+        : null;
 
     /// <summary>Returns whether no other node needs time to see this node's row.</summary>
     /// <remarks>Each node writes its row before it reads the table, so at most one of two nodes finds itself alone.</remarks>

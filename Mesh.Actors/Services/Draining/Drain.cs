@@ -97,12 +97,20 @@ internal sealed class Drain(
         catch (OperationCanceledException)
         {
             node.Log.DrainCutShort(options.Timeout, RemainingWork);
+            await ReleaseJobsAsync().WaitAsync(DrainPlan.ReleaseTimeout, node.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             services.Stop();
         }
         catch (Exception fault)
         {
             node.Log.DrainFailed(fault);
         }
+    }
+
+    /// <summary>A job that ignores its token ends only with the process. Without this write, it would count as a crash suspect.</summary>
+    private async Task ReleaseJobsAsync()
+    {
+        var running = services.Keyed.SelectMany(host => host.HangWatch.ListBusy()).Where(key => key is { Method.Job: not null, IsAbandoned: false });
+        await Task.WhenAll(running.Select(key => key.Handler.ReleaseJobAsync())).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task FinishAsync(Task participants, CancellationToken cancellation)

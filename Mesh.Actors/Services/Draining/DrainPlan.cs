@@ -15,6 +15,9 @@ internal static class DrainPlan
     /// <summary>The time for the last events. With <see cref="ApplicationTimeout"/>, it fits into Akka's phase cluster-exiting.</summary>
     public static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(1);
 
+    /// <summary>How long a drain that has timed out waits for the release of its jobs. Akka's phase has 250 ms more than the drain.</summary>
+    public static readonly TimeSpan ReleaseTimeout = TimeSpan.FromMilliseconds(200);
+
     /// <summary>
     /// Whether a node that stops for this reason drains: it was asked to stop or to leave, or leaves for a fault of its own while
     /// it still works. A node that was downed, or can't go on, has no other node to hand its work to.

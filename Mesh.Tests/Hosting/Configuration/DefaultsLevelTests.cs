@@ -47,6 +47,7 @@ public sealed class DefaultsLevelTests
                 "mesh.service-defaults.ordered-deletion = on",
                 "mesh.service-defaults.repeated-sends = deliver",
                 "mesh.service-defaults.strict-deletion = on",
+                "mesh.service-defaults.unknown-job-arguments = wait",
                 "mesh.workflows.strict-cancellation = on",
             ],
             with.Defaults.Except(without.Defaults).Select(pair => $"{pair.Key} = {pair.Value}"));

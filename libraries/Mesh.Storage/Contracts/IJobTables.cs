@@ -6,12 +6,19 @@ namespace Mesh.Storage;
 internal interface IJobTables
 {
     const int RemovalBatch = 1_000;
+    const int CheckedRows = 16;
 
     /// <summary>Whether the index of the ready jobs exists. Without it, only keys run jobs.</summary>
     bool HasQueue => true;
 
     /// <summary>Whether the table of the records can be used. Without it, jobs end without records.</summary>
     bool HasRecords => true;
+
+    /// <summary>Whether the database has a clock of its own, which all nodes share.</summary>
+    bool HasClock => false;
+
+    /// <summary>Returns the time of the database. Valid only if <see cref="HasClock"/> is true.</summary>
+    Task<DateTimeOffset> ReadClockAsync() => throw new NotSupportedException();
 
     /// <summary>Returns where the free jobs of each service begin, in the order of the list.</summary>
     Task<IReadOnlyList<JobCursor>> FindFreeAsync(IReadOnlyList<string> services, DateTimeOffset now);
@@ -30,6 +37,9 @@ internal interface IJobTables
     /// <param name="keys">The keys to check.</param>
     /// <param name="leasesAfter">A lease counts if it ends after this time.</param>
     Task<IReadOnlyList<string>> FindWorkerKeysAsync(string service, IReadOnlyList<string> keys, DateTimeOffset leasesAfter);
+
+    /// <summary>Returns the keys that have a ready or due job or cancellation among their first <see cref="CheckedRows"/> rows.</summary>
+    Task<IReadOnlyList<string>> FindKeysWithDueJobsAsync(string service, IReadOnlyList<string> keys, DateTimeOffset now);
 
     /// <summary>Lists the jobs and the cancellations of a key by number, without their arguments.</summary>
     Task<IReadOnlyList<MessageItem>> ListAsync(DurableKey key);
@@ -51,7 +61,11 @@ internal interface IJobTables
 internal readonly record struct JobCursor(long? Ready, DateTimeOffset? Due);
 
 /// <summary>A request for jobs. It takes postponed jobs if its cursor has a due time, and otherwise ready jobs.</summary>
-internal sealed record JobTake(string Service, JobCursor From, int Limit, DateTimeOffset Now, DateTimeOffset LeaseEnd);
+internal sealed record JobTake(string Service, JobCursor From, int Limit, DateTimeOffset Now, DateTimeOffset LeaseEnd)
+{
+    /// <summary>The numbers of the jobs that the worker cannot run.</summary>
+    public long[] Skipped { get; init; } = [];
+}
 
 /// <summary>A change of a postponed row that applies only while the row is due at <paramref name="From"/>.</summary>
 /// <param name="Key">The job's key.</param>

@@ -42,6 +42,9 @@ internal sealed record NodeRow(string Id, string Address, string? Cluster, IRead
     /// <summary>The address of the cluster leader that the node sees; null if the node has seeds, is in no cluster, or is leaving.</summary>
     public string? Leader { get; init; }
 
+    /// <summary>The <c>mesh.cluster.name</c> of a replica; null if it has none, or runs a release up to 1.8.</summary>
+    public string? ClusterName { get; init; }
+
     /// <summary>Whether the node finds its cluster through the table instead of seeds.</summary>
     public bool IsReplica => CertificateHash is not null;
 

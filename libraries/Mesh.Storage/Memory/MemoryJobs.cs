@@ -26,7 +26,8 @@ internal sealed class MemoryJobs(MemoryDatabase database) : IJobTables
 
     public Task<IReadOnlyList<MessageItem>> TakeAsync(JobTake take) => database.RunAsync<IReadOnlyList<MessageItem>>(tables =>
     {
-        MessageItem[] rows = [.. FindFree(tables, take.Service, take.From, take.Now).Take(take.Limit)];
+        var free = FindFree(tables, take.Service, take.From, take.Now);
+        MessageItem[] rows = [.. free.ExceptBy(take.Skipped, row => row.Message.Seq).Take(take.Limit)];
         foreach (var row in rows)
         {
             tables = tables.Postpone(row.Key, row.Message.Name, row.Message.Tries - MessageTries.PerEnd, take.LeaseEnd, Safeguards.All);
@@ -54,6 +55,13 @@ internal sealed class MemoryJobs(MemoryDatabase database) : IJobTables
                where (MemoryJobQueue.FindPlace(key, tables.GetMailbox(key)) is not null && tables.Read(key)?.Stored.Wake is null)
                    || List(tables, key).Any(row => JobRows.IsLeased(row, leasesAfter))
                select name,
+        ]);
+
+    public Task<IReadOnlyList<string>> FindKeysWithDueJobsAsync(string service, IReadOnlyList<string> keys, DateTimeOffset now) =>
+        database.ReadAsync<IReadOnlyList<string>>(tables =>
+        [
+            .. keys.Where(key => tables.GetMailbox(new(service, key)).Take(IJobTables.CheckedRows).Any(mail =>
+                (!mail.IsParked || mail.Due <= now) && (JobRows.IsJob(key, mail.Message.Method) || mail.Message.Method == JobRows.CancelMethod))),
         ]);
 
     public Task<IReadOnlyList<MessageItem>> ListAsync(DurableKey key) => database.ReadAsync<IReadOnlyList<MessageItem>>(

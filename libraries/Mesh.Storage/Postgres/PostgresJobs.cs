@@ -25,17 +25,21 @@ internal sealed class PostgresJobs(PostgresConnections connections) : IJobTables
         select count(*) from removed
         """;
 
+    /// <summary>The planner turns the subquery into a hash table, so a long list costs no more for each row than a short list.</summary>
+    private const string NotSkipped = "and seq not in (select unnest($4))";
+
     private static readonly string FindFree = $"""
         select (select seq {FromReady("s.name", "0")} limit 1), (select due {FromDue("s.name", "'-infinity'", "$2")} limit 1)
           from unnest($1) with ordinality as s(name, n) order by s.n
         """;
 
-    private static readonly string TakeReady = CreateTake(FromReady("$1", "$4"));
-    private static readonly string TakeDue = CreateTake(FromDue("$1", "$4", "$5"));
+    private static readonly string TakeReady = CreateTake(FromReady("$1", "$5", NotSkipped));
+    private static readonly string TakeDue = CreateTake(FromDue("$1", "$5", "$6", NotSkipped));
     private static readonly string EndWithRecords = CreateEnd(hasRecords: true);
     private static readonly string EndWithoutRecords = CreateEnd(hasRecords: false);
     private static readonly string List = JobSql.List("$1", "$2", emptyBody: "'{}'::json");
     private static readonly string FindWorkerKeys = $"select k.name from unnest($2) as k(name) where {JobSql.IsWorkerKey("$1", "k.name", "$3")}";
+    private static readonly string FindKeysWithDueJobs = $"select k.name from unnest($2) as k(name) where {JobSql.HasDueJob("$1", "k.name", "$3")}";
 
     private volatile bool _hasQueue;
     private volatile bool _hasRecords;
@@ -43,6 +47,11 @@ internal sealed class PostgresJobs(PostgresConnections connections) : IJobTables
     public bool HasQueue => _hasQueue;
 
     public bool HasRecords => _hasRecords;
+
+    public bool HasClock => true;
+
+    public async Task<DateTimeOffset> ReadClockAsync() =>
+        (await connections.QueryAsync("select clock_timestamp()", [], row => row.GetFieldValue<DateTimeOffset>(0)).ConfigureAwait(false))[0];
 
     /// <summary>Finds out which of the optional objects can be used.</summary>
     public async Task InspectAsync()
@@ -61,7 +70,7 @@ internal sealed class PostgresJobs(PostgresConnections connections) : IJobTables
         object[] range = take.From.Due is { } due ? [due.UtcDateTime, take.Now.UtcDateTime] : [take.From.Ready!.Value];
         return await connections.QueryAsync(
             take.From.Due is null ? TakeReady : TakeDue,
-            [take.Service, (long)take.Limit, take.LeaseEnd.UtcDateTime, .. range],
+            [take.Service, (long)take.Limit, take.LeaseEnd.UtcDateTime, take.Skipped, .. range],
             PostgresArchive.ReadMessage).ConfigureAwait(false);
     }
 
@@ -93,6 +102,10 @@ internal sealed class PostgresJobs(PostgresConnections connections) : IJobTables
         await connections.QueryAsync(FindWorkerKeys, [service, keys.ToArray(), leasesAfter.UtcDateTime], row => row.GetString(0))
             .ConfigureAwait(false);
 
+    public async Task<IReadOnlyList<string>> FindKeysWithDueJobsAsync(string service, IReadOnlyList<string> keys, DateTimeOffset now) =>
+        await connections.QueryAsync(FindKeysWithDueJobs, [service, keys.ToArray(), now.UtcDateTime], row => row.GetString(0))
+            .ConfigureAwait(false);
+
     public async Task<IReadOnlyList<MessageItem>> ListAsync(DurableKey key) =>
         await connections.QueryAsync(List, [key.Service, key.Key], PostgresArchive.ReadMessage).ConfigureAwait(false);
 
@@ -114,12 +127,12 @@ internal sealed class PostgresJobs(PostgresConnections connections) : IJobTables
             .ConfigureAwait(false) is [IJobTables.RemovalBatch];
 
     /// <summary>With <c>service = …</c>, the primary key would also have this order.</summary>
-    private static string FromReady(string service, string from) =>
+    private static string FromReady(string service, string from, string filter = "") =>
         $"from mesh_message m where (service, seq) >= ({service}, {from}) and service <= {service} and not parked and {JobSql.IsFree} "
-        + "order by service, seq";
+        + $"{filter} order by service, seq";
 
-    private static string FromDue(string service, string from, string until) =>
-        $"from mesh_message m where service = {service} and due between {from} and {until} and {JobSql.IsFree} order by due, key";
+    private static string FromDue(string service, string from, string until, string filter = "") =>
+        $"from mesh_message m where service = {service} and due between {from} and {until} and {JobSql.IsFree} {filter} order by due, key";
 
     /// <summary>The selection is materialized. If the planner ran it again for each row, the take could exceed its limit.</summary>
     private static string CreateTake(string source) => $"""

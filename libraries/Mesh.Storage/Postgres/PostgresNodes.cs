@@ -47,19 +47,25 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
     /// <summary>See <see cref="PostgresStatements.Check"/>.</summary>
     private const string CountChecks = "select count(*) from mesh_reply where digest = 0 and answer = ''";
 
-    /// <summary>The services of the last listing, by node. They are most of a row and never change, so they are read once.</summary>
-    private volatile Dictionary<string, IReadOnlyList<string>> _services = [];
+    /// <summary>Begins the element of <c>services</c> that has the cluster's name. A further column would need the owner of the table.</summary>
+    private const string NamePrefix = "$cluster:";
+
+    /// <summary>The last listing, by node. The services are most of a row and never change, so they are read once.</summary>
+    private volatile Dictionary<string, NodeRow> _known = [];
 
     /// <inheritdoc/>
-    public Task WriteAsync(NodeRow row) =>
-        ExecuteAsync(Write, row.Id, row.Address, row.Cluster ?? "", row.Services.ToArray(), row.CertificateHash ?? "", row.Leader ?? "");
+    public Task WriteAsync(NodeRow row)
+    {
+        string[] services = row.ClusterName is null ? [.. row.Services] : [.. row.Services, NamePrefix + row.ClusterName];
+        return ExecuteAsync(Write, row.Id, row.Address, row.Cluster ?? "", services, row.CertificateHash ?? "", row.Leader ?? "");
+    }
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<NodeRow>> ListAsync()
     {
-        var known = _services;
+        var known = _known;
         var nodes = await RunAsync(List, [known.Keys.ToArray()], rows => ReadNodesAsync(rows, known)).ConfigureAwait(false);
-        _services = nodes.ToDictionary(node => node.Id, node => node.Services);
+        _known = nodes.ToDictionary(node => node.Id);
         return nodes;
     }
 
@@ -73,14 +79,16 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
     public Task<long> CountChecksOfUnlistedNodesAsync() =>
         RunAsync(CountChecks, [], async rows => await rows.ReadAsync().ConfigureAwait(false) ? rows.GetInt64(0) : 0);
 
-    private static async Task<List<NodeRow>> ReadNodesAsync(NpgsqlDataReader rows, Dictionary<string, IReadOnlyList<string>> known)
+    private static async Task<List<NodeRow>> ReadNodesAsync(NpgsqlDataReader rows, Dictionary<string, NodeRow> known)
     {
         var nodes = new List<NodeRow>();
         while (await rows.ReadAsync().ConfigureAwait(false))
         {
             var id = rows.GetString(0);
-            nodes.Add(new(id, rows.GetString(1), rows.GetTextOrNull(2), known.GetValueOrDefault(id) ?? rows.GetFieldValue<string[]>(3))
+            var (services, name) = known.TryGetValue(id, out var row) ? (row.Services, row.ClusterName) : Split(rows.GetFieldValue<string[]>(3));
+            nodes.Add(new(id, rows.GetString(1), rows.GetTextOrNull(2), services)
             {
+                ClusterName = name,
                 Age = TimeSpan.FromSeconds(rows.GetDouble(4)).Duration(),
                 CertificateHash = rows.GetTextOrNull(5),
                 Leader = rows.GetTextOrNull(6),
@@ -89,6 +97,9 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
 
         return nodes;
     }
+
+    private static (IReadOnlyList<string> Services, string? ClusterName) Split(string[] stored) =>
+        stored is [.., var last] && last.StartsWith(NamePrefix, StringComparison.Ordinal) ? (stored[..^1], last[NamePrefix.Length..]) : (stored, null);
 
     private Task<bool> ExecuteAsync(string sql, params object[] values) => RunAsync(sql, values, _ => Task.FromResult(true));
 

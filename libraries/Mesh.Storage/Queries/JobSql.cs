@@ -54,6 +54,12 @@ internal static class JobSql
             """));
     }
 
+    /// <summary>The condition of <see cref="IJobTables.FindKeysWithDueJobsAsync"/>. The inner limit keeps a full mailbox cheap.</summary>
+    public static string HasDueJob(string service, string key, string now) => $"""
+        (select 1 from (select * from {RowsOfKey(service, key)} as m limit {IJobTables.CheckedRows}) as few
+          where (not parked or due <= {now}) and ({JobRows.IsJobSql} or method = '{JobRows.CancelMethod}') limit 1) is not null
+        """;
+
     /// <summary>The condition of <see cref="IJobTables.FindWorkerKeysAsync"/>. A reminder from release 1.7 needs the key's owner.</summary>
     public static string IsWorkerKey(string service, string key, string leasesAfter) => $"""
         ((select 1 from mesh_message

@@ -19,10 +19,12 @@ internal sealed class SqliteJobs(SqliteSession writer, SqliteSession reader, Fun
         create index if not exists {PostponedRows.FailedIndex} on mesh_message {PostponedRows.FailedColumns};
         """;
 
-    private const string Select = $"select {SqliteArchive.Columns} from mesh_message m where service = $0 and {JobSql.IsFree}";
+    private const string Select =
+        $"select {SqliteArchive.Columns} from mesh_message m where service = $0 and seq not in (select value from json_each($1)) and {JobSql.IsFree}";
 
     private static readonly string ListRows = JobSql.List("$0", "$1", emptyBody: "'{}'");
     private static readonly string IsWorkerKey = $"select {JobSql.IsWorkerKey("$0", "$1", "$2")}";
+    private static readonly string HasDueJob = $"select {JobSql.HasDueJob("$0", "$1", "$2")}";
 
     /// <summary>Applies the end of a job whose row has been deleted.</summary>
     public static void Finish(SqliteSession session, JobEnd end)
@@ -45,15 +47,15 @@ internal sealed class SqliteJobs(SqliteSession writer, SqliteSession reader, Fun
         reader.RunAsync<IReadOnlyList<JobCursor>>(session =>
         [
             .. services.Select(service => new JobCursor(
-                FindReady(session, service, from: 0, limit: 1).FirstOrDefault()?.Message.Seq,
-                FindDue(session, service, DateTimeOffset.MinValue, now, limit: 1).FirstOrDefault()?.Due)),
+                FindReady(session, service, from: 0, limit: 1, skipped: []).FirstOrDefault()?.Message.Seq,
+                FindDue(session, service, DateTimeOffset.MinValue, now, limit: 1, skipped: []).FirstOrDefault()?.Due)),
         ]);
 
     public Task<IReadOnlyList<MessageItem>> TakeAsync(JobTake take) => writer.WriteAsync<IReadOnlyList<MessageItem>>(isDurable: false, session =>
     {
         var rows = take.From.Due is { } due
-            ? FindDue(session, take.Service, due, take.Now, take.Limit)
-            : FindReady(session, take.Service, take.From.Ready!.Value, take.Limit);
+            ? FindDue(session, take.Service, due, take.Now, take.Limit, take.Skipped)
+            : FindReady(session, take.Service, take.From.Ready!.Value, take.Limit, take.Skipped);
         foreach (var row in rows)
         {
             SqliteMailboxes.Postpone(session, row.Key, row.Message.Name, row.Message.Tries - MessageTries.PerEnd, take.LeaseEnd, body: null);
@@ -71,6 +73,10 @@ internal sealed class SqliteJobs(SqliteSession writer, SqliteSession reader, Fun
     public Task<IReadOnlyList<string>> FindWorkerKeysAsync(string service, IReadOnlyList<string> keys, DateTimeOffset leasesAfter) =>
         reader.RunAsync<IReadOnlyList<string>>(session =>
             [.. keys.Where(key => session.First(IsWorkerKey, row => row.GetBoolean(0), service, key, leasesAfter.ToUnixTimeMilliseconds()))]);
+
+    public Task<IReadOnlyList<string>> FindKeysWithDueJobsAsync(string service, IReadOnlyList<string> keys, DateTimeOffset now) =>
+        reader.RunAsync<IReadOnlyList<string>>(session =>
+            [.. keys.Where(key => session.First(HasDueJob, row => row.GetBoolean(0), service, key, now.ToUnixTimeMilliseconds()))]);
 
     public Task<IReadOnlyList<MessageItem>> ListAsync(DurableKey key) => reader.RunAsync<IReadOnlyList<MessageItem>>(session => List(session, key));
 
@@ -92,14 +98,17 @@ internal sealed class SqliteJobs(SqliteSession writer, SqliteSession reader, Fun
     private static List<MessageItem> List(SqliteSession session, DurableKey key) =>
         session.All(ListRows, SqliteArchive.ReadMessage, key.Service, key.Key);
 
-    private static List<MessageItem> FindReady(SqliteSession session, string service, long from, int limit) =>
-        session.All($"{Select} and not parked and seq >= $1 order by seq limit $2", SqliteArchive.ReadMessage, service, from, limit);
+    private static List<MessageItem> FindReady(SqliteSession session, string service, long from, int limit, long[] skipped) =>
+        session.All($"{Select} and not parked and seq >= $2 order by seq limit $3", SqliteArchive.ReadMessage, service, ToJson(skipped), from, limit);
 
-    private static List<MessageItem> FindDue(SqliteSession session, string service, DateTimeOffset from, DateTimeOffset until, int limit) =>
+    private static List<MessageItem> FindDue(
+        SqliteSession session, string service, DateTimeOffset from, DateTimeOffset until, int limit, long[] skipped) =>
         session.All(
-            $"{Select} and due >= $1 and due <= $2 order by due, key limit $3",
+            $"{Select} and due >= $2 and due <= $3 order by due, key limit $4",
             SqliteArchive.ReadMessage,
-            service, from.ToUnixTimeMilliseconds(), until.ToUnixTimeMilliseconds(), limit);
+            service, ToJson(skipped), from.ToUnixTimeMilliseconds(), until.ToUnixTimeMilliseconds(), limit);
+
+    private static string ToJson(long[] numbers) => $"[{string.Join(',', numbers)}]";
 
     private static bool TryMove(SqliteSession session, JobMove move) => session.Execute(
         "update mesh_message set tries = $3, due = $4, body = coalesce(cast($5 as text), body) "

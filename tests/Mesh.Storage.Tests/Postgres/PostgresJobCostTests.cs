@@ -74,6 +74,7 @@ public sealed class PostgresJobCostTests(PostgresServer server)
         await AddAsync("Take due jobs", () => jobs.TakeAsync(new("mail", new(null, DateTimeOffset.UnixEpoch), 2, Now, LeaseEnd)));
         await AddAsync("Take ready jobs", async () => rows = await jobs.TakeAsync(new("mail", new(0, null), 2, Now, LeaseEnd)));
         await AddAsync("FindWorkerKeys", () => jobs.FindWorkerKeysAsync("mail", [rows[0].Key.Key, "busy", "unknown"], Now));
+        await AddAsync("FindKeysWithDueJobs", () => jobs.FindKeysWithDueJobsAsync("mail", [rows[0].Key.Key, "busy", "unknown"], Now));
         await AddAsync("List", () => jobs.ListAsync(rows[0].Key));
         await AddAsync("Move", () => jobs.MoveAsync([new(rows[0].Key, rows[0].Message.Name, LeaseEnd, 1, Now)]));
         await AddAsync("End", () => jobs.EndAsync([End(rows[0])]));

@@ -7,6 +7,16 @@ namespace Mesh.Storage.Tests.Postgres;
 public sealed class PostgresNodeTableTests(PostgresServer server) : NodeTableContract(new PostgresTestDatabase(server), "now() - interval '2 min'")
 {
     [StoreFact]
+    public async Task List_RowWithAClusterName_SeparatesTheNameFromTheServices()
+    {
+        await Table.WriteAsync(new("a#1", "a:4053", null, ["cart"]) { ClusterName = "production" });
+
+        NodeRow[] listings = [.. await Table.ListAsync(), .. await Table.ListAsync()];
+
+        Assert.Equal(["cart production", "cart production"], listings.Select(row => $"{string.Join(',', row.Services)} {row.ClusterName}"));
+    }
+
+    [StoreFact]
     public async Task List_KnownAndNewRows_ReadsOnlyTheNewServices()
     {
         var table = Table;

@@ -1,0 +1,32 @@
+using Mesh.Membership;
+using Mesh.Storage;
+
+namespace Mesh.Tests.Membership;
+
+/// <summary>A replica that reaches no member compares its cluster's name with the names in the node table.</summary>
+public sealed class ClusterNameFormationTests
+{
+    [Theory]
+    [InlineData("staging", "production", 1, true)]
+    [InlineData("staging", "production", 30, false)]
+    [InlineData("staging", "staging", 1, false)]
+    [InlineData("staging", null, 1, false)]
+    [InlineData(null, "production", 1, false)]
+    public void Decide_NoMemberAnswers_IsRefusedOnlyBesideARunningNodeWithAnotherName(string? own, string? other, int ageSeconds, bool isRefused)
+    {
+        var self = new NodeRow("b#1", "b:4053", Cluster: null, []) { CertificateHash = "b", ClusterName = own };
+        var member = new NodeRow("a#1", "a:4053", "one", [])
+        {
+            CertificateHash = "a",
+            Leader = "a:4053",
+            ClusterName = other,
+            Age = TimeSpan.FromSeconds(ageSeconds),
+        };
+        var listing = new NodeListing(self, [member, self]) { ReadableFor = TimeSpan.FromMinutes(1) };
+        var formation = new ReplicaFormation(Safeguards.All).Observe(listing, tableError: null, TimeSpan.Zero);
+
+        var decision = formation.Decide(listing, tableError: null, ReplicaFormation.WaitForRunningNodes);
+
+        Assert.IsType(isRefused ? typeof(BootstrapDecision.IsRefused) : typeof(BootstrapDecision.Forms), decision);
+    }
+}

@@ -1,0 +1,94 @@
+using Mesh.TestKit.Tests.Background.JobModel;
+using Xunit.Abstractions;
+
+namespace Mesh.TestKit.Tests.Background;
+
+/// <summary>Jobs that have a method or an argument which some nodes do not know.</summary>
+public sealed class JobVersionTests(ITestOutputHelper output) : ClusterTest(output)
+{
+    private bool _startsOldVersion = true;
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task NewJobs_OldNodeTakesThemFirst_RunOnTheNewNodeWithoutAPause(bool hasNewMethod)
+    {
+        await using var cluster = await StartAsync(AddService);
+        _startsOldVersion = false;
+        await cluster.StartNode();
+
+        await cluster.SendAsync(messages =>
+        {
+            for (var label = 0; label < 50; label++)
+            {
+                _ = hasNewMethod ? messages.Enqueue<IModelJobs>(jobs => jobs.RunNew(1)) : messages.Enqueue<IModelJobs>(jobs => jobs.Run(1, "option"));
+            }
+        });
+        await cluster.WaitUntilIdleAsync();
+
+        Assert.Equal(Enumerable.Repeat("new", 50), Work.Started);
+        Assert.True(IsLogged(hasNewMethod ? "has no method" : "has no parameter for the argument 'option'"));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task NewJob_NoNodeKnowsItsArgument_WaitsAndUsesNoAttempt(int nodes)
+    {
+        await using var cluster = await StartAsync(AddService, nodes: nodes);
+        var id = "";
+
+        await cluster.SendAsync(messages => id = messages.Enqueue<IModelJobs>(jobs => jobs.Run(1, "option")));
+        await cluster.WaitUntilIdleAsync();
+
+        Assert.Empty(Work.Started);
+        Assert.True(await cluster.Background.FindJobAsync("model", id) is { State: MeshJobState.Retrying, Attempts: 0 });
+    }
+
+    [Fact]
+    public async Task NewJob_ServiceIgnoresUnknownArguments_RunsWithAWarning()
+    {
+        await using var cluster = await StartAsync(AddService, "mesh.service-defaults.unknown-job-arguments = ignore");
+
+        await cluster.SendAsync(messages => messages.Enqueue<IModelJobs>(jobs => jobs.Run(1, "option")));
+        await cluster.WaitUntilIdleAsync();
+
+        Assert.Equal(["old"], Work.Started);
+        Assert.True(IsLogged("Unknown argument ignored", "option"));
+    }
+
+    [Fact]
+    public async Task NewJob_UnknownArgumentIsNull_RunsOnTheOldNode()
+    {
+        await using var cluster = await StartAsync(AddService);
+
+        await cluster.SendAsync(messages => messages.Enqueue<IModelJobs>(jobs => jobs.Run(1, null)));
+        await cluster.WaitUntilIdleAsync();
+
+        Assert.Equal(["old"], Work.Started);
+        Assert.False(IsLogged("Unknown argument ignored"));
+    }
+
+    private void AddService(MeshBuilder mesh) =>
+        _ = _startsOldVersion ? mesh.AddService<IOldModelJobs, OldJobs>() : mesh.AddService<IModelJobs, NewJobs>();
+
+    private sealed class OldJobs(JobWork work) : IOldModelJobs
+    {
+        public Task Run(int label)
+        {
+            work.Started.Enqueue("old");
+            return Task.CompletedTask;
+        }
+    }
+
+    private sealed class NewJobs(JobWork work) : IModelJobs
+    {
+        public Task Run(int label, string? option) => RunNew(label);
+
+        public Task RunNew(int label)
+        {
+            work.Started.Enqueue("new");
+            return Task.CompletedTask;
+        }
+    }
+}

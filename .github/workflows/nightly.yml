@@ -26,6 +26,7 @@ jobs:
           - faults safeguards backlogs
           - containment overload aside
           - scale soak
+          - jobs rules
           - bank replicas events alerts
           - applications brokers routes contexts upgrades
           - containers memory compose branches systemd release

@@ -20,6 +20,13 @@ internal interface IBacklogReceiver
     ValueTask Receive(int number);
 }
 
+/// <summary>A stateless service, whose jobs run on any free worker.</summary>
+[MeshService(BacklogServices.Tasks)]
+internal interface IBacklogTasks
+{
+    Task Run(int number);
+}
+
 /// <summary>A workflow with one step, which runs on one of the node's workers.</summary>
 [MeshService(BacklogServices.Job)]
 internal interface IBacklogJob : IWorkflow<int>;
@@ -35,6 +42,7 @@ internal static class BacklogServices
     internal const string Variable = "FAULTS_BACKLOG";
 
     internal const string Receiver = "backlog-receiver";
+    internal const string Tasks = "backlog-tasks";
     internal const string Job = "backlog-job";
     internal const string Sleeper = "backlog-sleeper";
 
@@ -70,6 +78,7 @@ internal static class BacklogServices
         {
             mesh.AddService<IBacklogSender, SenderService>()
                 .AddService<IBacklogReceiver, ReceiverService>()
+                .AddService<IBacklogTasks, TaskService>()
                 .AddWorkflow<IBacklogJob, JobWorkflow>(job => job.MaxConcurrentSteps = Workers)
                 .AddWorkflow<IBacklogSleeper, SleeperWorkflow>();
         }
@@ -135,6 +144,11 @@ internal static class BacklogServices
             await WorkAsync(Receiver, number);
             state.Value = new Numbers { All = state.Value.All.Add(number) };
         }
+    }
+
+    private sealed class TaskService : IBacklogTasks
+    {
+        public Task Run(int number) => WorkAsync(Tasks, number);
     }
 
     private sealed class JobWorkflow : IWorkflowDefinition<int>

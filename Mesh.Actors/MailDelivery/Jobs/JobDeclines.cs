@@ -24,11 +24,9 @@ internal sealed class JobDeclines(NodeContext node, Func<MeshView> getView)
             : null;
     }
 
-    /// <summary>Returns how the owner of its key declines a job. If the owner gets the job a second time, no worker can take it.</summary>
+    /// <summary>Returns how the owner of its key declines a job; null if no other node is left to try it.</summary>
     public JobDecline? DeclineAsOwner(string service, DecodedMessage job) =>
-        job.Error?.DeclinedBy?.Contains(node.Name) != true && DeclineAsWorker(service, job) is { } decline
-            ? decline with { Pause = OwnerPause }
-            : null;
+        DeclineAsWorker(service, job) is { } decline ? decline with { Pause = OwnerPause } : null;
 }
 
 /// <summary>How a node leaves a job to other nodes.</summary>

@@ -42,6 +42,9 @@ internal sealed class ClusterNodes(NodeFactory factory, ClusterWaits waits, Mesh
         _client.Services.GetRequiredService<TypedClient>().ReadJob = (service, id, context, cancellationToken) => Running is [var first, ..]
             ? first.Services.GetRequiredService<TypedClient>().ReadJob(service, id, context, cancellationToken)
             : throw new InvalidOperationException("Cannot find a job, because no node is running. Call StartNode first.");
+        _client.Services.GetRequiredService<TypedClient>().EndJob = (service, id, context, cancellationToken) => Running is [var first, ..]
+            ? first.Services.GetRequiredService<TypedClient>().EndJob(service, id, context, cancellationToken)
+            : throw new InvalidOperationException("Cannot cancel a job, because no node is running. Call StartNode first.");
         await Task.WhenAll(All.Append(_client).Select(StartHostAsync)).ConfigureAwait(false);
         await WaitUntilHealthyAsync("startup").ConfigureAwait(false);
     }

@@ -203,6 +203,11 @@ public sealed class MeshTestCluster : IAsyncDisposable
     public ValueTask<MeshJob?> FindJobAsync<T>(string id, CancellationToken cancellationToken = default)
         where T : class => ClientMesh.FindJobAsync<T>(id, cancellationToken);
 
+    /// <summary>Cancels a job through the first running node, like <see cref="MeshJobLookupExtensions.CancelJobAsync"/>.</summary>
+    /// <inheritdoc cref="FindJobAsync"/>
+    public ValueTask<bool> CancelJobAsync<T>(string id, CancellationToken cancellationToken = default)
+        where T : class => ClientMesh.CancelJobAsync<T>(id, cancellationToken);
+
     /// <summary>Listens to the events of a topic key, starting with the oldest event that the key's node still has in memory.</summary>
     /// <remarks>
     /// A test can therefore publish first and listen afterward. The enumeration waits for further events until you cancel it.

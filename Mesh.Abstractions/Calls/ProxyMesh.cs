@@ -46,6 +46,9 @@ internal abstract class ProxyMesh : IMesh, ICallSender, IJobSource
     ValueTask<object?> IJobSource.ReadJobAsync(string service, string id, CancellationToken cancellationToken) =>
         ReadJobAsync(service, id, Context, cancellationToken);
 
+    ValueTask<bool> IJobSource.CancelJobAsync(string service, string id, CancellationToken cancellationToken) =>
+        EndJobAsync(service, id, Context, cancellationToken);
+
     public MeshQuery<TState> Query<TContract, TState>()
         where TContract : class
         where TState : class
@@ -103,6 +106,10 @@ internal abstract class ProxyMesh : IMesh, ICallSender, IJobSource
     public virtual ValueTask<object?> ReadJobAsync(string service, string id, RequestContext? context, CancellationToken cancellationToken) =>
         throw new NotSupportedException("Cannot find a job from a client outside the cluster. Call a method of a service that finds the job.");
 
+    /// <summary>Cancels a job. The send filters see the values of <paramref name="context"/>.</summary>
+    public virtual ValueTask<bool> EndJobAsync(string service, string id, RequestContext? context, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("Cannot cancel a job from a client outside the cluster. Call a method of a service that cancels the job.");
+
     /// <summary>Sends a <see cref="QueryDocument"/> as JSON.</summary>
     public abstract ValueTask<RequestResult> SendQueryAsync(
         string service, ReadOnlyMemory<byte> query, RequestOptions options, CancellationToken cancellationToken);
@@ -149,6 +156,9 @@ internal abstract class DelegatingMesh(ProxyMesh inner) : ProxyMesh
 
     public override ValueTask<object?> ReadJobAsync(string service, string id, RequestContext? context, CancellationToken cancellationToken) =>
         inner.ReadJobAsync(service, id, context, cancellationToken);
+
+    public override ValueTask<bool> EndJobAsync(string service, string id, RequestContext? context, CancellationToken cancellationToken) =>
+        inner.EndJobAsync(service, id, context, cancellationToken);
 
     public override ValueTask<RequestResult> SendQueryAsync(
         string service, ReadOnlyMemory<byte> query, RequestOptions options, CancellationToken cancellationToken) =>

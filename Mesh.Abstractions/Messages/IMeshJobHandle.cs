@@ -6,7 +6,8 @@ namespace Mesh;
 /// <summary>Enqueues or cancels the background job with an ID that you have chosen.</summary>
 /// <remarks>
 /// The ID is taken while its job is scheduled, queued, running, retrying or failed. Mesh drops a job that is enqueued with a taken ID,
-/// whatever its method, its arguments and its time are. To replace a job, call <see cref="Cancel"/> before you enqueue.
+/// whatever its method, its arguments and its time are. To replace a job, call <see cref="Cancel"/> before you enqueue. With
+/// <c>[MessageOptions(UniqueOnlyWhileWaiting = true)]</c> on its method, a running or failed job does not take the ID.
 /// </remarks>
 /// <typeparam name="T">The contract of the service, which can be stateless or stateful.</typeparam>
 [SuppressMessage("Naming", "CA1716", Justification = "Call is a keyword of Visual Basic only at the start of a statement.")]

@@ -49,6 +49,9 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
     /// <summary>Whether the method belongs to a job, and has not canceled that job.</summary>
     public bool HoldsJobId { get; set; }
 
+    /// <summary>Null unless the method belongs to a job that is delayed, or has a chosen ID.</summary>
+    public OwnJob? Job { get; set; }
+
     /// <summary>The sends of the message that a stateless service is running; null in any other call.</summary>
     public MessageSends? Sends { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 

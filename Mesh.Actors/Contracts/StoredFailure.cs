@@ -35,6 +35,10 @@ internal sealed record StoredFailure(string Summary)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Guid>? SentIds { get; init; }
 
+    /// <summary>The failed attempts of a message, including those before an operator's retry. Releases up to 1.8 drop it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int AllFailures { get; init; }
+
     /// <summary>Whether this attempt or an earlier attempt has exceeded its time limit.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasTimedOut { get; init; }
@@ -86,6 +90,7 @@ internal sealed record StoredFailure(string Summary)
         HasTimedOut = HasTimedOut || (!ignoresEarlierEnds && earlier?.HasTimedOut == true),
         HasUnknownEnd = !ignoresEarlierEnds && (hasUnknownEnd || earlier?.HasUnknownEnd == true),
         ReminderDue = earlier?.ReminderDue,
+        AllFailures = earlier?.AllFailures ?? 0,
     };
 
     /// <summary>Adds the error of a failure handler. The summary stays, so that messages are still grouped by their own errors.</summary>

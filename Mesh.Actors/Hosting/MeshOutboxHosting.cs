@@ -57,7 +57,8 @@ public static class MeshOutboxHosting
             mesh,
             provider => CreateSettings(mesh, hocon, provider),
             static _ => TimeProvider.System,
-            _ => Read(hocon, reader => ServiceDefinitionReader.ReadOnRollback(reader)));
+            _ => Read(hocon, reader => ServiceDefinitionReader.ReadOnRollback(reader)),
+            _ => Read(hocon, reader => reader.Flag("mesh.state.refuse-stale-sends")));
         return builder;
     }
 

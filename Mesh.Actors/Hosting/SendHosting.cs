@@ -19,7 +19,8 @@ internal static class SendHosting
             mesh,
             provider => provider.GetRequiredService<OutboxSettings>(),
             provider => provider.GetRequiredService<NodeContext>().RequestClock,
-            provider => provider.GetRequiredService<MeshRuntime>().Options.ServiceDefaults.OnRollback);
+            provider => provider.GetRequiredService<MeshRuntime>().Options.ServiceDefaults.OnRollback,
+            provider => provider.GetRequiredService<MeshRuntime>().Options.RefusesStaleSends);
         services.AddSingleton(provider => new InboxSender(
             provider.GetRequiredService<ExternalMessages>(),
             new(
@@ -35,7 +36,8 @@ internal static class SendHosting
     /// <summary>Adds what a node and a process without a node share. The container must have a <see cref="SenderStore"/>.</summary>
     internal static void AddOutbox(
         this IServiceCollection services, MeshBuilder mesh, Func<IServiceProvider, OutboxSettings> getSettings,
-        Func<IServiceProvider, TimeProvider> getClock, Func<IServiceProvider, OnRollback> getOnRollback)
+        Func<IServiceProvider, TimeProvider> getClock, Func<IServiceProvider, OnRollback> getOnRollback,
+        Func<IServiceProvider, bool> refusesStaleSends)
     {
         var (classes, authorization) = (mesh.Typed, mesh.Calls.Authorization);
         services.AddSingleton(provider =>
@@ -51,6 +53,7 @@ internal static class SendHosting
         services.AddSingleton(provider => new MeshOutbox(provider.GetRequiredService<ExternalMessages>(), getClock(provider))
         {
             OnRollback = getOnRollback(provider),
+            RefusesStaleSends = refusesStaleSends(provider),
         });
         services.AddSingleton<IMeshOutbox>(provider => provider.GetRequiredService<MeshOutbox>());
     }

@@ -31,6 +31,7 @@ internal static class TypedServiceHosting
             SendQuery = provider.GetRequiredService<QueryDispatcher>().SendAsync,
             SendMessages = provider.GetRequiredService<InboxSender>().SendAsync,
             ReadJob = (service, id, context, token) => provider.GetRequiredService<JobLookup>().FindAsync(service, id, context, token),
+            EndJob = (service, id, context, token) => provider.GetRequiredService<JobLookup>().CancelAsync(service, id, context, token),
             Pipeline = provider.GetRequiredService<CallPipeline>(),
         });
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<JobLookup>(provider, classes));

@@ -142,6 +142,9 @@ public sealed record ServiceDefinition
     /// <summary>Whether <see cref="HasStrictDeletion"/> spares the work that follows the deletion.</summary>
     internal bool HasOrderedDeletion { get; init; }
 
+    /// <summary>Whether a cancellation or a replacement also removes a delayed message that has become due.</summary>
+    internal bool ReplacesDueMessages { get; init; }
+
     /// <summary>What happens when a retry repeats a send that has no message ID.</summary>
     internal RepeatedSends RepeatedSends { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Mesh.Capabilities;
 using Mesh.TypedServices;
 
 namespace Mesh;
@@ -10,7 +11,7 @@ namespace Mesh;
 /// <remarks>
 /// The fake ignores request contexts, transactions and <see cref="SendOptions"/>, so it also records a duplicate, and a send that is
 /// rolled back. To test those cases, or code that calls a service, use <see cref="MeshTestCluster"/> or a <c>WebApplicationFactory</c>.
-/// <c>FindJobAsync</c> reports the last recorded call to an ID as queued, scheduled or canceled.
+/// <c>FindJobAsync</c> reports the last recorded call to an ID as queued, scheduled or canceled. <c>CancelJobAsync</c> records a cancellation.
 /// </remarks>
 public sealed class FakeMesh : IMesh, IJobSource
 {
@@ -66,6 +67,23 @@ public sealed class FakeMesh : IMesh, IJobSource
         var job = new MeshJob { Service = service, Id = id, Method = call.Method, State = MeshJobState.Canceled };
         return ValueTask.FromResult<object?>(
             sent[^1].IsCancellation ? job : job with { State = state, Arguments = call.Arguments, DueAt = call.DueTime });
+    }
+
+    /// <inheritdoc/>
+    async ValueTask<bool> IJobSource.CancelJobAsync(string service, string id, CancellationToken cancellationToken)
+    {
+        var job = await ((IJobSource)this).ReadJobAsync(service, id, cancellationToken).ConfigureAwait(false);
+        if (job is not MeshJob { State: not MeshJobState.Canceled })
+        {
+            return false;
+        }
+
+        lock (_lock)
+        {
+            _sent.Add(FakeMessages.Describe(Deferral.CreateCancellation(Deferral.JobName).ToMessage(new(service, id))));
+        }
+
+        return true;
     }
 
     /// <inheritdoc/>

@@ -71,7 +71,7 @@ public sealed class FakeMessages : IMessages
     /// <summary>Returns the sent messages, one on each line, for example <c>account/ben deposit {"cents":100}</c>.</summary>
     public override string ToString() => string.Join('\n', Sent);
 
-    private static SentMessage Describe(OutgoingMessage sent) => StoredCall.Parse(sent.Method, sent.Body) is { Deferral: { } deferral } call
+    internal static SentMessage Describe(OutgoingMessage sent) => StoredCall.Parse(sent.Method, sent.Body) is { Deferral: { } deferral } call
         ? new(sent.To.Service, sent.To.Key, call.Method, Encoding.UTF8.GetString(call.Arguments))
         {
             Delay = deferral.IsImmediate ? null : deferral.Delay,

@@ -37,6 +37,7 @@ internal static class TestServices
             TransientEvents = CreatePublisher(node),
             SendQuery = (_, _, _, _) => throw CreateNoNodeError(),
             ReadJob = (_, _, _, _) => throw CreateNoNodeError(),
+            EndJob = (_, _, _, _) => throw CreateNoNodeError(),
             SendMessages = (_, _, _, _) => throw CreateNoNodeError(),
         };
         return new(service, provider, client, clock, node.Log);

@@ -16,6 +16,6 @@ internal static partial class BackgroundWorkLog
 /// <summary>Log events about operators' changes of jobs: 3410 to 3419 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class JobControlLog
 {
-    [LoggerMessage(3410, LogLevel.Information, "Job canceled: an operator or IMeshBackground has ended the job {Key} of {Service}.")]
+    [LoggerMessage(3410, LogLevel.Information, "Job canceled: an operator or the application has ended the job {Key} of {Service}.")]
     public static partial void JobCanceled(this ILogger log, string key, string service);
 }

@@ -59,7 +59,10 @@ public interface IMeshBackground
         throw new NotSupportedException($"{GetType()} does not implement FindJobAsync.");
 
     /// <summary>Ends a job in any state, and signals the token of its running attempt. The job is not retried.</summary>
-    /// <remarks>The task does not wait for the method to return. The attempt's commit fails, but its external side effects stay.</remarks>
+    /// <remarks>
+    /// The task does not wait for the method to return. The attempt's commit fails, but its external side effects stay. This method runs no
+    /// filters. For a caller of your application, use <see cref="MeshJobLookupExtensions.CancelJobAsync"/>.
+    /// </remarks>
     /// <param name="service">The name of the job's service.</param>
     /// <param name="id">The job's ID, including the prefix of a send filter.</param>
     /// <param name="cancellationToken">Cancels the wait. The job may still be canceled.</param>

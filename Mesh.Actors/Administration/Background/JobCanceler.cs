@@ -16,11 +16,15 @@ internal sealed class JobCanceler(
     private const int MaxRounds = 10;
 
     /// <summary>Returns false if the job is unknown, or has ended.</summary>
-    public async Task<bool> CancelAsync(DurableKey key, CancellationToken cancellationToken)
+    public Task<bool> CancelAsync(DurableKey key, CancellationToken cancellationToken) => CancelAsync(key, authorize: null, cancellationToken);
+
+    /// <summary>Runs a check before each job is canceled. The check throws to refuse.</summary>
+    public async Task<bool> CancelAsync(DurableKey key, Func<StoredJob, Task>? authorize, CancellationToken cancellationToken)
     {
         var hasCanceled = false;
         for (var round = 0; round < MaxRounds && await reader.LocateAsync(key, cancellationToken).ConfigureAwait(false) is { } job; round++)
         {
+            await (authorize?.Invoke(job) ?? Task.CompletedTask).ConfigureAwait(false);
             var ending = job.Row is { } row ? CancelRowAsync(row) : CancelReminderAsync(key, job, cancellationToken);
             if (await ending.ConfigureAwait(false))
             {

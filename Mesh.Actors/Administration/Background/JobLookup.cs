@@ -8,9 +8,10 @@ using Mesh.TypedServices;
 
 namespace Mesh.Administration;
 
-/// <summary>Finds a job for a caller of the application, who sees less than an operator. Thread-safe.</summary>
+/// <summary>Finds or cancels a job for a caller of the application, who sees less than an operator. Thread-safe.</summary>
 internal sealed class JobLookup(
-    IReadOnlyList<ServiceClass> classes, JobReader reader, OutboxSettings settings, DelayAuthorization authorization, NodeContext node)
+    IReadOnlyList<ServiceClass> classes, JobReader reader, JobCanceler canceler, OutboxSettings settings, DelayAuthorization authorization,
+    NodeContext node)
 {
     private const string Method = "$findJob";
 
@@ -20,7 +21,7 @@ internal sealed class JobLookup(
     public async ValueTask<object?> FindAsync(string service, string id, RequestContext? added, CancellationToken cancellationToken)
     {
         var context = RequestContext.Merge(AmbientContext.Current, added);
-        var key = RunFilters(service, id, context);
+        var key = RunFilters(service, id, Method, context);
         var stored = await reader.LocateAsync(key, cancellationToken).ConfigureAwait(false);
         if (await reader.DescribeAsync(key, stored).ConfigureAwait(false) is not { } job)
         {
@@ -31,8 +32,26 @@ internal sealed class JobLookup(
         return job with { Arguments = showsArguments ? job.Arguments : null, Error = null };
     }
 
+    /// <summary>Applies the checks of a sent cancellation, and then cancels the job as an operator does.</summary>
+    public async ValueTask<bool> CancelAsync(string service, string id, RequestContext? added, CancellationToken cancellationToken)
+    {
+        var context = RequestContext.Merge(AmbientContext.Current, added);
+        var key = RunFilters(service, id, Deferral.CancelMethod, context);
+        await RunningCall.BeforeLeavingAsync().ConfigureAwait(false);
+        return await canceler.CancelAsync(key, authorization.Checks(context) ? AuthorizeAsync : null, cancellationToken).ConfigureAwait(false);
+
+        async Task AuthorizeAsync(StoredJob stored)
+        {
+            if (stored.Job.Call is not { } call || !await MaySendAsync(key, call, context).ConfigureAwait(false))
+            {
+                throw MeshException.Forbidden(
+                    $"Cannot cancel the job '{key.Key}': the caller must pass the [Authorize] of its method, on a node that offers '{service}'.");
+            }
+        }
+    }
+
     /// <summary>Returns the job's key. A stateful method is the sender, as in its <see cref="IMessages"/>, so it gets the same prefix.</summary>
-    private DurableKey RunFilters(string service, string id, RequestContext? context)
+    private DurableKey RunFilters(string service, string id, string method, RequestContext? context)
     {
         var sender = RunningCall.Own is { IsStateless: false } own ? own : null;
         var check = new SendCheck(settings.GetSendFilters(), sender?.Service ?? "", sender?.Key ?? "") { Json = settings.Json };
@@ -40,7 +59,7 @@ internal sealed class JobLookup(
         AmbientContext.Run(context, () =>
         {
             key = JobKeys.IsJobKey(id) ? id : JobKeys.FromChosenId(id, check.FindJobKeyPrefix(service, id, method: null) ?? "");
-            check.Run(MeshSendKind.Message, service, key, Method);
+            check.Run(MeshSendKind.Message, service, key, method);
         });
         return new(service, key);
     }

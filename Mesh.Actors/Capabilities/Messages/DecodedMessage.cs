@@ -47,6 +47,9 @@ internal sealed class DecodedMessage(StoredMessage row)
     /// <summary>The last failure; null if none is stored.</summary>
     public StoredFailure? Error => field ??= MessageCodec.FindError(row.Body);
 
+    /// <summary>The failed attempts that <see cref="Tried"/> lacks, because an operator's retry has reset it.</summary>
+    public int FailuresBeforeRetry => Math.Max(0, (Error?.AllFailures ?? 0) - Tried.Failures);
+
     /// <summary>The call name that the message had as a reminder; null for any other message.</summary>
     public string? ReminderCallName => field ??= MessageCodec.FindReminderCallName(row.Body);
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Mesh.Contracts;
 
 namespace Mesh.Capabilities;
 
@@ -51,7 +52,7 @@ internal sealed record Deferral(
 
     /// <summary>
     /// For a cancellation by <c>ordered-deletion</c>, the number of the message that has deleted the key; null for a deletion outside a
-    /// message.
+    /// message. For the cancellation of a workflow, the number of the delayed start.
     /// </summary>
     [JsonPropertyName("deletedIn")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -65,6 +66,11 @@ internal sealed record Deferral(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Guid[]? Keeps { get; init; }
 
+    /// <summary>Null unless a running job has sent this job or cancellation to its own ID.</summary>
+    [JsonPropertyName("parent")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JobParent? Parent { get; init; }
+
     [JsonIgnore]
     public bool IsCancellation => Due is null;
 
@@ -76,10 +82,11 @@ internal sealed record Deferral(
     public static Deferral? Parse(byte[] json) => JsonSerializer.Deserialize<Deferral>(json) is { Method: not null } read ? read : null;
 
     /// <summary>Returns the call that cancels the delayed message with a name.</summary>
-    public static StoredCall CreateCancellation(string name, DateTimeOffset? dueAfter = null, long? deletedIn = null, Guid[]? keeps = null) =>
+    public static StoredCall CreateCancellation(
+        string name, DateTimeOffset? dueAfter = null, long? deletedIn = null, Guid[]? keeps = null, JobParent? parent = null) =>
         new(CancelMethod, JsonSerializer.SerializeToUtf8Bytes(new { name }))
         {
-            Deferral = new(CancelMethod, name) { DueAfter = dueAfter, DeletedIn = deletedIn, Keeps = keeps },
+            Deferral = new(CancelMethod, name) { DueAfter = dueAfter, DeletedIn = deletedIn, Keeps = keeps, Parent = parent },
         };
 
     /// <summary>Validates a message that is sent after a delay.</summary>

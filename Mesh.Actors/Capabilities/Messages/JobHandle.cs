@@ -24,7 +24,7 @@ internal sealed class JobHandle<T>(MessageRecorder recorder, DurableKey key) : I
 
     public void Cancel()
     {
-        recorder.Cancel(key, Deferral.JobName);
+        recorder.Cancel(key, Deferral.JobName, GetParent());
         OwnCall?.HoldsJobId = false;
     }
 
@@ -38,6 +38,11 @@ internal sealed class JobHandle<T>(MessageRecorder recorder, DurableKey key) : I
         }
 
         var recorded = RecordedCall.Record(call, recorder.Settings.MaxPayloadBytes, recorder.Settings.Json);
-        recorder.Send(key, recorded, createDeferral(recorded));
+        recorder.Send(key, recorded, createDeferral(recorded) with { Parent = GetParent() });
     }
+
+    /// <summary>Returns the running job if it has this ID. A canceled attempt must neither revive its ID, nor cancel its replacement.</summary>
+    private JobParent? GetParent() => OwnCall?.Job is { } job && job.IsCanceled()
+        ? throw new OperationCanceledException($"Cannot use the ID '{Id}' in its own job, because the running attempt was canceled.")
+        : OwnCall?.Job?.Parent;
 }

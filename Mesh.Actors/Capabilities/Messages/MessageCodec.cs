@@ -48,6 +48,9 @@ internal static class MessageCodec
     /// <summary>Returns each name under which an immediate call of a method can be stored.</summary>
     public static string[] GetStoredNames(string method) => [method, ExtendedPrefix + method, AskPrefix + method];
 
+    /// <summary>Returns the name under which a call with the argument <c>$mesh</c> is stored, unless its sender waits.</summary>
+    public static string GetExtendedName(string method) => ExtendedPrefix + method;
+
     /// <summary>Returns the stored methods of all messages that set or cancel the delayed message with a name.</summary>
     public static string[] GetDeferralMethods(string name) =>
         [.. GetStoredNames(DelayPrefix + Hash(name)), .. GetStoredNames(CancelPrefix + Hash(name))];
@@ -106,6 +109,7 @@ internal static class MessageCodec
                 ReplyTo = asks && FindMember(members, "replyTo") is { } address ? ReplyAddress.Parse(address) : null,
                 Checks = members.TryGetProperty("checks", out var checks) ? PassedChecks.Parse(checks) : null,
                 DueTime = members.TryGetProperty("due", out var due) && due.TryGetDateTimeOffset(out var dueTime) ? dueTime : null,
+                DelayName = members.TryGetProperty("name", out var name) ? name.GetString() : null,
                 IsFollowUp = members.TryGetProperty("followUp", out _),
             };
             if (GetKind(storedMethod) is MessageKind.Delayed or MessageKind.Cancellation)
@@ -143,6 +147,7 @@ internal static class MessageCodec
         WriteMember("\"checks\":"u8, call.Checks?.ToJson());
         WriteMember("\"defer\":"u8, call.Deferral?.ToJson());
         WriteMember("\"due\":"u8, call.DueTime is { } due ? JsonSerializer.SerializeToUtf8Bytes(due) : null);
+        WriteMember("\"name\":"u8, call.DelayName is { } name ? JsonSerializer.SerializeToUtf8Bytes(name) : null);
         WriteMember("\"followUp\":"u8, call.IsFollowUp ? "true"u8 : default);
         stored.Write(call.Arguments.Length > "{}".Length ? "},"u8 : "}"u8);
         stored.Write(call.Arguments.AsSpan(1));

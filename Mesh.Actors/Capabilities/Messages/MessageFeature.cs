@@ -64,6 +64,8 @@ internal sealed class MessagePart : WorkPart
 
     public override Undo MarkSends() => Messages.Mark();
 
+    public override void Validate() => Messages.Validate();
+
     public override void Apply()
     {
         var sent = Messages.TakeAll();

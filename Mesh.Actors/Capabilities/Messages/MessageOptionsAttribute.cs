@@ -29,6 +29,13 @@ public sealed class MessageOptionsAttribute : Attribute
         set => GivenSeconds = value;
     }
 
+    /// <summary>Gets or sets whether a job of this method keeps its chosen ID only while it is scheduled, queued or retrying.</summary>
+    /// <remarks>
+    /// A job that is enqueued during an attempt then runs after that attempt, unless the attempt is retried. A job that is enqueued after
+    /// the last failure replaces the failed job. By default, Mesh drops both.
+    /// </remarks>
+    public bool UniqueOnlyWhileWaiting { get; set; }
+
     internal int? GivenAttempts { get; private set; }
 
     internal int? GivenSeconds { get; private set; }

@@ -82,7 +82,13 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
                 $"Cannot choose a job's ID for the workflow '{service}'. Send StartAsync with To: the key makes an instance unique.", nameof(T));
         }
 
-        var prefix = FindJobKeyPrefix(service, id, method: null, RequestContext.Merge(AmbientContext.Current, Context));
+        var context = RequestContext.Merge(AmbientContext.Current, Context);
+        var prefix = FindJobKeyPrefix(service, id, method: null, context);
+        if (prefix is null && context is not null && context.Identity != Guid.Empty)
+        {
+            Settings.Log.Of(service).JobIdLacksPrefix(service);
+        }
+
         return new JobHandle<T>(this, ValidatePrefix(new(service, JobKeys.FromChosenId(id, prefix ?? ""))));
     }
 
@@ -242,11 +248,11 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         Send(to, recorded, Deferral.CreateAt(recorded, name, dueTime, Settings.Clock.GetUtcNow()));
     }
 
-    internal void Cancel(DurableKey to, string name)
+    internal void Cancel(DurableKey to, string name, JobParent? parent = null)
     {
         ThrowIfNoReceiver(to);
         var context = RunFilters(MeshSendKind.Message, to.Service, to.Key, Deferral.CancelMethod);
-        Destination.Add(to, Deferral.CreateCancellation(name) with { Context = context }, source: null);
+        Destination.Add(to, Deferral.CreateCancellation(name, parent: parent) with { Context = context }, source: null);
     }
 
     private void ThrowIfNoReceiver(DurableKey to)

@@ -12,6 +12,7 @@ internal sealed class RequestMessages(RequestAccess access, OutboxSettings setti
 
     private readonly List<OutgoingMessage> _sent = []; // also the lock
     private long _bytes;
+    private ScopedSends? _scoped; // created on first use, because few methods have a scope
 
     /// <inheritdoc cref="IKeyOutbox.IsRunningOneWayMessage"/>
     public bool IsOneWay { get; init; }
@@ -64,8 +65,21 @@ internal sealed class RequestMessages(RequestAccess access, OutboxSettings setti
             ThrowIfTooMany(_sent.Count + 1, _bytes + message.Body.Length);
             _bytes += message.Body.Length;
             _sent.Add(message);
+            WatchScope();
         }
     }
+
+    /// <summary>Called for each send of the request, also through an outbox.</summary>
+    public void WatchScope()
+    {
+        if (ScopedSends.FindTransaction() is { } transaction)
+        {
+            LazyInitializer.EnsureInitialized(ref _scoped).Add(transaction);
+        }
+    }
+
+    /// <summary>Fails the request if it has sent in a scope that was not committed.</summary>
+    public void Validate() => _scoped?.ThrowIfUncommitted();
 
     /// <inheritdoc cref="UnitOfWork.Mark"/>
     public Undo Mark()

@@ -32,6 +32,9 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
     /// <summary>The time for which a delayed message was due, after it has returned to the mailbox; otherwise null.</summary>
     public DateTimeOffset? DueTime { get; init; }
 
+    /// <summary>The name of a delayed message that has a <see cref="DueTime"/>; otherwise null.</summary>
+    public string? DelayName { get; init; }
+
     /// <summary>Whether the call is a plain message to the key of a job, and not that job.</summary>
     public bool IsFollowUp { get; init; }
 

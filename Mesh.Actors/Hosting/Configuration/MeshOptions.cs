@@ -147,6 +147,9 @@ public sealed record MeshOptions(
     /// <summary>How long the inbox keeps the ID of a durable send.</summary>
     internal TimeSpan InboxRetention { get; init; }
 
+    /// <summary>Whether a context cannot save messages while it shows a rolled-back change as stored.</summary>
+    internal bool RefusesStaleSends { get; init; }
+
     /// <summary>The upstreams that have a section, by name.</summary>
     internal ImmutableArray<UpstreamSection> Upstreams { get; init; } = [];
 

@@ -133,6 +133,7 @@ internal static class ServiceDefinitionReader
         ExpireAfter = settings.Duration($"{section}.expire-after", TimeSpan.Zero, TimeSpan.FromDays(3_650), $"{Defaults}.expire-after"),
         HasStrictDeletion = settings.Flag($"{section}.strict-deletion", $"{Defaults}.strict-deletion"),
         HasOrderedDeletion = settings.Flag($"{section}.ordered-deletion", $"{Defaults}.ordered-deletion"),
+        ReplacesDueMessages = settings.Flag($"{section}.replace-due-messages", $"{Defaults}.replace-due-messages"),
         BackgroundTimeout = settings.DurationOr(
             "auto", $"{section}.background-timeout", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1), $"{Defaults}.background-timeout")
             ?? GetAutomaticBackgroundTimeout(requests),

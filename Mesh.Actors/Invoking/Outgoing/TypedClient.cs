@@ -33,6 +33,9 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
     /// <summary>Finds a job. The test kit's client finds it through another node.</summary>
     public required Func<string, string, RequestContext?, CancellationToken, ValueTask<object?>> ReadJob { get; set; }
 
+    /// <summary>Cancels a job. The test kit's client cancels it through another node.</summary>
+    public required Func<string, string, RequestContext?, CancellationToken, ValueTask<bool>> EndJob { get; set; }
+
     /// <summary>The node's filters and context types.</summary>
     public CallPipeline Pipeline { get; init; } = CallPipeline.Empty;
 
@@ -85,6 +88,9 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
 
     public override ValueTask<object?> ReadJobAsync(string service, string id, RequestContext? context, CancellationToken cancellationToken) =>
         ReadJob(service, id, context, cancellationToken);
+
+    public override ValueTask<bool> EndJobAsync(string service, string id, RequestContext? context, CancellationToken cancellationToken) =>
+        EndJob(service, id, context, cancellationToken);
 
     /// <summary>Makes a nested call end by the deadline of the request that makes it.</summary>
     /// <param name="options">The settings of the nested call.</param>

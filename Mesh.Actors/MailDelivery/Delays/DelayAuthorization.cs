@@ -1,4 +1,5 @@
 using Mesh.Capabilities;
+using Mesh.Contracts;
 using Mesh.Invoking;
 using Mesh.Storage;
 using Mesh.TypedServices;
@@ -11,6 +12,9 @@ internal sealed class DelayAuthorization(CallPipeline pipeline, MeshAuthorizatio
 {
     private FilterChain Filter => field ??= pipeline.Incoming!.Select<AuthorizationFilter>();
 
+    /// <summary>Returns whether <c>[Authorize]</c> applies to a sender with a context.</summary>
+    public bool Checks(RequestContext? context) => pipeline.Authorizes && options.ChecksSend(context);
+
     /// <summary>Returns null if the sender of a message may send a call.</summary>
     /// <param name="service">The receiver's class.</param>
     /// <param name="key">The receiver.</param>
@@ -21,7 +25,7 @@ internal sealed class DelayAuthorization(CallPipeline pipeline, MeshAuthorizatio
     public async ValueTask<DeliveryFailure?> CheckAsync(
         ServiceClass? service, DurableKey key, StoredCall sender, StoredCall call, TimeSpan timeout, TimeProvider clock)
     {
-        if (service is null || sender.Checks is null || !pipeline.Authorizes || !options.ChecksSend(sender.Context))
+        if (service is null || sender.Checks is null || !Checks(sender.Context))
         {
             return null;
         }

@@ -21,6 +21,9 @@ internal static class DelayRules
     public static string GetReminderName(Deferral deferral, StoredMessage message) =>
         MessageCodec.DelayedReminderPrefix + (deferral.Name ?? FormattableString.Invariant($"${message.Id ?? Guid.Empty:N}-{message.Seq}"));
 
+    /// <summary>Returns the name with which a cancellation finds a reminder, even if its message has no name.</summary>
+    public static string GetName(string reminderName) => reminderName[MessageCodec.DelayedReminderPrefix.Length..];
+
     /// <summary>Creates the reminder. A time that had passed at the send becomes the time of the send.</summary>
     /// <exception cref="JsonException">The message is too deep for a reminder.</exception>
     public static StoredReminder ToReminder(StoredMessage message, DateTimeOffset due, DateTimeOffset now)
@@ -51,7 +54,8 @@ internal static class DelayRules
         var sentAt = reminder.Due < now ? reminder.Due : now;
         var deferral = call.Deferral is { Name: Deferral.JobName } job && !JobKeys.IsJobKey(key.Key) ? job with { Due = sentAt } : null;
         var dueTime = call.DueTime ?? (deferral is { IsImmediate: true } ? null : call.Deferral?.Due);
-        return (call with { Deferral = deferral, DueTime = dueTime }).ToMessage(key) with { SentAt = sentAt };
+        var name = call.Deferral?.Name is { } own and not Deferral.JobName ? own : null;
+        return (call with { Deferral = deferral, DueTime = dueTime, DelayName = name }).ToMessage(key) with { SentAt = sentAt };
     }
 
     /// <summary>Returns the job that a reminder holds, as the message that it was; null without a reminder.</summary>

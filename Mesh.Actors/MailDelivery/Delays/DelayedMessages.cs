@@ -1,7 +1,9 @@
 using System.Text.Json;
 using Mesh.Capabilities;
+using Mesh.Configuration;
 using Mesh.Persistence;
 using Mesh.Storage;
+using Mesh.Workflows;
 
 namespace Mesh.MailDelivery;
 
@@ -23,6 +25,12 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         if (deferral.Name == Deferral.AllName)
         {
             CancelAll(changes, key, deferral, message.Seq);
+            return null;
+        }
+
+        if (deferral is { IsCancellation: true, Parent: { } parent }
+            && await JobChains.TrySkipAsync(context, message.Seq, parent, changes).ConfigureAwait(false))
+        {
             return null;
         }
 
@@ -53,6 +61,10 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
             var outcome = new JobOutcome(MeshJobState.Canceled, job.Tried.Failures, Started: null, context.Clock.GetUtcNow());
             changes.JobEnd = JobRules.CreateEnd(context.Served.Definition, key, job, outcome) with { DropsDuplicates = false };
             changes.AfterCommit(() => jobCounts.Add(key.Service, outcome.State));
+            if (job.Error is not null || job.Call?.Deferral?.Parent is not null) // the log or the job has announced a further attempt
+            {
+                changes.AfterCommit(() => context.Log.Of($"{key.Service} canceled").BegunJobCanceled(key.Key, key.Service));
+            }
         }
 
         if (existing is not null || overtaken.Job is { Call.Deferral.IsImmediate: false })
@@ -89,7 +101,11 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         where TState : class, new()
     {
         var (key, now) = (context.Key, context.Clock.GetUtcNow());
-        var pending = await FindPendingChangeAsync(context, call.Deferral!, reminder.Due).ConfigureAwait(false);
+
+        // The cancellation of a workflow also cancels its delayed starts that have no name.
+        var isWorkflow = context.Service.Class is { } service && WorkflowArguments.IsWorkflow(service.Contract.Type);
+        var pending = await FindPendingChangeAsync(context, isWorkflow ? DelayRules.GetName(name) : call.Deferral!.Name, reminder.Due)
+            .ConfigureAwait(false);
         var changes = context.BeginChanges(loaded);
         if (pending is { } number)
         {
@@ -106,6 +122,24 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         changes.Send(DelayRules.ToMessage(key, reminder, call, now));
         Count(changes, key, DelayOutcome.Due);
         return changes;
+    }
+
+    /// <summary>Returns a wait if a later message in the mailbox is about to cancel or replace a message that has become due.</summary>
+    /// <remarks>Under strict order, that later message cannot run first.</remarks>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
+    public static async ValueTask<DeliveryFailure?> FindHoldAsync<TState>(DurableKeyContext<TState> context, long number, string name)
+        where TState : class, new()
+    {
+        if (context.Served.Definition is not { ReplacesDueMessages: true, MessageOrder: not MessageOrder.Strict })
+        {
+            return null;
+        }
+
+        using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
+        var (mail, now) = (new NamedMail(context.Store, context.Key, name, deadline), context.Clock.GetUtcNow());
+        var later = (await mail.ListAsync().ConfigureAwait(false)).Where(change => change.Seq > number);
+        var isPending = await mail.ReadAsync(later).AnyAsync(change => change.Message.Tried.Failures == 0).ConfigureAwait(false);
+        return isPending ? DeliveryFailure.FromWait(DelayRules.GetNextCheck(now, now)) : null;
     }
 
     private static DeliveryFailure? Change<TState>(
@@ -137,8 +171,7 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
     }
 
     /// <summary>Returns the number of a waiting message that cancels or replaces a due message; null if there is none.</summary>
-    private static async Task<long?> FindPendingChangeAsync<TState>(
-        DurableKeyContext<TState> context, Deferral deferral, DateTimeOffset due)
+    private static async Task<long?> FindPendingChangeAsync<TState>(DurableKeyContext<TState> context, string? name, DateTimeOffset due)
         where TState : class, new()
     {
         using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
@@ -151,12 +184,12 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
             }
         }
 
-        if (deferral.Name is null)
+        if (name is null)
         {
             return null;
         }
 
-        var (mail, now) = (new NamedMail(context.Store, context.Key, deferral.Name, deadline), context.Clock.GetUtcNow());
+        var (mail, now) = (new NamedMail(context.Store, context.Key, name, deadline), context.Clock.GetUtcNow());
         var changes = await mail.ListAsync().ConfigureAwait(false);
         await foreach (var (message, call) in mail.ReadAsync(changes).ConfigureAwait(false))
         {
@@ -182,13 +215,17 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
 
         using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
         var mail = new NamedMail(context.Store, context.Key, name, deadline);
-        var list = name == Deferral.JobName ? mail.ListJobsAsync(before: message.Seq) : mail.ListAsync(before: message.Seq);
-        var earlier = (await list.ConfigureAwait(false)).Except(changes.GetRemovedMessages());
+        var dueMethods = context.Served.Definition.ReplacesDueMessages ? context.Service.Class?.Contract.Methods : null;
+        var list = name == Deferral.JobName
+            ? mail.ListJobsAsync(before: JobKeys.IsJobKey(context.Key.Key) ? message.Seq : long.MaxValue) // see JobChains
+            : mail.ListAsync(before: message.Seq, dueMethods?.SelectMany(method => method.Names));
+        var others = (await list.ConfigureAwait(false)).Except([message.Name, .. changes.GetRemovedMessages()]);
         var limit = JobRules.FindCancellationLimit(context.Served.Definition, context.Key, message, context.Clock.GetUtcNow());
-        await foreach (var (other, otherCall) in mail.ReadAsync(earlier).ConfigureAwait(false))
+        await foreach (var (other, otherCall) in mail.ReadAsync(others).ConfigureAwait(false))
         {
             var isCall = otherCall.Deferral is not { IsCancellation: true };
-            if (deferral.Spares(other.Seq, other.Id, otherCall)
+            if (!JobChains.Covers(deferral, message.Seq, otherCall.Deferral, other.Seq)
+                || deferral.Spares(other.Seq, other.Id, otherCall)
                 || (deferral.DueAfter is { } deletedAt && (otherCall.Deferral?.Due ?? deletedAt) <= deletedAt)
                 || (isCall && limit is { } sentAt && !JobRules.IsScheduledAfter(new(other), sentAt)))
             {

@@ -9,9 +9,11 @@ namespace Mesh.MailDelivery;
 internal readonly struct NamedMail(StateStore store, DurableKey key, string name, StoreDeadline deadline)
 {
     /// <summary>Lists the messages below a sequence number, oldest first. The limit of a mailbox bounds the result.</summary>
-    public async Task<IEnumerable<MessageName>> ListAsync(long before = long.MaxValue)
+    /// <param name="before">The sequence number.</param>
+    /// <param name="dueMethods">Also lists the calls of these methods. Only its arguments show the name of a message that has become due.</param>
+    public async Task<IEnumerable<MessageName>> ListAsync(long before = long.MaxValue, IEnumerable<string>? dueMethods = null)
     {
-        var methods = MessageCodec.GetDeferralMethods(name);
+        string[] methods = [.. MessageCodec.GetDeferralMethods(name), .. (dueMethods ?? []).Select(MessageCodec.GetExtendedName)];
         for (var limit = 256; ; limit *= 4)
         {
             var found = await store.ListMailAsync(key, methods, limit, before, deadline.OrStopped).ConfigureAwait(false);
@@ -36,7 +38,7 @@ internal readonly struct NamedMail(StateStore store, DurableKey key, string name
             foreach (var message in page.Select(item => item.Message))
             {
                 var decoded = new DecodedMessage(message);
-                if (decoded.Call is { } call && (call.Deferral?.Name == name || (name == Deferral.JobName && decoded.IsJob(key))))
+                if (decoded.Call is { } call && ((call.Deferral?.Name ?? call.DelayName) == name || (name == Deferral.JobName && decoded.IsJob(key))))
                 {
                     yield return (message, call);
                 }

@@ -64,8 +64,9 @@ internal static class JobRules
     {
         var isScheduledRun = ScheduledRuns.FindDueTime(job.Call?.Context, key.Service, key.Key) is not null;
         var expires = outcome.Ended + (isScheduledRun ? ScheduleRetention : Retention);
+        var attempts = job.FailuresBeforeRetry + outcome.Attempts;
         var record = new JobRecord(
-            job.Method, EnumNames.Of(outcome.State), outcome.Attempts, job.FindQueueTime(outcome.Ended), outcome.Started, outcome.Ended, expires);
+            job.Method, EnumNames.Of(outcome.State), attempts, job.FindQueueTime(outcome.Ended), outcome.Started, outcome.Ended, expires);
         return new(key, job.Name, service.RecordsJobs ? record : null) { DropsDuplicates = job.IsDeferredJob && !JobRows.IsGeneratedKey(key.Key) };
     }
 }

@@ -19,6 +19,9 @@ internal sealed class MeshOutbox(ExternalMessages external, TimeProvider clock) 
     /// <summary>The choice for code outside a key. That code has no state, so the choice affects only its unsaved messages.</summary>
     public OnRollback OnRollback { get; init; }
 
+    /// <summary>The value of <c>mesh.state.refuse-stale-sends</c>.</summary>
+    public bool RefusesStaleSends { get; init; }
+
     /// <exception cref="InvalidOperationException">The store is not PostgreSQL.</exception>
     public void ThrowIfUnsupported()
     {

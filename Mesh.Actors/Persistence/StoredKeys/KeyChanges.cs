@@ -1,4 +1,5 @@
 using Mesh.Capabilities;
+using Mesh.Contracts;
 using Mesh.Invoking;
 using Mesh.Storage;
 using Mesh.TypedServices;
@@ -259,7 +260,7 @@ internal sealed class KeyChanges<T>(
         var (deletedIn, kept) = HasOrderedDeletion ? (RunningMessage?.Seq, keeps) : default;
         return
         [
-            Deferral.CreateCancellation(Deferral.JobName, deletedIn: deletedIn, keeps: kept).ToMessage(key),
+            Deferral.CreateCancellation(Deferral.JobName, deletedIn: deletedIn, keeps: kept, parent: RunningCall.Own?.Job?.Parent).ToMessage(key),
             Deferral.CreateCancellation(Deferral.AllName, deletedIn: deletedIn, keeps: kept).ToMessage(key),
         ];
     }

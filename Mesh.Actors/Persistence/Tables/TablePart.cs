@@ -125,6 +125,11 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// <summary>Called when the method sends a message through an outbox, which may insert the message later.</summary>
     public void OnSent(OutgoingMessage message, StoredCall call)
     {
+        if (ScopedSends.FindTransaction() is not null)
+        {
+            MessagePart.Get(_work).Messages.WatchScope();
+        }
+
         if (call.Deferral is { IsOwn: true })
         {
             _work.FindPart<MessagePart>()?.OnSentThroughOutbox(message.Id!.Value);

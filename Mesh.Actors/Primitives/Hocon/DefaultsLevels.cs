@@ -21,6 +21,8 @@ internal static class DefaultsLevels
             ("mesh.service-defaults.repeated-sends", "deliver"),
             ("mesh.service-defaults.strict-deletion", "on"),
             ("mesh.service-defaults.ordered-deletion", "on"),
+            ("mesh.service-defaults.replace-due-messages", "on"),
+            ("mesh.state.refuse-stale-sends", "on"),
             ("mesh.cluster.keep-starved", "on"),
             ("mesh.service-defaults.max-queue-wait", "1s"),
             ("mesh.workflows.strict-cancellation", "on"),

@@ -45,7 +45,9 @@ public sealed class DefaultsLevelTests
                 "mesh.service-defaults.on-rollback = restore-state",
                 "mesh.service-defaults.ordered-deletion = on",
                 "mesh.service-defaults.repeated-sends = deliver",
+                "mesh.service-defaults.replace-due-messages = on",
                 "mesh.service-defaults.strict-deletion = on",
+                "mesh.state.refuse-stale-sends = on",
                 "mesh.workflows.strict-cancellation = on",
             ],
             with.Defaults.Except(without.Defaults).Select(pair => $"{pair.Key} = {pair.Value}"));

@@ -1,0 +1,33 @@
+using Microsoft.Extensions.Logging;
+
+namespace Mesh.Capabilities;
+
+/// <summary>Log events about the IDs and the cancellations of jobs: 2965 to 2969 of <c>docs/reference/log-events.md</c>.</summary>
+internal static partial class JobIdLog
+{
+    [LoggerMessage(2965, LogLevel.Information, "Job canceled: no further attempt of the job {Key} of {Service} begins, and no failure handler runs.")]
+    public static partial void BegunJobCanceled(this ILogger log, string key, string service);
+
+    [LoggerMessage(
+        2966, LogLevel.Information,
+        "Attempt of a canceled job has failed: the job {Key} of {Service} was canceled, or has ended on another node. Cause: {Detail}")]
+    public static partial void CanceledAttemptFailed(this ILogger log, Exception? exception, string key, string service, string detail);
+
+    [LoggerMessage(
+        2967, LogLevel.Warning,
+        "Failed job replaced: a new job of {Service} has taken the ID {Key}, so the failed job was discarded. Its last error: {Error}")]
+    public static partial void FailedJobReplaced(this ILogger log, string service, string key, string? error);
+
+    [LoggerMessage(
+        2968, LogLevel.Warning,
+        "Job ID is shared by all callers: a caller with an identity has chosen an ID in {Service}, and no filter has added a prefix. Another "
+        + "tenant that chooses the same ID can find, block or cancel the job. Return the tenant from IMeshSendFilter.GetJobKeyPrefix, or an "
+        + "empty string if the callers may share IDs.")]
+    public static partial void JobIdLacksPrefix(this ILogger log, string service);
+
+    [LoggerMessage(
+        2969, LogLevel.Warning,
+        "Message may be stored without its rows: '{Method}' to '{Service}' is saved by a DbContext that still shows a rolled-back change of "
+        + "{Entity} as stored. Call ChangeTracker.Clear() after the rollback, and then load, change and send again.")]
+    public static partial void SentFromStaleContext(this ILogger log, string method, string service, string entity);
+}

@@ -1,0 +1,41 @@
+using System.Transactions;
+
+namespace Mesh.Capabilities;
+
+/// <summary>Watches the <see cref="TransactionScope"/>s in which a key's method sends. Thread-safe.</summary>
+/// <remarks>The key's commit cannot follow such a scope, because it also stores the rows and the state that the scope has changed.</remarks>
+internal sealed class ScopedSends
+{
+    private int _uncommitted;
+
+    /// <summary>Returns null outside a scope, and after the scope's <c>Complete</c>.</summary>
+    public static Transaction? FindTransaction()
+    {
+        try
+        {
+            return Transaction.Current;
+        }
+        catch (InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    public void Add(Transaction transaction)
+    {
+        Interlocked.Increment(ref _uncommitted);
+        transaction.TransactionCompleted += (_, completed) =>
+            Interlocked.Add(ref _uncommitted, completed.Transaction?.TransactionInformation.Status == TransactionStatus.Committed ? -1 : 0);
+    }
+
+    public void ThrowIfUncommitted()
+    {
+        if (Volatile.Read(ref _uncommitted) > 0)
+        {
+            throw new InvalidOperationException(
+                "Cannot store the method's changes, because it has sent a message in a TransactionScope that was not committed. Remove the "
+                + "scope: the method already runs in one transaction. To roll back, throw an exception, or use BeginTransaction on the "
+                + "context of IMeshDb.");
+        }
+    }
+}

@@ -1,0 +1,56 @@
+using Mesh.Capabilities;
+using Mesh.Contracts;
+using Mesh.Persistence;
+using Mesh.Primitives;
+using Mesh.Services;
+using Mesh.Storage;
+
+namespace Mesh.MailDelivery;
+
+/// <summary>Makes a cancellation cover the jobs that a running job enqueues under its own ID.</summary>
+/// <remarks>
+/// Such a successor can be stored after the cancellation, so it counts as stored at the place of the first job of its chain. The job's own
+/// cancellation, which precedes each successor, only frees the ID.
+/// </remarks>
+internal static class JobChains
+{
+    /// <summary>Returns the number after which a cancellation must have been stored to apply to a job.</summary>
+    public static long GetPlace(DecodedMessage job) => job.Call?.Deferral?.Parent?.First ?? job.Seq;
+
+    /// <summary>Describes an attempt that begins. Returns null if the job cannot have a chosen ID.</summary>
+    public static OwnJob? Describe(DecodedMessage job, RunningJob? attempt) =>
+        job.IsDeferredJob && attempt is not null ? new(new(job.Seq, GetPlace(job)), () => attempt.IsCanceled) : null;
+
+    /// <summary>Returns whether a cancellation or a replacement applies to another row of its name.</summary>
+    public static bool Covers(Deferral change, long changeNumber, Deferral? row, long rowNumber) => change.Parent is null
+        ? rowNumber < changeNumber || row?.Parent?.First < changeNumber
+        : rowNumber < changeNumber && row is not { IsCancellation: true, Parent: null };
+
+    /// <summary>Returns whether a job's own cancellation is done. If somebody else has canceled that job, removes its successors.</summary>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
+    public static async Task<bool> TrySkipAsync<TState>(DurableKeyContext<TState> context, long number, JobParent parent, KeyChanges<TState> changes)
+        where TState : class, new()
+    {
+        using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
+        var (key, mail) = (context.Key, new NamedMail(context.Store, context.Key, Deferral.JobName, deadline));
+        MessageName[] rows = [.. await mail.ListJobsAsync(before: long.MaxValue).ConfigureAwait(false)];
+        var successors = await mail.ReadAsync(rows.Where(row => row.Seq > number))
+            .Where(row => row.Call.Deferral?.Parent == parent)
+            .Select(row => (row.Message.Name, row.Call.Deferral!.IsCancellation))
+            .ToListAsync().ConfigureAwait(false);
+
+        // An operator's cancellation has no row. It deletes the job at once, and leaves only the record.
+        var record = context.Served.Definition.RecordsJobs && !rows.Any(row => row.Seq == parent.Number)
+            ? await context.Store.BackgroundJobs.RunAsync(tables => tables.FindRecordAsync(key), deadline.OrStopped).ConfigureAwait(false)
+            : null;
+        if (record?.State != EnumNames.Of(MeshJobState.Canceled))
+        {
+            // Only the last of several own cancellations acts, because it would take the record of an earlier one for an operator's.
+            return successors.Exists(row => row.IsCancellation);
+        }
+
+        changes.Supersede(successors.Select(row => row.Name));
+        changes.AfterCommit(() => context.Log.Of($"{key.Service} canceled").BegunJobCanceled(key.Key, key.Service));
+        return true;
+    }
+}

@@ -1,0 +1,34 @@
+using Mesh.Capabilities;
+using Mesh.Persistence;
+using Mesh.Storage;
+using Mesh.Telemetry;
+
+namespace Mesh.MailDelivery;
+
+/// <summary>Keeps the log from announcing a retry, a failure handler or a dead letter that a cancellation prevents.</summary>
+internal static class CanceledAttempts
+{
+    /// <summary>Returns the log for the next step of a failed job. If the job is canceled, logs that, and returns a silent log.</summary>
+    public static async Task<ThrottledLog> ChooseLogAsync(
+        StateStore store, DurableKey key, DecodedMessage job, DeliveryFailure failure, ThrottledLog log, TimeProvider clock)
+    {
+        IReadOnlyList<MessageItem> rows;
+        try
+        {
+            using var deadline = new StoreDeadline(clock, BackgroundTimeouts.Load, CancellationToken.None);
+            rows = await store.BackgroundJobs.ListAsync(key, deadline.OrStopped).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (exception is StoreRefusedException or StoreUnavailableException)
+        {
+            return log;
+        }
+
+        if (rows.Any(row => row.Message.Name == job.Name) && JobRules.FindCancellation(rows, JobChains.GetPlace(job)) is null)
+        {
+            return log;
+        }
+
+        log.Of($"{key.Service} {job.Method} canceled").CanceledAttemptFailed(failure.Exception, key.Key, key.Service, failure.Detail);
+        return ThrottledLog.None;
+    }
+}

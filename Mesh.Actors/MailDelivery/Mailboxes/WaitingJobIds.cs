@@ -1,0 +1,71 @@
+using Mesh.Capabilities;
+using Mesh.Persistence;
+using Mesh.Storage;
+
+namespace Mesh.MailDelivery;
+
+/// <summary>Implements <see cref="MessageOptionsAttribute.UniqueOnlyWhileWaiting"/>. The method of the job that has the ID decides.</summary>
+internal sealed class WaitingJobIds(DelayedMessages delayed, JobCounts counts)
+{
+    /// <summary>Makes the end of a job drop only the duplicates that were listed before its method began.</summary>
+    public static void SpareLaterJobs<TState>(DurableKeyContext<TState> context, JobAttempt attempt, KeyChanges<TState> changes)
+        where TState : class, new()
+    {
+        if (changes.JobEnd is { DropsDuplicates: true } end && FindOptions(context, attempt.Job) is not null)
+        {
+            changes.JobEnd = end with { DropsDuplicates = false };
+            var served = attempt.Final is null ? JobRows.FindDuplicates(attempt.Rows, attempt.Job.Seq, from: 0) : [];
+            changes.Supersede(served.Select(row => row.Message.Name));
+        }
+    }
+
+    /// <summary>Discards the failed job that has the ID of a new job. Returns the remaining rows, and why the new job cannot begin.</summary>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
+    public async ValueTask<(IReadOnlyList<MessageItem> Rows, DeliveryFailure? Failure)> ReplaceFailedAsync<TState>(
+        DurableKeyContext<TState> context, JobAttempt attempt, KeyChanges<TState> changes)
+        where TState : class, new()
+    {
+        var (key, rows, now) = (context.Key, attempt.Rows, context.Clock.GetUtcNow());
+        if (attempt.Job is not { IsDeferredJob: true, Call: { } call }
+            || JobRules.FindOriginal(rows, attempt.Job.Seq, now) is not { Message.Tried.Failures: > 0 } original)
+        {
+            return (rows, null);
+        }
+
+        using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
+        var failed = await new NamedMail(context.Store, key, Deferral.JobName, deadline).ReadAsync([original.Message.Name])
+            .Select(row => new DecodedMessage(row.Message)).FirstOrDefaultAsync().ConfigureAwait(false);
+        if (failed is null)
+        {
+            return (rows, DeliveryFailure.FromWait(now)); // an operator has just removed that job
+        }
+
+        if (FindOptions(context, failed) is not { } options)
+        {
+            return (rows, null);
+        }
+
+        if (!original.IsParked) // a retry serves the new job too, but a failure handler does not
+        {
+            var isForHandler = MailRetries.ForMessages(context.Served.Definition).With(options).IsExhausted(failed.Tried.Failures);
+            return (rows, isForHandler ? DeliveryFailure.FromWait(DelayRules.GetNextCheck(failed.Error?.At ?? now, now)) : null);
+        }
+
+        if (await delayed.CheckSenderAsync(context, call, changes).ConfigureAwait(false) is { } refusal)
+        {
+            return (rows, refusal);
+        }
+
+        // The new job's record will replace this job's record.
+        if (await context.Store.BackgroundJobs.EndAsync(new(key, failed.Name, Record: null), deadline.OrStopped).ConfigureAwait(false))
+        {
+            counts.Add(key.Service, MeshJobState.Discarded);
+            context.Log.Of($"{key.Service} replaced").FailedJobReplaced(key.Service, key.Key, failed.Error?.Summary);
+        }
+
+        return ([.. rows.Where(row => row != original)], null);
+    }
+
+    private static MessageOptionsAttribute? FindOptions<TState>(DurableKeyContext<TState> context, DecodedMessage job)
+        where TState : class, new() => context.Service.Class?.FindOptions(job.Method) is { UniqueOnlyWhileWaiting: true } options ? options : null;
+}

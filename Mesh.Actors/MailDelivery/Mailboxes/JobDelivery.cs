@@ -8,6 +8,7 @@ namespace Mesh.MailDelivery;
 /// <summary>Takes the next step of a job, for a key's mailbox turn and for a worker. Thread-safe.</summary>
 internal sealed class JobDelivery(MessageCall calls, DelayedMessages delayed, JobLeases leases, JobCounts counts, DelayCounts delays)
 {
+    private readonly WaitingJobIds _waitingIds = new(delayed, counts);
     private int _hasReportedSchema;
 
     /// <summary>Returns whether a message runs as a job. A workflow keeps a delayed start as a reminder, where its cancellation finds it.</summary>
@@ -37,6 +38,13 @@ internal sealed class JobDelivery(MessageCall calls, DelayedMessages delayed, Jo
         DurableKeyContext<TState> context, JobAttempt attempt, KeyChanges<TState> changes, RunningTurn turn)
         where TState : class, new()
     {
+        var (rows, obstacle) = await _waitingIds.ReplaceFailedAsync(context, attempt, changes).ConfigureAwait(false);
+        if (obstacle is not null)
+        {
+            return obstacle;
+        }
+
+        attempt = attempt with { Rows = rows };
         var (key, job, started) = (context.Key, attempt.Job, context.Clock.GetUtcNow());
         if (job.IsDeferredJob && JobRules.FindOriginal(attempt.Rows, job.Seq, started) is { } original)
         {
@@ -64,6 +72,7 @@ internal sealed class JobDelivery(MessageCall calls, DelayedMessages delayed, Jo
                 ? new(MeshJobState.Discarded, final.Attempts, Started: null, context.Clock.GetUtcNow())
                 : new(MeshJobState.Succeeded, attempt.Tries.All + 1, started, context.Clock.GetUtcNow());
             changes.JobEnd = JobRules.CreateEnd(context.Served.Definition, key, job, outcome);
+            WaitingJobIds.SpareLaterJobs(context, attempt, changes);
             changes.AfterCommit(() => counts.Add(key.Service, outcome.State));
         }
 
@@ -118,7 +127,7 @@ internal sealed class JobDelivery(MessageCall calls, DelayedMessages delayed, Jo
             return DeliveryFailure.FromWait(due);
         }
 
-        if (JobRules.FindCancellation(attempt.Rows, job.Seq) is { } cancellation)
+        if (JobRules.FindCancellation(attempt.Rows, JobChains.GetPlace(job)) is { } cancellation)
         {
             if (cancellation.Message.Tried.Failures > 0)
             {

@@ -33,6 +33,11 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
             return await delayed.ApplyAsync(context, message.Row, stored, changes).ConfigureAwait(false);
         }
 
+        if (stored.DelayName is { } name && await DelayedMessages.FindHoldAsync(context, message.Seq, name).ConfigureAwait(false) is { } hold)
+        {
+            return hold;
+        }
+
         var topic = EventMethod.TopicOf(stored.Method);
         if (topic is not null
             && context.Service.Class?.Contract.FindOn(topic) is null
@@ -68,11 +73,13 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         var retried = isRetry && final is null ? RunningCall.CurrentChain : null;
         retried?.IsRetry = true;
         RunningCall.Own?.HoldsJobId = message.IsDeferredJob;
+        RunningCall.Own?.Job = JobChains.Describe(message, job);
         var failure = DeliveryFilters.Run(outbox, key, context.Service.Class?.Contract, stored)
             ?? await turn.CallAsync(context.Service, changes, call, context.Settings.MaxPayloadBytes).ConfigureAwait(false);
         statelessCall?.Sends = null;
         retried?.IsRetry = false;
         RunningCall.Own?.HoldsJobId = false;
+        RunningCall.Own?.Job = null;
         changes.RunningChecks = null;
         changes.RunningSentAt = null;
         changes.IsRunningOneWayMessage = false;

@@ -117,7 +117,10 @@ internal sealed class StoredMailbox(
             return null;
         }
 
-        var pause = await RetryOrParkAsync(message, before, failure).ConfigureAwait(false);
+        var outcomeLog = message.IsJob(key) && JobRows.IsJob(key.Key, message.Row.Method)
+            ? await CanceledAttempts.ChooseLogAsync(store.Store, key, message, failure, log, clock).ConfigureAwait(false)
+            : log;
+        var pause = await RetryOrParkAsync(message, before, failure, outcomeLog).ConfigureAwait(false);
         if (_lastReturned.Due is null && message.IsJob(key))
         {
             JobCounts.Add(key.Service, MeshJobState.Failed);
@@ -126,7 +129,7 @@ internal sealed class StoredMailbox(
         return pause;
     }
 
-    private async Task<TimeSpan?> RetryOrParkAsync(DecodedMessage message, MessageTries before, DeliveryFailure failure)
+    private async Task<TimeSpan?> RetryOrParkAsync(DecodedMessage message, MessageTries before, DeliveryFailure failure, ThrottledLog log)
     {
         if (failure.IsForbidden)
         {
@@ -188,7 +191,7 @@ internal sealed class StoredMailbox(
 
         var keepsPosition = retryAt is not null && failure.HasLostTransaction && failures <= MailRules.LostTransactionsInOrder;
         var due = keepsPosition || isForHandler ? MailRules.GetImmediateDueTime(now) : retryAt;
-        var body = AddError(message, failure, retryAt is null ? null : postponedSince); // an operator's retry begins a new period
+        var body = AddError(message, failure, retryAt is null ? null : postponedSince, failures); // an operator's retry begins a new period
         await ReturnAsync(message.Name, new(failures, UnknownEnds: 0), due, body).ConfigureAwait(false);
         return keepsPosition ? retryAt - now : null;
     }
@@ -323,7 +326,7 @@ internal sealed class StoredMailbox(
     }
 
     /// <summary>Returns the body with the failure. A message that is parked without another attempt keeps the error that it has.</summary>
-    private byte[]? AddError(DecodedMessage message, DeliveryFailure failure, DateTimeOffset? postponedSince = null)
+    private byte[]? AddError(DecodedMessage message, DeliveryFailure failure, DateTimeOffset? postponedSince = null, int? failures = null)
     {
         var earlier = message.Error;
         if (failure == DeliveryFailure.NoAttemptsLeft && earlier is not null)
@@ -333,6 +336,7 @@ internal sealed class StoredMailbox(
 
         var hasUnknownEnd = (_taken.Find(message.Name) ?? message.Tried).UnknownEnds > 0;
         var error = failure.ToStored(clock.GetUtcNow(), StoresExceptions).After(earlier, hasUnknownEnd, served.Definition.ReportsOnlyLastAttempt);
+        error = failures is null ? error : error with { AllFailures = message.FailuresBeforeRetry + failures.Value };
         return MessageCodec.SetError(message.Row.Body, error with { PostponedSince = postponedSince, SentIds = failure.SentIds ?? earlier?.SentIds });
     }
 

@@ -1,4 +1,3 @@
-using Mesh.Capabilities;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
@@ -6,8 +5,8 @@ namespace Mesh.Workflows;
 /// <summary>Finds the methods of a workflow that can begin a run. Pure.</summary>
 internal static class StartingMethods
 {
-    /// <summary>Returns the names under which messages store these methods.</summary>
-    public static string[] FindStoredNames(WorkflowShape shape, ServiceContract contract)
+    /// <summary>Returns the current and the former names of these methods.</summary>
+    public static string[] FindNames(WorkflowShape shape, ServiceContract contract)
     {
         var signals = shape.Signals.ToDictionary(signal => signal.Info);
         return
@@ -15,7 +14,7 @@ internal static class StartingMethods
             .. contract.Methods
                 .Where(method =>
                     signals.TryGetValue(method.Info, out var signal) ? signal.Start is not null : method.Name is "start" or "startWith")
-                .SelectMany(method => method.Names.SelectMany(MessageCodec.GetStoredNames)),
+                .SelectMany(method => method.Names),
         ];
     }
 }

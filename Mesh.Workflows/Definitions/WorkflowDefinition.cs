@@ -18,7 +18,8 @@ internal sealed class WorkflowDefinition
     {
         (Shape, Contract, Settings, MaxPayloadBytes) = (shape, contract, settings, maxPayloadBytes);
         Values = new(contract.Json);
-        StartNames = StartingMethods.FindStoredNames(shape, contract);
+        StartMethods = StartingMethods.FindNames(shape, contract);
+        StartNames = [.. StartMethods.SelectMany(Capabilities.MessageCodec.GetStoredNames)];
         Build = BuildId.Create(shape.Class);
         Run = typeof(WorkflowDefinition).GetMethod(nameof(RunAsync), BindingFlags.NonPublic | BindingFlags.Instance)!
             .MakeGenericMethod(shape.Input, shape.Result)
@@ -53,6 +54,9 @@ internal sealed class WorkflowDefinition
 
     /// <summary>The stored names of the methods that can begin a run.</summary>
     public IReadOnlyList<string> StartNames { get; }
+
+    /// <inheritdoc cref="StartingMethods.FindNames"/>
+    public IReadOnlyList<string> StartMethods { get; }
 
     /// <inheritdoc cref="BuildId"/>
     public string Build { get; }

@@ -114,6 +114,7 @@ internal sealed class WorkflowHosting : IMeshExtension
             Hangs = keys.Hangs,
             Pools = provider.GetRequiredService<ApplicationPools>(),
             ListStartsAsync = mailboxes.ListStartsAsync,
+            ListDelayedAsync = mailboxes.ListDelayedAsync,
             IsWithdrawnAsync = mailboxes.IsWithdrawnAsync,
             Pauses = runtime.Pauses,
         };

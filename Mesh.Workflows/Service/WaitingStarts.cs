@@ -1,3 +1,6 @@
+using Mesh.Capabilities;
+using Mesh.MailDelivery;
+
 namespace Mesh.Workflows;
 
 /// <summary>Applies a cancellation or a termination to the starts that were sent before it, and have not arrived yet.</summary>
@@ -18,11 +21,13 @@ internal readonly struct WaitingStarts(WorkflowEngine engine, string key, Instan
         }
 
         var stopped = new StoppedStarts(instance.Id, error, [.. starts.Take(StoppedStarts.MaxMessages).Select(StoppedStarts.GetName)]);
-        if (starts.Count > 0 && instance.Phase == WorkflowPhase.NotStarted)
+        var hasDelayedStarts = await CancelDelayedAsync(ownNumber).ConfigureAwait(false);
+        if ((starts.Count > 0 || hasDelayedStarts) && instance.Phase == WorkflowPhase.NotStarted)
         {
             var run = store.CreateRun(input: null);
             var isPlaceholder = !engine.Definition.Settings.HasStrictCancellation;
-            store.End(Events.Stop(run, error) with { IsPlaceholder = isPlaceholder, Stopped = stopped with { Run = run.Id } });
+            var record = starts.Count > 0 ? stopped with { Run = run.Id } : null;
+            store.End(Events.Stop(run, error) with { IsPlaceholder = isPlaceholder, Stopped = record });
         }
         else if (starts.Count > 0 || instance is { IsActive: true, CancelledAt: not null, Starts: not null })
         {
@@ -90,5 +95,20 @@ internal readonly struct WaitingStarts(WorkflowEngine engine, string key, Instan
         }
 
         store.Delete(stopped);
+    }
+
+    /// <summary>Sends the key a cancellation of each delayed start below a number. Returns whether there is such a start.</summary>
+    private async ValueTask<bool> CancelDelayedAsync(long before)
+    {
+        var (definition, inMailbox) = (engine.Definition, await engine.Host.ListDelayedAsync(key).ConfigureAwait(false));
+        var starts = store.Delayed.Concat(inMailbox).Where(call => call.Number < before && definition.StartMethods.Contains(call.Method)).ToList();
+        foreach (var start in starts)
+        {
+            // The number spares a later message with the same name.
+            var cancellation = Deferral.CreateCancellation(DelayRules.GetName(start.Reminder), deletedIn: start.Number);
+            store.Send(cancellation.ToMessage(new(definition.Service, key)));
+        }
+
+        return starts.Count > 0;
     }
 }

@@ -1,5 +1,6 @@
 using Mesh.Capabilities;
 using Mesh.Invoking;
+using Mesh.MailDelivery;
 using Mesh.Persistence;
 using Mesh.Storage;
 
@@ -55,6 +56,37 @@ internal sealed class MailboxReader(WorkflowDefinition definition, StoreConnecti
         }
     }
 
+    /// <summary>Returns the delayed messages in a mailbox that are not reminders yet. They have no common stored method.</summary>
+    /// <exception cref="PostponedException">The store is unavailable.</exception>
+    public async Task<IReadOnlyList<DelayedCall>> ListDelayedAsync(string key)
+    {
+        using var deadline = new StoreDeadline(clock, Timeout, CancellationToken.None);
+        try
+        {
+            // A message can move from the first list to the second, but only an operator moves it back.
+            var (tables, service, token) = (connection.Store.Work!, definition.Service, deadline.OrStopped);
+            var ready = await tables.FindReadyAsync(service, key, number: 0, StoppedStarts.MaxMessages).WaitAsync(token).ConfigureAwait(false);
+            var postponed = await tables.FindSetAsideAsync(new(service, key)).WaitAsync(token).ConfigureAwait(false);
+            long[] unread = [.. ready.Concat(postponed).Where(place => place.Key == key).Select(place => place.Number)];
+            var found = new List<DelayedCall>();
+            while (unread.Length > 0 && await tables.ReadAsync(unread).WaitAsync(token).ConfigureAwait(false) is [.., var last] page)
+            {
+                found.AddRange(
+                    from row in page
+                    let deferral = new DecodedMessage(row).Call?.Deferral
+                    where deferral is { IsCancellation: false }
+                    select new DelayedCall(DelayRules.GetReminderName(deferral, row.Message), deferral.Method, row.Message.Seq));
+                unread = [.. unread.Where(number => number > last.Message.Seq)];
+            }
+
+            return found;
+        }
+        catch (Exception exception) when (exception is StoreUnavailableException or DatabaseException or OperationCanceledException)
+        {
+            throw new PostponedException($"cannot read the waiting messages of {definition.Service}/{key}: {exception.Message}");
+        }
+    }
+
     /// <summary>Returns the oldest sent starts of a key: at most one more than a cancellation can stop.</summary>
     /// <exception cref="PostponedException">The store is unavailable.</exception>
     public async Task<IReadOnlyList<MessageName>> ListStartsAsync(string key)
@@ -72,3 +104,6 @@ internal sealed class MailboxReader(WorkflowDefinition definition, StoreConnecti
         }
     }
 }
+
+/// <summary>A delayed message to an instance, with the name of the reminder that holds it or will hold it.</summary>
+internal sealed record DelayedCall(string Reminder, string Method, long Number);

@@ -57,5 +57,20 @@ public sealed class DelayedStartTests(ITestOutputHelper output) : WorkflowTest(o
         Assert.Equal((WorkflowPhase.Completed, WorkflowPhase.NotStarted), (await GetPhaseAsync(kept), await GetPhaseAsync(canceled)));
     }
 
+    [Fact]
+    public async Task Cancel_StartIsEnqueuedWithADelay_CancelsTheJob()
+    {
+        await StartClusterAsync(run => run.Context.StepAsync("ship", _ => "shipped"));
+        var id = "";
+        await Cluster.SendAsync(messages => id = messages.EnqueueAfter<IJob>(Day, job => job.StartAsync("input")));
+
+        await Cluster.Get<IJob>(id).CancelAsync();
+        await Cluster.WaitUntilIdleAsync();
+        Assert.Equal(MeshJobState.Canceled, (await Cluster.FindJobAsync<IJob>(id))?.State);
+        await Cluster.AdvanceAsync(2 * Day);
+
+        Assert.Equal(WorkflowPhase.Cancelled, await GetPhaseAsync(id));
+    }
+
     private async Task<WorkflowPhase> GetPhaseAsync(string key) => (await Cluster.Get<IJob>(key).GetStatusAsync()).Phase;
 }

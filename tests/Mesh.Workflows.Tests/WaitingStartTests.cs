@@ -40,6 +40,44 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
         Assert.Equal(phase == WorkflowPhase.Terminated, status.Error!.Message.Contains("obsolete", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(null, false, WorkflowPhase.Cancelled)]
+    [InlineData(null, true, WorkflowPhase.Cancelled)]
+    [InlineData("start", false, WorkflowPhase.Terminated)]
+    [InlineData("start", true, WorkflowPhase.Cancelled)]
+    public async Task CancelOrTerminate_TheStartIsDelayed_SparesOnlyALaterStart(string? name, bool isInMailbox, WorkflowPhase phase)
+    {
+        await (isInMailbox ? HoldMessagesAsync() : StartClusterAsync(DelayedJobAsync));
+
+        // A restart would also begin after the cancellation has ended the instance. In the mailbox, the start is already due.
+        await SendLaterAsync(isInMailbox ? TimeSpan.Zero : Day);
+        await (isInMailbox ? Task.CompletedTask : Cluster.WaitUntilIdleAsync());
+        await (phase == WorkflowPhase.Cancelled ? Case.CancelAsync() : Case.TerminateAsync());
+        _release.SetResult();
+        await Cluster.AdvanceAsync(2 * Day);
+
+        Assert.Equal((phase, 0), ((await Case.GetStatusAsync()).Phase, Effects.Length));
+
+        await SendLaterAsync(Day);
+        await Cluster.AdvanceAsync(Day);
+        Assert.Equal((WorkflowPhase.Completed, 1), ((await Case.GetStatusAsync()).Phase, Effects.Length));
+
+        ValueTask SendLaterAsync(TimeSpan delay) =>
+            Cluster.SendAsync(messages => messages.To<ICase>(Key).SendAfter(delay, job => job.StartAsync("now", Restart), name));
+    }
+
+    [Fact]
+    public async Task Cancel_OnlyASignalIsDelayed_KeepsTheSignalAndFindsNoInstance()
+    {
+        await StartClusterAsync(DelayedJobAsync);
+        await Cluster.SendAsync(messages => messages.To<ICase>(Key).SendAfter(Day, job => job.Pay(new(1))));
+        await Cluster.WaitUntilIdleAsync();
+
+        await Assert.ThrowsAsync<MeshException>(async () => await Case.CancelAsync());
+
+        Assert.Single((await Cluster.Background.ListAsync(new() { Name = "case", State = BackgroundState.Scheduled })).Items);
+    }
+
     [Fact]
     public async Task Cancel_OfAnEndedRunWhileARepeatedStartWaits_SparesALaterRun()
     {

@@ -6,6 +6,8 @@ namespace Mesh.EntityFrameworkCore.Outbox;
 /// <param name="identity">EF Core's ID of the transaction, or the transaction of a <see cref="TransactionScope"/>.</param>
 internal sealed class ObservedTransaction(object identity) : IEnlistmentNotification
 {
+    private bool _isWatching;
+
     public object Identity => identity;
 
     public bool IsCommitted { get; set; }
@@ -23,13 +25,23 @@ internal sealed class ObservedTransaction(object identity) : IEnlistmentNotifica
     public void Enlist(Transaction ambient, Func<bool> hasUnsavedMessages)
     {
         HasUnsavedMessages = hasUnsavedMessages;
-        ambient.TransactionCompleted += (_, completed) =>
-            (IsCommitted, HasEnded) = (completed.Transaction?.TransactionInformation.Status == TransactionStatus.Committed, true);
+        WatchScope();
 
         // This option votes in phase 0. A second participant in phase 1 would make Npgsql use PREPARE TRANSACTION.
         if (!HasEnded)
         {
             ambient.EnlistVolatile(this, EnlistmentOptions.EnlistDuringPrepareRequired);
+        }
+    }
+
+    /// <summary>Learns the outcome of a <see cref="TransactionScope"/>. Does nothing for another transaction.</summary>
+    public void WatchScope()
+    {
+        if (identity is Transaction ambient && !_isWatching)
+        {
+            _isWatching = true;
+            ambient.TransactionCompleted += (_, completed) =>
+                (IsCommitted, HasEnded) = (completed.Transaction?.TransactionInformation.Status == TransactionStatus.Committed, true);
         }
     }
 

@@ -21,6 +21,7 @@ internal sealed class OutboxInterceptor
     : DbCommandInterceptor, ISaveChangesInterceptor, IDbTransactionInterceptor, IContextOutbox, IResettableService, IDisposable
 {
     private readonly TrackedMessages _tracked = new();
+    private Task<IDbContextTransaction>? _begun; // the last transaction of BeginTransaction
     private Guid _committedId; // interceptors run while a committed transaction is still the current one
     private (Guid TransactionId, List<OutgoingMessage> Messages)? _uncommitted;
     private MeshOutbox _outbox = null!; // set before the first message is tracked
@@ -49,6 +50,7 @@ internal sealed class OutboxInterceptor
 
     public void Watch(DbContext context, Task<IDbContextTransaction> begun)
     {
+        _begun = begun;
         var connection = context.GetService<IRelationalConnection>();
         OpenTransactions.Add(() => begun.IsCompletedSuccessfully && connection.CurrentTransaction == begun.Result
             && _committedId != begun.Result.TransactionId);
@@ -313,6 +315,11 @@ internal sealed class OutboxInterceptor
         if (ContextServices.IsNpgsql(context))
         {
             _tracked.FollowTransaction(context);
+
+            // EF Core does not report the commit of a transaction that the application has passed to UseTransaction.
+            var identity = _tracked.Latest?.Identity;
+            var isObserved = identity is Transaction || (_begun is { IsCompletedSuccessfully: true } && _begun.Result.TransactionId.Equals(identity));
+            _tracked.Stale.OnSaving(context, isObserved ? _tracked.Latest : null);
         }
 
         if (_tracked.All.Count == 0)
@@ -348,7 +355,24 @@ internal sealed class OutboxInterceptor
     private async ValueTask AdmitAsync(DbContext context, IEnumerable<TrackedMessage> messages, CancellationToken cancellationToken)
     {
         PendingMessage[] pending = FindCommit(context) is null ? [.. messages.Select(message => message.Pending)] : [];
+        if (pending is [{ Message: var first }, ..] && _tracked.Stale.FindTracked(context)?.Metadata.DisplayName() is { } entity)
+        {
+            ReportStale(first, entity);
+        }
+
         _address = await _outbox.PrepareAsync(pending, cancellationToken).ConfigureAwait(false);
+    }
+
+    private void ReportStale(OutgoingMessage message, string entity)
+    {
+        if (_outbox.RefusesStaleSends)
+        {
+            throw new InvalidOperationException(
+                $"Cannot store the message '{GetMethod(message)}' to '{message.To.Service}', because its context still shows a rolled-back "
+                + $"change of {entity} as stored. Call ChangeTracker.Clear() after the rollback, and then load, change and send again.");
+        }
+
+        _outbox.Messages.GetLog(message).SentFromStaleContext(GetMethod(message), message.To.Service, entity);
     }
 
     private void NotifyAfterCommit(DbContext context, List<OutgoingMessage> saved)

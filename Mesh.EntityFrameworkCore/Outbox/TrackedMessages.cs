@@ -32,6 +32,11 @@ internal sealed class TrackedMessages
 
     public CommittedMessages Committed { get; } = new();
 
+    public StaleEntities Stale { get; private set; } = new();
+
+    /// <summary>The transaction at the last call of <see cref="FollowTransaction"/>; null for none, and in a key's method.</summary>
+    public ObservedTransaction? Latest => _latest;
+
     /// <summary>Null until <see cref="UseRule"/> is called, which is before the first message is added.</summary>
     public RolledBackMessages? Rule { get; private set; }
 
@@ -71,10 +76,11 @@ internal sealed class TrackedMessages
         FollowTransaction(context);
         var (earlier, acceptedSaves, onLost) = (_messages.ToArray(), _acceptedSaves, Rule?.Mark(call));
         var unsaved = _messages.FindAll(message => message is { IsRolledBack: false, IsPending: true });
-        var undoCommitted = Committed.Mark();
+        var (undoCommitted, undoSaves) = (Committed.Mark(), Stale.Mark());
         return hasUndoneKeyChanges =>
         {
             undoCommitted();
+            undoSaves();
             var later = isNamed && Rule is { OutlastNamedSavepoints: true } ? [] : _messages.Except(earlier).ToList();
             later.ForEach(message => message.IsRolledBackToName = isNamed);
             later.ForEach(message => message.HasLostKeyChanges |= hasUndoneKeyChanges);
@@ -139,6 +145,7 @@ internal sealed class TrackedMessages
         var saved = _messages.ConvertAll(message => message.Message);
         Rule?.EndSave();
         Committed.OnSaved();
+        Stale.OnSaved();
 
         // After SaveChanges(acceptAllChangesOnSuccess: false), a row stays tracked, and a retry saves it again.
         foreach (var message in _messages.Where(message => !message.IsPending))
@@ -169,6 +176,7 @@ internal sealed class TrackedMessages
         _latest?.OnContextDisposed();
         _messages.Clear();
         Committed.Clear();
+        Stale = new();
         (_latest, LatestSave, _onRollback, Rule) = (null, null, null, null);
     }
 

@@ -49,6 +49,12 @@ public sealed class GeneratedRollbackTests(RollbackChoiceTests.Clusters clusters
             return isInKey ? "" : save.Committed;
         }
 
+        if (!isInKey && model.StaleSaves.TryGetValue(script.CompletedSteps, out var committed)
+            && error.Message.Contains("still shows a rolled-back change", StringComparison.Ordinal))
+        {
+            return committed;
+        }
+
         var isRefused = isInKey && (model.MayBeRefused || model.MustBeRefused)
             && Refusals.Any(refusal => error.Message.Contains(refusal, StringComparison.Ordinal));
         return isRefused ? "" : "no error";

@@ -68,6 +68,9 @@ internal sealed class RollbackModel(OnRollback rule)
     /// <summary>The saves that <c>restore-state</c> refuses, by the index of their step.</summary>
     public IReadOnlyDictionary<int, SaveRefusal> Refusals => _refusals;
 
+    /// <summary>The saves that <c>refuse-stale-sends</c> may refuse outside a key, by the index of their step, with what is stored then.</summary>
+    public Dictionary<int, string> StaleSaves { get; } = [];
+
     /// <summary>Whether a key's method has left changes that Mesh cannot tell from those of a rollback.</summary>
     public bool MayBeRefused { get; private set; }
 
@@ -94,9 +97,15 @@ internal sealed class RollbackModel(OnRollback rule)
                 _isStateInDoubt |= step.Operation == Operation.ChangeState && _isStateRestored;
                 break;
             case Operation.Save or Operation.SaveWithoutAccepting:
+                var committed = Format(Depth > 0 ? _written[.._frames[0].Written] : _written);
                 if (_hasDiscardedMessages && _rows.Count > 0)
                 {
-                    _refusals[_steps] = new(_rowsWithoutMessages.Overlaps(_rows.Keys), Format(Depth > 0 ? _written[.._frames[0].Written] : _written));
+                    _refusals[_steps] = new(_rowsWithoutMessages.Overlaps(_rows.Keys), committed);
+                }
+
+                if (_tracksUndoneRows && _messages.Count > 0)
+                {
+                    StaleSaves[_steps] = committed;
                 }
 
                 Save(accepts: step.Operation == Operation.Save);

@@ -118,6 +118,36 @@ public sealed class TableMisuseTests(StockFixture fixture)
         },
         "TransactionScope");
 
+    [PostgresTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public Task Send_InAScopeThatIsNotCompleted_FailsTheCall(bool usesOutbox) => AssertRefusedAsync(
+        run =>
+        {
+            using var scope = new TransactionScope(TransactionScopeAsyncFlowOption.Enabled);
+            AddLineAndJob(run, usesOutbox);
+            return Task.CompletedTask;
+        },
+        "TransactionScope that was not committed",
+        "Remove the scope");
+
+    [PostgresFact]
+    public async Task Send_InAScopeThatIsCompleted_Commits()
+    {
+        var key = Stock.Scripts.Add(run =>
+        {
+            using var scope = new TransactionScope(TransactionScopeAsyncFlowOption.Enabled);
+            AddLineAndJob(run, usesOutbox: false);
+            scope.Complete();
+            AddLineAndJob(run, usesOutbox: false);
+            return Task.CompletedTask;
+        });
+
+        await Stock.Get(key).Change();
+
+        await Stock.AssertStoredAsync(key, count: 1, rows: 2);
+    }
+
     [PostgresFact]
     public Task Dapper_OnTheContextsConnectionWithoutTheTransaction_IsRefused() => AssertRefusedAsync(
         run => run.Db.Database.GetDbConnection().ExecuteAsync("insert into lines (key) values (@Key)", new { run.Key }),
@@ -127,6 +157,12 @@ public sealed class TableMisuseTests(StockFixture fixture)
     public Task MethodContinues_AfterAFailedStatement_IsRefused() =>
         AssertRefusedAfterSaveAsync(
             run => Assert.ThrowsAnyAsync<Exception>(() => run.Db.Database.ExecuteSqlRawAsync("select 1 / 0")), "savepoint");
+
+    private static void AddLineAndJob(Run run, bool usesOutbox)
+    {
+        run.AddLine();
+        (usesOutbox ? run.Db.Messages() : run.Messages).EnqueueAfter<IStock>(TimeSpan.FromDays(1), stock => stock.Change());
+    }
 
     private Task AssertRefusedAfterSaveAsync(Func<Run, Task> misuse, params string[] remedy) => AssertRefusedAsync(
         async run =>

@@ -1,0 +1,109 @@
+using System.Transactions;
+using Mesh.EntityFrameworkCore.Tests.Outbox;
+using Mesh.EntityFrameworkCore.Tests.Support;
+using Microsoft.EntityFrameworkCore;
+
+namespace Mesh.EntityFrameworkCore.Tests.Rollbacks;
+
+/// <summary>Retries outside a key whose first attempt has saved a change before its rollback.</summary>
+public sealed class StaleContextTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
+{
+    private const string Warning = "Message may be stored without its rows";
+
+    [PostgresFact]
+    public async Task Save_ContextShowsARolledBackChange_ThrowsUntilTheContextIsCleared()
+    {
+        await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+        foreach (var rollback in new[] { "transaction", "savepoint", "scope" })
+        {
+            var (db, id) = await AddOrderAsync(app);
+            await using var outer = rollback == "savepoint" ? await db.Database.BeginTransactionAsync() : null;
+            await PayAndRollBackAsync(db, id, rollback);
+
+            var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => PayAsync(db, id, rollback));
+            Mentions.All(refusal.Message, "rolled-back change of Order", "ChangeTracker.Clear()");
+
+            db.ChangeTracker.Clear();
+            await PayAsync(db, id, rollback);
+            await (outer?.CommitAsync() ?? Task.CompletedTask);
+            await app.ExpectAsync(rollback, "paid");
+            Assert.Equal("paid", (await app.CreateContext().Orders.SingleAsync(order => order.Id == id)).CustomerName);
+        }
+    }
+
+    [PostgresFact]
+    public async Task Save_WithoutTheLevel_StoresTheMessageAndWarns()
+    {
+        await using var app = await ShopApp.StartWithoutLevelAsync(await postgres.CreateDatabaseAsync());
+        var (db, id) = await AddOrderAsync(app);
+        await PayAndRollBackAsync(db, id, "transaction");
+
+        await PayAsync(db, id, "transaction");
+
+        await app.ExpectAsync("transaction", "paid");
+        Mentions.Any(app.Log, Warning, "Order", "ChangeTracker.Clear()");
+    }
+
+    [PostgresFact]
+    public async Task Save_EarlierChangesAreCommittedOrRepeated_IsAccepted()
+    {
+        await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+        var (db, id) = await AddOrderAsync(app);
+        await using (var own = await db.Database.BeginTransactionAsync())
+        {
+            await PayAsync(db, id, "a", "own");
+            await own.CommitAsync();
+        }
+
+        using (var scope = new TransactionScope(TransactionScopeAsyncFlowOption.Enabled))
+        {
+            await PayAsync(db, id, "a", "scope");
+            scope.Complete();
+        }
+
+        await db.Database.OpenConnectionAsync();
+        await using (var foreign = await db.Database.GetDbConnection().BeginTransactionAsync())
+        await using (await db.Database.UseTransactionAsync(foreign))
+        {
+            await PayAsync(db, id, "a", "foreign");
+            await foreign.CommitAsync();
+        }
+
+        var added = new Order();
+        await using (await db.Database.BeginTransactionAsync())
+        {
+            db.Add(added);
+            await db.SaveChangesAsync();
+        }
+
+        db.Add(added);
+        await PayAsync(db, id, "a", "added");
+
+        await app.ExpectAsync("a", "own scope foreign added", sweeps: true);
+    }
+
+    private static async Task<(ShopDb Db, int Id)> AddOrderAsync(ShopApp app)
+    {
+        var db = app.CreateContext();
+        var order = db.Orders.Add(new() { CustomerName = "new" }).Entity;
+        await db.SaveChangesAsync();
+        return (db, order.Id);
+    }
+
+    private static async Task PayAsync(ShopDb db, int id, string key, string status = "paid")
+    {
+        (await db.Orders.SingleAsync(order => order.Id == id)).CustomerName = status;
+        db.Messages().To<IJournal>(key).Send(journal => journal.Add(status));
+        await db.SaveChangesAsync();
+    }
+
+    private static async Task PayAndRollBackAsync(ShopDb db, int id, string rollback)
+    {
+        using var scope = rollback == "scope" ? new TransactionScope(TransactionScopeAsyncFlowOption.Enabled) : null;
+        await using var transaction = rollback == "transaction" ? await db.Database.BeginTransactionAsync() : null;
+        var outer = rollback == "savepoint" ? db.Database.CurrentTransaction : null;
+        await (outer?.CreateSavepointAsync("attempt") ?? Task.CompletedTask);
+        await PayAsync(db, id, rollback);
+        await (outer?.RollbackToSavepointAsync("attempt") ?? Task.CompletedTask);
+    }
+}

@@ -15,7 +15,8 @@ public sealed class CancellationTableTests(ITestOutputHelper output) : ClusterTe
         new(Kind.Reminder, Form.Scheduled, Cancel: true, Replace: true, Delete: true, StrictDelete: true),
         new(Kind.Message, Form.Scheduled, Cancel: true, Replace: true, Delete: true, StrictDelete: true),
         new(Kind.Message, Form.JustSent, Cancel: true, Replace: true, Delete: false, StrictDelete: true),
-        new(Kind.Message, Form.Retrying, Cancel: false, Replace: false, Delete: false, StrictDelete: false),
+        new(Kind.Message, Form.Retrying, Cancel: true, Replace: true, Delete: false, StrictDelete: false),
+        new(Kind.Message, Form.Failed, Cancel: true, Replace: true, Delete: false, StrictDelete: false),
         new(Kind.Job, Form.Scheduled, Cancel: true, Replace: null, Delete: true, StrictDelete: true),
         new(Kind.Job, Form.JustSent, Cancel: true, Replace: null, Delete: true, StrictDelete: true),
         new(Kind.Job, Form.Queued, Cancel: true, Replace: null, Delete: false, StrictDelete: true),
@@ -94,6 +95,30 @@ public sealed class CancellationTableTests(ITestOutputHelper output) : ClusterTe
                 keys[cell] = await AddAsync(cluster, cell);
             }
         }
+    }
+
+    [Theory]
+    [InlineData("on", "other plain new")]
+    [InlineData("off", "new old other plain")]
+    public async Task SendAfter_EarlierMessageIsRetrying_ReplacesOnlyThatMessageIfTheSettingIsOn(string setting, string expected)
+    {
+        await using var cluster = await StartJobsAsync(_ => { }, $"mesh.service-defaults.replace-due-messages = {setting}");
+        Work.Run = (_, _) => Task.FromException(MeshException.RetryLater(3 * Hour, "The work waits."));
+        await cluster.SendAsync(messages =>
+        {
+            messages.To<IJobs>("tea").SendAfter(Hour, jobs => jobs.Run("old"), "upload");
+            messages.To<IJobs>("tea").SendAfter(Hour, jobs => jobs.Run("other"), "other");
+            messages.To<IJobs>("tea").Send(jobs => jobs.Run("plain"));
+        });
+        await cluster.AdvanceAsync(Hour);
+        Assert.Equal(3, Work.Started.Count);
+        Work.Run = (_, _) => Task.CompletedTask;
+
+        await cluster.SendAsync(messages => messages.To<IJobs>("tea").SendAfter(Hour, jobs => jobs.Run("new"), "upload"));
+        await cluster.AdvanceAsync(6 * Hour);
+
+        var finished = await cluster.Get<IJobs>("tea").GetFinished();
+        Assert.Equal(expected.Split(' ').Order(StringComparer.Ordinal), finished.Order(StringComparer.Ordinal));
     }
 
     [Fact]

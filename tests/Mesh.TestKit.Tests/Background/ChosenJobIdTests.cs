@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
@@ -83,6 +84,60 @@ public sealed class ChosenJobIdTests(ITestOutputHelper output) : JobClusterTest(
         await Cluster.AdvanceAsync(Hour);
 
         Assert.Equal(["acme", "acme", "globex", "globex"], Work.Started.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task CancelJobAsync_WithATenantFilter_StopsOnlyTheTenantsOwnJob()
+    {
+        await StartReportsAsync(configure: builder => builder.AddContext<Tenant>().AddFilter<TenantFilter>());
+        var (acme, globex) = (Cluster.WithContext(new Tenant("acme")), Cluster.WithContext(new Tenant("globex")));
+        var tokens = new ConcurrentQueue<CancellationToken>();
+        Work.Run = (_, cancellationToken) =>
+        {
+            tokens.Enqueue(cancellationToken);
+            return Gate.Task.WaitAsync(cancellationToken);
+        };
+        var generated = await acme.EnqueueAsync<IReports>(reports => reports.Run("hold"));
+        await acme.SendAsync(messages => messages.Job<IReports>("export").Enqueue(reports => reports.Run("hold")));
+        await globex.SendAsync(messages => messages.Job<IReports>("export").Enqueue(reports => reports.Run("hold")));
+        await WaitUntilAsync(() => tokens.Count == 3);
+
+        Assert.True(await globex.CancelJobAsync<IReports>("export"));
+        Assert.False(await globex.CancelJobAsync<IReports>("export"));
+        Assert.False(await globex.CancelJobAsync<IReports>("acme/export"));
+        await Assert.ThrowsAsync<MeshException>(() => globex.CancelJobAsync<IReports>(generated).AsTask());
+
+        await WaitUntilAsync(() => tokens.Count(token => token.IsCancellationRequested) == 1);
+        await AssertJobAsync("globex/export", MeshJobState.Canceled);
+        await AssertJobAsync("acme/export", MeshJobState.Running);
+        await AssertJobAsync(generated, MeshJobState.Running);
+        Assert.False(IsLogged("Job ID is shared by all callers"));
+    }
+
+    [Fact]
+    public async Task Job_CallerHasAnIdentityAndNoPrefix_Warns()
+    {
+        await StartReportsAsync(configure: builder => builder.AddContext<Tenant>());
+        await SendAsync(messages => Schedule(messages, "without identity", "job"));
+        await Cluster.WithContext(new Tenant("acme")).EnqueueAsync<IReports>(reports => reports.Run("generated ID"));
+        Assert.False(IsLogged("Job ID is shared by all callers"));
+
+        await Cluster.WithContext(new Tenant("acme")).SendAsync(messages => Schedule(messages, "invoice/1", "job"));
+
+        Assert.True(IsLogged("Job ID is shared by all callers", Service, "IMeshSendFilter.GetJobKeyPrefix"));
+    }
+
+    [Fact]
+    public async Task CancelJobAsync_OnAFake_RecordsTheCancellationOfAKnownJob()
+    {
+        var fake = new FakeMesh();
+        var id = await fake.EnqueueAsync<IReports>(reports => reports.Run("x"));
+
+        Assert.False(await fake.CancelJobAsync<IReports>("unknown"));
+        Assert.True(await fake.CancelJobAsync<IReports>(id));
+        Assert.False(await fake.CancelJobAsync<IReports>(id));
+
+        Assert.Equal([false, true], fake.Sent.Select(message => message.IsCancellation));
     }
 
     [Fact]

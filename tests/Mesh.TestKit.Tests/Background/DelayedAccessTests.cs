@@ -46,6 +46,18 @@ public sealed class DelayedAccessTests(ITestOutputHelper output) : ClusterTest(o
     }
 
     [Fact]
+    public async Task CancelJobAsync_ByAUser_NeedsAccessToTheJobsMethod()
+    {
+        await using var cluster = await StartAsync(mesh => mesh.AddAuthorization().AddService<IVault, Vault>());
+        await As(cluster, "admin").SendAsync(messages => messages.Job<IVault>("night").EnqueueAfter(Hour, vault => vault.Lock("anna")));
+
+        var refusal = await Assert.ThrowsAsync<MeshException>(() => As(cluster, "clerk").CancelJobAsync<IVault>("night").AsTask());
+
+        Assert.Contains("[Authorize]", refusal.Message, StringComparison.Ordinal);
+        Assert.True(await As(cluster, "admin").CancelJobAsync<IVault>("night"));
+    }
+
+    [Fact]
     public async Task CancelMessage_SendFilterRefusesTheKey_Throws()
     {
         await using var cluster = await StartAsync(mesh => mesh.AddFilter<KeyFilter>().AddService<IVault, Vault>().AddAuthorization());

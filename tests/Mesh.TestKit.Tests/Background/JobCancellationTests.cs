@@ -1,9 +1,10 @@
+using System.Text.RegularExpressions;
 using Mesh.Configuration;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Background;
 
-public sealed class JobCancellationTests(ITestOutputHelper output) : JobClusterTest(output)
+public sealed partial class JobCancellationTests(ITestOutputHelper output) : JobClusterTest(output)
 {
     [Theory]
     [InlineData(false, MessageOrder.Relaxed)]
@@ -35,6 +36,27 @@ public sealed class JobCancellationTests(ITestOutputHelper output) : JobClusterT
         Assert.Empty(Cluster.Database.Tables.AllMail);
     }
 
+    [Theory]
+    [InlineData(false, 2, false)]
+    [InlineData(false, 1, false)]
+    [InlineData(false, 2, true)]
+    [InlineData(false, 1, true)]
+    [InlineData(true, 2, false)]
+    [InlineData(true, 1, true)]
+    public async Task Cancel_AttemptThenFails_LogsTheCancellationAndNoNextStep(bool isStateful, int attempts, bool signals)
+    {
+        await StartReportsAsync(isStateful, reports => reports.MessageAttempts = attempts);
+        var id = await EnqueueAsync("hold and fail");
+        await WaitForStartsAsync(1);
+
+        await (signals ? Cluster.CancelJobAsync<IReports>(id).AsTask() : CancelAsync(id));
+        await ReleaseAsync();
+
+        await AssertJobAsync(id, MeshJobState.Canceled);
+        Assert.True(IsLogged("canceled", id));
+        Assert.DoesNotContain(Log, line => NextStep().IsMatch(line));
+    }
+
     [Fact]
     public async Task CancelJob_PauseLastsBeyondTheDueTime_Wins()
     {
@@ -64,5 +86,10 @@ public sealed class JobCancellationTests(ITestOutputHelper output) : JobClusterT
 
         Assert.Equal(["fail", "message"], Work.Started);
         await AssertJobAsync(id, MeshJobState.Canceled);
+        Assert.Contains(Log, line => NextStep().IsMatch(line));
+        Assert.True(IsLogged("Job canceled", id));
     }
+
+    [GeneratedRegex("Message delivery failed|Last message attempt failed|Message parked")]
+    private static partial Regex NextStep();
 }

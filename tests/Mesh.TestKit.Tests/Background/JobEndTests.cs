@@ -57,4 +57,27 @@ public sealed class JobEndTests(ITestOutputHelper output) : JobClusterTest(outpu
         await Cluster.Database.Jobs.RemoveExpiredAsync(Clock.GetUtcNow()); // the store's own timer runs in real time
         return await Cluster.Background.FindJobAsync(Service, id);
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Record_OperatorRetriesTheJobTwice_CountsAllAttempts(bool isStateful)
+    {
+        await StartReportsAsync(isStateful);
+        var failed = new BackgroundFilter { Name = Service, State = BackgroundState.Failed };
+        var id = await EnqueueAsync("fail");
+        await PassAsync(Minute);
+        await Cluster.Background.ChangeAsync(BackgroundAction.Retry, failed);
+        await Cluster.WaitUntilIdleAsync();
+        await AssertJobAsync(id, MeshJobState.Retrying, attempts: 3);
+        await PassAsync(Minute);
+        await AssertJobAsync(id, MeshJobState.Failed, attempts: 4);
+
+        Work.Run = (_, _) => Task.CompletedTask;
+        await Cluster.Background.ChangeAsync(BackgroundAction.Retry, failed);
+        await Cluster.WaitUntilIdleAsync();
+
+        await AssertJobAsync(id, MeshJobState.Succeeded, attempts: 5);
+        Assert.Equal(5, Work.Started.Count);
+    }
 }

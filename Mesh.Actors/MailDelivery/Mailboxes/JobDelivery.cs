@@ -9,6 +9,7 @@ namespace Mesh.MailDelivery;
 internal sealed class JobDelivery(
     MessageCall calls, DelayedMessages delayed, JobLeases leases, LeaseClock leaseClock, JobCounts counts, DelayCounts delays)
 {
+    private readonly WaitingJobIds _waitingIds = new(delayed, counts);
     private int _hasReportedSchema;
 
     /// <summary>Returns whether a message runs as a job. A workflow keeps a delayed start as a reminder, where its cancellation finds it.</summary>
@@ -40,6 +41,13 @@ internal sealed class JobDelivery(
         DurableKeyContext<TState> context, JobAttempt attempt, KeyChanges<TState> changes, RunningTurn turn)
         where TState : class, new()
     {
+        var (rows, obstacle) = await _waitingIds.ReplaceFailedAsync(context, attempt, changes).ConfigureAwait(false);
+        if (obstacle is not null)
+        {
+            return obstacle.Value;
+        }
+
+        attempt = attempt with { Rows = rows };
         var (key, job, started) = (context.Key, attempt.Job, context.Clock.GetUtcNow());
         if (job.IsDeferredJob && JobRules.FindOriginal(attempt.Rows, job.Seq, started) is { } original)
         {
@@ -67,17 +75,18 @@ internal sealed class JobDelivery(
             delays.Add(key.Service, DelayOutcome.Due);
         }
 
-        var failure = await calls.RunAsync(context, job, changes, turn, isRetry, attempt.Final, isJob: true).ConfigureAwait(false);
-        if (failure is null)
+        var result = await calls.RunAsync(context, job, changes, turn, isRetry, attempt.Final, isJob: true).ConfigureAwait(false);
+        if (result.End == AttemptEnd.Succeeded)
         {
             JobOutcome outcome = attempt.Final is { } final
                 ? new(MeshJobState.Discarded, final.Attempts, Started: null, context.Clock.GetUtcNow())
                 : new(MeshJobState.Succeeded, attempt.Tries.All + 1, started, context.Clock.GetUtcNow());
             changes.JobEnd = JobRules.CreateEnd(context.Served.Definition, key, job, outcome);
+            WaitingJobIds.SpareLaterJobs(context, attempt, changes);
             changes.AfterCommit(() => counts.Add(key.Service, outcome.State));
         }
 
-        return AttemptResult.FromCall(failure);
+        return result;
     }
 
     /// <summary>A worker may have ended its job since the take, which has deleted the duplicates in the batch.</summary>
@@ -126,7 +135,7 @@ internal sealed class JobDelivery(
             return AttemptResult.Wait(due);
         }
 
-        if (JobRules.FindCancellation(attempt.Rows, job.Seq) is { } cancellation)
+        if (JobRules.FindCancellation(attempt.Rows, JobChains.GetPlace(job)) is { } cancellation)
         {
             if (cancellation.Message.Tried.Failures > 0)
             {

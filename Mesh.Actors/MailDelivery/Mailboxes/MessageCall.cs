@@ -12,10 +12,35 @@ namespace Mesh.MailDelivery;
 /// <summary>Turns a stored message into a call of its method.</summary>
 internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersions versions, DelayedMessages delayed, NodeContext node)
 {
-    /// <summary>Calls a message's method, or the failure handler if the message has a final failure. Returns null if the message is done.</summary>
-    public async Task<DeliveryFailure?> RunAsync<TState>(
+    /// <summary>Calls a message's method, or the failure handler if the message has a final failure.</summary>
+    public async Task<AttemptResult> RunAsync<TState>(
         DurableKeyContext<TState> context, DecodedMessage message, KeyChanges<TState> changes, RunningTurn turn, bool isRetry,
         FinalFailure? final, bool isJob = false)
+        where TState : class, new()
+    {
+        var hold = message.Call is { Deferral: null, DelayName: { } name }
+            ? await DelayedMessages.FindHoldAsync(context, message.Seq, name).ConfigureAwait(false)
+            : null;
+        return hold ?? AttemptResult.FromCall(await CallAsync(context, message, changes, turn, isRetry, final, isJob).ConfigureAwait(false));
+    }
+
+    /// <summary>Logs a warning for an event that was published before the due time of a reminder that has already run.</summary>
+    public static void WarnIfOvertaken<TState>(DurableKeyContext<TState> context, DecodedMessage message, DateTimeOffset reminderDue)
+        where TState : class, new()
+    {
+        if (message.FindQueueTime(context.Clock.GetUtcNow()) is { } published
+            && published.ToUnixTimeMilliseconds() < reminderDue.ToUnixTimeMilliseconds()
+            && EventMethod.TopicOf(message.Method) is { } topic)
+        {
+            var key = context.Key;
+            context.Log.Of($"{key.Service} {topic}").ReminderOvertookEvent(key.Service, key.Key, topic, published, reminderDue);
+        }
+    }
+
+    /// <summary>Returns null if the message is done.</summary>
+    private async Task<DeliveryFailure?> CallAsync<TState>(
+        DurableKeyContext<TState> context, DecodedMessage message, KeyChanges<TState> changes, RunningTurn turn, bool isRetry,
+        FinalFailure? final, bool isJob)
         where TState : class, new()
     {
         var key = context.Key;
@@ -68,11 +93,13 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         var retried = isRetry && final is null ? RunningCall.CurrentChain : null;
         retried?.IsRetry = true;
         RunningCall.Own?.HoldsJobId = message.IsDeferredJob;
+        RunningCall.Own?.Job = JobChains.Describe(message, job);
         var failure = DeliveryFilters.Run(outbox, key, context.Service.Class?.Contract, stored)
             ?? await turn.CallAsync(context.Service, changes, call, context.Settings.MaxPayloadBytes).ConfigureAwait(false);
         statelessCall?.Sends = null;
         retried?.IsRetry = false;
         RunningCall.Own?.HoldsJobId = false;
+        RunningCall.Own?.Job = null;
         changes.RunningChecks = null;
         changes.RunningSentAt = null;
         changes.IsRunningOneWayMessage = false;
@@ -107,19 +134,6 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         }
 
         return failure;
-    }
-
-    /// <summary>Logs a warning for an event that was published before the due time of a reminder that has already run.</summary>
-    public static void WarnIfOvertaken<TState>(DurableKeyContext<TState> context, DecodedMessage message, DateTimeOffset reminderDue)
-        where TState : class, new()
-    {
-        if (message.FindQueueTime(context.Clock.GetUtcNow()) is { } published
-            && published.ToUnixTimeMilliseconds() < reminderDue.ToUnixTimeMilliseconds()
-            && EventMethod.TopicOf(message.Method) is { } topic)
-        {
-            var key = context.Key;
-            context.Log.Of($"{key.Service} {topic}").ReminderOvertookEvent(key.Service, key.Key, topic, published, reminderDue);
-        }
     }
 
     /// <summary>Returns null if the handler has ended the message. Otherwise returns the failure with which the message is parked.</summary>

@@ -132,7 +132,10 @@ internal sealed class StoredMailbox(
         var change = RowRules.Decide(result, facts);
         if (result.Failure is { } failure)
         {
-            RowChangeLog.Write(log, message, failure, facts, change);
+            var outcomeLog = message.IsJob(key) && JobRows.IsJob(key.Key, message.Row.Method)
+                ? await CanceledAttempts.ChooseLogAsync(store.Store, key, message, failure, log, clock).ConfigureAwait(false)
+                : log;
+            RowChangeLog.Write(outcomeLog, message, failure, facts, change);
         }
 
         var error = CreateError(message, result.Failure, facts, change, final);
@@ -279,6 +282,7 @@ internal sealed class StoredMailbox(
             ? final!.Error.WithHandlerFailure(error) with { Crashes = 0 }
             : error.After(earlier, hasUnknownEnd: crashes > 0, served.Definition.ReportsOnlyLastAttempt) with
             {
+                AllFailures = change.Tries.IsForbidden ? earlier?.AllFailures ?? 0 : message.FailuresBeforeRetry + change.Tries.Failures,
                 PostponedSince = change.PostponedSince,
                 SentIds = failure.SentIds ?? earlier?.SentIds,
             };

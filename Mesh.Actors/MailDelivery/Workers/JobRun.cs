@@ -123,8 +123,7 @@ internal sealed class JobRun : IKeyHandler, IReplySink
 
         return JobDelivery.IsJob(_context, _job)
             ? await _support.Delivery.RunAsync(_context, new(_job, tries, final, Rows: []), changes, turn).ConfigureAwait(false)
-            : AttemptResult.FromCall(
-                await _support.Calls.RunAsync(_context, _job, changes, turn, isRetry: _job.Error is not null, final).ConfigureAwait(false));
+            : await _support.Calls.RunAsync(_context, _job, changes, turn, isRetry: _job.Error is not null, final).ConfigureAwait(false);
     }
 
     private JobDecline? TryDecline(AttemptResult result) =>

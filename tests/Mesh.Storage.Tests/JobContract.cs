@@ -164,6 +164,29 @@ public abstract class JobContract : StoreTest
     }
 
     [StoreFact]
+    public async Task SearchRecords_FiltersAndLimits_ReturnMatchesAndTheLastScannedRecord()
+    {
+        JobRecord[] records =
+            [Succeeded with { Expires = Now }, Succeeded with { Method = "other" }, Succeeded with { State = "canceled" }, Succeeded, Succeeded with { Expires = Now.AddDays(2) }];
+        foreach (var (number, record) in records.Index())
+        {
+            await Jobs.EndAsync([End(await LeaseAsync(number)) with { Record = record }]);
+        }
+
+        var all = new JobRecordSearch(Now, Now.AddDays(3), new("", ""), Limit: 10, ScanLimit: 10);
+
+        Assert.Equal(new(JobKey(4), records[4], 1), (await Jobs.SearchRecordsAsync(all))[0]);
+        Assert.Equal("4321", await SearchAsync(all));
+        Assert.Equal("43", await SearchAsync(all with { Limit = 2 }));
+        Assert.Equal("21", await SearchAsync(all with { ExpiresBefore = Succeeded.Expires, KeyBefore = JobKey(3) }));
+        Assert.Equal("43", await SearchAsync(all with { Service = Service, Method = "RUN", State = "succeeded" }));
+        Assert.Equal("", await SearchAsync(all with { Service = "unknown" }));
+        Assert.Equal("3", await SearchAsync(all with { Method = "other", ScanLimit = 2 }));
+
+        async Task<string> SearchAsync(JobRecordSearch search) => string.Concat((await Jobs.SearchRecordsAsync(search)).Select(row => row.Key.Key[^1]));
+    }
+
+    [StoreFact]
     public async Task StaleWrite_AnotherJobHasTheNumber_ChangesNothing()
     {
         var row = await LeaseAsync(1);

@@ -37,6 +37,9 @@ internal interface IJobTables
     /// <summary>Returns the last record of a key, even if that record has expired; null if there is none.</summary>
     Task<JobRecord?> FindRecordAsync(DurableKey key);
 
+    /// <summary>Returns the records that a search finds, the latest expiry first.</summary>
+    Task<IReadOnlyList<ScannedRecord>> SearchRecordsAsync(JobRecordSearch search);
+
     /// <summary>Returns the last keys of runs that have a record, a message or state, in descending order.</summary>
     /// <remarks>Other keys in the range, such as the children of a run, are scanned but do not count toward the limit.</remarks>
     Task<IReadOnlyList<string>> ListRunKeysAsync(RunKeyRange range);

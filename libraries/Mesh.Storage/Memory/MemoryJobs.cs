@@ -62,6 +62,17 @@ internal sealed class MemoryJobs(MemoryDatabase database) : IJobTables
     public Task<JobRecord?> FindRecordAsync(DurableKey key) =>
         database.ReadAsync(tables => tables.JobRecords.TryGetValue(key, out var record) ? record : null);
 
+    public Task<IReadOnlyList<ScannedRecord>> SearchRecordsAsync(JobRecordSearch search) => database.ReadAsync<IReadOnlyList<ScannedRecord>>(tables =>
+    [
+        .. tables.JobRecords
+            .Where(row => row.Value.Expires > search.ExpiresAfter && (row.Value.Expires, row.Key).CompareTo((search.ExpiresBefore, search.KeyBefore)) < 0)
+            .OrderByDescending(row => (row.Value.Expires, row.Key))
+            .Take(search.ScanLimit)
+            .Select((row, index) => new ScannedRecord(row.Key, row.Value, index + 1))
+            .Where(row => row.Position == search.ScanLimit || search.Matches(row.Key, row.Record))
+            .Take(search.Limit),
+    ]);
+
     public Task<IReadOnlyList<string>> ListRunKeysAsync(RunKeyRange range) => database.ReadAsync(tables => range.Merge(
         tables.JobRecords.Keys
             .Concat(tables.AllMail.Select(mail => mail.Key))

@@ -102,6 +102,14 @@ internal sealed class PostgresJobs(PostgresConnections connections) : IJobTables
         return _hasRecords ? (await connections.QueryAsync(Find, [key.Service, key.Key], ReadRecord).ConfigureAwait(false)).FirstOrDefault() : null;
     }
 
+    public async Task<IReadOnlyList<ScannedRecord>> SearchRecordsAsync(JobRecordSearch search) => !_hasRecords ? [] : await connections.QueryAsync(
+        JobRecordSql.Search(first: 1),
+        [
+            search.ExpiresAfter.UtcDateTime, search.ExpiresBefore.UtcDateTime, search.KeyBefore.Service, search.KeyBefore.Key,
+            (long)search.Limit, (long)search.ScanLimit, search.Service, search.Method, search.State,
+        ],
+        row => new ScannedRecord(new(row.GetString(7), row.GetString(8)), ReadRecord(row), row.GetInt64(9))).ConfigureAwait(false);
+
     public async Task<IReadOnlyList<string>> ListRunKeysAsync(RunKeyRange range)
     {
         var sql = JobSql.ListRunKeys("$1", "$2", "$3", $"substr(key, length($2) + 1) ~ '{RunKeyRange.Pattern}'", _hasRecords);

@@ -77,6 +77,13 @@ internal sealed class SqliteJobs(SqliteSession writer, SqliteSession reader, Fun
     public Task<JobRecord?> FindRecordAsync(DurableKey key) => reader.RunAsync(session =>
         session.First($"select {JobSql.RecordColumns} from mesh_job_end where service = $0 and key = $1", ReadRecord, key.Service, key.Key));
 
+    public Task<IReadOnlyList<ScannedRecord>> SearchRecordsAsync(JobRecordSearch search) => reader.RunAsync<IReadOnlyList<ScannedRecord>>(
+        session => session.All(
+            JobRecordSql.Search(first: 0),
+            row => new ScannedRecord(new(row.GetString(7), row.GetString(8)), ReadRecord(row), row.GetInt64(9)),
+            search.ExpiresAfter.ToUnixTimeMilliseconds(), search.ExpiresBefore.ToUnixTimeMilliseconds(), search.KeyBefore.Service,
+            search.KeyBefore.Key, search.Limit, search.ScanLimit, search.Service, search.Method, search.State));
+
     public Task<IReadOnlyList<string>> ListRunKeysAsync(RunKeyRange range)
     {
         const string Suffix = "substr(key, length($1) + 1)";

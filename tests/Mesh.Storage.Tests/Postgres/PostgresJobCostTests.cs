@@ -38,6 +38,26 @@ public sealed class PostgresJobCostTests(PostgresServer server)
             async () => Assert.Single(await database.Jobs.TakeAsync(new("mail", new(first, null), 1, Now, LeaseEnd))));
     });
 
+    [StoreFact]
+    public Task SearchRecords_NothingMatches_ReadsOnlyItsScanLimit() => RunAsync(async (tables, database, recorder) =>
+    {
+        var (small, large) = (await FillAndSearchAsync(5_000), await FillAndSearchAsync(50_000));
+
+        Assert.False(HasGrown(small, large), $"{small} -> {large}");
+
+        async Task<StatementCost> FillAndSearchAsync(int size)
+        {
+            await tables.QueryAsync($"""
+                truncate mesh_job_end;
+                insert into mesh_job_end (service, key, method, state, attempts, ended, expires)
+                select 'mail', {NewKey}, 'run', 'succeeded', 1, now(), timestamptz '2020-01-01 00:00Z' + n * interval '1 s' from generate_series(1, {size}) as n;
+                {Analyze}
+                """);
+            var search = new JobRecordSearch(Now, Now.AddDays(1), new("", ""), Limit: 50, ScanLimit: 200) { Method = "other" };
+            return await recorder.MeasureAsync(async () => Assert.Equal(200, Assert.Single(await database.Jobs.SearchRecordsAsync(search)).Position));
+        }
+    });
+
     /// <summary>A notification takes a lock at the commit, for which all other notifying transactions wait.</summary>
     [StoreFact]
     public Task Enqueue_Job_CallsNoNotifyAndNoTrigger() => RunAsync(async (tables, database, recorder) =>

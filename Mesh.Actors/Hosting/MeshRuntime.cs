@@ -147,6 +147,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 provider.GetRequiredService<SuspectPace>,
                 options.Json)
                 .Append(NodeQueryHandler.Handler.Of(NodeQueryKinds.EndedJobs, (_, _) => provider.GetRequiredService<JobCounts>().GetHistory()))
+                .Append(NodeQueryHandler.Handler.Of(
+                    NodeQueryKinds.DashboardAction, (query, _) => provider.GetRequiredService<DashboardActions>().Answer(query)))
                 .Append(NodeQueryHandler.Handler.Of(NodeQueryKinds.Pauses, (_, _) => ConfirmPauses()))
                 .Append(NodeQueryHandler.Handler.Of(NodeQueryKinds.Defaults, (_, _) => provider.GetRequiredService<NodeDefaults>()))
                 .Append(NodeQueryHandler.Handler.Of(

@@ -23,6 +23,7 @@ internal static class WorkHosting
             provider.GetRequiredService<INodeQueryClient>,
             provider.GetService<IJobWork>));
         services.AddSingleton<JobRowChanger>();
+        services.AddSingleton<DashboardActions>();
         services.AddSingleton<JobReader>();
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<JobCanceler>(
             provider, provider.GetRequiredService<MeshRuntime>().Services, new Func<INodeQueryClient>(provider.GetRequiredService<INodeQueryClient>)));

@@ -13,6 +13,7 @@ using Mesh.TypedServices;
 using Mesh.Upstreams;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http.Timeouts;
 
 namespace Mesh;
@@ -70,7 +71,8 @@ public static class MeshEndpoints
     /// <returns>The same builder.</returns>
     /// <remarks>
     /// Actions are audited under the user's name. Other users need a Mesh token for the dashboard, also in development. The policies do not
-    /// change who can use the HTTP API and the metrics.
+    /// change who can use the HTTP API and the metrics. The dashboard protects its forms with the application's Data Protection keys, so
+    /// replicas that share those keys need no sticky sessions.
     /// </remarks>
     /// <exception cref="ArgumentException">The builder is not the result of <see cref="MapMesh"/>, or both names are null.</exception>
     /// <exception cref="InvalidOperationException">A policy does not exist, or the dashboard already has policies.</exception>
@@ -93,7 +95,11 @@ public static class MeshEndpoints
             throw new InvalidOperationException("WithDashboardPolicies was already called. Pass both policies in one call.");
         }
 
-        var policies = new DashboardPolicies(viewerPolicy, operatorPolicy);
+        var policies = new DashboardPolicies(viewerPolicy, operatorPolicy)
+        {
+            KeyRing = mesh.HostServices.GetService<IDataProtectionProvider>(),
+            ApplicationId = mesh.HostServices.GetApplicationUniqueIdentifier(),
+        };
         policies.Validate(mesh.HostServices);
         mesh.DashboardHost.Policies = policies;
         return builder;

@@ -135,7 +135,7 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
 
         var progress = await PostAsync($"background/action?{Mail}&prefix=slow/", ("do", "retry all"), ("confirmed", "yes"), ("rate", "1"));
         AssertContains(progress.Text, "In progress: retry");
-        await PostAsync("background/stop", ("run", Regex.Match(progress.Html, "name=\"run\" value=\"(\\w+)\"").Groups[1].Value));
+        await PostAsync("background/stop", ("run", Regex.Match(progress.Html, "name=\"run\" value=\"([\\w-]+)\"").Groups[1].Value));
 
         AssertContains((await WaitForResultAsync(progress)).Text, "The action was stopped.");
         Assert.Equal(["begun", "unfinished"], ListOutcomes(Command));

@@ -19,6 +19,7 @@ public sealed class DashboardPolicyTests : IDisposable
 
     private readonly LogBuffer _log = new(1_000, TimeProvider.System);
     private readonly RecordingQueryClient _nodes = new();
+    private readonly EphemeralDataProtectionProvider _keyRing = new();
 
     private IEnumerable<string> LogMessages => _log.Last(1_000, LogFilter.None).Select(line => line.Message);
 
@@ -121,6 +122,26 @@ public sealed class DashboardPolicyTests : IDisposable
         await LogInAsync(host, "staff", "name=anna&sub=1");
         Assert.Equal(HttpStatusCode.Forbidden, await DrainAsync(host, html));
         Assert.Empty(_nodes.Questions);
+    }
+
+    [Fact]
+    public async Task Form_FromAReplicaWithTheSameKeyRing_IsAccepted()
+    {
+        await using var first = await StartAsync();
+        await using var second = await StartAsync(hocon: "mesh.node.port = 4999");
+        using var browser = new HttpClient(new HttpClientHandler { AllowAutoRedirect = false, UseProxy = false });
+        browser.DefaultRequestHeaders.Add("Accept", "text/html");
+
+        await SendAsync(first, "/enter/staff?name=anna&role=admin");
+        var html = await browser.GetStringAsync(new Uri(first.Http.BaseAddress!, "/mesh/"));
+        Assert.Equal(HttpStatusCode.OK, await SendAsync(second, "/mesh/drain", GetAntiforgeryField(html), ("node", "node2"), ("confirmed", "yes")));
+
+        async Task<HttpStatusCode> SendAsync(EmbeddingHost host, string path, params (string Name, string Value)[] fields)
+        {
+            using var form = new FormUrlEncodedContent(fields.Select(field => KeyValuePair.Create(field.Name, field.Value)));
+            using var response = await browser.PostAsync(new Uri(host.Http.BaseAddress!, path), form);
+            return response.StatusCode;
+        }
     }
 
     [Fact]
@@ -234,7 +255,7 @@ public sealed class DashboardPolicyTests : IDisposable
     {
         services.AddSingleton<ILoggerProvider>(_log);
         services.AddSingleton<INodeQueryClient>(_nodes);
-        services.AddSingleton<IDataProtectionProvider>(new EphemeralDataProtectionProvider());
+        services.AddSingleton<IDataProtectionProvider>(_keyRing);
         services.AddAuthentication("users").AddCookie("users").AddCookie("staff", cookies => cookies.LoginPath = "/staff");
         services.AddAuthorizationBuilder()
             .AddPolicy("support", policy => policy.RequireRole("support"))

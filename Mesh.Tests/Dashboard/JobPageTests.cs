@@ -81,6 +81,37 @@ public sealed class JobPageTests(JobPageTests.Node node) : IClassFixture<JobPage
         Assert.Equal("background/job?service=webhooks&id=twice", page.FindLink("webhooks.post"));
     }
 
+    [Fact]
+    public async Task EndedJobs_FilteredByOutcome_LeadOnlyAnOperatorToTheJobAndShowItsIdAsText()
+    {
+        const string Id = $"ended {SampleWork.Hostile}";
+        await Cluster.SendAsync(messages => messages.Job<ISampleWebhooks>(Id).EnqueueAfter(TimeSpan.FromDays(1), hooks => hooks.Post("later")));
+        await node.Host.Services.GetRequiredService<IMeshBackground>().CancelJobAsync("webhooks", Id);
+        var url = (await HtmlPage.GetAsync(node.Operator, "background")).FindLink("ended jobs");
+
+        var page = await HtmlPage.GetAsync(node.Operator, $"{url}?service=webhooks&method=Post&outcome=canceled&before=");
+
+        Assert.Equal([Id], page.GetRows("ended jobs"));
+        Assert.DoesNotContain("<img", page.Html, StringComparison.Ordinal);
+        AssertContains((await HtmlPage.GetAsync(node.Operator, page.FindLink(Id)!)).Text, "webhooks.post", "Canceled");
+        Assert.Equal("forbidden", (await HtmlPage.GetAsync(node.Reader, url!)).ErrorCode);
+    }
+
+    [Theory]
+    [InlineData("outcome=failed", 400, "succeeded, canceled, discarded")]
+    [InlineData("method=a%00", 400, "null character")]
+    [InlineData("before=yesterday", 400, "must have the form")]
+    [InlineData("after=9000000000000000000/a/b", 400, "position of the page")]
+    [InlineData("after=0/a/b", 200, "No job matches")]
+    [InlineData("before=9999-12-31T23:59&service=%3Cimg%3E", 200, "No job matches")]
+    public async Task EndedJobs_UnusualFilter_IsExplained(string query, int status, string text)
+    {
+        var page = await HtmlPage.GetAsync(node.Operator, $"background/ended?{query}");
+
+        Assert.Equal(status, (int)page.Status);
+        AssertContains(page.Text, text);
+    }
+
     [Theory]
     [InlineData("id=nothing", 404, "its record has expired")]
     [InlineData("id=+", 400, "must not be blank")]

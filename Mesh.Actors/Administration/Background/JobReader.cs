@@ -73,10 +73,15 @@ internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMes
 
         // A refused row does not occupy the ID, so a later job may have ended.
         var record = await store.UseAsync(open => open.BackgroundJobs.Tables.FindRecordAsync(key)).ConfigureAwait(false);
-        if (record is null || record.Expires <= store.Now || record.Ended < job?.EnqueuedAt
-            || EnumNames.Parse<MeshJobState>(record.State) is not { } outcome)
+        return record is null || record.Expires <= store.Now || record.Ended < job?.EnqueuedAt ? job : Describe(key, record) ?? job;
+    }
+
+    /// <summary>Describes a job that has ended. Returns null if this release does not know the outcome.</summary>
+    public static MeshJob? Describe(DurableKey key, JobRecord record)
+    {
+        if (EnumNames.Parse<MeshJobState>(record.State) is not { } outcome)
         {
-            return job;
+            return null;
         }
 
         return new()

@@ -21,6 +21,8 @@ namespace Mesh.Administration;
 [JsonSerializable(typeof(RunningWorkQuery))]
 [JsonSerializable(typeof(RunningWorkAnswer))]
 [JsonSerializable(typeof(CancelJobQuery))]
+[JsonSerializable(typeof(DashboardActionQuery))]
+[JsonSerializable(typeof(DashboardActionAnswer))]
 [JsonSerializable(typeof(ServicesAnswer))]
 [JsonSerializable(typeof(OwnersQuery))]
 [JsonSerializable(typeof(OwnersAnswer))]

@@ -32,6 +32,9 @@ internal static class NodeQueryKinds
     /// <summary>Signals the token of a job, if the node runs that job.</summary>
     public static NodeQueryKind<CancelJobQuery, Nothing> CancelJob { get; } = new("cancel-job-1", TimeSpan.FromSeconds(1));
 
+    /// <summary>Returns or stops an action that an operator has begun in the node's dashboard.</summary>
+    public static NodeQueryKind<DashboardActionQuery, DashboardActionAnswer> DashboardAction { get; } = new("dashboard-action-1", DefaultTimeout);
+
     /// <summary>Returns the methods of a typed service.</summary>
     public static NodeQueryKind<MethodsQuery, MethodsAnswer> Methods { get; } = new("methods-1", DefaultTimeout);
 

@@ -8,7 +8,7 @@ internal static class AntiforgeryForm
 {
     private const long MaxBytes = 16 * 1024;
 
-    /// <summary>Returns the form; or null when it did not come from a page of this node, and the response has been written.</summary>
+    /// <summary>Returns the form; or null when it did not come from a page of the dashboard, and the response has been written.</summary>
     internal static async Task<IFormCollection?> ValidateAndReadAsync(HttpContext context, long maxBytes = MaxBytes)
     {
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size)
@@ -20,7 +20,9 @@ internal static class AntiforgeryForm
         {
             context.Response.StatusCode = StatusCodes.Status400BadRequest;
             await context.Response.WriteAsync(
-                "The form has expired, or it did not come from this node. Reload the page and try again.", context.RequestAborted);
+                "The form has expired, or it did not come from this node. Reload the page and try again. Behind a load balancer, use "
+                + "WithDashboardPolicies and share the application's Data Protection keys, or use sticky sessions.",
+                context.RequestAborted);
             return null;
         }
 

@@ -2,12 +2,19 @@ using System.Security.Claims;
 using Mesh.Identity;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Authorization.Policy;
+using Microsoft.AspNetCore.DataProtection;
 
 namespace Mesh.Gateway.Dashboard.Access;
 
 /// <summary>The names of the application's authorization policies that grant the dashboard's roles. At least one name is not null.</summary>
 internal sealed class DashboardPolicies(string? viewerPolicy, string? operatorPolicy)
 {
+    /// <summary>The application's key ring, which its replicas share for their login; null if the application has none.</summary>
+    internal IDataProtectionProvider? KeyRing { get; init; }
+
+    /// <summary>Identifies the application in its key ring, so it is the same on all replicas.</summary>
+    internal string? ApplicationId { get; init; }
+
     /// <summary>Throws if the application lacks one of the policies.</summary>
     internal void Validate(IServiceProvider host)
     {

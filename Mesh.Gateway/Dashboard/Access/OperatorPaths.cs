@@ -14,6 +14,7 @@ internal static class OperatorPaths
     internal const string BackgroundList = "/background/list";
     internal const string BackgroundSettings = "/background/settings";
     internal const string BackgroundJob = "/background/job";
+    internal const string BackgroundEnded = "/background/ended";
     internal const string BackgroundCancel = "/background/cancel";
     internal const string BackgroundAction = "/background/action";
     internal const string BackgroundStop = "/background/stop";
@@ -21,7 +22,7 @@ internal static class OperatorPaths
 
     /// <summary>The gateway passes GET requests for these paths to the dashboard, and a sign-in can return to them.</summary>
     internal static ImmutableArray<string> All { get; } =
-        [KeyList, Key, WorkflowList, WorkflowInstance, WorkflowLimit, Background, BackgroundList, BackgroundSettings, BackgroundJob];
+        [KeyList, Key, WorkflowList, WorkflowInstance, WorkflowLimit, Background, BackgroundList, BackgroundSettings, BackgroundJob, BackgroundEnded];
 
     /// <summary>The paths of the forms that change background work.</summary>
     internal static ImmutableArray<string> BackgroundForms { get; } = [BackgroundAction, BackgroundStop, BackgroundControl, BackgroundCancel];

@@ -9,6 +9,7 @@
   const modal = document.getElementById("components-reconnect-modal");
   let number = null;
   let news = performance.now();
+  let opened = false;
   let lost = false;
   let reloading = false;
 
@@ -37,7 +38,10 @@
     const node = shown ? shown.dataset.node : "this node";
     const since = shown ? ` The page shows the state at ${shown.textContent}.` : "";
     const how = lost ? `The connection to ${node} is lost.` : `No updates from ${node}.`;
-    const text = `${how}${since} Reconnecting.`;
+    const text = opened
+      ? `${how}${since} Reconnecting.`
+      : `This page needs a WebSocket connection for live updates, and has none.${since} Reload it for current data. Check that ` +
+        "your proxy passes WebSockets, and that the node has not reached its limit of open pages. The other pages need no WebSocket.";
     if (notice.dataset.text !== text) {
       notice.dataset.text = text;
       notice.textContent = text;
@@ -117,6 +121,9 @@
   look();
   Blazor.start({
     circuit: {
+      // Without the negotiation, a connection is one request, so a load balancer needs no sticky sessions. 1 is HttpTransportType.WebSockets.
+      configureSignalR: (connection) => connection.withUrl("_blazor", { skipNegotiation: true, transport: 1 }),
+      circuitHandlers: [{ onCircuitOpened: () => (opened = true) }],
       reconnectionOptions: { maxRetries: 20, retryIntervalMilliseconds: RETRY_MS },
     },
   }).then(look, reload);

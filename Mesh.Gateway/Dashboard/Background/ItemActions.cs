@@ -79,17 +79,18 @@ internal static class ItemActions
             return;
         }
 
-        var id = $"{form["run"]}";
-        if (Array.Find(context.RequestServices.GetRequiredService<WorkRuns>().List(id), known => known.Id == id) is not { } run)
+        var (id, runs) = ($"{form["run"]}", context.RequestServices.GetRequiredService<WorkRuns>());
+        if (Array.Find(await runs.ListAsync(id), known => known.Id == id) is not { } run)
         {
-            await WorkForms.ShowErrorAsync(context, new(StatusCodes.Status404NotFound, "unknown-action", "This node runs no such action."));
+            await WorkForms.ShowErrorAsync(context, new(
+                StatusCodes.Status404NotFound, "unknown-action", "The action is unknown, or the node that runs it does not answer."));
             return;
         }
 
         if (await WorkForms.BeginAuditAsync(context, $"background stop ({run.Notice.Text})") is { } audited)
         {
-            run.Stop();
-            audited.End("done", null);
+            var isConfirmed = Array.Exists(await runs.ListAsync(id, stops: true), known => known.Id == id);
+            audited.End(isConfirmed ? "done" : "unfinished", null);
             await RedirectAsync(context, WorkAddress.OverviewUrl, run);
         }
     }

@@ -2,7 +2,7 @@ using Mesh.Gateway.Dashboard.Access;
 
 namespace Mesh.Gateway.Dashboard.Background;
 
-/// <summary>Finds a job by its ID, shows it, and cancels it after a confirmation.</summary>
+/// <summary>Lists ended jobs, finds a job by its ID, shows it, and cancels it after a confirmation.</summary>
 internal static class JobPages
 {
     /// <summary>The number of services that a search reads at the same time.</summary>
@@ -14,7 +14,21 @@ internal static class JobPages
     internal static void Map(IEndpointRouteBuilder app)
     {
         app.MapGet(OperatorPaths.BackgroundJob, ShowAsync);
+        app.MapGet(OperatorPaths.BackgroundEnded, ShowEndedAsync);
         app.MapPost(OperatorPaths.BackgroundCancel, CancelAsync);
+    }
+
+    private static Task ShowEndedAsync(HttpContext context)
+    {
+        var (address, error) = EndedJobsAddress.Parse(context.Request.Query);
+        return address is null
+            ? WorkForms.ShowErrorAsync(context, error!)
+            : OperatorPage.ShowAsync<EndedJobsPage>(context, $"GET /{address.Url}", async _ =>
+            {
+                var work = context.RequestServices.GetRequiredService<WorkServices>();
+                var (page, failure) = await WorkPages.CatchAsync(context, (_, _) => work.EndedJobs.ListAsync(address.Filter));
+                return (new EndedJobsModel(address, page), failure);
+            });
     }
 
     private static Task ShowAsync(HttpContext context)

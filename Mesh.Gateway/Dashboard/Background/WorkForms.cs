@@ -11,7 +11,7 @@ internal static class WorkForms
     /// <summary>Enough for a page of selected items with the longest keys.</summary>
     private const long MaxBytes = 512 * 1024;
 
-    /// <summary>Returns the form, if it came from a page of this node and from an operator.</summary>
+    /// <summary>Returns the form, if it came from a page of the dashboard and from an operator.</summary>
     public static async Task<IFormCollection?> ReadAsync(HttpContext context)
     {
         if (await AntiforgeryForm.ValidateAndReadAsync(context, MaxBytes) is not { } form)
@@ -56,5 +56,6 @@ internal static class WorkForms
         context.Response.Headers.Location = RootPath.Of(context) + AddResult(url, run);
     }
 
-    public static string AddResult(string url, WorkRun run) => $"{url}{(url.Contains('?', StringComparison.Ordinal) ? '&' : '?')}result={run.Id}";
+    public static string AddResult(string url, WorkRun run) =>
+        $"{url}{(url.Contains('?', StringComparison.Ordinal) ? '&' : '?')}result={Uri.EscapeDataString(run.Id)}";
 }

@@ -6,7 +6,7 @@ namespace Mesh.Gateway.Dashboard.Background;
 /// Runs actions apart from their requests, so that a long action holds no request, and keeps the results of recent changes for the pages
 /// that follow. Thread-safe.
 /// </summary>
-internal sealed class WorkRuns(RecentWork recent, IHostApplicationLifetime lifetime)
+internal sealed class WorkRuns(RecentWork recent, WorkServices work, IMeshState mesh, IHostApplicationLifetime lifetime)
 {
     public const int MaxActive = 4;
 
@@ -15,19 +15,37 @@ internal sealed class WorkRuns(RecentWork recent, IHostApplicationLifetime lifet
     private readonly Lock _lock = new();
     private readonly List<WorkRun> _runs = [];
 
-    /// <summary>Returns the actions in progress, and the change with the given ID if it is still known.</summary>
-    public WorkRun[] List(string? id)
+    /// <summary>Returns the actions in progress on this node, and the change with the given ID if its node still knows it.</summary>
+    /// <param name="id">The ID of a change on any node. The change of another node is a snapshot.</param>
+    /// <param name="stops">Whether to stop the change with the ID.</param>
+    public async Task<WorkRun[]> ListAsync(string id, bool stops = false)
     {
+        WorkRun[] own;
         lock (_lock)
         {
-            return [.. _runs.Where(run => run.IsActive || run.Id == id)];
+            own = [.. _runs.Where(run => run.IsActive || run.Id == id)];
         }
+
+        var query = new DashboardActionQuery(id, stops);
+        if (Array.Find(own, run => run.Id == id) is { } local)
+        {
+            local.Answer(query);
+            return own;
+        }
+
+        if (id.Split('-', 2) is not [_, var node] || work.Nodes is not { } nodes || !nodes.Nodes.Contains(node))
+        {
+            return own;
+        }
+
+        var answer = await nodes.AskAsync(node, NodeQueryKinds.DashboardAction, query, CancellationToken.None);
+        return answer.Value is { } remote ? [.. own, WorkRun.From(id, remote)] : own;
     }
 
     /// <summary>Keeps the result of a change that has ended.</summary>
     public WorkRun Keep(WorkNotice notice)
     {
-        var run = new WorkRun(notice);
+        var run = new WorkRun(CreateId(), notice);
         run.End(notice);
         recent.Invalidate();
         lock (_lock)
@@ -42,7 +60,7 @@ internal sealed class WorkRuns(RecentWork recent, IHostApplicationLifetime lifet
     public WorkRun? TryStart(
         BackgroundAction action, BackgroundFilter filter, Func<CancellationToken, IAsyncEnumerable<BackgroundActionResult>> change, AuditedAction audited)
     {
-        var run = new WorkRun(WorkNotice.ForProgress(action, filter, new()));
+        var run = new WorkRun(CreateId(), WorkNotice.ForProgress(action, filter, new()));
         lock (_lock)
         {
             if (_runs.Count(other => other.IsActive) >= MaxActive)
@@ -103,24 +121,30 @@ internal sealed class WorkRuns(RecentWork recent, IHostApplicationLifetime lifet
         }
     }
 
+    private string CreateId() => $"{Guid.NewGuid():N}-{mesh.NodeName}";
+
     private void Add(WorkRun run)
     {
         if (_runs.Count == MaxKept)
         {
-            _runs.RemoveAt(_runs.FindIndex(other => !other.IsActive));
+            var oldest = _runs.First(other => !other.IsActive);
+            _runs.Remove(oldest);
+            work.Actions.Known.TryRemove(oldest.Id, out _);
         }
 
+        work.Actions.Known[run.Id] = run.Answer;
         _runs.Add(run);
     }
 }
 
 /// <summary>A change that an operator has requested. Thread-safe.</summary>
-internal sealed class WorkRun(WorkNotice notice)
+internal sealed class WorkRun(string id, WorkNotice notice)
 {
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _stopRequested = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public string Id { get; } = Guid.NewGuid().ToString("N");
+    /// <summary>A random value, a hyphen, and the name of the node that makes the change.</summary>
+    public string Id => id;
 
     public WorkNotice Notice { get; set; } = notice;
 
@@ -130,7 +154,27 @@ internal sealed class WorkRun(WorkNotice notice)
 
     public bool IsActive => !Ended.IsCompleted;
 
-    public void Stop() => _stopRequested.TrySetResult();
+    public static WorkRun From(string id, DashboardActionAnswer answer)
+    {
+        var run = new WorkRun(id, new(answer.Text, [.. answer.More], answer.IsProblem));
+        if (!answer.IsActive)
+        {
+            run.End(run.Notice);
+        }
+
+        return run;
+    }
+
+    public DashboardActionAnswer Answer(DashboardActionQuery query)
+    {
+        if (query.Stops)
+        {
+            _stopRequested.TrySetResult();
+        }
+
+        var (isActive, current) = (IsActive, Notice); // in this order, an action that has ended has its final notice
+        return new(isActive, current.Text, [.. current.More], current.IsProblem);
+    }
 
     public void End(WorkNotice result)
     {

@@ -14,6 +14,12 @@ internal sealed class WorkServices(IServiceProvider node)
 
     public BackgroundChanger Changer => node.GetRequiredService<BackgroundChanger>();
 
+    public EndedJobReader EndedJobs => new(node.GetRequiredService<WorkStore>());
+
+    public DashboardActions Actions => node.GetRequiredService<DashboardActions>();
+
+    public INodeQueryClient? Nodes => node.GetService<INodeQueryClient>();
+
     public async Task<Chart> DrawJobsAsync(CancellationToken cancellationToken)
     {
         var answers = await node.GetRequiredService<INodeQueryClient>().AskAllAsync(NodeQueryKinds.EndedJobs, Nothing.Instance, cancellationToken);

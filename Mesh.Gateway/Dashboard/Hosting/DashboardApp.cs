@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using Mesh.Administration;
 using Mesh.Gateway.Access;
 using Mesh.Gateway.Configuration;
@@ -48,7 +50,7 @@ internal static class DashboardApp
         }
 
         AddPages(services);
-        AddSessions(services, node.GetRequiredService<GatewayOptions>());
+        AddSessions(services, node.GetRequiredService<GatewayOptions>(), policies);
         services.RemoveAll<IHostedService>(); // the only one would create keys, and a file with them
         var app = builder.Build();
         Map(app);
@@ -103,18 +105,25 @@ internal static class DashboardApp
         services.Configure<HubOptions>(hub => hub.MaximumReceiveMessageSize = MaxMessageBytes);
     }
 
-    private static void AddSessions(IServiceCollection services, GatewayOptions gateway)
+    private static void AddSessions(IServiceCollection services, GatewayOptions gateway, DashboardPolicies? policies)
     {
-        // Keys are in memory, so that a node keeps no secret in a file; users have to sign in again after a restart.
-        services.AddSingleton<IDataProtectionProvider>(new EphemeralDataProtectionProvider());
+        // The keys of token sessions are in memory, so that a node keeps no secret in a file; users have to sign in again after a restart.
+        // With the application's login, forms and live pages use the application's keys, so that every replica accepts them.
+        var ownKeys = new EphemeralDataProtectionProvider();
+        var sharedKeys = policies?.KeyRing?.CreateProtector("Mesh.Dashboard");
+        var formCookieSuffix = sharedKeys is null
+            ? $"{gateway.Port}"
+            : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(policies!.ApplicationId ?? "")), 0, 4);
+        services.AddSingleton((IDataProtectionProvider?)sharedKeys ?? ownKeys);
         services.AddAntiforgery(forms =>
         {
-            forms.Cookie = Cookie(new CookieBuilder { Name = $"mesh-form-{gateway.Port}" });
+            forms.Cookie = Cookie(new CookieBuilder { Name = $"mesh-form-{formCookieSuffix}" });
             forms.SuppressXFrameOptionsHeader = true; // the content security policy covers it
         });
         services.AddAuthentication(CookieAuthenticationDefaults.AuthenticationScheme).AddCookie(cookies =>
         {
             cookies.Cookie = Cookie(new CookieBuilder { Name = $"mesh-dashboard-{gateway.Port}" }); // browsers share cookies between ports
+            cookies.DataProtectionProvider = ownKeys;
             cookies.LoginPath = SignInPages.Path;
             cookies.ReturnUrlParameter = SignInPages.To;
             cookies.ExpireTimeSpan = DashboardAccess.SessionLifetime;

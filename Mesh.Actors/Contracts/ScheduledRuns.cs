@@ -5,8 +5,9 @@ namespace Mesh.Contracts;
 
 /// <summary>The key and the request context of a run that a schedule starts.</summary>
 /// <remarks>
-/// Both are stored formats. The context value is <c>["SERVICE/KEY","DUE-TIME"]</c>. It names the run, because everything that the run calls
-/// or sends inherits the context. It does not identify the caller, so nodes that do not know it pass it on.
+/// Both are stored formats. The context value is <c>["SERVICE/KEY","DUE-TIME"]</c>, with a third element <c>"overlap"</c> if the
+/// schedule allows overlap. The value names the run, because everything that the run calls or sends inherits the context. It does not
+/// identify the caller, so nodes that do not know it pass it on.
 /// </remarks>
 internal static class ScheduledRuns
 {
@@ -17,6 +18,8 @@ internal static class ScheduledRuns
 
     /// <summary>Precedes the key of a run that has no tenant, so that a filter cannot take the schedule's name for a tenant.</summary>
     public const string NoTenantPrefix = "mesh:no-tenant/";
+
+    private const string OverlapMark = "overlap";
 
     /// <summary>Returns the key of an occurrence, or of the manual run that has an ID, without a prefix.</summary>
     /// <remarks>The stores recognize this format by the patterns of <c>RunKeyRange</c>.</remarks>
@@ -35,9 +38,10 @@ internal static class ScheduledRuns
         DateTimeOffset.TryParse(key[prefix.Length..].Split('/')[0], CultureInfo.InvariantCulture, out dueTime);
 
     /// <exception cref="ArgumentException">The context would be too large.</exception>
-    public static RequestContext AddDueTime(RequestContext? context, string service, string key, DateTimeOffset dueTime)
+    public static RequestContext AddDueTime(RequestContext? context, string service, string key, DateTimeOffset dueTime, bool allowsOverlap)
     {
         string[] value = [$"{service}/{key}", dueTime.ToUniversalTime().ToString("O", CultureInfo.InvariantCulture)];
+        value = allowsOverlap ? [.. value, OverlapMark] : value;
         return RequestContext.Add(context, new(ContextName, identifiesCaller: false, JsonSerializer.SerializeToUtf8Bytes(value)));
     }
 
@@ -53,4 +57,8 @@ internal static class ScheduledRuns
         var isThisRun = json.ValueKind == JsonValueKind.Array && json.GetArrayLength() >= 2 && json[0].ToString() == $"{service}/{key}";
         return isThisRun && DateTimeOffset.TryParse(json[1].ToString(), CultureInfo.InvariantCulture, out var dueTime) ? dueTime : null;
     }
+
+    /// <summary>Returns whether a schedule that allows no overlap has started this key of this service.</summary>
+    public static bool ForbidsOverlap(RequestContext? context, string service, string key) => FindDueTime(context, service, key) is not null
+        && JsonElement.Parse(context!.Find(ContextName)!.Json).EnumerateArray().Skip(2).All(element => element.ToString() != OverlapMark);
 }

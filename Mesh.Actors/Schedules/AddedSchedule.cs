@@ -57,7 +57,7 @@ internal sealed record AddedSchedule(
                 + "and pass its ID.");
         }
 
-        var cron = CronSchedule.Parse(Expression, TimeZone);
+        var cron = ScheduleRules.ParseCron(Expression, TimeZone, now);
         var definition = new ScheduleDefinition
         {
             Service = contract.Name,
@@ -69,10 +69,6 @@ internal sealed record AddedSchedule(
             TimeZone = cron.TimeZone,
             AllowsOverlap = Options.AllowOverlap,
         };
-        if (cron.GetNext(now) is null)
-        {
-            throw new FormatException($"No date matches the cron expression \"{Expression}\". Correct its day or its month.");
-        }
 
         // The context must also have room for the due time of the longest key.
         definition.CreateMessage(ScheduledRuns.CreateKey(Name, now, Guid.NewGuid().ToString("N")), now);

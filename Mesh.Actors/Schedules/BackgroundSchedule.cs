@@ -12,11 +12,17 @@ public sealed record BackgroundSchedule
     /// <summary>The method that the schedule calls.</summary>
     public required string Method { get; init; }
 
-    /// <summary>The cron expression.</summary>
+    /// <summary>The cron expression that is in force.</summary>
     public required string Expression { get; init; }
 
     /// <summary>The time zone of the expression.</summary>
     public required string TimeZone { get; init; }
+
+    /// <summary>The expression in <c>AddSchedule</c>, if the schedule was changed at run time; otherwise null.</summary>
+    public string? DeclaredExpression { get; init; }
+
+    /// <summary>The time zone in <c>AddSchedule</c>, if the schedule was changed at run time; otherwise null.</summary>
+    public string? DeclaredTimeZone { get; init; }
 
     /// <summary>The due time of the next occurrence; null in a test in which schedules do not run by themselves.</summary>
     public DateTimeOffset? NextDueTime { get; init; }

@@ -11,6 +11,9 @@ internal sealed class ScheduleClient(MeshClient client)
     public Task<string> DeclareAsync(string name, ScheduleDefinition definition, CancellationToken cancellationToken) =>
         CallAsync(name, "$declare", JsonSerializer.Serialize(definition), cancellationToken);
 
+    public Task<string> ChangeAsync(string name, ScheduleTimes? times, CancellationToken cancellationToken) =>
+        CallAsync(name, "$change", JsonSerializer.Serialize(times), cancellationToken);
+
     public Task<string> TriggerAsync(string name, ManualRun run, CancellationToken cancellationToken) =>
         CallAsync(name, "$trigger", JsonSerializer.Serialize(run), cancellationToken);
 

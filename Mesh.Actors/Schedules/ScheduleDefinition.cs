@@ -46,6 +46,11 @@ internal sealed record ScheduleDefinition
     public ScheduleDefinition WithHash() =>
         this with { Hash = Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(this with { Hash = "" })), 0, HashBytes) };
 
+    public ScheduleTimes GetTimes() => new(Cron, TimeZone);
+
+    /// <summary>Replaces the times, if there are any, and keeps the hash.</summary>
+    public ScheduleDefinition With(ScheduleTimes? times) => times is null ? this : this with { Cron = times.Cron, TimeZone = times.TimeZone };
+
     /// <exception cref="FormatException">The expression is invalid, or this machine does not know the time zone.</exception>
     public CronSchedule ParseCron() => CronSchedule.Parse(Cron, TimeZone);
 
@@ -61,6 +66,6 @@ internal sealed record ScheduleDefinition
         var context = Context is null
             ? null
             : RequestContext.Parse(Encoding.UTF8.GetBytes(Context)) ?? throw new FormatException("The schedule's stored context is invalid.");
-        return ScheduledRuns.AddDueTime(context, Service, key, dueTime);
+        return ScheduledRuns.AddDueTime(context, Service, key, dueTime, AllowsOverlap);
     }
 }

@@ -8,7 +8,10 @@ public sealed class ScheduleOptions
     private readonly List<Func<ContextTypes, RequestContext?, RequestContext>> _values = [];
 
     /// <summary>Whether an occurrence starts a run while the last run has not ended. By default, Mesh skips that occurrence.</summary>
-    /// <remarks>A job has ended when its message is done or parked. A workflow has ended when its instance is neither running nor blocked.</remarks>
+    /// <remarks>
+    /// A job has ended when its message is done or parked, and no abandoned attempt still runs. A workflow has ended when its instance is
+    /// neither running nor blocked.
+    /// </remarks>
     public bool AllowOverlap { get; set; }
 
     /// <summary>Adds a value, such as a tenant, to the request context of each run. A schedule has no caller who could supply it.</summary>

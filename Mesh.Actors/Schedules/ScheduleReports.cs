@@ -57,6 +57,16 @@ internal sealed class ScheduleReports(NodeContext node)
         UpdateAlarm(name, after);
     }
 
+    public void OnChanged(string name, ScheduleState after, DateTimeOffset now)
+    {
+        var cron = after.Definition!.ParseCron();
+        node.Log.ScheduleChanged(name, cron.Text, cron.TimeZone, after.Change is null ? "as declared" : "until it is reset");
+        if (cron.FindAmbiguity() is { } why)
+        {
+            node.Log.CronAmbiguous($"the schedule '{name}'", cron.Text, cron.DescribeNext(now), why);
+        }
+    }
+
     /// <summary>Reports the due occurrences that a changed expression has dropped.</summary>
     public void OnDropped(string name, DateTimeOffset dueTime, int count)
     {

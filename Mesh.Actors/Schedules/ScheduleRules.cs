@@ -30,25 +30,44 @@ internal static class ScheduleRules
         var stored = state.Definition;
         if (stored is not null && isInUse(stored.Hash))
         {
-            return state with { UndeclaredSince = null };
+            var current = stored.Hash == declared.Hash ? declared : state.GetDeclared()!;
+            return Define(state with { UndeclaredSince = null }, current, state.Change?.Times, now);
         }
 
-        if (!isInUse(declared.Hash)) // the declaring node has left, or is not known here yet
-        {
-            return state;
-        }
+        // Otherwise, the declaring node has left, or is not known here yet.
+        return isInUse(declared.Hash) ? Define(state with { UndeclaredSince = null }, declared, state.Change?.Times, now) : state;
+    }
 
-        // A deployment must not skip an occurrence that has just become due, and that both definitions have.
-        var (cron, changed) = (declared.ParseCron(), state with { Definition = declared, UndeclaredSince = null });
+    /// <summary>Stores a definition, and moves the next occurrence if the times in force change.</summary>
+    /// <param name="state">The stored state.</param>
+    /// <param name="declared">The definition as the code has declared it.</param>
+    /// <param name="times">The times that the application has set at run time; null for the declared times.</param>
+    /// <param name="now">The current time.</param>
+    public static ScheduleState Define(ScheduleState state, ScheduleDefinition declared, ScheduleTimes? times, DateTimeOffset now)
+    {
+        var (stored, definition) = (state.Definition, declared.With(times));
+        var changed = state with { Definition = definition, Change = times is null ? null : new(times, declared.GetTimes()) };
+
+        // A change must not skip an occurrence that has just become due, and that both definitions have.
+        var cron = definition.ParseCron();
         var due = state.NextDueTime <= now ? state.NextDueTime : null;
-        var hasSameTimes = (stored?.Cron, stored?.TimeZone) == (declared.Cron, declared.TimeZone);
-        if (hasSameTimes || (due is not null && cron.GetNext(due.Value.AddSeconds(-1)) == due))
+        if (stored?.GetTimes() == definition.GetTimes() || (due is not null && cron.GetNext(due.Value.AddSeconds(-1)) == due))
         {
             return changed;
         }
 
         var missed = stored is null || due is null ? 0 : CountDropped(stored, due.Value, now);
         return changed with { NextDueTime = cron.GetNext(Max(now, state.LastOccurrence ?? now)), SkipCount = state.SkipCount + missed };
+    }
+
+    /// <summary>Parses the expression of a schedule, which must have an occurrence in the future.</summary>
+    /// <exception cref="FormatException">The expression or the time zone is invalid.</exception>
+    public static CronSchedule ParseCron(string expression, string timeZone, DateTimeOffset now)
+    {
+        var cron = CronSchedule.Parse(expression, timeZone);
+        return cron.GetNext(now) is not null
+            ? cron
+            : throw new FormatException($"No date matches the cron expression \"{expression}\". Correct its day or its month.");
     }
 
     /// <summary>Returns whether another member owns a schedule's key and has the schedule. That member declares it when members change.</summary>

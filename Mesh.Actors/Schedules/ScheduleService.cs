@@ -42,19 +42,15 @@ internal sealed class ScheduleService(
         var members = schedules.GetView().Members;
         var defined = ScheduleRules.Declare(before, declared, hash => ScheduleRoles.HasDefinition(members, Name, hash), _now);
         var after = ScheduleRules.CorrectNextTime(defined, _now);
-        if (after != before)
+        Store(after);
+        if (after.Definition != before.Definition && after.Definition is { } stored)
         {
-            state.Value = after;
+            commit.OnCommitted(() => schedules.Node.Log.ScheduleStored(Name, stored.Service, stored.Method, stored.Cron, stored.TimeZone));
         }
 
-        if (after.Definition != before.Definition)
+        if (after.Change != before.Change && after.Change is var (times, ignored))
         {
-            commit.OnCommitted(() => schedules.Node.Log.ScheduleStored(Name, declared.Service, declared.Method, declared.Cron, declared.TimeZone));
-        }
-
-        if (after.SkipCount > before.SkipCount)
-        {
-            commit.OnCommitted(() => reports.OnDropped(Name, before.NextDueTime!.Value, (int)(after.SkipCount - before.SkipCount)));
+            commit.OnCommitted(() => schedules.Node.Log.DeclaredTimesIgnored(Name, ignored.Cron, ignored.TimeZone, times.Cron, times.TimeZone));
         }
 
         if (after.NextDueTime < defined.NextDueTime)
@@ -62,13 +58,22 @@ internal sealed class ScheduleService(
             commit.OnCommitted(() => schedules.Node.Log.ScheduleCorrected(Name, defined.NextDueTime!.Value, after.NextDueTime!.Value));
         }
 
-        if (schedules.RunByThemselves && after.NextDueTime is { } next)
-        {
-            commit.WakeAt(next);
-        }
-
         reports.UpdateAlarm(Name, after); // the key may have moved to this node
         return new(after.Definition?.Hash ?? "");
+    }
+
+    public ValueTask<string> ChangeAsync(string value)
+    {
+        var (before, declared) = (state.Value, state.Value.GetDeclared() ?? throw CreateNotDeclaredError());
+        var cron = JsonSerializer.Deserialize<ScheduleTimes>(value) is { } given ? ParseOrRefuse(given) : null;
+        var after = ScheduleRules.Define(before, declared, cron is null ? null : new(cron.Text, cron.TimeZone), _now);
+        Store(after);
+        if (after != before)
+        {
+            commit.OnCommitted(() => reports.OnChanged(Name, after, _now));
+        }
+
+        return new("");
     }
 
     public async ValueTask WakeAsync(CancellationToken cancellationToken)
@@ -97,7 +102,7 @@ internal sealed class ScheduleService(
     {
         if (state.Value.Definition is null)
         {
-            throw MeshException.Refused("not-declared", "Its nodes have not stored it yet. Try again when they are ready.");
+            throw CreateNotDeclaredError();
         }
 
         if (await OverlapsAsync(cancellationToken).ConfigureAwait(false))
@@ -118,6 +123,41 @@ internal sealed class ScheduleService(
         var current = schedules.RunByThemselves ? state.Value : state.Value with { NextDueTime = null };
         var isRunning = await probe.IsRunningAsync(current.LastRun, cancellationToken).ConfigureAwait(false);
         return JsonSerializer.Serialize(new ScheduleStatus(current, isRunning));
+    }
+
+    private static MeshException CreateNotDeclaredError() =>
+        MeshException.Refused("not-declared", "Its nodes have not stored it yet. Try again when they are ready.");
+
+    private CronSchedule ParseOrRefuse(ScheduleTimes times)
+    {
+        try
+        {
+            return ScheduleRules.ParseCron(times.Cron, times.TimeZone, _now);
+        }
+        catch (FormatException exception)
+        {
+            throw MeshException.Refused("bad-arguments", exception.Message);
+        }
+    }
+
+    /// <summary>Stores the result of a declaration or a change, and sets the reminder for the next occurrence.</summary>
+    private void Store(ScheduleState after)
+    {
+        var before = state.Value;
+        if (after != before)
+        {
+            state.Value = after;
+        }
+
+        if (after.SkipCount > before.SkipCount)
+        {
+            commit.OnCommitted(() => reports.OnDropped(Name, before.NextDueTime!.Value, (int)(after.SkipCount - before.SkipCount)));
+        }
+
+        if (schedules.RunByThemselves && after.NextDueTime is { } next)
+        {
+            commit.WakeAt(next);
+        }
     }
 
     private async Task RunOccurrenceAsync(DateTimeOffset due, CancellationToken cancellationToken)

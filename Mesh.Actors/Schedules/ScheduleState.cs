@@ -9,6 +9,13 @@ internal sealed record ScheduleState
     [JsonPropertyName("definition")]
     public ScheduleDefinition? Definition { get; init; }
 
+    /// <summary>
+    /// The change that the application has made at run time; null for none. <see cref="Definition"/> has the changed times and the declared
+    /// hash, so release 1.8, which keeps this member without reading it, also runs the changed times.
+    /// </summary>
+    [JsonPropertyName("change"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ScheduleChange? Change { get; init; }
+
     [JsonPropertyName("nextDueTime")]
     public DateTimeOffset? NextDueTime { get; init; }
 
@@ -29,7 +36,20 @@ internal sealed record ScheduleState
     /// <summary>When a due occurrence first found no member with the schedule's name; null while a member has that name.</summary>
     [JsonPropertyName("undeclaredSince")]
     public DateTimeOffset? UndeclaredSince { get; init; }
+
+    /// <summary>Returns the declared times if a change is in force. A change is not in force if release 1.8 has replaced the definition.</summary>
+    public ScheduleTimes? FindDeclaredTimes() => Change?.Times == Definition?.GetTimes() ? Change?.Declared : null;
+
+    /// <summary>Returns the definition as the code has declared it.</summary>
+    public ScheduleDefinition? GetDeclared() => Definition?.With(FindDeclaredTimes());
 }
+
+/// <summary>A cron expression and its time zone.</summary>
+internal sealed record ScheduleTimes([property: JsonPropertyName("cron")] string Cron, [property: JsonPropertyName("timeZone")] string TimeZone);
+
+/// <summary>The times that the application has set at run time, and the times that its code declares.</summary>
+internal sealed record ScheduleChange(
+    [property: JsonPropertyName("times")] ScheduleTimes Times, [property: JsonPropertyName("declared")] ScheduleTimes Declared);
 
 /// <summary>A run that a schedule has started. It has its own service, because the definition can change while it runs.</summary>
 internal sealed record ScheduleRun(

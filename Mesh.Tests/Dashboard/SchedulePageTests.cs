@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Mesh.Administration;
 using Mesh.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Tests.Dashboard;
 
@@ -53,13 +54,26 @@ public sealed class SchedulePageTests
     }
 
     [Fact]
+    public async Task Schedule_ChangedAtRunTime_ShowsBothExpressions()
+    {
+        await using var host = await StoredStateHost.StartAsync(
+            addServices: mesh => mesh.AddSchedule<ISampleWebhooks>("yearly", "7 7 7 29 2 *", "UTC", hooks => hooks.Post("report")));
+
+        await host.Services.GetRequiredService<IMeshBackground>().ChangeScheduleAsync("yearly", "8 8 8 29 2 *", "Asia/Tokyo");
+        var page = await HtmlPage.GetAsync(host.CreateBrowser(), "background");
+
+        Assert.Contains("8 8 8 29 2 * Asia/Tokyo", page.Text, StringComparison.Ordinal);
+        Assert.Contains("Declared: 7 7 7 29 2 * in UTC", page.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task ServiceOfSchedules_OverHttp_IsNotReachable()
     {
         await using var host = await StoredStateHost.StartAsync(
             addServices: mesh => mesh.AddSchedule<ISampleWebhooks>("yearly", "7 7 7 29 2 *", "UTC", hooks => hooks.Post("report")));
         var browser = host.CreateBrowser();
 
-        foreach (var method in new[] { "$declare", "$wake", "$trigger", "$status", "trigger" })
+        foreach (var method in new[] { "$declare", "$change", "$wake", "$trigger", "$status", "trigger" })
         {
             using var arguments = new StringContent("""{"value":"{}"}""", Encoding.UTF8, "application/json");
             using var answer = await browser.PostAsync($"v1/services/mesh-schedules/yearly/{method}", arguments);

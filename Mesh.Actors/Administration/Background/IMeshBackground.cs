@@ -133,4 +133,23 @@ public interface IMeshBackground
     /// time is in the future, or the store is unavailable.
     /// </exception>
     Task<string> TriggerAsync(string schedule, DateTimeOffset? dueTime = null, CancellationToken cancellationToken = default);
+
+    /// <summary>Changes the times of a schedule until <see cref="ResetScheduleAsync"/> is called. The change survives deployments.</summary>
+    /// <remarks>The next run is at the next occurrence of the new expression. Runs that have started are not affected.</remarks>
+    /// <param name="schedule">The name in <c>AddSchedule</c>.</param>
+    /// <param name="expression">The cron expression, as in <c>AddSchedule</c>.</param>
+    /// <param name="timeZone">The time zone of the expression. Every node must know it.</param>
+    /// <param name="cancellationToken">Cancels the wait. The change may still be stored.</param>
+    /// <exception cref="MeshException">
+    /// The expression or the time zone is invalid (the code <c>bad-arguments</c>), no node has the schedule, or the store is unavailable.
+    /// </exception>
+    Task ChangeScheduleAsync(string schedule, string expression, string timeZone, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType()} does not implement ChangeScheduleAsync.");
+
+    /// <summary>Gives a schedule the expression and the time zone of <c>AddSchedule</c> again.</summary>
+    /// <param name="schedule">The name in <c>AddSchedule</c>.</param>
+    /// <param name="cancellationToken">Cancels the wait. The schedule may still be reset.</param>
+    /// <exception cref="MeshException">No node has the schedule, or the store is unavailable.</exception>
+    Task ResetScheduleAsync(string schedule, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType()} does not implement ResetScheduleAsync.");
 }

@@ -99,4 +99,18 @@ internal sealed class MeshBackground(
         ArgumentNullException.ThrowIfNull(schedule);
         return schedules.TriggerAsync(schedule, dueTime, cancellationToken);
     }
+
+    public Task ChangeScheduleAsync(string schedule, string expression, string timeZone, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(schedule);
+        ArgumentNullException.ThrowIfNull(expression);
+        ArgumentNullException.ThrowIfNull(timeZone);
+        return schedules.ChangeAsync(schedule, new(expression, timeZone), cancellationToken);
+    }
+
+    public Task ResetScheduleAsync(string schedule, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(schedule);
+        return schedules.ChangeAsync(schedule, times: null, cancellationToken);
+    }
 }

@@ -72,6 +72,8 @@ internal static class ScheduleCommands
         ["method"] = schedule.Method,
         ["expression"] = schedule.Expression,
         ["timeZone"] = schedule.TimeZone,
+        ["declaredExpression"] = schedule.DeclaredExpression,
+        ["declaredTimeZone"] = schedule.DeclaredTimeZone,
         ["nextDueTime"] = schedule.NextDueTime is { } next ? UtcText.Iso(next) : null,
         ["lastRunKey"] = schedule.LastRunKey,
         ["lastDueTime"] = schedule.LastDueTime is { } last ? UtcText.Iso(last) : null,
@@ -94,12 +96,14 @@ internal static class ScheduleCommands
         ? string.Create(CultureInfo.InvariantCulture, $"{run.OutcomeName} ({duration.TotalSeconds:0.##} s)")
         : run.OutcomeName;
 
+    private static string AddDeclared(string value, string? declared) => declared is null ? value : $"{value} (declared: {declared})";
+
     private static ImmutableArray<OutputSpan> CreateRow(BackgroundSchedule schedule) =>
     [
         schedule.Name,
         $"{schedule.Service}.{schedule.Method}",
-        schedule.Expression,
-        schedule.TimeZone,
+        AddDeclared(schedule.Expression, schedule.DeclaredExpression),
+        AddDeclared(schedule.TimeZone, schedule.DeclaredTimeZone),
         schedule switch
         {
             { Pause: { } pause } => $"paused until {pause.EndText}",

@@ -4,7 +4,7 @@ using Mesh.Telemetry;
 
 namespace Mesh.Administration;
 
-/// <summary>Lists and triggers the schedules of the whole cluster, on any node. Thread-safe.</summary>
+/// <summary>Lists, triggers and changes the schedules of the whole cluster, on any node. Thread-safe.</summary>
 internal sealed class ScheduleControl(NodeSchedules schedules, ScheduleClient client, ScheduleRunReader runs)
 {
     private const int Concurrency = 4;
@@ -24,19 +24,46 @@ internal sealed class ScheduleControl(NodeSchedules schedules, ScheduleClient cl
 
     public async Task<string> TriggerAsync(string name, DateTimeOffset? dueTime, CancellationToken cancellationToken)
     {
-        var (names, now) = (ScheduleRoles.ListNames(schedules.GetView().Members), Now);
-        if (!names.Contains(name))
-        {
-            throw WorkErrors.CreateUnknownName(
-                $"There is no schedule named '{name}'. The schedules are: {string.Join(", ", names.DefaultIfEmpty("none"))}.");
-        }
-
+        ThrowIfUnknown(name);
+        var now = Now;
         if (dueTime > now)
         {
             throw WorkErrors.CreateInvalid(
                 $"Cannot trigger the schedule '{name}' for {UtcText.Iso(dueTime.Value)}, which is in the future. Give a past time, or none.");
         }
 
+        var run = new ManualRun(Guid.NewGuid().ToString("N"), (dueTime ?? now).ToUniversalTime());
+        return await CallAsync("trigger", name, () => client.TriggerAsync(name, run, cancellationToken), cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Sets the times of a schedule. Null selects the declared times.</summary>
+    public async Task ChangeAsync(string name, ScheduleTimes? times, CancellationToken cancellationToken)
+    {
+        ThrowIfUnknown(name);
+        var verb = times is null ? "reset" : "change";
+        try
+        {
+            await CallAsync(verb, name, () => client.ChangeAsync(name, times, cancellationToken), cancellationToken).ConfigureAwait(false);
+        }
+        catch (MeshException exception) when (exception.Reason == Reason.UnknownMethod)
+        {
+            var message = $"Cannot {verb} the schedule '{name}'. Its owner runs release 1.8 or earlier. Finish the upgrade, and try again.";
+            throw new MeshException(exception.Code, message, Outcome.Rejected, exception.Reason, exception);
+        }
+    }
+
+    private void ThrowIfUnknown(string name)
+    {
+        var names = ScheduleRoles.ListNames(schedules.GetView().Members);
+        if (!names.Contains(name))
+        {
+            throw WorkErrors.CreateUnknownName(
+                $"There is no schedule named '{name}'. The schedules are: {string.Join(", ", names.DefaultIfEmpty("none"))}.");
+        }
+    }
+
+    private async Task<string> CallAsync(string verb, string name, Func<Task<string>> call, CancellationToken cancellationToken)
+    {
         try
         {
             if (schedules.Definitions.TryGetValue(name, out var own)) // the node may have just started, or a test has turned schedules off
@@ -44,13 +71,12 @@ internal sealed class ScheduleControl(NodeSchedules schedules, ScheduleClient cl
                 await client.DeclareAsync(name, own, cancellationToken).ConfigureAwait(false);
             }
 
-            return await client.TriggerAsync(name, new(Guid.NewGuid().ToString("N"), (dueTime ?? now).ToUniversalTime()), cancellationToken)
-                .ConfigureAwait(false);
+            return await call().ConfigureAwait(false);
         }
         catch (MeshException exception) when (exception.Outcome == Outcome.Refused) // a refusal would fail a calling step for good
         {
             throw new MeshException(
-                exception.Code, $"Cannot trigger the schedule '{name}'. {exception.Message}", Outcome.Rejected, Reason.Unprocessable, exception);
+                exception.Code, $"Cannot {verb} the schedule '{name}'. {exception.Message}", Outcome.Rejected, Reason.Unprocessable, exception);
         }
     }
 
@@ -70,6 +96,8 @@ internal sealed class ScheduleControl(NodeSchedules schedules, ScheduleClient cl
             Method = definition.Method,
             Expression = definition.Cron,
             TimeZone = definition.TimeZone,
+            DeclaredExpression = state.FindDeclaredTimes()?.Cron,
+            DeclaredTimeZone = state.FindDeclaredTimes()?.TimeZone,
             NextDueTime = state.NextDueTime?.ToUniversalTime(),
             LastRunKey = state.LastRun?.Key,
             LastDueTime = state.LastRun?.DueTime.ToUniversalTime(),

@@ -83,3 +83,25 @@ internal static partial class ScheduleLog
         + "the service with AddService or AddWorkflow, or start a node that has it.")]
     public static partial void ScheduledServiceNotOffered(this ILogger log, string schedule, string service);
 }
+
+/// <summary>Log events about changed schedules and abandoned runs: 2970 to 2979 of <c>docs/reference/log-events.md</c>.</summary>
+internal static partial class ScheduleControlLog
+{
+    [LoggerMessage(2970, LogLevel.Information, "Schedule changed: '{Schedule}' runs at \"{Expression}\" in {TimeZone}, {Duration}.")]
+    public static partial void ScheduleChanged(this ILogger log, string schedule, string expression, string timeZone, string duration);
+
+    [LoggerMessage(
+        2971,
+        LogLevel.Warning,
+        "Declared times not used: a deployment declares the schedule '{Schedule}' with \"{DeclaredExpression}\" in {DeclaredTimeZone}, but "
+        + "the application has changed it to \"{Expression}\" in {TimeZone}. To use the declared times, call ResetScheduleAsync.")]
+    public static partial void DeclaredTimesIgnored(
+        this ILogger log, string schedule, string declaredExpression, string declaredTimeZone, string expression, string timeZone);
+
+    [LoggerMessage(
+        2972,
+        LogLevel.Warning,
+        "Scheduled run waits for an abandoned method: the run '{Key}' of {Service} is not retried, and its schedule skips its occurrences, "
+        + "until that method returns. If the method never returns, restart this node.")]
+    public static partial void RunAwaitsAbandonedAttempt(this ILogger log, string key, string service);
+}

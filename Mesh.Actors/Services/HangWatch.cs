@@ -41,12 +41,18 @@ internal sealed class HangWatch(KeyedHost host)
         }
     }
 
-    /// <summary>Whether the messages of a key must wait, because its order is strict, and an abandoned message still runs.</summary>
+    /// <summary>Whether the messages of a key must wait for an abandoned message that still runs: under strict order, or with a hold.</summary>
     public bool HoldsMailbox(string key)
     {
+        if (host.Hangs.Abandonments == 0) // each take asks, so avoid the lock
+        {
+            return false;
+        }
+
         lock (_abandoned)
         {
-            return _abandoned.Exists(activation => activation.Key == key && HoldsMailbox(activation.Method));
+            return _abandoned.Exists(activation => activation.Key == key && HoldsMailbox(activation.Method))
+                || _holds.Exists(held => held.Activation.Key == key && held.Activation.Method is not null);
         }
     }
 

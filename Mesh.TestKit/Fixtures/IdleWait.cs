@@ -83,7 +83,7 @@ internal static class IdleWait
         {
             foreach (var key in (await store.FindDueAsync(service, from: null, TimeSpan.Zero, cancellationToken).ConfigureAwait(false)).Keys)
             {
-                if (!IsStrict(service) || !await IsBlockedAsync(store, key, IsHeld(key), cancellationToken).ConfigureAwait(false))
+                if (!(IsStrict(service) || IsHeld(key)) || !await IsBlockedAsync(store, key, IsHeld(key), cancellationToken).ConfigureAwait(false))
                 {
                     keys.Add(key);
                 }

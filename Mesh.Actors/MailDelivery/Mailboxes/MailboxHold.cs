@@ -6,12 +6,13 @@ namespace Mesh.MailDelivery;
 
 /// <summary>
 /// Keeps postponing an abandoned message while its method runs. Under strict order, a postponed message blocks its mailbox on every node,
-/// so the hold also works after the key has moved. If this node dies, the hold expires. Not thread-safe.
+/// and a postponed run keeps its schedule from starting the next run. The hold therefore also works after the key has moved. If this node
+/// dies, the hold expires. Not thread-safe.
 /// </summary>
 /// <param name="postpone">Stores the message's due time.</param>
-/// <param name="retryAt">When the message's retry is due without the hold.</param>
+/// <param name="retryAt">When the message's retry is due without the hold; null if the message is parked after the hold.</param>
 /// <param name="clock">The clock of due times.</param>
-internal sealed class MailboxHold(Func<DateTimeOffset, Task> postpone, DateTimeOffset retryAt, TimeProvider clock) : IMailboxHold
+internal sealed class MailboxHold(Func<DateTimeOffset?, Task> postpone, DateTimeOffset? retryAt, TimeProvider clock) : IMailboxHold
 {
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(10);
@@ -24,7 +25,7 @@ internal sealed class MailboxHold(Func<DateTimeOffset, Task> postpone, DateTimeO
     {
         _renewedAt = clock.Monotonic();
         var heldUntil = clock.GetUtcNow() + Duration;
-        return _write = WriteAsync(heldUntil > retryAt ? heldUntil : retryAt);
+        return _write = WriteAsync(retryAt > heldUntil ? retryAt : heldUntil);
     }
 
     /// <inheritdoc/>
@@ -47,7 +48,7 @@ internal sealed class MailboxHold(Func<DateTimeOffset, Task> postpone, DateTimeO
         return isMethodRunning;
     }
 
-    private async Task WriteAsync(DateTimeOffset due)
+    private async Task WriteAsync(DateTimeOffset? due)
     {
         try
         {

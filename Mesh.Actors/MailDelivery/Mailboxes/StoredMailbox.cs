@@ -70,6 +70,11 @@ internal sealed class StoredMailbox(
             return taken.Messages;
         }
 
+        if (served.IsMailboxHeld) // the hold in the store can expire during an outage
+        {
+            return [];
+        }
+
         var take = HasStrictOrder ? TakeInOrderAsync(deadline) : store.Store.TakeAsync(key, deadline.OrStopped, Limit);
         return await take.ConfigureAwait(false);
     }
@@ -194,11 +199,19 @@ internal sealed class StoredMailbox(
     }
 
     /// <summary>Records the failure of an abandoned message. Under strict order, its retry waits until its method has returned.</summary>
+    /// <remarks>So does the run of a schedule that allows no overlap. That run is parked only afterward, because a parked run has ended.</remarks>
     public async Task RecordAbandonedAsync(DecodedMessage message)
     {
         await RecordFailureAsync(message, DeliveryFailure.Abandoned).ConfigureAwait(false);
-        if (HasStrictOrder && served.Definition.WaitsForAbandoned && _lastReturned is (var tries, { } retryAt)) // a parked message needs no hold
+        var (tries, retryAt) = _lastReturned;
+        var forbidsOverlap = Lease is null && ScheduledRuns.ForbidsOverlap(message.Call?.Context, key.Service, key.Key);
+        if (served.Definition.WaitsForAbandoned && (forbidsOverlap || (HasStrictOrder && retryAt is not null)))
         {
+            if (forbidsOverlap)
+            {
+                log.Of($"{key.Service} {message.Method}").RunAwaitsAbandonedAttempt(key.Key, key.Service);
+            }
+
             var hold = new MailboxHold(due => PostponeAsync(message.Name, tries, due, isUrgent: false), retryAt, clock);
             await hold.RenewAsync().ConfigureAwait(false);
             served.AddHold(hold);
@@ -340,7 +353,7 @@ internal sealed class StoredMailbox(
     {
         // Read the time first. A failed message that becomes due after the take is missing from the result, and must still block.
         var now = clock.GetUtcNow();
-        if (served.IsMailboxHeld || (_wasBlocked && !JobKeys.IsJobKey(key.Key) && await IsBlockedAsync(now, deadline).ConfigureAwait(false)))
+        if (_wasBlocked && !JobKeys.IsJobKey(key.Key) && await IsBlockedAsync(now, deadline).ConfigureAwait(false))
         {
             return [];
         }

@@ -25,6 +25,7 @@ switch (args)
             await BackgroundScenario.RunAsync(browser, report, work);
         }
 
+        await LoadBalancerScenario.RunAsync(browser, report);
         await LiveNodesScenario.RunAsync(browser, report);
         report.Tell();
         return report.ExitCode;
@@ -51,6 +52,11 @@ switch (args)
 
         ofBackground.Tell();
         return ofBackground.ExitCode;
+    case ["balanced", var folder]:
+        var ofBalanced = new Report();
+        await LoadBalancerScenario.RunAsync(browser, ofBalanced, folder);
+        ofBalanced.Tell();
+        return ofBalanced.ExitCode;
     case ["shop", var project]:
         var ofShop = new Report();
         await LiveOrdersScenario.RunAsync(browser, ofShop, Path.GetFullPath(project));
@@ -58,6 +64,7 @@ switch (args)
         return ofShop.ExitCode;
     default:
         Console.Error.WriteLine(
-            "usage: run | screenshots FOLDER | background-screenshot FILE | state FOLDER | workflows FOLDER | background FOLDER | shop PROJECT-FOLDER");
+            "usage: run | screenshots FOLDER | background-screenshot FILE | state FOLDER | workflows FOLDER | background FOLDER"
+            + " | balanced FOLDER | shop PROJECT-FOLDER");
         return 64;
 }

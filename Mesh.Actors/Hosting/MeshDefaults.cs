@@ -12,7 +12,8 @@ public enum MeshDefaults
     /// The defaults of Mesh 1.9. A rollback restores a key's state, and a retry delivers each send that has no message ID. Deleting a key
     /// cancels its job and its delayed messages, and a canceled workflow stays canceled. <c>AddAuthorization</c> also checks the calls of
     /// workflows, sends without a user, and authentication schemes. A call that has waited one second behind other calls is rejected as
-    /// overloaded, and a replica with a starved thread pool stays a member.
+    /// overloaded, and a replica with a starved thread pool stays a member. A job waits for a node that knows its arguments, a delayed
+    /// message can be replaced until it has run, and a context that shows a rolled-back change cannot send.
     /// </summary>
     [SuppressMessage("Naming", "CA1707", Justification = "The underscore separates the parts of a version.")]
     V1_9 = 1,

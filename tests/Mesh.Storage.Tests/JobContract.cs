@@ -361,9 +361,9 @@ public abstract class JobContract : StoreTest
 
         foreach (var (key, method, tries) in rows)
         {
-            var expected = (JobRows.IsJob(key, method) ? "job" : "") + (JobRows.IsOutsideOrder(key, new(1, method, [], tries)) ? " outside" : "");
+            var expected = (JobRows.IsForWorkers(key, method) ? "job" : "") + (JobRows.IsOutsideOrder(key, new(1, method, [], tries)) ? " outside" : "");
             var actual = await Beside.QueryAsync($"""
-                select case when {JobRows.IsJobSql} then 'job' else '' end || case when {JobRows.IsOutsideOrderSql} then ' outside' else '' end
+                select case when {JobRows.IsForWorkersSql} then 'job' else '' end || case when {JobRows.IsOutsideOrderSql} then ' outside' else '' end
                   from (select '{key}' as key, '{method}' as method, {tries} as tries) as m
                 """);
             Assert.Equal((key, method, tries, expected), (key, method, tries, (string)actual!));

@@ -58,7 +58,7 @@ internal sealed class JobLookup(
         var key = id;
         AmbientContext.Run(context, () =>
         {
-            key = JobKeys.IsJobKey(id) ? id : JobKeys.FromChosenId(id, check.FindJobKeyPrefix(service, id, method: null) ?? "");
+            key = JobRows.IsGeneratedKey(id) ? id : JobKeys.FromChosenId(id, check.FindJobKeyPrefix(service, id, method: null) ?? "");
             check.Run(MeshSendKind.Message, service, key, method);
         });
         return new(service, key);

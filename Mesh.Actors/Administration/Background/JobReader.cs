@@ -139,7 +139,7 @@ internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMes
             .ToList();
 
         // Only its arguments mark the run of a schedule, which is the first message of its key.
-        if (numbers.Count == 0 && !JobKeys.IsJobKey(key.Key)
+        if (numbers.Count == 0 && !JobRows.IsGeneratedKey(key.Key)
             && await store.RunAsync(tables => tables.FindFirstAsync(key)).ConfigureAwait(false) is { } first)
         {
             numbers.Add(first);
@@ -153,7 +153,7 @@ internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMes
             }
 
             var job = new DecodedMessage(item);
-            if (item.Key == key && job.IsJob(key))
+            if (item.Key == key && job.GetKind(key).IsJob())
             {
                 return new(job, HasCancellation: number < lastCancellation) { Row = item };
             }

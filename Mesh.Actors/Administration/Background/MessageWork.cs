@@ -146,7 +146,7 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
             Id = isScheduled ? WorkIds.ForReminder(item.Key.Key, ReminderChange.JobReminder) : WorkIds.ForMessage(message.Seq),
             Kind = isScheduled ? BackgroundItemKind.Reminder : BackgroundItemKind.Message,
             ReminderName = isScheduled ? ReminderChange.JobReminder : null,
-            JobId = message.IsJob(item.Key) ? item.Key.Key : null,
+            JobId = message.GetKind(item.Key).IsJob() ? item.Key.Key : null,
             State = own,
             Service = item.Key.Service,
             Key = item.Key.Key,

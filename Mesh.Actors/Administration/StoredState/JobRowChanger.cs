@@ -56,7 +56,7 @@ internal sealed class JobRowChanger(IMeshState state, JobCounts counts, NodeCont
         var count = 0;
         while (unread.Length > 0 && await store.Work!.ReadAsync(unread).ConfigureAwait(false) is [.., var last] rows)
         {
-            var jobs = rows.Where(row => qualifies(row) && new DecodedMessage(row).IsJob(row.Key));
+            var jobs = rows.Where(row => qualifies(row) && new DecodedMessage(row).GetKind(row.Key).IsJob());
             foreach (var keys in jobs.GroupBy(row => row.Key).Chunk(Concurrency))
             {
                 count += (await Task.WhenAll(keys.Select(key => ChangeKeyAsync(key, change))).ConfigureAwait(false)).Sum();

@@ -87,7 +87,7 @@ internal static class MessageOutput
             return new($"parked{cause}", Tone.Bad);
         }
 
-        if (message.Due is not null && message.Message.Tries < 0 && JobRows.IsJob(message.Key.Key, message.Message.Method))
+        if (message.Due is not null && message.Message.Tries < 0 && JobRows.IsForWorkers(message.Key.Key, message.Message.Method))
         {
             return new($"started{cause}");
         }

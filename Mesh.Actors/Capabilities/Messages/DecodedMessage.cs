@@ -61,10 +61,8 @@ internal sealed class DecodedMessage(StoredMessage row)
 
     private bool IsParked { get; }
 
-    /// <summary>Returns whether the message is an enqueued job, or the run of a schedule.</summary>
-    public bool IsJob(DurableKey key) => IsDeferredJob
-        || (Call is { Deferral: null, ReplyTo: null, IsFollowUp: false } call && JobKeys.BelongsToJob(key, call.Context)
-            && !IsSystem && ReminderCallName is null && EventMethod.TopicOf(call.Method) is null);
+    /// <inheritdoc cref="RowKind"/>
+    public RowKind GetKind(DurableKey key) => RowKinds.Classify(key, this);
 
     /// <summary>Adds the <see cref="StoredFailure.Crashes"/> to the attempts that the row counts.</summary>
     public MessageTries AddCrashes(MessageTries tries) =>

@@ -24,13 +24,6 @@ internal static class JobKeys
     /// <summary>Chooses new keys. They begin with the time, so that the store adds them at the end of its indexes.</summary>
     public static ChooseJobKey Unique { get; } = static (_, _, _) => $"{Prefix}{Guid.CreateVersion7():N}";
 
-    /// <inheritdoc cref="JobRows.IsGeneratedKey"/>
-    public static bool IsJobKey(string key) => JobRows.IsGeneratedKey(key);
-
-    /// <summary>Returns whether Mesh has created a key for a job, or for the run of the schedule that a context names.</summary>
-    public static bool BelongsToJob(DurableKey key, RequestContext? context) =>
-        IsJobKey(key.Key) || ScheduledRuns.FindDueTime(context, key.Service, key.Key) is not null;
-
     /// <summary>Returns the key of a job whose ID the application has chosen.</summary>
     /// <param name="id">The ID, with or without the prefix.</param>
     /// <param name="prefix">The prefix of the send filters; empty for none.</param>

@@ -52,7 +52,7 @@ internal static class DelayRules
     {
         // Release 1.7 also stores a job with a chosen ID as a reminder. Only its deferral marks that message as a job.
         var sentAt = reminder.Due < now ? reminder.Due : now;
-        var deferral = call.Deferral is { Name: Deferral.JobName } job && !JobKeys.IsJobKey(key.Key) ? job with { Due = sentAt } : null;
+        var deferral = call.Deferral is { Name: Deferral.JobName } job && !JobRows.IsGeneratedKey(key.Key) ? job with { Due = sentAt } : null;
         var dueTime = call.DueTime ?? (deferral is { IsImmediate: true } ? null : call.Deferral?.Due);
         var name = call.Deferral?.Name is { } own and not Deferral.JobName ? own : null;
         return (call with { Deferral = deferral, DueTime = dueTime, DelayName = name }).ToMessage(key) with { SentAt = sentAt };

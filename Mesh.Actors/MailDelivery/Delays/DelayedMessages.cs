@@ -217,7 +217,7 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         var mail = new NamedMail(context.Store, context.Key, name, deadline);
         var dueMethods = context.Served.Definition.ReplacesDueMessages ? context.Service.Class?.Contract.Methods : null;
         var list = name == Deferral.JobName
-            ? mail.ListJobsAsync(before: JobKeys.IsJobKey(context.Key.Key) ? message.Seq : long.MaxValue) // see JobChains
+            ? mail.ListJobsAsync(before: JobRows.IsGeneratedKey(context.Key.Key) ? message.Seq : long.MaxValue) // see JobChains
             : mail.ListAsync(before: message.Seq, dueMethods?.SelectMany(method => method.Names));
         var others = (await list.ConfigureAwait(false)).Except([message.Name, .. changes.GetRemovedMessages()]);
         var limit = JobRules.FindCancellationLimit(context.Served.Definition, context.Key, message, context.Clock.GetUtcNow());

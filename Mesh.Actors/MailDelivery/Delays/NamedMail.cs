@@ -38,7 +38,7 @@ internal readonly struct NamedMail(StateStore store, DurableKey key, string name
             foreach (var message in page.Select(item => item.Message))
             {
                 var decoded = new DecodedMessage(message);
-                if (decoded.Call is { } call && ((call.Deferral?.Name ?? call.DelayName) == name || (name == Deferral.JobName && decoded.IsJob(key))))
+                if (decoded.Call is { } call && ((call.Deferral?.Name ?? call.DelayName) == name || (name == Deferral.JobName && decoded.GetKind(key).IsJob())))
                 {
                     yield return (message, call);
                 }

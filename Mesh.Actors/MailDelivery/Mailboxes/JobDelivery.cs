@@ -12,11 +12,18 @@ internal sealed class JobDelivery(
     private readonly WaitingJobIds _waitingIds = new(delayed, counts);
     private int _hasReportedSchema;
 
-    /// <summary>Returns whether a message runs as a job. A workflow keeps a delayed start as a reminder, where its cancellation finds it.</summary>
-    public static bool IsJob<TState>(DurableKeyContext<TState> context, DecodedMessage message)
-        where TState : class, new() =>
-        message.IsJob(context.Key) && context.Service.Class is { } service
-        && (!WorkflowArguments.IsWorkflow(service.Contract.Type) || (!message.IsDeferredJob && JobKeys.IsJobKey(context.Key.Key)));
+    /// <summary>Returns the kind of a row in a key's service. A byte-level service has no jobs.</summary>
+    public static RowKind GetKind<TState>(DurableKeyContext<TState> context, DecodedMessage message)
+        where TState : class, new()
+    {
+        if (context.Service.Class is not { } service)
+        {
+            return RowKind.Message;
+        }
+
+        var kind = message.GetKind(context.Key);
+        return kind.IsJob() && WorkflowArguments.IsWorkflow(service.Contract.Type) ? kind.InWorkflow() : kind;
+    }
 
     /// <summary>Returns the jobs and the cancellations that matter for a batch. Returns null if the batch must not run now.</summary>
     /// <remarks>A worker takes only the single row of a key, and only if it is not marked. So no lease begins after the key's take.</remarks>
@@ -91,11 +98,11 @@ internal sealed class JobDelivery(
 
     /// <summary>A worker may have ended its job since the take, which has deleted the duplicates in the batch.</summary>
     private static bool HasDeletedJob(DurableKey key, IReadOnlyList<StoredMessage> batch, IReadOnlyList<MessageItem> rows) =>
-        batch.Where(message => JobRows.IsJob(key.Key, message.Method)).ExceptBy(rows.Select(row => row.Message.Seq), message => message.Seq).Any();
+        batch.Where(message => JobRows.IsForWorkers(key.Key, message.Method)).ExceptBy(rows.Select(row => row.Message.Seq), message => message.Seq).Any();
 
     private static bool NeedsRows(string key, IReadOnlyList<StoredMessage> batch, bool isStateless)
     {
-        if (!JobKeys.IsJobKey(key))
+        if (!JobRows.IsGeneratedKey(key))
         {
             return batch.Any(static row => row.Method is JobRows.DeferredMethod or JobRows.CancelMethod);
         }

@@ -273,7 +273,7 @@ internal sealed class MessageProcessor<TState>(
     private async Task RecordAsync(DecodedMessage message, AttemptResult result)
     {
         var decline = result.Failure is { NeedsOtherVersion: true } && context.Served.Background.Workers is { IsEnabled: true }
-            && JobRows.IsJob(Key.Key, message.Row.Method)
+            && JobRows.IsForWorkers(Key.Key, message.Row.Method)
             ? declines.DeclineAsOwner(Key.Service, message)
             : null;
         if (await mailbox.RecordAsync(message, result, decline).ConfigureAwait(false) is { KeyPause: { } pause })
@@ -369,7 +369,7 @@ internal sealed class MessageProcessor<TState>(
         return new(step)
         {
             Final = final,
-            IsJob = JobDelivery.IsJob(context, message),
+            IsJob = JobDelivery.GetKind(context, message).IsJob(),
             HasRun = tries.Failures > 0 || message.Error is { IsRetryLater: true },
             HasReachedCrashLimit = unknownEnds >= crashes.Limit,
             WasInRefusedCommit = message.Seq <= _commitSeparatelyUpTo,

@@ -137,7 +137,7 @@ internal sealed class StoredMailbox(
         var change = RowRules.Decide(result, facts);
         if (result.Failure is { } failure)
         {
-            var outcomeLog = message.IsJob(key) && JobRows.IsJob(key.Key, message.Row.Method)
+            var outcomeLog = message.GetKind(key) is RowKind.Job or RowKind.DeferredJob
                 ? await CanceledAttempts.ChooseLogAsync(store.Store, key, message, failure, log, clock).ConfigureAwait(false)
                 : log;
             RowChangeLog.Write(outcomeLog, message, failure, facts, change);
@@ -150,7 +150,7 @@ internal sealed class StoredMailbox(
         {
             Counts.AddPostponed(key.Service);
         }
-        else if (change.Parks && message.IsJob(key))
+        else if (change.Parks && message.GetKind(key).IsJob())
         {
             JobCounts.Add(key.Service, MeshJobState.Failed);
         }
@@ -304,7 +304,7 @@ internal sealed class StoredMailbox(
     {
         // Read the time first. A failed message that becomes due after the take is missing from the result, and must still block.
         var now = clock.GetUtcNow();
-        if (_wasBlocked && !JobKeys.IsJobKey(key.Key) && await IsBlockedAsync(now, deadline).ConfigureAwait(false))
+        if (_wasBlocked && !JobRows.IsGeneratedKey(key.Key) && await IsBlockedAsync(now, deadline).ConfigureAwait(false))
         {
             return [];
         }

@@ -55,7 +55,7 @@ internal sealed class GuessingSendRule : RepeatedSendRule
     private static Guid DeriveId(CallingRequest running, PendingMessage pending)
     {
         var (to, call) = (pending.Message.To, pending.Call);
-        if (call.Deferral is { Name: Deferral.JobName } && !JobKeys.IsJobKey(to.Key))
+        if (call.Deferral is { Name: Deferral.JobName } && !JobRows.IsGeneratedKey(to.Key))
         {
             return Guid.NewGuid(); // a chosen ID has its own rule, and a replacement must not lose its cancellation or its job
         }

@@ -121,7 +121,7 @@ internal sealed class JobRun : IKeyHandler, IReplySink
             return AttemptResult.Fail(DeliveryFailure.NoAttemptsLeft);
         }
 
-        return JobDelivery.IsJob(_context, _job)
+        return JobDelivery.GetKind(_context, _job).IsJob()
             ? await _support.Delivery.RunAsync(_context, new(_job, tries, final, Rows: []), changes, turn).ConfigureAwait(false)
             : await _support.Calls.RunAsync(_context, _job, changes, turn, isRetry: _job.Error is not null, final).ConfigureAwait(false);
     }

@@ -115,7 +115,7 @@ internal sealed class KeyChanges<T>(
     /// <inheritdoc/>
     public override bool HasMoreThanState => !Reminders.IsEmpty || !Subscriptions.IsEmpty || DeletionCancelsWork;
 
-    private bool DeletionCancelsWork => HasStrictDeletion || JobKeys.IsJobKey(version.Key.Key);
+    private bool DeletionCancelsWork => HasStrictDeletion || JobRows.IsGeneratedKey(version.Key.Key);
 
     /// <inheritdoc/>
     public override int LoadNumber => loadNumber;

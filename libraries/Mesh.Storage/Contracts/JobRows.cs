@@ -1,7 +1,7 @@
 namespace Mesh.Storage;
 
 /// <summary>Recognizes the rows of jobs by their columns, in C# and in SQL that both databases accept. A stored format.</summary>
-/// <remarks>An index has the condition <see cref="IsJobSql"/>, so a change of that condition needs a new index.</remarks>
+/// <remarks>An index has the condition <see cref="IsForWorkersSql"/>, so a change of that condition needs a new index.</remarks>
 internal static class JobRows
 {
     /// <summary>The stored method of a job that is delayed, or whose ID the application has chosen.</summary>
@@ -13,7 +13,8 @@ internal static class JobRows
     /// <summary>Precedes the last 32 characters of a key that Mesh has chosen.</summary>
     public const string KeyMark = "mesh-job-";
 
-    public const string IsJobSql =
+    /// <inheritdoc cref="IsForWorkers"/>
+    public const string IsForWorkersSql =
         $"(method = '{DeferredMethod}' or ({HasGeneratedKeySql} and method not like '%$%' and method not like '{AskPrefix}%'))";
 
     /// <inheritdoc cref="IsOutsideOrder"/>
@@ -22,7 +23,7 @@ internal static class JobRows
 
     public const string QueueIndex = "mesh_message_job";
 
-    public const string QueueColumns = $"(service, seq) where not parked and {IsJobSql}";
+    public const string QueueColumns = $"(service, seq) where not parked and {IsForWorkersSql}";
 
     private const string AskPrefix = "v2:ask:";
     private const string HasGeneratedKeySql = $"length(key) >= 41 and substr(key, length(key) - 40, 9) = '{KeyMark}'";
@@ -33,7 +34,7 @@ internal static class JobRows
         key.Length >= GeneratedKeyLength && key.AsSpan(key.Length - GeneratedKeyLength).StartsWith(KeyMark, StringComparison.Ordinal);
 
     /// <summary>Returns whether a worker can run a row. That includes a plain message to the key of a job.</summary>
-    public static bool IsJob(string key, string method) => method == DeferredMethod
+    public static bool IsForWorkers(string key, string method) => method == DeferredMethod
         || (IsGeneratedKey(key) && !method.Contains('$', StringComparison.Ordinal) && !method.StartsWith(AskPrefix, StringComparison.Ordinal));
 
     /// <summary>Whether a postponed row blocks no mailbox: a cancellation, a job with a chosen ID, or a job that waits for its time.</summary>
@@ -41,7 +42,7 @@ internal static class JobRows
         message.Method == CancelMethod || (message.Method == DeferredMethod && (message.Tries == 0 || !IsGeneratedKey(key)));
 
     public static bool IsLeased(MessageItem row, DateTimeOffset now) =>
-        row.Message.Tries < 0 && row.Due > now && IsJob(row.Key.Key, row.Message.Method);
+        row.Message.Tries < 0 && row.Due > now && IsForWorkers(row.Key.Key, row.Message.Method);
 
     /// <summary>Returns the rows that <see cref="JobEnd.DropsDuplicates"/> deletes.</summary>
     public static IEnumerable<MessageItem> FindDuplicates(IReadOnlyList<MessageItem> rows, long number, long from) => rows

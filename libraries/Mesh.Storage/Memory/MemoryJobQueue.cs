@@ -10,7 +10,7 @@ internal sealed class MemoryJobQueue(ImmutableSortedSet<MemoryJobQueue.Place> pl
 
     /// <summary>Returns the entry of a mailbox; null unless it has only a job that is not started. A parked job is never due.</summary>
     public static Place? FindPlace(DurableKey key, ImmutableList<Mail> mailbox) =>
-        mailbox is [{ Message.Tries: >= 0 } mail] && JobRows.IsJob(key.Key, mail.Message.Method)
+        mailbox is [{ Message.Tries: >= 0 } mail] && JobRows.IsForWorkers(key.Key, mail.Message.Method)
             ? new(key, mail.IsParked ? mail.Due ?? DateTimeOffset.MaxValue : null, mail.Message.Seq)
             : null;
 

@@ -61,7 +61,7 @@ internal sealed class MemoryJobs(MemoryDatabase database) : IJobTables
         database.ReadAsync<IReadOnlyList<string>>(tables =>
         [
             .. keys.Where(key => tables.GetMailbox(new(service, key)).Take(IJobTables.CheckedRows).Any(mail =>
-                (!mail.IsParked || mail.Due <= now) && (JobRows.IsJob(key, mail.Message.Method) || mail.Message.Method == JobRows.CancelMethod))),
+                (!mail.IsParked || mail.Due <= now) && (JobRows.IsForWorkers(key, mail.Message.Method) || mail.Message.Method == JobRows.CancelMethod))),
         ]);
 
     public Task<IReadOnlyList<MessageItem>> ListAsync(DurableKey key) => database.ReadAsync<IReadOnlyList<MessageItem>>(
@@ -105,7 +105,7 @@ internal sealed class MemoryJobs(MemoryDatabase database) : IJobTables
     private static MessageItem[] List(MemoryTables tables, DurableKey key) =>
     [
         .. tables.GetMailbox(key)
-            .Where(mail => JobRows.IsJob(key.Key, mail.Message.Method) || mail.Message.Method == JobRows.CancelMethod)
+            .Where(mail => JobRows.IsForWorkers(key.Key, mail.Message.Method) || mail.Message.Method == JobRows.CancelMethod)
             .Select(mail => ToItem(key, mail)),
     ];
 

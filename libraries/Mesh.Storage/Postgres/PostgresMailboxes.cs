@@ -119,7 +119,7 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
           returning m.seq
         )
         select n, seq, method, body, tries::integer, id from found
-         where tries < 0 or not {JobRows.IsJobSql} or seq = any (array(select seq from counted)) order by n, seq
+         where tries < 0 or not {JobRows.IsForWorkersSql} or seq = any (array(select seq from counted)) order by n, seq
         """;
 
     /// <summary>Reads the columns <c>seq</c>, <c>method</c>, <c>body</c>, <c>tries</c> and <c>id</c>.</summary>

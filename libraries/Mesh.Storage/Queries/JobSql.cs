@@ -16,7 +16,7 @@ internal static class JobSql
     /// scalar subquery cannot become a join.
     /// </summary>
     public const string IsFree = $"""
-        tries >= 0 and {JobRows.IsJobSql}
+        tries >= 0 and {JobRows.IsForWorkersSql}
         and (select o.seq from mesh_message o where o.service = m.service and o.key between m.key and m.key and not o.parked
                 and o.seq <> m.seq order by o.key, o.seq limit 1) is null
         and (select o.seq from mesh_message o where o.service = m.service and o.key = m.key and o.parked and o.seq <> m.seq limit 1) is null
@@ -34,7 +34,7 @@ internal static class JobSql
     /// <inheritdoc cref="IJobTables.ListAsync"/>
     public static string List(string service, string key, string emptyBody) => $"""
         select seq, method, {emptyBody}, cast(tries as integer), id, service, key, due, parked from {RowsOfKey(service, key)} as m
-         where {JobRows.IsJobSql} or method = '{JobRows.CancelMethod}' order by seq
+         where {JobRows.IsForWorkersSql} or method = '{JobRows.CancelMethod}' order by seq
         """;
 
     /// <summary>Selects the last keys of each index for <see cref="IJobTables.ListRunKeysAsync"/>.</summary>
@@ -57,15 +57,15 @@ internal static class JobSql
     /// <summary>The condition of <see cref="IJobTables.FindKeysWithDueJobsAsync"/>. The inner limit keeps a full mailbox cheap.</summary>
     public static string HasDueJob(string service, string key, string now) => $"""
         (select 1 from (select * from {RowsOfKey(service, key)} as m limit {IJobTables.CheckedRows}) as few
-          where (not parked or due <= {now}) and ({JobRows.IsJobSql} or method = '{JobRows.CancelMethod}') limit 1) is not null
+          where (not parked or due <= {now}) and ({JobRows.IsForWorkersSql} or method = '{JobRows.CancelMethod}') limit 1) is not null
         """;
 
     /// <summary>The condition of <see cref="IJobTables.FindWorkerKeysAsync"/>. A reminder from release 1.7 needs the key's owner.</summary>
     public static string IsWorkerKey(string service, string key, string leasesAfter) => $"""
         ((select 1 from mesh_message
-           where service = {service} and key = {key} and parked and case when tries < 0 then due > {leasesAfter} and {JobRows.IsJobSql} end
+           where service = {service} and key = {key} and parked and case when tries < 0 then due > {leasesAfter} and {JobRows.IsForWorkersSql} end
            limit 1) is not null
-         or ((select count(*) = 1 and count(case when tries >= 0 and {JobRows.IsJobSql} then 1 end) = 1
+         or ((select count(*) = 1 and count(case when tries >= 0 and {JobRows.IsForWorkersSql} then 1 end) = 1
                 from (select * from {RowsOfKey(service, key)} as m limit 2) as few)
              and (select wake from mesh_state where service = {service} and key = {key}) is null))
         """;

@@ -10,7 +10,7 @@ internal static class PostponedRows
 
     public const string IsDeferredSql = $"method = '{JobRows.DeferredMethod}'";
 
-    public const string IsLeasedSql = $"(tries < 0 and {JobRows.IsJobSql})";
+    public const string IsLeasedSql = $"(tries < 0 and {JobRows.IsForWorkersSql})";
 
     /// <summary>Includes the jobs that have asked for a later try, which uses no attempt. Only their arguments show the difference.</summary>
     public const string IsUntriedSql = $"(tries = 0 and {IsDeferredSql})";

@@ -64,8 +64,12 @@ internal sealed class ScheduleService(
 
     public ValueTask<string> ChangeAsync(string value)
     {
-        var (before, declared) = (state.Value, state.Value.GetDeclared() ?? throw CreateNotDeclaredError());
-        var cron = JsonSerializer.Deserialize<ScheduleTimes>(value) is { } given ? ParseOrRefuse(given) : null;
+        var (before, cron) = (state.Value, JsonSerializer.Deserialize<ScheduleTimes>(value) is { } given ? ParseOrRefuse(given) : null);
+        if (before.GetDeclared() is not { } declared)
+        {
+            return cron is null ? new("") : throw CreateNotDeclaredError();
+        }
+
         var after = ScheduleRules.Define(before, declared, cron is null ? null : new(cron.Text, cron.TimeZone), _now);
         Store(after);
         if (after != before)

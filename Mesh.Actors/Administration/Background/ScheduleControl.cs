@@ -33,7 +33,8 @@ internal sealed class ScheduleControl(NodeSchedules schedules, ScheduleClient cl
         }
 
         var run = new ManualRun(Guid.NewGuid().ToString("N"), (dueTime ?? now).ToUniversalTime());
-        return await CallAsync("trigger", name, () => client.TriggerAsync(name, run, cancellationToken), cancellationToken).ConfigureAwait(false);
+        return await CallAsync("trigger", name, declaresFirst: true, () => client.TriggerAsync(name, run, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Sets the times of a schedule. Null selects the declared times.</summary>
@@ -43,7 +44,9 @@ internal sealed class ScheduleControl(NodeSchedules schedules, ScheduleClient cl
         var verb = times is null ? "reset" : "change";
         try
         {
-            await CallAsync(verb, name, () => client.ChangeAsync(name, times, cancellationToken), cancellationToken).ConfigureAwait(false);
+            // A declaration fails if the owner does not know the changed time zone, which must not prevent the reset.
+            await CallAsync(verb, name, declaresFirst: times is not null, () => client.ChangeAsync(name, times, cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (MeshException exception) when (exception.Reason == Reason.UnknownMethod)
         {
@@ -62,11 +65,12 @@ internal sealed class ScheduleControl(NodeSchedules schedules, ScheduleClient cl
         }
     }
 
-    private async Task<string> CallAsync(string verb, string name, Func<Task<string>> call, CancellationToken cancellationToken)
+    private async Task<string> CallAsync(string verb, string name, bool declaresFirst, Func<Task<string>> call, CancellationToken cancellationToken)
     {
         try
         {
-            if (schedules.Definitions.TryGetValue(name, out var own)) // the node may have just started, or a test has turned schedules off
+            // The node may have just started, or a test has turned schedules off.
+            if (declaresFirst && schedules.Definitions.TryGetValue(name, out var own))
             {
                 await client.DeclareAsync(name, own, cancellationToken).ConfigureAwait(false);
             }

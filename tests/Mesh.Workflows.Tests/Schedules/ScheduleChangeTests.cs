@@ -90,6 +90,7 @@ public sealed class ScheduleChangeTests(ITestOutputHelper output) : ScheduleTest
         await AdvanceAsync(1);
         Assert.Equal(Quarter, (await GetScheduleAsync()).Expression);
         await Cluster.ResetAsync();
+        await Cluster.Background.ResetScheduleAsync("sweep"); // nothing is stored
 
         Assert.Equal((Hourly, "UTC", null, null), GetTimes(await GetScheduleAsync()));
         Assert.Empty(Runs);
@@ -107,6 +108,18 @@ public sealed class ScheduleChangeTests(ITestOutputHelper output) : ScheduleTest
 
         Assert.Null(replaced.FindDeclaredTimes());
         Assert.Equal((second.With(times), second, now.AddMinutes(15)), (after.Definition, after.GetDeclared(), after.NextDueTime));
+    }
+
+    [Fact]
+    public void Reset_ChangedTimeZoneIsUnknownOnThisMachine_RestoresTheDeclaredTimes()
+    {
+        var (now, times) = (Clock.GetUtcNow(), new ScheduleTimes(Quarter, "Mars/Olympus"));
+        var declared = new ScheduleDefinition { Cron = Hourly, TimeZone = "UTC" }.WithHash();
+        var state = new ScheduleState { Definition = declared.With(times), Change = new(times, declared.GetTimes()), NextDueTime = now };
+
+        var after = ScheduleRules.Define(state, state.GetDeclared()!, times: null, now);
+
+        Assert.Equal((declared, null, now.AddMinutes(30)), (after.Definition, after.Change, after.NextDueTime));
     }
 
     private static (string, string, string?, string?) GetTimes(BackgroundSchedule schedule) =>

@@ -46,7 +46,9 @@ internal sealed class LoadBalancerScenario(BalancedReplicas replicas, ObservedPa
             await Page.GotoAsync(replicas.Dashboard.AbsoluteUri);
             await Page.Locator("#picture").WaitForAsync();
             await Page.EvaluateAsync("() => { window.seen = new Set(); }");
-            await Page.WaitForFunctionAsync("() => window.seen.add(document.getElementById('picture').dataset.number).size > 3");
+
+            // The WebSocket reaches another replica than the page. That replica shows no picture until it has collected its first data.
+            await Page.WaitForFunctionAsync("() => window.seen.add(document.getElementById('picture')?.dataset.number).size > 4");
         }
 
         return await LiveNodesScenario.QuietAsync(view);

@@ -48,6 +48,9 @@ internal sealed class MemberComparison
     /// <summary>Whether a required member is missing, even if no member is unknown.</summary>
     public bool LacksRequiredMembers { get; private set; }
 
+    /// <summary>The path of the first member whose value reading would drop; null if there is none.</summary>
+    public string? FirstUnknown { get; private set; }
+
     /// <summary>Compares the arguments of a call with the parameters of a method. JSON that is not an object has no differences.</summary>
     public static MemberComparison CompareArguments(ContractMethod method, ReadOnlyMemory<byte> json)
     {
@@ -222,6 +225,7 @@ internal sealed class MemberComparison
             else if (!name.StartsWith('$') && property.Value.ValueKind != JsonValueKind.Null && !isExpectedAnyway(property))
             {
                 unknown.Add(property); // metadata such as $trace is not data, and dropping a null loses nothing
+                FirstUnknown ??= Combine(path, name);
             }
         }
 

@@ -135,9 +135,9 @@ internal sealed class CallCheck(ServiceClass service, ContextTypes contextTypes,
             {
                 warnings.OnArgumentsReplaced(Contract.Name, request.Key, method, comparison);
             }
-            else if (unknown is not null)
+            else if ((request.NeedsKnownArguments ? comparison.FirstUnknown : unknown) is { } ignored)
             {
-                warnings.OnArgumentIgnored(Contract.Name, request.Key, method, unknown);
+                warnings.OnArgumentIgnored(Contract.Name, request.Key, method, ignored);
             }
 
             return null;

@@ -94,6 +94,11 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
             : failure;
     }
 
+    /// <summary>Returns null if the sender of a message may set or remove a call.</summary>
+    public ValueTask<DeliveryFailure?> AuthorizeAsync<TState>(DurableKeyContext<TState> context, StoredCall sender, StoredCall call)
+        where TState : class, new() => authorization.CheckAsync(
+            context.Service.Class, context.Key, sender, call, context.Served.Definition.BackgroundTimeout, context.Clock);
+
     /// <summary>Returns the changes that move a due message to its mailbox, or that postpone it until its cancellation has run.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
     public async Task<KeyChanges<TState>> ReleaseAsync<TState>(
@@ -130,7 +135,7 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
     public static async ValueTask<AttemptResult?> FindHoldAsync<TState>(DurableKeyContext<TState> context, long number, string name)
         where TState : class, new()
     {
-        if (context.Served.Definition is not { ReplacesDueMessages: true, MessageOrder: not MessageOrder.Strict })
+        if (!ReplacesDueMessages(context))
         {
             return null;
         }
@@ -141,6 +146,9 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         var isPending = await mail.ReadAsync(later).AnyAsync(change => change.Message.Tried.Failures == 0).ConfigureAwait(false);
         return isPending ? AttemptResult.Wait(DelayRules.GetNextCheck(now, now)) : null;
     }
+
+    private static bool ReplacesDueMessages<TState>(DurableKeyContext<TState> context)
+        where TState : class, new() => context.Served.Definition is { ReplacesDueMessages: true, MessageOrder: not MessageOrder.Strict };
 
     private static DeliveryFailure? Change<TState>(
         KeyChanges<TState> changes, string name, StoredMessage message, Deferral deferral, DateTimeOffset now)
@@ -193,8 +201,9 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         var changes = await mail.ListAsync().ConfigureAwait(false);
         await foreach (var (message, call) in mail.ReadAsync(changes).ConfigureAwait(false))
         {
-            // A sender without access must not hold the message back.
-            if (!message.Tried.IsForbidden && (call.Deferral!.IsCancellation || DelayRules.IsInTime(message.Name, due, now)))
+            // A sender without access must not hold the message back. A late replacement would not see the released message, which follows it.
+            var replacesLate = ReplacesDueMessages(context) && message.Tried.Failures == 0;
+            if (!message.Tried.IsForbidden && (call.Deferral!.IsCancellation || replacesLate || DelayRules.IsInTime(message.Name, due, now)))
             {
                 return message.Seq;
             }
@@ -243,10 +252,6 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
 
         return null;
     }
-
-    private ValueTask<DeliveryFailure?> AuthorizeAsync<TState>(DurableKeyContext<TState> context, StoredCall sender, StoredCall call)
-        where TState : class, new() => authorization.CheckAsync(
-            context.Service.Class, context.Key, sender, call, context.Served.Definition.BackgroundTimeout, context.Clock);
 
     /// <summary>Removes the delayed messages that precede the deletion of their key, and were still in the mailbox then.</summary>
     private void CancelAll<TState>(KeyChanges<TState> changes, DurableKey key, Deferral cancellation, long number)

@@ -51,9 +51,12 @@ internal sealed class WaitingJobIds(DelayedMessages delayed, JobCounts counts)
             return (rows, isForHandler ? AttemptResult.Wait(DelayRules.GetNextCheck(failed.Error?.At ?? now, now)) : null);
         }
 
-        if (await delayed.CheckSenderAsync(context, call, changes).ConfigureAwait(false) is { } refusal)
+        // A sender may remove only a job that it may send.
+        var refusal = await delayed.CheckSenderAsync(context, call, changes).ConfigureAwait(false)
+            ?? await delayed.AuthorizeAsync(context, call, failed.Call!.Value).ConfigureAwait(false);
+        if (refusal is not null)
         {
-            return (rows, AttemptResult.Fail(refusal));
+            return (rows, AttemptResult.Fail(refusal.Value));
         }
 
         // The new job's record will replace this job's record.

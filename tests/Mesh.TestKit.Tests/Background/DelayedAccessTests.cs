@@ -15,6 +15,8 @@ public sealed class DelayedAccessTests(ITestOutputHelper output) : ClusterTest(o
         ValueTask Lock(string by);
 
         ValueTask Knock();
+
+        ValueTask Jam();
     }
 
     [Theory]
@@ -43,6 +45,21 @@ public sealed class DelayedAccessTests(ITestOutputHelper output) : ClusterTest(o
         await cluster.WaitUntilIdleAsync();
 
         Assert.Equal((expected, role == "admin" ? 0 : 1), (string.Join(' ', Work.Started), (await cluster.GetFailedWorkAsync()).Count));
+    }
+
+    [Theory]
+    [InlineData("admin", "knock", 0)]
+    [InlineData("clerk", "", 2)]
+    public async Task Enqueue_ReplacesAFailedJob_NeedsAccessToThatJob(string role, string expected, int failed)
+    {
+        await using var cluster = await StartAsync(mesh => mesh.AddAuthorization().AddService<IVault, Vault>());
+        await As(cluster, "admin").SendAsync(messages => messages.Job<IVault>("night").Enqueue(vault => vault.Jam()));
+        await cluster.AdvanceAsync(Hour);
+
+        await As(cluster, role).SendAsync(messages => messages.Job<IVault>("night").Enqueue(vault => vault.Knock()));
+        await cluster.AdvanceAsync(Hour);
+
+        Assert.Equal((expected, failed), (string.Join(' ', Work.Started), (await cluster.GetFailedWorkAsync()).Count));
     }
 
     [Fact]
@@ -84,6 +101,10 @@ public sealed class DelayedAccessTests(ITestOutputHelper output) : ClusterTest(o
         public ValueTask Lock(string by) => Record("lock");
 
         public ValueTask Knock() => Record("knock");
+
+        [Authorize(Roles = "admin")]
+        [MessageOptions(UniqueOnlyWhileWaiting = true, MaxAttempts = 1)]
+        public ValueTask Jam() => throw new IOException("The lock is stuck.");
 
         private ValueTask Record(string what)
         {

@@ -8,6 +8,18 @@ public sealed class JobVersionTests(ITestOutputHelper output) : ClusterTest(outp
 {
     private bool _startsOldVersion = true;
 
+    [MeshService("purge")]
+    public interface IOldPurge
+    {
+        Task Run(OldOptions options);
+    }
+
+    [MeshService("purge")]
+    public interface IPurge
+    {
+        Task Run(NewOptions options);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -69,8 +81,33 @@ public sealed class JobVersionTests(ITestOutputHelper output) : ClusterTest(outp
         Assert.False(IsLogged("Unknown argument ignored"));
     }
 
+    [Fact]
+    public async Task NewJob_ArgumentHasAnUnknownMember_RunsWithAWarning()
+    {
+        await using var cluster = await StartAsync(mesh => mesh.AddService<IOldPurge, OldPurge>());
+
+        await cluster.SendAsync(messages => messages.Enqueue<IPurge>(purge => purge.Run(new(Days: 3, DryRun: true))));
+        await cluster.WaitUntilIdleAsync();
+
+        Assert.Equal(["old"], Work.Started);
+        Assert.True(IsLogged("Unknown argument ignored", "options.dryRun"));
+    }
+
     private void AddService(MeshBuilder mesh) =>
         _ = _startsOldVersion ? mesh.AddService<IOldModelJobs, OldJobs>() : mesh.AddService<IModelJobs, NewJobs>();
+
+    public sealed record OldOptions(int Days);
+
+    public sealed record NewOptions(int Days, bool DryRun);
+
+    private sealed class OldPurge(JobWork work) : IOldPurge
+    {
+        public Task Run(OldOptions options)
+        {
+            work.Started.Enqueue("old");
+            return Task.CompletedTask;
+        }
+    }
 
     private sealed class OldJobs(JobWork work) : IOldModelJobs
     {

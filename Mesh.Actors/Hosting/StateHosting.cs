@@ -132,6 +132,7 @@ internal static class StateHosting
     {
         Json = options.Json,
         HoldsReminders = options.HoldsReminders,
+        UsesDatabaseClock = options.UsesDatabaseClock,
         StoresExceptions = options.StoresExceptions,
         InboxRetention = options.InboxRetention,
         TrustsLease = !options.ComparesReads || !safeguards.IsOn(Safeguard.CompareWithStore),

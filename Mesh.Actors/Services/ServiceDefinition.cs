@@ -163,8 +163,11 @@ public sealed record ServiceDefinition
     /// <summary>Whether the cause of a failed message ignores the timeouts and crashes of earlier attempts.</summary>
     internal bool ReportsOnlyLastAttempt { get; init; }
 
-    /// <summary>Whether messages in strict order, and runs of schedules without overlap, wait for the method of an abandoned message.</summary>
+    /// <summary>Whether messages in strict order wait for the method of an abandoned message.</summary>
     internal bool WaitsForAbandoned { get; init; } = true;
+
+    /// <summary>Whether the run of a schedule that allows no overlap waits for its abandoned attempt.</summary>
+    internal bool RunsWaitForAbandoned { get; init; }
 
     /// <summary>How many abandoned methods may still run on a node; null for the default.</summary>
     internal int? MaxAbandoned { get; init; }

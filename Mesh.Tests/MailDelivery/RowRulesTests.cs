@@ -52,6 +52,14 @@ public sealed class RowRulesTests
     }
 
     [Fact]
+    public void Decide_OtherVersionIsNeeded_SpreadsTheRetries()
+    {
+        var change = Decide(Thrown with { NeedsOtherVersion = true }, LastAttempt with { Jitter = new(Percent: 10) });
+
+        Assert.InRange(change.Due!.Value, Now.AddSeconds(54), Now.AddMinutes(1).AddMilliseconds(-1));
+    }
+
+    [Fact]
     public void Decide_RetryLater_IsFreeForOneDay()
     {
         var later = DeliveryFailure.FromRetryLater("busy", TimeSpan.FromMinutes(5));

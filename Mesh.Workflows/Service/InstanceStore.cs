@@ -48,6 +48,9 @@ internal sealed class InstanceStore(
     /// <inheritdoc cref="RequestMessages.Incoming"/>
     public Storage.MessageName? Message => commit.Messages.Incoming;
 
+    /// <inheritdoc cref="RequestMessages.IsDelayed"/>
+    public bool IsMessageDelayed => commit.Messages.IsDelayed;
+
     /// <inheritdoc cref="InstanceEvents.FindSendTime"/>
     public DateTimeOffset? SentAt => InstanceEvents.FindSendTime(Instance, Message?.Id, Now);
 

@@ -21,7 +21,9 @@ internal readonly struct WaitingStarts(WorkflowEngine engine, string key, Instan
         }
 
         var stopped = new StoppedStarts(instance.Id, error, [.. starts.Take(StoppedStarts.MaxMessages).Select(StoppedStarts.GetName)]);
-        var hasDelayedStarts = await CancelDelayedAsync(ownNumber).ConfigureAwait(false);
+
+        // The number of a delayed cancellation does not show which delayed starts were sent before it.
+        var hasDelayedStarts = !store.IsMessageDelayed && await CancelDelayedAsync(ownNumber).ConfigureAwait(false);
         if ((starts.Count > 0 || hasDelayedStarts) && instance.Phase == WorkflowPhase.NotStarted)
         {
             var run = store.CreateRun(input: null);

@@ -67,6 +67,20 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
     }
 
     [Fact]
+    public async Task DelayedCancel_ADelayedStartIsSentAfterIt_SparesThatStart()
+    {
+        await StartClusterAsync(DelayedJobAsync);
+        await Case.StartAsync("now");
+        await Cluster.WaitUntilIdleAsync();
+        await Cluster.SendAsync(messages => messages.To<ICase>(Key).SendAfter(Day, job => job.CancelAsync()));
+        await Cluster.SendAsync(messages => messages.To<ICase>(Key).SendAfter(2 * Day, job => job.StartAsync("now", Restart)));
+
+        await Cluster.AdvanceAsync(3 * Day);
+
+        Assert.Equal((WorkflowPhase.Completed, 2), ((await Case.GetStatusAsync()).Phase, Effects.Length));
+    }
+
+    [Fact]
     public async Task Cancel_OnlyASignalIsDelayed_KeepsTheSignalAndFindsNoInstance()
     {
         await StartClusterAsync(DelayedJobAsync);

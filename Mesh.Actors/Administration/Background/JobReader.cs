@@ -114,7 +114,7 @@ internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMes
             Id = key.Key,
             Method = job.Method,
             State = state,
-            Attempts = state == MeshJobState.Scheduled ? 0 : job.FailuresBeforeRetry + job.Tried.All,
+            Attempts = state == MeshJobState.Scheduled ? 0 : job.Tried.All,
             EnqueuedAt = job.FindQueueTime(now),
             DueAt = state switch { MeshJobState.Scheduled => later, MeshJobState.Retrying => job.RetryAt, _ => null },
             EndedAt = state == MeshJobState.Failed ? job.Error?.At : null,

@@ -15,7 +15,8 @@ public sealed record MeshJob
     /// <summary>Gets the state.</summary>
     public required MeshJobState State { get; init; }
 
-    /// <summary>Gets the number of attempts that have counted, including a running attempt, and those before an operator's retry.</summary>
+    /// <summary>Gets the number of attempts that have counted, including a running attempt.</summary>
+    /// <remarks>An operator's retry resets the number. When the job has ended, the number includes the attempts before that retry.</remarks>
     public int Attempts { get; init; }
 
     /// <summary>Gets the time at which the job was enqueued. Null means that the time is unknown.</summary>

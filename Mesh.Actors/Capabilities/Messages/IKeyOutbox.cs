@@ -19,6 +19,9 @@ internal interface IKeyOutbox
     /// <summary>The stored message that the running method handles; null for a call or a reminder.</summary>
     MessageName? RunningMessage => null;
 
+    /// <summary>Whether that message was sent with a delay. Its number then shows when it became due, and not when it was sent.</summary>
+    bool IsRunningDelayedMessage => false;
+
     /// <summary>Null unless the running method handles a message whose sender awaits an answer.</summary>
     DeferredAnswer? RunningAnswer => null;
 

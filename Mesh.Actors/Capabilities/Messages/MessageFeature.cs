@@ -32,6 +32,7 @@ internal sealed class MessagePart : WorkPart
             IsOneWay = Outbox.IsRunningOneWayMessage,
             Answer = Outbox.RunningAnswer,
             Incoming = Outbox.RunningMessage,
+            IsDelayed = Outbox.IsRunningDelayedMessage,
         };
         Recorder = new(Outbox.Settings, Messages) { Sender = new(work.Contract.Name, work.Key) };
     }

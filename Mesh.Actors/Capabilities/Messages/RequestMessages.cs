@@ -23,6 +23,9 @@ internal sealed class RequestMessages(RequestAccess access, OutboxSettings setti
     /// <inheritdoc cref="IKeyOutbox.RunningMessage"/>
     public MessageName? Incoming { get; init; }
 
+    /// <inheritdoc cref="IKeyOutbox.IsRunningDelayedMessage"/>
+    public bool IsDelayed { get; init; }
+
     public int Count => _sent.Count;
 
     /// <exception cref="InvalidOperationException">The messages exceed the limits of one request or one send.</exception>

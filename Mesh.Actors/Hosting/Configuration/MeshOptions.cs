@@ -150,6 +150,9 @@ public sealed record MeshOptions(
     /// <summary>Whether a context cannot save messages while it shows a rolled-back change as stored.</summary>
     internal bool RefusesStaleSends { get; init; }
 
+    /// <summary>Whether the leases of jobs follow the clock of the database.</summary>
+    internal bool UsesDatabaseClock { get; init; }
+
     /// <summary>The upstreams that have a section, by name.</summary>
     internal ImmutableArray<UpstreamSection> Upstreams { get; init; } = [];
 

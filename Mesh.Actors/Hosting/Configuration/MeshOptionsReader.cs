@@ -109,6 +109,7 @@ public static class MeshOptionsReader
             ConcurrentStarts = settings.Number("mesh.workflows.concurrent-starts", 1, 1_024),
             AlwaysOpensStore = settings.Flag("mesh.state.always-open"),
             RefusesStaleSends = settings.Flag("mesh.state.refuse-stale-sends"),
+            UsesDatabaseClock = settings.Choice("mesh.state.lease-clock", ["node", "database"]) == "database",
             InboxRetention = settings.Duration("mesh.state.inbox-retention", Minute, TimeSpan.FromDays(365)),
             Upstreams = UpstreamReader.Read(settings),
             Tls = TlsOptionsReader.Read(settings),

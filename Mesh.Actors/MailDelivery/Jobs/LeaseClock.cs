@@ -6,8 +6,8 @@ using Mesh.Telemetry;
 namespace Mesh.MailDelivery;
 
 /// <summary>The time of the database, by which every node writes and checks the leases of jobs. Thread-safe.</summary>
-/// <remarks>A test cluster, and a store without a server, use the node's own clock.</remarks>
-internal sealed class LeaseClock(NodeContext node, StoreConnection connection)
+/// <remarks>A test cluster, a store without a server, and a node with <c>lease-clock = node</c> use the node's own clock.</remarks>
+internal sealed class LeaseClock(NodeContext node, StoreConnection connection, KeySettings settings)
 {
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(10);
 
@@ -26,7 +26,7 @@ internal sealed class LeaseClock(NodeContext node, StoreConnection connection)
     public async ValueTask<DateTimeOffset> ReadAsync(CancellationToken cancellationToken)
     {
         var tables = connection.Store.BackgroundJobs.Tables;
-        if (tables.HasClock && node.Tracker is null && !IsCurrent(_last))
+        if (settings.UsesDatabaseClock && tables.HasClock && node.Tracker is null && !IsCurrent(_last))
         {
             _last = await connection.Store.BackgroundJobs.RunAsync(_ => MeasureAsync(), cancellationToken).ConfigureAwait(false);
         }

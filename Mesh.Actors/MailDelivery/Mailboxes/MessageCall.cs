@@ -80,6 +80,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         context.BeginBackgroundMethod(RequestKind.Message, stored.Method, options, message.Seq, job);
         changes.IsRunningOneWayMessage = stored.ReplyTo is null;
         changes.RunningMessage = message.Name;
+        changes.IsRunningDelayedMessage = stored.DueTime is not null;
         var id = BackgroundCallIds.CreateForMessage(context.Store, message, isForHandler: final is not null);
         var call = new BackgroundCall(RequestKind.Message, id, stored, stored.DueTime) { Options = options, Final = final, Job = job };
         var answer = changes.RunningAnswer = final is null && stored.ReplyTo is { } replyTo ? new(replyTo) : null;
@@ -104,6 +105,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         changes.RunningSentAt = null;
         changes.IsRunningOneWayMessage = false;
         changes.RunningMessage = null;
+        changes.IsRunningDelayedMessage = false;
         changes.RunningAnswer = null;
         context.EndBackgroundMethod();
         if (sends is not null && failure is not null)

@@ -163,8 +163,9 @@ internal sealed class StoredMailbox(
     public async Task RecordAbandonedAsync(DecodedMessage message)
     {
         var (_, tries, retryAt) = await RecordAsync(message, AttemptResult.Fail(DeliveryFailure.Abandoned)).ConfigureAwait(false);
-        var forbidsOverlap = Lease is null && ScheduledRuns.ForbidsOverlap(message.Call?.Context, key.Service, key.Key);
-        if (served.Definition.WaitsForAbandoned && (forbidsOverlap || (HasStrictOrder && retryAt is not null)))
+        var forbidsOverlap = served.Definition.RunsWaitForAbandoned && Lease is null
+            && ScheduledRuns.ForbidsOverlap(message.Call?.Context, key.Service, key.Key);
+        if (forbidsOverlap || (served.Definition.WaitsForAbandoned && HasStrictOrder && retryAt is not null))
         {
             if (forbidsOverlap)
             {

@@ -48,7 +48,8 @@ internal static class RowRules
 
         if (failure.NeedsOtherVersion && !facts.IsReminder)
         {
-            return new(RowAction.Retry, before with { UnknownEnds = 0 }, now + facts.VersionPause);
+            var pause = facts.Jitter.Shorten(facts.VersionPause, key.Service, key.Key, name: "", before.Failures);
+            return new(RowAction.Retry, before with { UnknownEnds = 0 }, now + pause);
         }
 
         TimeSpan? named = failure.RetryAfter is { } asked

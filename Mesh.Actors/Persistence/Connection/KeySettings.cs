@@ -13,6 +13,9 @@ internal sealed record KeySettings(int MaxPayloadBytes)
     /// <summary>Whether reminders and failed messages are held back, so that an operator can inspect them after a restore.</summary>
     public bool HoldsReminders { get; init; }
 
+    /// <summary>Whether <c>mesh.state.lease-clock</c> is <c>database</c>.</summary>
+    public bool UsesDatabaseClock { get; init; }
+
     /// <summary>The value of <c>mesh.state.store-exceptions</c>.</summary>
     public bool StoresExceptions { get; init; } = true;
 

@@ -79,6 +79,9 @@ internal sealed class KeyChanges<T>(
     public MessageName? RunningMessage { get; set; }
 
     /// <inheritdoc/>
+    public bool IsRunningDelayedMessage { get; set; }
+
+    /// <inheritdoc/>
     public DeferredAnswer? RunningAnswer { get; set; }
 
     /// <inheritdoc/>

@@ -61,7 +61,7 @@ public sealed class JobEndTests(ITestOutputHelper output) : JobClusterTest(outpu
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Record_OperatorRetriesTheJobTwice_CountsAllAttempts(bool isStateful)
+    public async Task Record_OperatorRetriesTheJobTwice_CountsAllAttemptsAfterTheEnd(bool isStateful)
     {
         await StartReportsAsync(isStateful);
         var failed = new BackgroundFilter { Name = Service, State = BackgroundState.Failed };
@@ -69,9 +69,9 @@ public sealed class JobEndTests(ITestOutputHelper output) : JobClusterTest(outpu
         await PassAsync(Minute);
         await Cluster.Background.ChangeAsync(BackgroundAction.Retry, failed);
         await Cluster.WaitUntilIdleAsync();
-        await AssertJobAsync(id, MeshJobState.Retrying, attempts: 3);
+        await AssertJobAsync(id, MeshJobState.Retrying, attempts: 1);
         await PassAsync(Minute);
-        await AssertJobAsync(id, MeshJobState.Failed, attempts: 4);
+        await AssertJobAsync(id, MeshJobState.Failed, attempts: 2);
 
         Work.Run = (_, _) => Task.CompletedTask;
         await Cluster.Background.ChangeAsync(BackgroundAction.Retry, failed);

@@ -1,5 +1,11 @@
+using Mesh.MailDelivery;
+using Mesh.Persistence;
 using Mesh.Storage;
+using Mesh.Telemetry;
 using Mesh.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Npgsql;
 using Xunit.Abstractions;
 
@@ -67,6 +73,25 @@ public sealed class JobLeaseTests(ITestOutputHelper output, PostgresServer postg
     [PostgresFact]
     public Task LongJob_ClockJumpsAndThenItsNodeIsKilledInPostgres_RunsAgainOnlyAfterTheKill() =>
         LongJob_ClockJumpsAndThenItsNodeIsKilled_RunsAgainOnlyAfterTheKill("postgres");
+
+    [PostgresFact]
+    public async Task LeaseClock_NodeHasAnotherTime_FollowsTheDatabaseOnlyWithTheSetting()
+    {
+        await StartInAsync("postgres");
+        var (nodeClock, running) = (new FakeTimeProvider(), Cluster.Nodes[0]);
+        var (node, settings) = (new NodeContext("slow", nodeClock, NullLogger.Instance), running.Services.GetRequiredService<KeySettings>());
+        var byNode = new LeaseClock(node, running.Runtime.Connection, settings with { UsesDatabaseClock = false });
+        var byDatabase = new LeaseClock(node, running.Runtime.Connection, settings with { UsesDatabaseClock = true });
+
+        var before = await Tables.ReadClockAsync();
+        var first = await byDatabase.ReadAsync(CancellationToken.None);
+        nodeClock.Advance(Hour);
+        var second = await byDatabase.ReadAsync(CancellationToken.None);
+
+        Assert.InRange(first, before, second);
+        Assert.InRange(second, first, await Tables.ReadClockAsync());
+        Assert.Equal(nodeClock.GetUtcNow(), await byNode.ReadAsync(CancellationToken.None));
+    }
 
     /// <summary>The test kit ends the leases of a killed node at once, so this test takes a lease that nobody renews.</summary>
     [Fact]

@@ -84,7 +84,7 @@ public sealed class AbandonedRunTests(ITestOutputHelper output) : ScheduleTest(o
     {
         await StartAsync(mesh => mesh
             .AddService<IStock, Stock>(stock => stock.MessageAttempts = attempts)
-            .Set("mesh.services.stock.wait-for-abandoned", waitForAbandoned)
+            .Set("mesh.services.stock.runs-wait-for-abandoned", waitForAbandoned)
             .AddSchedule<IStock>("count", Hourly, "UTC", stock => stock.Count(), options => options.AllowOverlap = allowsOverlap));
         Clock.Advance(TimeSpan.FromMinutes(30));
         await _gate.Started.Task.WaitAsync(Timeout);

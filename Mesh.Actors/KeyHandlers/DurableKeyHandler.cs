@@ -47,8 +47,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     public RequestKind Classify(ReadOnlySpan<byte> payload) => KeyCalls.Classify(payload) ?? _context.Service.Classify(payload);
 
     /// <inheritdoc/>
-    public bool AnswersFromMemory(RequestKind kind) =>
-        kind == RequestKind.ReadOnlyCall && _context.Settings.TrustsLease && _context.StoredKey.Loaded is not null;
+    public bool AnswersFromMemory(RequestKind kind) => kind == RequestKind.ReadOnlyCall && _context.Current.AnswersFromMemory;
 
     /// <inheritdoc/>
     public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => request.Kind switch

@@ -110,7 +110,7 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
 
         // Stale state may be why the method has thrown.
         var mustVerify = call.Decision.Action == CommitAction.VerifyState
-            || (call.Exception is not null && !context.Settings.TrustsLease && !call.CancellationToken.IsCancellationRequested);
+            || (call.Exception is not null && context.Current.MayRunOnStaleState && !call.CancellationToken.IsCancellationRequested);
         if (mustVerify && await VerifyStateAsync(call, loaded).ConfigureAwait(false) is { } failure)
         {
             return failure;
@@ -139,7 +139,7 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
         }
 
         // The store refuses a commit before it checks the claim and the version.
-        var stale = result.Outcome == CommitOutcome.Refused && !context.Settings.TrustsLease
+        var stale = result.Outcome == CommitOutcome.Refused && context.Current.MayRunOnStaleState
             ? await VerifyStateAsync(call, loaded).ConfigureAwait(false)
             : null;
         return stale ?? StoreReplies.FromCommit(result, call.Reply);
@@ -202,11 +202,10 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
     {
         try
         {
-            var isCurrent = !mustAskStore
-                && (context.IsConfirmed(call.Request) || await context.StoredKey.IsNewestAsync(loaded).ConfigureAwait(false));
-            return isCurrent || await context.StoredKey.IsStoredAsync(loaded, call.Deadline.Token).ConfigureAwait(false)
-                ? null
-                : StoreReplies.ClaimLost;
+            var isCurrent = mustAskStore
+                ? await context.StoredKey.IsStoredAsync(loaded, call.Deadline.Token).ConfigureAwait(false)
+                : await context.Current.VerifyAsync(call.Request, loaded, call.Deadline).ConfigureAwait(false);
+            return isCurrent ? null : StoreReplies.ClaimLost;
         }
         catch (StoreUnavailableException exception)
         {

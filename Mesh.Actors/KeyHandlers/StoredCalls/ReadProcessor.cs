@@ -1,5 +1,4 @@
 using Mesh.Capabilities;
-using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.MailDelivery;
 using Mesh.Persistence;
@@ -21,7 +20,7 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
             return ReadWithCollectionsAsync(gate, request, cancellationToken);
         }
 
-        if (FindReadableState(request) is { } loaded)
+        if (context.Current.FindForRead(request) is { } loaded)
         {
             OnMethodBegins();
             return context.Service.HandleAsync(request, GetStateForRead(loaded), cancellationToken);
@@ -47,43 +46,10 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
 
     private static void OnMethodBegins() => RunningCall.Own?.OnReadBegan?.Invoke();
 
-    /// <summary>Returns the state in memory if a read may use it without asking the store or the voters; otherwise null.</summary>
-    private LoadedState<TState>? FindReadableState(in Request request)
-    {
-        if (context.Settings.TrustsLease)
-        {
-            return request.IsConfirmed || !context.Served.NeedsConfirmation ? context.StoredKey.Loaded : null;
-        }
-
-        var staleReads = context.Served.Definition.StaleReads;
-        var mayBeStale = staleReads == StaleReads.Always || (staleReads == StaleReads.DuringOutage && context.StoreMayBeLost);
-        return mayBeStale ? FindRecentState() : null;
-    }
-
-    private LoadedState<TState>? FindRecentState() => context.StoredKey.FindConfirmedWithin(context.Served.Definition.MaxStaleness);
-
-    /// <summary>Loads the key, or returns its recent state if the store does not answer soon. A health check notices an outage later.</summary>
-    private async Task<LoadedState<TState>?> LoadOrFindRecentStateAsync(Request request)
-    {
-        var timeLeft = request.TimeLeft / 2 < ReadRules.Outage ? request.TimeLeft / 2 : ReadRules.Outage;
-        using var deadline = new StoreDeadline(context.Clock, timeLeft, context.Stopping);
-        var (loaded, rejection) = await context.LoadAsync(request, deadline).ConfigureAwait(false);
-        return loaded ?? (rejection.Reason == Reason.StoreUnavailable ? FindRecentState() : null);
-    }
-
-    private async ValueTask<(LoadedState<TState>? Loaded, Reply Rejection)> LoadAsync(Request request, StoreDeadline deadline)
-    {
-        var mayBeStale = !context.Settings.TrustsLease && context.Served.Definition.StaleReads == StaleReads.DuringOutage
-            && FindRecentState() is not null;
-        return mayBeStale && await LoadOrFindRecentStateAsync(request).ConfigureAwait(false) is { } recent
-            ? (recent, default)
-            : await context.LoadAsync(request, deadline).ConfigureAwait(false);
-    }
-
     private async ValueTask<Reply> LoadAndReadAsync(Request request, CancellationToken cancellationToken)
     {
         using var deadline = context.CreateDeadline(request.TimeLeft);
-        var (loaded, rejection) = await LoadAsync(request, deadline).ConfigureAwait(false);
+        var (loaded, rejection) = await context.Current.LoadForReadAsync(request, deadline).ConfigureAwait(false);
         if (loaded is null)
         {
             return rejection;
@@ -129,7 +95,9 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
     /// <summary>Runs the method once. Returns null if the method has read entries of another commit.</summary>
     private async ValueTask<Reply?> TryReadWithCollectionsAsync(Request request, StoreDeadline deadline, CancellationToken cancellationToken)
     {
-        var (loaded, reply) = FindReadableState(request) is { } readable ? (readable, default) : await LoadAsync(request, deadline).ConfigureAwait(false);
+        var (loaded, reply) = context.Current.FindForRead(request) is { } readable
+            ? (readable, default)
+            : await context.Current.LoadForReadAsync(request, deadline).ConfigureAwait(false);
         if (loaded is null)
         {
             return reply;

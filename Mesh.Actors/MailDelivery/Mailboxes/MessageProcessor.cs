@@ -232,7 +232,7 @@ internal sealed class MessageProcessor<TState>(
             await RecordAsync(message, attemptResult).ConfigureAwait(false);
         }
 
-        if (failed.Count > 0 && !context.Settings.TrustsLease) // stale state may be why they have failed, unnoticed by any commit
+        if (failed.Count > 0 && context.Current.MayRunOnStaleState) // stale state may be why they have failed, unnoticed by any commit
         {
             await RefreshAsync().ConfigureAwait(false);
         }

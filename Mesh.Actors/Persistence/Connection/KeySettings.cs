@@ -23,8 +23,7 @@ internal sealed record KeySettings(int MaxPayloadBytes)
     public TimeSpan InboxRetention { get; init; }
 
     /// <summary>
-    /// Whether a lease can prove that state in memory is current. Otherwise any method may have seen stale state, and every outcome that
-    /// no commit has confirmed needs <see cref="IStateAuthority.IsCurrentAsync"/>.
+    /// Whether a lease can prove that state in memory is current. The code of a request asks <see cref="CurrentState{TState}"/> instead.
     /// </summary>
     public bool TrustsLease { get; init; } = true;
 

@@ -59,6 +59,8 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
     /// <summary>The longest time that the method of a message or a reminder may take.</summary>
     public TimeSpan LongestTimeout => (service.Class?.Options ?? MethodOptions.None).GetLongestTimeout(Served.Definition.BackgroundTimeout);
 
+    public CurrentState<TState> Current => new(this);
+
     public KeyCommitter<TState> Committer => new(this, support.Receivers, support.FailingReminders);
 
     public KeyExpirer<TState> Expirer => new(this, support.WorkingCopies);
@@ -107,9 +109,6 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
     /// <summary>Limits a wait for the store. The deadline shares its timer with the deadlines of other keys.</summary>
     public StoreDeadline CreateDeadline(TimeSpan timeLeft) => new(Clock, timeLeft, Stopping, support.Deadlines);
 
-    /// <summary>Returns whether voters have confirmed that the state in memory is current for a request.</summary>
-    public bool IsConfirmed(in Request request) => request.IsConfirmed && Settings.TrustsLease;
-
     /// <summary>Returns a working copy of the committed state.</summary>
     /// <param name="loaded">The committed state.</param>
     /// <param name="deadline">Limits the reads of collections; null for work without a caller.</param>
@@ -153,8 +152,7 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
             var loaded = StoredKey.Loaded;
 
             // A write needs no confirmation here, because its commit fails if the state in memory is outdated.
-            var needsConfirmation = isReadOnly && !IsConfirmed(request);
-            if (loaded is not null && (!needsConfirmation || await StoredKey.IsNewestAsync(loaded).ConfigureAwait(false)))
+            if (loaded is not null && (!isReadOnly || await Current.IsProvenByLeaseAsync(request, loaded).ConfigureAwait(false)))
             {
                 return (loaded, default);
             }
@@ -167,7 +165,7 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
                 return (null, StoreReplies.Unavailable(detail));
             }
 
-            var load = isReadOnly ? StoredKey.ReadUnclaimedAsync(deadline.OrStopped) : StoredKey.LoadAsync(deadline.OrStopped, firstBatch);
+            var load = isReadOnly ? StoredKey.LoadForReadAsync(deadline.OrStopped) : StoredKey.LoadAsync(deadline.OrStopped, firstBatch);
             loaded = await load.ConfigureAwait(false);
             return loaded is null ? (null, StoreReplies.Moved) : (loaded, default);
         }

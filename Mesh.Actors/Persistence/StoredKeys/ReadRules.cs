@@ -1,13 +1,26 @@
 namespace Mesh.Persistence;
 
-/// <summary>Decides which state a read-only method may see while its key's commit is in progress. Pure.</summary>
+/// <summary>Decides which state a read-only method may see, and where that state comes from. Pure.</summary>
 internal static class ReadRules
 {
     /// <summary>A read waits this long for a commit, and then reads from the store.</summary>
     public static readonly TimeSpan LongCommit = TimeSpan.FromSeconds(1);
 
-    /// <summary>A read that may be stale during an outage waits this long for the store.</summary>
-    public static readonly TimeSpan Outage = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LongestFirstWait = TimeSpan.FromSeconds(1);
+
+    /// <summary>Returns how long a read waits for the store if it has another source: stale state, or the key's owner.</summary>
+    public static TimeSpan GetFirstWait(TimeSpan timeLeft) => timeLeft / 2 < LongestFirstWait ? timeLeft / 2 : LongestFirstWait;
+
+    public static ReadSource ChooseSource(in ReadFacts facts) => facts switch
+    {
+        { IsHeldElsewhere: true, IsValidKey: true } => ReadSource.RowWithoutClaim,
+        { IsStoreSlow: true } => ReadSource.SharedStatements,
+        { IsCommitting: true } => ReadSource.AfterCommit,
+
+        // With a claim, a client that polls one cluster could fail all slow methods of the key in the other cluster.
+        { MayBelongToOtherCluster: true, IsValidKey: true } => ReadSource.RowWithoutClaim,
+        _ => ReadSource.Owner,
+    };
 
     /// <summary>Returns whether a read may see the state from before the commit.</summary>
     /// <remarks>

@@ -151,61 +151,24 @@ internal sealed class StoredKey<T>(DurableKey key, ServedKey served, StoredKeySu
         }
     }
 
-    /// <summary>
-    /// Returns the last committed state for a read-only method. An occasional read takes no claim, so nothing is written or cached.
-    /// </summary>
+    /// <summary>Returns the last committed state for a read-only method.</summary>
     /// <inheritdoc cref="LoadAsync"/>
-    public async Task<LoadedState<T>?> ReadUnclaimedAsync(CancellationToken cancellationToken)
+    public Task<LoadedState<T>?> LoadForReadAsync(CancellationToken cancellationToken)
     {
-        if (served.IsHeldElsewhere && key.Validate() is null) // a read neither waits for that work, nor discards it with a claim
+        var facts = new ReadFacts(
+            IsValidKey: key.Validate() is null,
+            served.IsHeldElsewhere,
+            IsStoreSlow: support.Health.IsSlow && MayReadByComparison,
+            IsCommitting: _commitInProgress is not null,
+            MayBelongToOtherCluster:
+                Sharing.Status.MustCompare && !_isInDoubt && served.Epoch is not null && support.Safeguards.IsOn(Safeguard.ReadWithoutClaim));
+        return ReadRules.ChooseSource(facts) switch
         {
-            return await ReadAsync(CurrentCheck, cancellationToken).ConfigureAwait(false);
-        }
-
-        if (support.Health.IsSlow && MayReadByComparison)
-        {
-            return await ReadFromSlowStoreAsync(cancellationToken).ConfigureAwait(false);
-        }
-
-        if (_commitInProgress is not null)
-        {
-            return await LoadDuringCommitAsync(cancellationToken).ConfigureAwait(false);
-        }
-
-        // A claim would fail the change that another cluster is making, so a client that polls could block all slow methods of the key.
-        if (Sharing.Status.MustCompare && !_isInDoubt && served.Epoch is not null && key.Validate() is null
-            && support.Safeguards.IsOn(Safeguard.ReadWithoutClaim))
-        {
-            return await ReadAsync(CurrentCheck, cancellationToken).ConfigureAwait(false);
-        }
-
-        // Compare without the lock. A commit waits for the lock, and its transaction may hold the connection that the comparison needs.
-        var now = support.Clock.Monotonic();
-        if (SharesPooler && !support.Settings.TrustsLease && Loaded is { } known
-            && await CompareAsync(known, cancellationToken).ConfigureAwait(false))
-        {
-            Volatile.Write(ref _confirmedAt, now.Ticks);
-            return known;
-        }
-
-        var last = new TimeSpan(Interlocked.Exchange(ref _lastReadAt, now.Ticks));
-        var check = CurrentCheck;
-
-        // Without an epoch, other nodes may answer from memory or commit.
-        if (_loaded is not null || _hasCommitted || now - last < UnclaimedReadWindow || check.Epoch is null || key.Validate() is not null
-            || !support.UnclaimedReads.TryBegin())
-        {
-            return await LoadAsync(cancellationToken).ConfigureAwait(false);
-        }
-
-        try
-        {
-            return await ReadAsync(check, cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            support.UnclaimedReads.End();
-        }
+            ReadSource.RowWithoutClaim => ReadAsync(CurrentCheck, cancellationToken),
+            ReadSource.SharedStatements => ReadFromSlowStoreAsync(cancellationToken),
+            ReadSource.AfterCommit => LoadDuringCommitAsync(cancellationToken),
+            _ => ReadAsOwnerAsync(cancellationToken),
+        };
     }
 
     /// <summary>Commits changes to the store, and updates the cached state.</summary>
@@ -331,6 +294,38 @@ internal sealed class StoredKey<T>(DurableKey key, ServedKey served, StoredKeySu
 
     private async ValueTask<bool> ConfirmAsync(LoadedState<T> loaded) =>
         await served.ConfirmAsync().ConfigureAwait(false) && loaded.LastCheck.HoldsAt(CurrentCheck);
+
+    /// <summary>Compares or loads the key. An occasional read takes no claim, so nothing is written or cached.</summary>
+    private async Task<LoadedState<T>?> ReadAsOwnerAsync(CancellationToken cancellationToken)
+    {
+        // Compare without the lock. A commit waits for the lock, and its transaction may hold the connection that the comparison needs.
+        var now = support.Clock.Monotonic();
+        if (SharesPooler && !support.Settings.TrustsLease && Loaded is { } known
+            && await CompareAsync(known, cancellationToken).ConfigureAwait(false))
+        {
+            Volatile.Write(ref _confirmedAt, now.Ticks);
+            return known;
+        }
+
+        var last = new TimeSpan(Interlocked.Exchange(ref _lastReadAt, now.Ticks));
+        var check = CurrentCheck;
+
+        // Without an epoch, other nodes may answer from memory or commit.
+        if (_loaded is not null || _hasCommitted || now - last < UnclaimedReadWindow || check.Epoch is null || key.Validate() is not null
+            || !support.UnclaimedReads.TryBegin())
+        {
+            return await LoadAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        try
+        {
+            return await ReadAsync(check, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            support.UnclaimedReads.End();
+        }
+    }
 
     /// <summary>
     /// Returns the last committed state during a commit. Waits briefly for the commit to end, and otherwise reads from the store.

@@ -24,7 +24,7 @@ jobs:
           - topics workflows features properties lowest unoptimized bare
           - format fuzzing prometheus benchmarks http shop wine
           - faults safeguards backlogs
-          - containment overload aside
+          - containment overload aside histories
           - scale soak
           - jobs rules
           - bank replicas events alerts

@@ -14,7 +14,7 @@ public enum MeshDefaults
     /// workflows, sends without a user, and authentication schemes. A call that has waited one second behind other calls is rejected as
     /// overloaded, and a replica with a starved thread pool stays a member. A job waits for a node that knows its arguments, a delayed
     /// message can be replaced until it has run, and a context that shows a rolled-back change cannot send. A schedule waits for
-    /// its abandoned run, and the leases of jobs follow the clock of the database.
+    /// its abandoned run, and the leases of jobs follow the clock of the database. A replica answers a read-only call from the key's row.
     /// </summary>
     [SuppressMessage("Naming", "CA1707", Justification = "The underscore separates the parts of a version.")]
     V1_9 = 1,

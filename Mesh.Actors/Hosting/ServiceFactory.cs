@@ -35,6 +35,7 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
             cancellation.ThrowIfCancellationRequested();
             _current = host.Definition.Name;
             WarnIfCommitsCannotBeShared(host.Definition);
+            WarnIfRowsCannotBeRead(host.Definition);
             WarnIfNothingRollsBack(host.Definition);
             if (await TryAsync(host).ConfigureAwait(false) is { } fault)
             {
@@ -59,6 +60,17 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
             log.SettingHasNoEffect(
                 $"shared-commits = on for '{service.Name}'",
                 "a service that takes IMeshDb<T> or IMeshTransaction commits each call in its own transaction. Set shared-commits = off.");
+        }
+    }
+
+    private void WarnIfRowsCannotBeRead(ServiceDefinition service)
+    {
+        if (service is { RowReads: RowReads.On, IsDurable: true }
+            && runtime.Options.ServiceDefaults.RowReads != RowReads.On // a default is usually meant for some of the services only
+            && provider.GetRequiredService<TypedServiceSet>().Find(service.Name) is { } typed
+            && RowReadRules.FindExclusion(service, typed) is { } exclusion)
+        {
+            log.SettingHasNoEffect($"row-reads = on for '{service.Name}'", $"{exclusion}. Remove the setting.");
         }
     }
 

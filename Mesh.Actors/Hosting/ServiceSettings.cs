@@ -109,6 +109,9 @@ public sealed class ServiceSettings
     /// <summary>How long after the database last confirmed a key's state <see cref="StaleReads"/> can use that state.</summary>
     public TimeSpan? MaxStaleness { get; set; }
 
+    /// <summary>Whether any replica answers read-only calls from the key's row. Applies only in replica mode.</summary>
+    public RowReads? RowReads { get; set; }
+
     /// <summary>Whether the calls that wait for a stored key share one commit.</summary>
     public SharedCommits? SharedCommits { get; set; }
 
@@ -151,6 +154,7 @@ public sealed class ServiceSettings
         ("max-retry-delay", Text(MaxRetryDelay)),
         ("stale-reads", StaleReads == Configuration.StaleReads.DuringOutage ? "during-outage" : StaleReads?.ToString()),
         ("max-staleness", Text(MaxStaleness)),
+        ("row-reads", RowReads?.ToString()),
         ("shared-commits", SharedCommits?.ToString()),
         ("on-rollback", OnRollback switch
         {

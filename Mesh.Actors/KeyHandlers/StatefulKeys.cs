@@ -18,12 +18,15 @@ internal sealed class StatefulKeys(
     NodeTopics topics,
     OutboxSettings outbox,
     KeySettings settings,
+    IStateAuthority authority,
+    KeyContextSupport support,
+    ServiceVersions versions,
     NodeContext node)
 {
     /// <summary>Returns the factory for the keys of a typed service.</summary>
     public IKeyHandlerFactory CreateFactory(ServiceDefinition definition, TypedService service) =>
         (IKeyHandlerFactory)Activator.CreateInstance(
-            typeof(Factory<>).MakeGenericType(DurableServices.FindStateType(definition)!), this, service, definition.IsDurable)!;
+            typeof(Factory<>).MakeGenericType(DurableServices.FindStateType(definition)!), this, service, definition)!;
 
     /// <summary>Creates the handler of one key.</summary>
     /// <param name="requests">Runs the key's methods.</param>
@@ -72,10 +75,18 @@ internal sealed class StatefulKeys(
         return new MemoryKeyHandler<TState>(requests, state, publishes ? new MemoryOutbox(state, key, topics, outbox) : null);
     }
 
-    private sealed class Factory<TState>(StatefulKeys keys, TypedService service, bool isDurable) : IKeyHandlerFactory
+    private RowReader<TState>? CreateRowReader<TState>(ServiceDefinition definition, TypedService service)
+        where TState : class, new() =>
+        definition is { IsDurable: true, RowReads: not RowReads.Off } && authority is DatabaseAuthority database
+            ? new(definition, service, database, support, versions)
+            : null;
+
+    private sealed class Factory<TState>(StatefulKeys keys, TypedService service, ServiceDefinition definition) : IKeyHandlerFactory
         where TState : class, new()
     {
         public IKeyHandler Create(Activation activation, ServedKey served, IUntypedActorContext parent) =>
-            keys.Create<TState>(service, isDurable, activation, served);
+            keys.Create<TState>(service, definition.IsDurable, activation, served);
+
+        public IRowReader? CreateRowReader() => keys.CreateRowReader<TState>(definition, service);
     }
 }

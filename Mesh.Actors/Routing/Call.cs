@@ -38,4 +38,8 @@ internal readonly record struct Call(
     RequestMetadata? Metadata = null,
     bool IsReadOnly = false,
     bool MayHaveRun = false,
-    uint PinnedTo = NodeTag.None);
+    uint PinnedTo = NodeTag.None)
+{
+    /// <summary>Whether the key's row could answer the call. Only the owner knows request IDs, and a key with a dollar sign can be a query.</summary>
+    public bool MayReadRow => IsReadOnly && Idempotent && IsStrict && !IsPart && RequestId is null && Key is not ['$', ..];
+}

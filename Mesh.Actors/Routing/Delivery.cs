@@ -39,6 +39,13 @@ internal sealed class Delivery(
             return;
         }
 
+        if (request.ReadsRow && answer.Reason == Reason.Moved)
+        {
+            request.Attempts--; // no method has run, and the caller need not wait for a change of the ring
+            dispatcher.Dispatch(request);
+            return;
+        }
+
         var retryState = request.EnsureRetryState();
         retryState.LastReason = answer.Reason;
         var end = Describe(request, AttemptOutcome.Answered, answer);

@@ -54,7 +54,7 @@ internal sealed class Dispatcher(TimeProvider clock, WaitingRequests waiting, De
             request.Attempts++;
             // The notification of a stateless service's message lasts as long as the message, and says nothing about the node's calls.
             var isNotification = request.IsPart && request.PinnedTo != NodeTag.None;
-            request.BeginAttempt(isNotification ? null : routes.LoadOf(route.Member), now);
+            request.BeginAttempt(isNotification ? null : routes.LoadOf(route.Member), now, route.Rule == RouteRule.RowRead);
             request.Trace?.BeginAttempt(
                 peer.Name, request.Attempts, EnumNames.Of(route.Rule), RouteExplainer.Why(routes, route.Rule, request.Position));
             var before = request.Peer;
@@ -128,6 +128,11 @@ internal sealed class Dispatcher(TimeProvider clock, WaitingRequests waiting, De
         if (request.PinnedTo != NodeTag.None && routes.Pinned(request.Key, request.PinnedTo, request.Tried) is { } pinned)
         {
             return pinned; // no policy has decided, so there is nothing to record
+        }
+
+        if (request.MayReadRow && routes.FindRowRead(request.Position) is { } rowRead)
+        {
+            return rowRead;
         }
 
         if (!decisions.IsOn)

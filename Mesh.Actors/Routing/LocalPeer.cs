@@ -43,6 +43,7 @@ internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink s
         {
             RequestId = request.RequestId,
             MayHaveRun = request.MayHaveRun,
+            ReadsRow = request is PendingRequest { ReadsRow: true },
             Trace = request.AttemptTrace,
             Metadata = request.Metadata,
         };
@@ -73,6 +74,23 @@ internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink s
         return SendResult.Sent;
     }
 
+    /// <summary>Whether this node can now answer a service's read-only calls from the rows of its keys.</summary>
+    public bool CanReadRows(string service) =>
+        services.FindKeyed(service) is { RowReader: { } reader } host && host.FindRowReadObstacle(reader) is null;
+
+    /// <summary>Describes who answers the read-only calls of another node's key; null if <c>row-reads</c> does not apply to the service.</summary>
+    public string? DescribeReads(string service)
+    {
+        if (services.FindKeyed(service) is not { RowReader: { } reader } host)
+        {
+            return null;
+        }
+
+        return host.FindRowReadObstacle(reader) is { } obstacle
+            ? $"read-only calls take the same route, because {obstacle}"
+            : "this node answers read-only calls from the key's row, without asking the owner";
+    }
+
     public void AttemptEnded() => Interlocked.Decrement(ref _inFlight);
 
     public void Cancel(ulong id)
@@ -83,7 +101,7 @@ internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink s
 
     /// <summary>Whether it was last refused for a missing lease, and no answer can be remembered under its id.</summary>
     private static bool MayBeRefusedHere(InFlightRequest request, in IncomingRequest incoming) =>
-        request is PendingRequest { Retry.LastReason: Reason.NoLease, MayHaveRun: false } && incoming.CallersId is null;
+        request is PendingRequest { Retry.LastReason: Reason.NoLease, MayHaveRun: false, ReadsRow: false } && incoming.CallersId is null;
 
     private sealed class Acceptance(ServiceHosts services, IncomingRequest request) : IThreadPoolWorkItem
     {

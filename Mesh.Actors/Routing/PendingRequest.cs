@@ -42,6 +42,12 @@ internal sealed class PendingRequest(RequestTable table, int index)
     /// <inheritdoc cref="RequestOptions.PinnedTo"/>
     public uint PinnedTo { get; private set; }
 
+    /// <summary>Whether the request is a read that the key's row could answer, and has not tried that yet.</summary>
+    public bool MayReadRow { get; private set; }
+
+    /// <summary>Whether the latest attempt reads the key's row on this node.</summary>
+    public bool ReadsRow { get; private set; }
+
     /// <summary>The attempts so far.</summary>
     public int Attempts { get; set; }
 
@@ -88,6 +94,8 @@ internal sealed class PendingRequest(RequestTable table, int index)
         Idempotent = call.Idempotent;
         IsStrict = call.IsStrict;
         PinnedTo = call.PinnedTo;
+        MayReadRow = call.MayReadRow;
+        ReadsRow = false;
         RequestId = call.RequestId;
         MayHaveRun = call.MayHaveRun;
         Calls = call.Calls ?? table.Traffic.Other;
@@ -98,8 +106,10 @@ internal sealed class PendingRequest(RequestTable table, int index)
     }
 
     /// <summary>Records that an attempt is about to be sent.</summary>
-    public void BeginAttempt(ServiceLoad? load, TimeSpan now)
+    public void BeginAttempt(ServiceLoad? load, TimeSpan now, bool readsRow = false)
     {
+        ReadsRow = readsRow;
+        MayReadRow &= !readsRow;
         Load = load;
         SentAt = now;
         load?.Sent();

@@ -32,7 +32,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
 
     public ulong Position => position;
 
-    /// <summary>Whether the activation runs one leased job, whichever node owns the key. The service's actor does not know it.</summary>
+    /// <summary>Whether the activation runs one leased job or one read of a row, whichever node owns the key. No actor knows it.</summary>
     public bool IsDetached { get; init; }
 
     /// <summary>Handles the calls. Set before the first one.</summary>

@@ -10,4 +10,7 @@ internal interface IKeyHandlerFactory
     /// <param name="served">Says later whether the key is still served here.</param>
     /// <param name="parent">The parent of the service's actors.</param>
     IKeyHandler Create(Activation activation, ServedKey served, IUntypedActorContext parent);
+
+    /// <summary>Creates the reader of the service's rows; null if only the keys' owners answer reads.</summary>
+    IRowReader? CreateRowReader() => null;
 }

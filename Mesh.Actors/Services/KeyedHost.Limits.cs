@@ -40,6 +40,20 @@ internal sealed partial class KeyedHost
             + $"(mesh.services.{Definition.Name}.key-limit). Retry later, raise the limit, or add nodes.");
     }
 
+    /// <summary>Counts a request as unanswered, or rejects it if the service's queue is full.</summary>
+    private bool TryEnterQueue(in IncomingRequest request)
+    {
+        if (FitsQueue(request, Interlocked.Increment(ref _unanswered) - Volatile.Read(ref _timerTurns)))
+        {
+            return true;
+        }
+
+        Interlocked.Decrement(ref _unanswered);
+        Overload(request, $"service '{Definition.Name}' is overloaded on this node: {Definition.QueueLimit} requests are already "
+            + "waiting or running (queue-limit). Retry later.");
+        return false;
+    }
+
     private bool FitsQueue(in IncomingRequest request, int position) =>
         position <= Definition.QueueLimit || FitsFullQueue(request, position);
 

@@ -11,6 +11,15 @@ internal sealed partial class KeyedHost
     /// <summary>Number of read-only requests that were not abandoned.</summary>
     public int Readers => Volatile.Read(ref _readers);
 
+    /// <summary>Answers reads from the keys' rows; null if only owners answer reads.</summary>
+    public IRowReader? RowReader { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>Returns why this node's <see cref="RowReader"/> must not be used now; null if it may be.</summary>
+    public string? FindRowReadObstacle(IRowReader reader) =>
+        _isDraining || IsSuspended || MissingStore is not null || Strict is null or { StandsAside: true }
+            ? "this node is starting, is stopping or stands aside"
+            : reader.FindObstacle();
+
     /// <summary>A read-only request may always be abandoned: it counts against its key's limit until it ends.</summary>
     public bool MayAbandon() => true;
 
@@ -25,6 +34,20 @@ internal sealed partial class KeyedHost
     }
 
     public void OnHung(RunningRequest request) => ReportHungCall(request, Log);
+
+    /// <summary>Runs a read in an activation of its own, which no other request finds.</summary>
+    private void AcceptRowRead(in IncomingRequest request)
+    {
+        if (RowReader is not { } reader || _isDraining || reader.Classify(request.Payload.Span) != RequestKind.ReadOnlyCall)
+        {
+            request.Answer(Moved);
+        }
+        else if (TryEnterQueue(request))
+        {
+            var activation = new Activation(request.Key!, position: 0, limit: 1, Now) { HangWatch = HangWatch, IsDetached = true, Handler = reader };
+            TryRead(activation, request, RequestKind.ReadOnlyCall, runsHere: !request.MustNotBlockThread);
+        }
+    }
 
     /// <summary>Runs a request that changes nothing, or answers it if too many do; false if the key is stopping.</summary>
     private bool TryRead(Activation activation, in IncomingRequest request, RequestKind kind, bool runsHere)

@@ -117,17 +117,20 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
             return;
         }
 
+        if (request.ReadsRow)
+        {
+            AcceptRowRead(request);
+            return;
+        }
+
         if (RefusalOf(PositionOf(request.Key), out var isGaining, request.Chain) is { } refusal)
         {
             request.Answer(refusal);
             return;
         }
 
-        if (!FitsQueue(request, Interlocked.Increment(ref _unanswered) - Volatile.Read(ref _timerTurns)))
+        if (!TryEnterQueue(request))
         {
-            Interlocked.Decrement(ref _unanswered);
-            Overload(request, $"service '{Definition.Name}' is overloaded on this node: {Definition.QueueLimit} requests are already "
-                + "waiting or running (queue-limit). Retry later.");
             return;
         }
 

@@ -118,6 +118,9 @@ public sealed record ServiceDefinition
     /// <summary>How long after the database last confirmed a key's state <see cref="StaleReads"/> can use that state.</summary>
     public TimeSpan MaxStaleness { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>Whether any replica answers read-only calls from the key's row. Applies only in replica mode.</summary>
+    public RowReads RowReads { get; init; }
+
     /// <summary>Whether the calls that wait for a stored key share one commit.</summary>
     public SharedCommits SharedCommits { get; init; }
 

@@ -60,6 +60,9 @@ internal sealed class ServiceHosts(
     /// <summary>Whether this node offers the service as strict.</summary>
     public bool IsStrict(string service) => _hosts.TryGetValue(service, out var host) && host.Definition.IsStrict;
 
+    /// <summary>Returns the host of a service's keys; null if the service is not keyed, or is not offered here.</summary>
+    public KeyedHost? FindKeyed(string service) => _hosts.GetValueOrDefault(service) as KeyedHost;
+
     /// <summary>Whether a name is the <see cref="StatelessMailboxes.HandoverName"/> of a service of this node.</summary>
     public bool IsHandoverName(string name) => All.Any(host => (host as HandlerHost)?.Mailboxes?.HandoverName == name);
 

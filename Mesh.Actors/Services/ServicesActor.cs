@@ -24,6 +24,7 @@ internal sealed class ServicesActor : UntypedActor
         foreach (var host in _hosts.Keyed)
         {
             var factory = _factoryOf(host.Definition);
+            host.RowReader = factory.CreateRowReader();
             var child = Context.ActorOf(ActorProps.Create(() => new KeyedServiceActor(host, factory)), host.Definition.Name);
             if (host.Definition.IsStrict)
             {

@@ -170,3 +170,5 @@
     href: decisions/0059-levels-of-defaults.md
   - name: 60. A call waits one second behind other calls
     href: decisions/0060-max-queue-wait.md
+  - name: 61. Any replica answers a read from the key's row
+    href: decisions/0061-row-reads.md

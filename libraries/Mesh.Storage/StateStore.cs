@@ -25,6 +25,7 @@ internal sealed class StateStore : IAsyncDisposable
     private readonly GroupRunner _commits;
     private readonly GroupRunner _takes;
     private readonly GroupRunner _comparisons;
+    private readonly GroupRunner _rows;
     private readonly GroupRunner _sends;
     private readonly GroupRunner _blockedSends; // retries the sends that have met a lock, so that they delay no other send
     private readonly GroupRunner _releases;
@@ -63,6 +64,7 @@ internal sealed class StateStore : IAsyncDisposable
             group => TakeEntry.RunAsync(database, group, DueClock),
             Math.Min(Takers, database.Writers), options.MaxWaiting, options.Clock);
         _comparisons = new GroupRunner(group => CompareEntry.RunAsync(database, group), database.Writers, options.MaxWaiting, options.Clock);
+        _rows = new GroupRunner(group => RowEntry.RunAsync(database, group), database.Writers, options.MaxWaiting, options.Clock);
         _releases = new GroupRunner(group => ReleaseEntry.RunAsync(database, group), maxGroups: 1, options.MaxWaiting, options.Clock);
         _olderSeenAt = options.Clock.GetTimestamp();
         var interval = options.RunsCleanup ? ReplyRemovalInterval : Timeout.InfiniteTimeSpan;
@@ -119,8 +121,8 @@ internal sealed class StateStore : IAsyncDisposable
     public IInboxTable Inbox => _database.Inbox ?? throw new NotSupportedException("This kind of state store has no inbox.");
 
     /// <summary>Whether a claim, a commit, a send or a read is waiting or running.</summary>
-    public bool IsBusy => _claims.IsBusy || _commits.IsBusy || _takes.IsBusy || _comparisons.IsBusy || _sends.IsBusy || _reads.IsBusy
-        || _blockedSends.IsBusy || _releases.IsBusy || Collections.IsBusy || Indexes.IsBusy || BackgroundJobs.IsBusy
+    public bool IsBusy => _claims.IsBusy || _commits.IsBusy || _takes.IsBusy || _comparisons.IsBusy || _rows.IsBusy || _sends.IsBusy
+        || _reads.IsBusy || _blockedSends.IsBusy || _releases.IsBusy || Collections.IsBusy || Indexes.IsBusy || BackgroundJobs.IsBusy
         || ApplicationTables is { IsBusy: true };
 
     public TimeProvider DueClock => _options.DueClock ?? _options.Clock;
@@ -187,6 +189,14 @@ internal sealed class StateStore : IAsyncDisposable
     {
         var entry = new CompareEntry(key, _options.Resumption, cancellationToken);
         return RunAsync(_comparisons, entry, entry.Result);
+    }
+
+    /// <summary>Reads the row of a valid key from the primary. Concurrent calls share a statement, which is sent after each of them has begun.</summary>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
+    public Task<RowRead> ReadInGroupAsync(DurableKey key, CancellationToken cancellationToken)
+    {
+        var entry = new RowEntry(key, _options.Resumption, cancellationToken);
+        return RunAsync(_rows, entry, entry.Result);
     }
 
     /// <summary>Stores what a request changed, all or nothing. Other keys that commit at the time share the transaction.</summary>
@@ -488,7 +498,7 @@ internal sealed class StateStore : IAsyncDisposable
         await _inboxCleanup.DisposeAsync().ConfigureAwait(false);
         await _recordCleanup.DisposeAsync().ConfigureAwait(false);
         await BackgroundJobs.DisposeAsync().ConfigureAwait(false);
-        GroupRunner[] runners = [_claims, _commits, _takes, _comparisons, _sends, _blockedSends, _releases];
+        GroupRunner[] runners = [_claims, _commits, _takes, _comparisons, _rows, _sends, _blockedSends, _releases];
         await Task.WhenAll(runners.Select(runner => runner.DisposeAsync().AsTask())).ConfigureAwait(false);
         await _database.DisposeAsync().ConfigureAwait(false);
     }

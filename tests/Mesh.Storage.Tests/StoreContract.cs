@@ -295,6 +295,22 @@ public abstract class StoreContract : StoreTest
     }
 
     [StoreFact]
+    public async Task ReadRows_SmallLargeAndMissingRows_ReturnsOnlySmallStates()
+    {
+        await CommitAsync(await ClaimAsync("anna"), $"\"{new string('a', RowRead.MaxBytes - 2)}\"");
+        await CommitAsync(await ClaimAsync("carl"), $"\"{new string('a', RowRead.MaxBytes - 1)}\"");
+        DurableKey[] keys = [Key("carl"), Key("ben"), Key("anna")];
+        (RowReadOutcome, int?)[] expected = [(RowReadOutcome.TooLarge, null), (RowReadOutcome.Read, null), (RowReadOutcome.Read, RowRead.MaxBytes)];
+
+        Assert.Equal(expected, (await Database.ReadRowsAsync(keys)).Select(row => (row.Outcome, row.Stored?.State?.Length)));
+        foreach (var (key, wanted) in keys.Zip(expected))
+        {
+            var row = await Store.ReadInGroupAsync(key, default);
+            Assert.Equal(wanted, (row.Outcome, row.Stored?.State?.Length));
+        }
+    }
+
+    [StoreFact]
     public async Task AnOwnerLearnsWhetherItsKeyIsCurrent()
     {
         var anna = await ClaimAsync("anna");

@@ -15,6 +15,13 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
 
     public IWorkTables? Work => database.Work;
 
+    public INodeTable? Nodes => ForwardsNodeTable ? database.Nodes : null;
+
+    public DatabaseId? Id => ForwardsNodeTable ? database.Id : null;
+
+    /// <summary>Whether a replica can find its cluster through this database.</summary>
+    public bool ForwardsNodeTable { get; init; }
+
     public IInboxTable? Inbox { get => field ?? database.Inbox; init; }
 
     public IJobTables Jobs => database.Jobs;

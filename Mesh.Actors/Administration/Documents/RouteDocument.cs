@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Mesh.Routing;
 
 namespace Mesh.Administration;
@@ -36,6 +37,10 @@ internal sealed record RouteDocument(
     ImmutableArray<CandidateDocument> PreferenceList,
     ImmutableArray<RingDigestDocument> Digests)
 {
+    /// <summary>Whether the node asked answers read-only calls from the key's row; absent if that setting does not apply.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Reads { get; init; }
+
     internal static RouteDocument Of(IMeshState state, RouteExplanation route) => new(
         state.NodeName,
         route.Service,
@@ -51,7 +56,10 @@ internal sealed record RouteDocument(
         route.Next,
         route.Then,
         [.. route.PreferenceList.Select(CandidateDocument.Of)],
-        RingDocument.DigestsOf(state, route.Service));
+        RingDocument.DigestsOf(state, route.Service))
+    {
+        Reads = route.Reads,
+    };
 }
 
 /// <summary>One node of a preference list.</summary>

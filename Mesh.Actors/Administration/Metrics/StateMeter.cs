@@ -23,6 +23,12 @@ internal static class StateMeter
             () => health.Commits.SharingCalls.Select(entry => Labels.Of(entry.Value, Labels.Service, entry.Key)),
             "{call}",
             "Calls that have shared a successful commit with other calls to the same key.");
+        meter.CreateObservableCounter(
+            "mesh.state.row_reads",
+            () => health.RowReads.All.Select(
+                entry => Labels.Of(entry.Count, Labels.Service, entry.Service, Labels.Outcome, EnumNames.Of(entry.Outcome))),
+            "{read}",
+            "Read-only calls that this node has tried to answer from the key's row, by outcome.");
         health.Commits.Durations = meter.CreateHistogram(
             "mesh.state.commit.duration",
             "s",

@@ -32,6 +32,9 @@ internal readonly record struct IncomingRequest(
     /// <summary>Whether the thread that delivers the request may only queue it. Only a keyed service gets such a request.</summary>
     public bool MustNotBlockThread { get; init; }
 
+    /// <summary>Whether this node answers the request from the key's row. It has no wire representation, so only a local caller sets it.</summary>
+    public bool ReadsRow { get; init; }
+
     /// <summary>The attempt's trace context; null unless it is recorded.</summary>
     public TraceParent? Trace { get; init; }
 

@@ -85,7 +85,12 @@ internal static class IneffectiveSettings
             "stale-reads",
             (service, _) => service.StaleReads != StaleReads.Never && !(hasClusterDatabase && service.IsDurable),
             $"it applies only to stored state with {ClusterOptionsReader.Postgres}. Without that setting, reads come from memory anyway.");
-        foreach (var rule in Rules.Append(staleReads))
+        var rowReads = new Rule(
+            "row-reads",
+            (service, _) => service.RowReads != RowReads.Off
+                && !(hasClusterDatabase && service.IsDurable && service.Type!.IsAssignableTo(typeof(ITypedHost))),
+            $"it applies only to typed services with stored state and {ClusterOptionsReader.Postgres}. Remove the setting.");
+        foreach (var rule in Rules.Append(staleReads).Append(rowReads))
         {
             foreach (var service in offered.Where(service => IsGiven(GetPath(service, rule.Key)) && HasNoEffect(rule, service)))
             {

@@ -167,6 +167,12 @@ internal static class ServiceDefinitionReader
         },
         MaxStaleness = settings.Duration(
             $"{section}.max-staleness", TimeSpan.FromMilliseconds(1), TimeSpan.FromDays(1), $"{Defaults}.max-staleness"),
+        RowReads = settings.Choice($"{section}.row-reads", ["off", "auto", "on"], $"{Defaults}.row-reads") switch
+        {
+            "auto" => RowReads.Auto,
+            "on" => RowReads.On,
+            _ => RowReads.Off,
+        },
         SharedCommits = settings.Choice($"{section}.shared-commits", ["auto", "on", "off"], $"{Defaults}.shared-commits") switch
         {
             "on" => SharedCommits.On,

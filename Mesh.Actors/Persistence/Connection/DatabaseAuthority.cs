@@ -17,11 +17,18 @@ internal sealed class DatabaseAuthority(StoreConnection connection, StoreHealth 
     private readonly bool _needsChecks =
         connection.Provider?.HealthCheckInterval is not null && node.Safeguards.IsOn(Safeguard.RequireWritableStore);
 
+    /// <summary>Whether a read would be sent without waiting for a health check, and the store answers promptly.</summary>
+    public bool IsPrompt => !_needsChecks || (health.HasSucceededSince(node.Clock.Monotonic() - CheckValidFor) && !health.IsLate && !health.IsSlow);
+
     public Task<bool> IsCurrentAsync(KeyVersion version, CancellationToken cancellationToken) =>
         AskAsync(static (store, version, token) => store.CompareWithPrimaryAsync(version, token), version, cancellationToken);
 
     public Task<StoredState> ReadAsync(DurableKey key, CancellationToken cancellationToken) =>
         AskAsync(static (store, key, token) => store.ReadFromPrimaryAsync(key, token), key, cancellationToken);
+
+    /// <inheritdoc cref="StateStore.ReadInGroupAsync"/>
+    public Task<RowRead> ReadInGroupAsync(DurableKey key, CancellationToken cancellationToken) =>
+        AskAsync(static (store, key, token) => store.ReadInGroupAsync(key, token), key, cancellationToken);
 
     public Task<T> QueryAsync<T>(Func<Task<T>> query, CancellationToken cancellationToken) =>
         AskAsync(static (_, query, _) => query(), query, cancellationToken);

@@ -1,5 +1,6 @@
 using Mesh.Capabilities;
 using Mesh.Membership;
+using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Storage.Groups;
 using Mesh.Storage.Postgres;
@@ -23,6 +24,7 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
     private NodeTableWatcher? _nodeTable;
     private Task _unlisting = Task.CompletedTask;
     private volatile string? _waitReason;
+    private long _openCheckTicks = long.MinValue;
     private Tuple<MeshView, bool>? _hasOlderNodes; // cached for one view
 
     /// <summary>The configured store; null if state is in memory.</summary>
@@ -44,6 +46,9 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
 
     /// <summary>Why the last attempt to open the store failed; null if the node is not waiting for its store.</summary>
     public string? WaitReason => _waitReason;
+
+    /// <summary>The monotonic time, in ticks, at which the write began that proved the store writable when it was opened.</summary>
+    public long OpenCheckTicks => Volatile.Read(ref _openCheckTicks);
 
     /// <summary>Completes when an attempt to open the store has found that its database does not exist.</summary>
     public Task DatabaseFoundMissing => _databaseFoundMissing.Task;
@@ -161,7 +166,9 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
             .ConfigureAwait(false);
         try
         {
+            var startedAt = node.Clock.Monotonic();
             await Retry.UntilAsync(() => shared.Store.Archive.PingAsync(cancellationToken), new StoreOptions(), cancellationToken).ConfigureAwait(false);
+            Volatile.Write(ref _openCheckTicks, startedAt.Ticks);
             return shared;
         }
         catch

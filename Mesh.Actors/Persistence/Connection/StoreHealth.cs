@@ -33,6 +33,9 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
     /// <summary>Counts the commits.</summary>
     public CommitCounts Commits { get; } = new();
 
+    /// <summary>Counts the reads that this node has tried to answer from a row.</summary>
+    public RowReadCounts RowReads { get; } = new();
+
     /// <summary>Why the last check failed; null if it succeeded, or if there has been no check.</summary>
     public string? CheckError => _checkError;
 
@@ -55,8 +58,8 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
     /// <summary>Whether a commit has succeeded in the last half second, while <see cref="IsLate"/> was true.</summary>
     public bool HasCommittedWhileLate => Volatile.Read(ref _lateCommitTicks) > node.Clock.Monotonic().Ticks - (SlowAnswer.Ticks / 2);
 
-    /// <summary>Returns whether a check that began after a monotonic time has succeeded.</summary>
-    public bool HasSucceededSince(TimeSpan time) => time.Ticks < Volatile.Read(ref _lastSuccessTicks);
+    /// <summary>Returns whether a check that began after a monotonic time has succeeded. The write that opened the store is the first check.</summary>
+    public bool HasSucceededSince(TimeSpan time) => time.Ticks < Math.Max(Volatile.Read(ref _lastSuccessTicks), connection.OpenCheckTicks);
 
     /// <summary>Checks whether the store accepts the writes of requests.</summary>
     public async Task<bool> CheckAsync(CancellationToken cancellationToken)

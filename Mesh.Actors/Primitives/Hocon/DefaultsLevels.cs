@@ -28,6 +28,7 @@ internal static class DefaultsLevels
             ("mesh.state.lease-clock", "database"),
             ("mesh.cluster.keep-starved", "on"),
             ("mesh.service-defaults.max-queue-wait", "1s"),
+            ("mesh.service-defaults.row-reads", "auto"),
             ("mesh.workflows.strict-cancellation", "on"),
             ("mesh.authorization.check-workflow-calls", "on"),
             ("mesh.authorization.check-sends-without-user", "on"),

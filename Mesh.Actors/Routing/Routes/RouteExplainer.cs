@@ -33,6 +33,7 @@ internal static class RouteExplainer
             [.. list.Take(length).Select(member => Candidate(routes, member))])
         {
             Then = [.. order.Skip(2)],
+            Reads = key is null or ['$', ..] ? null : routes.DescribeReads(position),
         };
     }
 
@@ -90,6 +91,7 @@ internal static class RouteExplainer
             $"the owner is not responding ({routes.Peers[owner].Suspicion.Cause}) and the key's state is in a store, so the next node "
             + "stands in for the owner",
         RouteRule.Pinned => "the stream is open on that node",
+        RouteRule.RowRead => "the request only reads, so this node answers it from the key's row",
         RouteRule.Turn => "the request has no key, so the next healthy node in round-robin order is used",
         RouteRule.LessLoaded => "the request has no key, so the less loaded of two random healthy nodes is used",
         RouteRule.Drawn => "the request has no key, so a random healthy node is used",

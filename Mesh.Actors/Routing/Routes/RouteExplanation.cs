@@ -37,6 +37,12 @@ public sealed record RouteExplanation(
 {
     /// <summary>The first few nodes that would receive the request, in order, if <see cref="Next"/> also failed.</summary>
     public ImmutableArray<string> Then { get; init; } = [];
+
+    /// <summary>
+    /// Whether this node answers read-only calls from the key's row, or why it does not, as text. The value is null if this node owns the
+    /// key, or if <see cref="Configuration.RowReads"/> does not apply to the service.
+    /// </summary>
+    public string? Reads { get; init; }
 }
 
 /// <summary>One node on a preference list.</summary>

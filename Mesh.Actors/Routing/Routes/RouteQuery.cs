@@ -175,4 +175,7 @@ internal enum RouteRule : byte
 
     /// <summary>The request continues a stream, which only the node that has opened it can do.</summary>
     Pinned,
+
+    /// <summary>The request only reads, and the caller's node answers it from the key's row.</summary>
+    RowRead,
 }

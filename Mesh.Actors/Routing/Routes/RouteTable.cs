@@ -38,6 +38,7 @@ internal sealed record ServiceRoutes(ServiceView Service, IPeer[] Peers, Service
 {
     private readonly IRoutePolicy _keyed = RoutePolicies.Named(Definition.Policy);
     private readonly IRoutePolicy _keyless = RoutePolicies.Named(Definition.KeylessPolicy);
+    private readonly int _self = Array.FindIndex(Peers, peer => peer is LocalPeer); // -1 if this node does not offer the service
 
     public Ring Ring => Service.Ring;
 
@@ -108,6 +109,14 @@ internal sealed record ServiceRoutes(ServiceView Service, IPeer[] Peers, Service
             ? new Route(member, RouteRule.Pinned)
             : null;
 
+    /// <summary>Returns the route of a read that this node answers from the key's row; null if the read goes to the key's owner.</summary>
+    /// <remarks>The owner itself keeps the key in memory, and has no hop to save.</remarks>
+    public Route? FindRowRead(ulong position) =>
+        FindLocalPeerUnlessOwner(position)?.CanReadRows(Service.Name) == true ? new Route(_self, RouteRule.RowRead) : null;
+
+    /// <inheritdoc cref="LocalPeer.DescribeReads"/>
+    public string? DescribeReads(ulong position) => FindLocalPeerUnlessOwner(position)?.DescribeReads(Service.Name);
+
     /// <summary>Chooses the node for a request whose decision is recorded.</summary>
     /// <param name="key">The request's key, or null.</param>
     /// <param name="position">The key's position, or a number that varies.</param>
@@ -143,4 +152,7 @@ internal sealed record ServiceRoutes(ServiceView Service, IPeer[] Peers, Service
     /// <summary>The input of the policies.</summary>
     public RouteQuery Query(ulong position, ReadOnlySpan<string> tried) =>
         new(Ring, Peers, position, tried, KeepsState, Conditions);
+
+    private LocalPeer? FindLocalPeerUnlessOwner(ulong position) =>
+        IsDurable && _self >= 0 && Ring.OwnerAt(position) != _self ? (LocalPeer)Peers[_self] : null;
 }

@@ -89,6 +89,18 @@ internal interface IStateDatabase : IAsyncDisposable
     /// <summary>Does the same as <see cref="ReadConfirmedAsync"/>, but fails on a standby, whose rows may be out of date.</summary>
     Task<StoredRow?> ReadFromPrimaryAsync(DurableKey key) => ReadConfirmedAsync(key);
 
+    /// <summary>Reads the rows of different keys without a claim, in the order of the list. Fails on a standby.</summary>
+    async Task<IReadOnlyList<RowRead>> ReadRowsAsync(IReadOnlyList<DurableKey> keys)
+    {
+        var rows = new RowRead[keys.Count];
+        for (var index = 0; index < keys.Count; index++)
+        {
+            rows[index] = RowRead.From((await ReadFromPrimaryAsync(keys[index]).ConfigureAwait(false))?.Stored);
+        }
+
+        return rows;
+    }
+
     /// <summary>Returns for each key whether its row has the given claim and version. Fails on a standby.</summary>
     async Task<IReadOnlyList<bool>> CompareAsync(IReadOnlyList<KeyVersion> keys)
     {

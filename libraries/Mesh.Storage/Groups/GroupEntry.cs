@@ -27,6 +27,9 @@ internal abstract class GroupEntry
     /// <summary>Whether it may have failed its group, and so gets a transaction of its own.</summary>
     public bool GoesAlone { get; set; }
 
+    /// <summary>Whether the entry locks nothing, so that its group may have its key several times.</summary>
+    public virtual bool MayRepeatKey => false;
+
     /// <summary>Whether its caller has been answered.</summary>
     public abstract bool IsDone { get; }
 

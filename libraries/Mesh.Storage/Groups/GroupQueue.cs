@@ -49,7 +49,7 @@ internal sealed class GroupQueue
                 break;
             }
 
-            if (_keys.Add(entry.Key)) // a key's second entry waits for the next group
+            if (entry.MayRepeatKey || _keys.Add(entry.Key)) // a key's second entry waits for the next group
             {
                 _waiting.Remove(node);
                 group.Add(entry);

@@ -173,6 +173,9 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     public Task<StoredRow?> ReadFromPrimaryAsync(DurableKey key) => ReadAsync(PostgresStatements.ReadFromPrimary, key, _connections.ReadTimeoutSeconds);
 
     /// <inheritdoc/>
+    public Task<IReadOnlyList<RowRead>> ReadRowsAsync(IReadOnlyList<DurableKey> keys) => _connections.RunAsync(PostgresRowReads.Create(keys));
+
+    /// <inheritdoc/>
     public Task<IReadOnlyList<bool>> CompareAsync(IReadOnlyList<KeyVersion> keys) => _connections.RunAsync(
         keys.Count == 1 ? PostgresStatements.CompareOne : PostgresStatements.Compare,
         parameters => Add(parameters, keys),

@@ -21,7 +21,7 @@ internal static class PostgresStatements
     ];
 
     /// <summary>Whether commits wait for a standby.</summary>
-    private const string AwaitsStandby =
+    public const string AwaitsStandby =
         "current_setting('synchronous_standby_names') <> '' and current_setting('synchronous_commit') not in ('off', 'local')";
 
     /// <summary>Begins a statement whose commit waits neither for the disk nor for a standby. The statement must read from it.</summary>

@@ -182,6 +182,7 @@ public sealed class MetricsTableTests : IAsyncLifetime
         await _nodes[0].Services.GetRequiredService<IMesh>()
             .SendAsync(messages => messages.To<Inspection.IBell>("sent").Send(bell => bell.Ring("ding")));
         _nodes[0].Services.GetRequiredService<StoreHealth>().Commits.AddShared("vault", calls: 2); // real sharing depends on timing
+        _nodes[0].Services.GetRequiredService<StoreHealth>().RowReads.Add("vault", Mesh.Storage.RowReadOutcome.Read);
         _nodes[0].Services.GetRequiredService<ScheduleReports>().Count("nightly", OccurrenceOutcome.Started, 1);
         _nodes[0].Services.GetRequiredService<DelayCounts>().Add("vault", DelayOutcome.Scheduled);
         _nodes[0].Services.GetRequiredService<JobCounts>().Add("vault", MeshJobState.Succeeded);

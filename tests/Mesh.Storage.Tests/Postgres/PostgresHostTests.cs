@@ -29,6 +29,8 @@ public sealed class PostgresHostTests(PostgresServer server)
             await Assert.ThrowsAsync<DatabaseException>(() => copy.CompareAsync([version]));
             await Assert.ThrowsAsync<DatabaseException>(() => copy.CompareAsync([version, ben]));
             await Assert.ThrowsAsync<DatabaseException>(() => copy.ReadFromPrimaryAsync(ben.Key));
+            await Assert.ThrowsAsync<DatabaseException>(() => copy.ReadRowsAsync([ben.Key]));
+            await Assert.ThrowsAsync<DatabaseException>(() => copy.ReadRowsAsync([Anna, ben.Key]));
         }
         finally
         {

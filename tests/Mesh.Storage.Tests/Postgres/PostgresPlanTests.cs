@@ -40,6 +40,8 @@ public sealed partial class PostgresPlanTests : StoreTest
                 """);
 
             await AssertAsync("mesh_state_pkey", PostgresStatements.Read, "text, text");
+            await AssertAsync("mesh_state_pkey", PostgresRowReads.ReadOne, "text, text");
+            await AssertAsync("mesh_state_pkey", PostgresRowReads.ReadMany, "text[], text[]");
             await AssertAsync($"{Period} {Replies} mesh_state_pkey", PostgresStatements.Commit(CommitGroup.One, hasOlder: false), One);
             await AssertAsync($"{Period} {Replies} mesh_state_pkey", PostgresStatements.Commit(CommitGroup.States, hasOlder: false), states);
             await AssertAsync(

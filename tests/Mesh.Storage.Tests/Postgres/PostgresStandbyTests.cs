@@ -31,6 +31,16 @@ public sealed class PostgresStandbyTests : StoreTest, IAsyncLifetime
     }
 
     [StoreFact]
+    public async Task ReadInGroup_CommitsWaitForAStandby_ReturnsNoStateAndDoesNotWait()
+    {
+        await CommitAsync(await ClaimAsync("anna"), "1");
+        await using var store = await OpenSafeAsync();
+
+        Assert.Equal(new(RowReadOutcome.SynchronousStandby), await store.ReadInGroupAsync(Key("anna"), default).WaitAsync(Patience));
+        Assert.Equal(new(RowReadOutcome.SynchronousStandby), await store.ReadInGroupAsync(Key("ben"), default).WaitAsync(Patience));
+    }
+
+    [StoreFact]
     public async Task ACommitThatWaitsForAStandbyIsNeverCancelled()
     {
         await using var store = await OpenSafeAsync("Command Timeout=1");

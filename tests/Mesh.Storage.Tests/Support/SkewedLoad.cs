@@ -122,6 +122,7 @@ internal sealed class SkewedLoad(PostgresTestDatabase tables, PostgresDatabase d
 
         await measure("Claim", () => database.ClaimAsync([new(key, 1)]));
         await measure("Read", () => database.ReadFromPrimaryAsync(key));
+        await measure("Read rows", () => database.ReadRowsAsync([Busy, key]));
         await measure("Compare", () => database.CompareAsync([new(Busy, 1, 0), version]));
         await measure("Compare one", () => database.CompareAsync([version]));
         await measure("FindReply", () => database.FindReplyAsync(Guid.NewGuid()));

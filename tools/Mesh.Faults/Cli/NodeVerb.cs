@@ -75,6 +75,11 @@ internal static class NodeVerb
                     PrintJobWorkflow.AddTo(mesh);
                 }
 
+                if (Environment.GetEnvironmentVariable(TicketService.Variable) is { Length: > 0 })
+                {
+                    mesh.AddService<ITickets, TicketService>();
+                }
+
                 mesh.AddService<IVault, Vault>();
                 if (new[] { NodeSetup.PostgresVariable, NodeSetup.ClusterVariable }.Any(name => Environment.GetEnvironmentVariable(name)?.Length > 0))
                 {

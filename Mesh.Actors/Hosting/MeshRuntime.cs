@@ -32,7 +32,6 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     private static readonly TimeSpan IdleTick = TimeSpan.FromMilliseconds(500);
 
     private const int TicksPerSweep = 5;
-    private const int TicksUntilIdle = 10; // with many more, a few requests a second would keep the fast timers running
 
     private readonly IServiceProvider _provider;
     private readonly PacedTimer _deadlines;
@@ -41,7 +40,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     private readonly MemoryWatch _memory;
     private readonly StarvedMembers _starved;
     private int _ticks;
-    private int _ticksWithoutRequests;
+    private long _sweptAt; // monotonic time, in ticks
 
     public MeshRuntime(
         MeshOptions options,
@@ -362,20 +361,18 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     private bool Tick()
     {
         Router.EndOverdue();
-        if (!Node.Busy.IsBusy || Interlocked.Increment(ref _ticks) % TicksPerSweep == 0)
+        var now = Node.RequestClock.Monotonic();
+
+        // Under light traffic, each request causes one fast tick, and postpones the next slow one.
+        if (!Node.Busy.IsBusy || Interlocked.Increment(ref _ticks) % TicksPerSweep == 0 || now.Ticks - Volatile.Read(ref _sweptAt) >= IdleTick.Ticks)
         {
-            var now = Node.RequestClock.Monotonic();
+            Volatile.Write(ref _sweptAt, now.Ticks);
             Services.Sweep(now);
             _memory.Sweep(now);
         }
 
-        if (HasRequests())
+        if (Node.Busy.IsBusy && !HasRequests())
         {
-            _ticksWithoutRequests = 0;
-        }
-        else if (Node.Busy.IsBusy && Interlocked.Increment(ref _ticksWithoutRequests) > TicksUntilIdle)
-        {
-            _ticksWithoutRequests = 0;
             Node.Busy.TryEnd(HasRequests);
         }
 

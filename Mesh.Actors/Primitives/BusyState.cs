@@ -23,7 +23,7 @@ internal sealed class BusyState
         }
     }
 
-    /// <summary>Called when no request has been found for a while.</summary>
+    /// <summary>Called when a timer has found no request.</summary>
     /// <param name="hasRequests">Checks again, for requests that have just arrived.</param>
     public void TryEnd(Func<bool> hasRequests)
     {

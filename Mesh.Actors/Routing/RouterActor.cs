@@ -33,6 +33,8 @@ internal sealed class RouterActor : ReceiveActor, IWithTimers
     private readonly Dictionary<Link, IActorRef> _keepers = [];
     private readonly Action _onBusy;
     private long _keeperCount;
+    private volatile bool _hasBeenBusy; // since the last refresh
+    private volatile bool _refreshesRarely;
 
     /// <param name="router">Sends the requests.</param>
     /// <param name="ordered">Queues the requests that must keep their order.</param>
@@ -53,7 +55,7 @@ internal sealed class RouterActor : ReceiveActor, IWithTimers
         (_router, _ordered, _routes, _factory, _published, _view) = (router, ordered, routes, factory, published, view);
         _links = new LinkSet(plane, NewLink, Keep, Drop);
         var self = Self;
-        _onBusy = () => self.Tell(Refresh.Instance, ActorRefs.NoSender);
+        _onBusy = () => OnBusy(self);
 
         Receive<MeshRequest>(OnRequest);
         Receive<MeshView>(OnView);
@@ -133,9 +135,20 @@ internal sealed class RouterActor : ReceiveActor, IWithTimers
         _router.Routes = _routes.Build(view, member => _links.To(member.Identity));
     }
 
+    /// <summary>Runs on the thread of a request. Under light traffic, every request finds the node idle.</summary>
+    private void OnBusy(IActorRef self)
+    {
+        _hasBeenBusy = true;
+        if (_refreshesRarely)
+        {
+            self.Tell(Refresh.Instance, ActorRefs.NoSender);
+        }
+    }
+
     private void OnRefresh()
     {
-        Timers.StartSingleTimer("refresh", Refresh.Instance, _router.Busy.IsBusy ? RefreshInterval : IdleRefreshInterval);
+        (_refreshesRarely, _hasBeenBusy) = (!_hasBeenBusy && !_router.Busy.IsBusy, false);
+        Timers.StartSingleTimer("refresh", Refresh.Instance, _refreshesRarely ? IdleRefreshInterval : RefreshInterval);
         var before = _router.Routes;
         var refreshed = _routes.Refresh(before);
         if (!ReferenceEquals(refreshed, before)) // new routes wake the requests that wait

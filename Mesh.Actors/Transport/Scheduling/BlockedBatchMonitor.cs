@@ -153,7 +153,6 @@ internal sealed class BlockedBatchMonitor(TimeProvider clock)
 
     private sealed class Watch(BlockedBatchMonitor monitor) : IThreadPoolWorkItem
     {
-        private const int ChecksWhenIdle = 100;
         private const int PollsPerCheck = 5;
 
         private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
@@ -165,7 +164,8 @@ internal sealed class BlockedBatchMonitor(TimeProvider clock)
             var (polls, pause) = monitor.HasReadingThreads ? (PollsPerCheck, Pause) : (1, PauseWithoutReaders);
             do
             {
-                for (var idle = 0; idle < ChecksWhenIdle; idle = monitor.HasWork() ? 0 : idle + 1)
+                // The watch ends after one check without work. The next batch starts it again, which costs less than polling for that batch.
+                do
                 {
                     for (var poll = 0; poll < polls; poll++)
                     {
@@ -175,6 +175,7 @@ internal sealed class BlockedBatchMonitor(TimeProvider clock)
 
                     monitor.CheckAll();
                 }
+                while (monitor.HasWork());
 
                 Interlocked.Exchange(ref monitor._watching, 0);
             }

@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Mesh.FunctionalTests.Nodes;
+using Mesh.Hosting;
 using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;

@@ -24,6 +24,12 @@ internal sealed class JobCanceler(
         var hasCanceled = false;
         for (var round = 0; round < MaxRounds && await reader.LocateAsync(key, cancellationToken).ConfigureAwait(false) is { } job; round++)
         {
+            // A refused row does not occupy the ID, so its cancellation must not replace the record of a later job.
+            if (job.Job.Tried.IsForbidden && await reader.DescribeAsync(key, job).ConfigureAwait(false) is not { State: MeshJobState.Failed })
+            {
+                break;
+            }
+
             await (authorize?.Invoke(job) ?? Task.CompletedTask).ConfigureAwait(false);
             var ending = job.Row is { } row ? CancelRowAsync(row) : CancelReminderAsync(key, job, cancellationToken);
             if (await ending.ConfigureAwait(false))

@@ -54,7 +54,7 @@ internal sealed class MethodOptions(ImmutableDictionary<MethodInfo, MessageOptio
             var why = service.Options.Find(method) switch
             {
                 null => null,
-                { GivenAttempts: null, GivenSeconds: null } => "sets no value. Set MaxAttempts or TimeoutSeconds",
+                { GivenAttempts: null, GivenSeconds: null, UniqueOnlyWhileWaiting: false } => "sets no value. Set MaxAttempts or TimeoutSeconds",
                 _ when method.IsReadOnly || method.IsStream => "applies to messages, events and reminders, which cannot call this method. Remove it",
                 _ when !receivesMessages && method.On is null => "applies to messages and reminders, which need a store. Configure a store",
                 _ => null,

@@ -144,6 +144,13 @@ internal sealed class JobDelivery(
 
         if (JobRules.FindCancellation(attempt.Rows, JobChains.GetPlace(job)) is { } cancellation)
         {
+            // The cancellation may be refused too, and this job would have made the later jobs duplicates by then.
+            var refusal = job.IsDeferredJob ? await delayed.CheckSenderAsync(context, job.Call!.Value, changes).ConfigureAwait(false) : null;
+            if (refusal is { IsForbidden: true })
+            {
+                return AttemptResult.Fail(refusal.Value);
+            }
+
             if (cancellation.Message.Tried.Failures > 0)
             {
                 context.Log.Of($"{key.Service} {job.Method} held").DelayedMessageHeld(job.Method, key.Service, key.Key, cancellation.Message.Seq);

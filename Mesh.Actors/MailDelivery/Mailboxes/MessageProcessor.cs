@@ -272,7 +272,7 @@ internal sealed class MessageProcessor<TState>(
 
     private async Task RecordAsync(DecodedMessage message, AttemptResult result)
     {
-        var decline = result.Failure is { NeedsOtherVersion: true } && context.Served.Background.Workers is { IsEnabled: true }
+        var decline = result.Failure is { MayRunElsewhere: true } && context.Served.Background.Workers is { IsEnabled: true }
             && JobRows.IsForWorkers(Key.Key, message.Row.Method)
             ? declines.DeclineAsOwner(Key.Service, message)
             : null;

@@ -81,7 +81,7 @@ internal sealed class RunningTurn(
             var reply = await service.HandleAsync(request, changes, linked.Token).ConfigureAwait(false);
             LastReply = reply;
             var isAnswer = call is { Stored.ReplyTo: not null, Final: null } && ReplyAddress.IsRefusal(reply);
-            return isAnswer ? null : FindFailure(reply, maxReplyBytes);
+            return isAnswer ? null : FindFailure(reply, maxReplyBytes, request.NeedsKnownArguments);
         }
         catch (Exception exception) when (timeLimit.IsCancellationRequested)
         {
@@ -120,7 +120,7 @@ internal sealed class RunningTurn(
         return call.DueTime is { } due ? new ScheduledMetadata(call.Stored.Context, due) : RequestMetadata.Create(context: call.Stored.Context);
     }
 
-    private static DeliveryFailure? FindFailure(in Reply reply, int maxReplyBytes)
+    private static DeliveryFailure? FindFailure(in Reply reply, int maxReplyBytes, bool needsKnownArguments)
     {
         if (RetryLaterRules.FindReason(reply.Outcome, reply.Reason, reply.Detail) is { } reason)
         {
@@ -139,6 +139,7 @@ internal sealed class RunningTurn(
             {
                 IsForbidden = reply.Reason == Reason.Forbidden,
                 SkipsHandler = reply.Reason is Reason.Unauthenticated or Reason.Malformed,
+                HasUnreadableArguments = needsKnownArguments && reply.Reason == Reason.Malformed,
             };
         }
 

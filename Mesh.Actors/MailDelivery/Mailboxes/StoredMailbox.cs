@@ -122,6 +122,11 @@ internal sealed class StoredMailbox(
     /// <param name="decline">Set if this node leaves a job that it cannot run to other nodes.</param>
     public async Task<RowChange> RecordAsync(DecodedMessage message, AttemptResult result, JobDecline? decline = null)
     {
+        if (decline is not null)
+        {
+            result = AttemptResult.Fail(result.Failure!.Value with { NeedsOtherVersion = true }); // uses no attempt
+        }
+
         var stored = _taken.Find(message.Name) ?? message.Tried;
         var before = result.End is AttemptEnd.Failed or AttemptEnd.LeftToWorkers ? message.AddCrashes(stored) : stored;
         var final = result.Failure is null ? null : FindFinalFailure(message, before);

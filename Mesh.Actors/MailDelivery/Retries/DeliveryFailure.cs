@@ -54,6 +54,12 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
     /// <summary>Whether no failure handler may see the message: its sender has no access, or the key or the call cannot be read.</summary>
     public bool SkipsHandler { get; init; }
 
+    /// <summary>Whether this node cannot read a job's arguments. The attempt counts only if no other node is left to try the job.</summary>
+    public bool HasUnreadableArguments { get; init; }
+
+    /// <summary>Whether this node leaves a job with this failure to the nodes that have not tried it.</summary>
+    public bool MayRunElsewhere => NeedsOtherVersion || HasUnreadableArguments;
+
     /// <summary>Whether the attempt has exceeded its time limit.</summary>
     public bool HasTimedOut { get; init; }
 

@@ -127,7 +127,7 @@ internal sealed class JobRun : IKeyHandler, IReplySink
     }
 
     private JobDecline? TryDecline(AttemptResult result) =>
-        result.Failure is { NeedsOtherVersion: true } && _support.Declines.DeclineAsWorker(_context.Key.Service, _job) is { } decline
+        result.Failure is { MayRunElsewhere: true } && _support.Declines.DeclineAsWorker(_context.Key.Service, _job) is { } decline
         && _skipped.TryAdd(_job.Seq, _context.Clock.Monotonic())
             ? decline
             : null;

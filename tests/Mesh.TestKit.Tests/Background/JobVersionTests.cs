@@ -20,6 +20,18 @@ public sealed class JobVersionTests(ITestOutputHelper output) : ClusterTest(outp
         Task Run(NewOptions options);
     }
 
+    [MeshService("resize")]
+    public interface IOldResize
+    {
+        Task Run(int size);
+    }
+
+    [MeshService("resize")]
+    public interface IResize
+    {
+        Task Run(long size);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -93,12 +105,41 @@ public sealed class JobVersionTests(ITestOutputHelper output) : ClusterTest(outp
         Assert.True(IsLogged("Unknown argument ignored", "options.dryRun"));
     }
 
+    [Theory]
+    [InlineData(true, MeshJobState.Succeeded)]
+    [InlineData(false, MeshJobState.Failed)]
+    public async Task NewJobs_OldNodesCannotReadAValue_FailOnlyIfNoNodeCan(bool hasNewNode, MeshJobState expected)
+    {
+        await using var cluster = await StartAsync(
+            mesh => _ = _startsOldVersion ? mesh.AddService<IOldResize, OldResize>() : mesh.AddService<IResize, NewResize>(),
+            "mesh.service-defaults.message-attempts = 1");
+        _startsOldVersion = !hasNewNode;
+        await cluster.StartNode();
+        string[] ids = [];
+
+        await cluster.SendAsync(
+            messages => ids = [.. Enumerable.Range(0, 50).Select(_ => messages.Enqueue<IResize>(resize => resize.Run(long.MaxValue)))]);
+        await cluster.WaitUntilIdleAsync();
+
+        await Assert.AllAsync(ids, async id => Assert.Equal(expected, (await cluster.Background.FindJobAsync("resize", id))?.State));
+    }
+
     private void AddService(MeshBuilder mesh) =>
         _ = _startsOldVersion ? mesh.AddService<IOldModelJobs, OldJobs>() : mesh.AddService<IModelJobs, NewJobs>();
 
     public sealed record OldOptions(int Days);
 
     public sealed record NewOptions(int Days, bool DryRun);
+
+    private sealed class OldResize : IOldResize
+    {
+        public Task Run(int size) => Task.CompletedTask;
+    }
+
+    private sealed class NewResize : IResize
+    {
+        public Task Run(long size) => Task.CompletedTask;
+    }
 
     private sealed class OldPurge(JobWork work) : IOldPurge
     {

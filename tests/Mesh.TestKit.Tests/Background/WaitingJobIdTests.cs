@@ -101,6 +101,14 @@ public sealed class WaitingJobIdTests(ITestOutputHelper output) : ClusterTest(ou
         Assert.Equal(MeshJobState.Failed, (await _cluster.FindJobAsync<ISearch>("tea"))?.State);
     }
 
+    [Fact]
+    public async Task Startup_AttributeHasOnlyThisOption_DoesNotWarn()
+    {
+        await StartSearchAsync(isStateful: false);
+
+        Assert.False(IsLogged("has no effect"));
+    }
+
     private async Task StartSearchAsync(bool isStateful) => _cluster = await StartAsync(
         mesh => _ = isStateful ? mesh.AddService<ISearch, StatefulSearch>() : mesh.AddService<ISearch, Search>(),
         "mesh.service-defaults.message-attempts = 2");

@@ -13,6 +13,8 @@ namespace Mesh.TestKit.Tests.Sending;
 /// <summary>The first node of each cluster sends, and has none of the checks of the worker.</summary>
 public sealed class DeliveryCheckTests
 {
+    private const string UncancelableKey = "public-uncancelable";
+
     private readonly FakeTimeProvider _clock = new();
     private readonly ConcurrentQueue<string> _received = new();
     private readonly ConcurrentQueue<MeshSend> _checked = new();
@@ -60,6 +62,43 @@ public sealed class DeliveryCheckTests
         var send = Assert.Single(_checked, send => send.Key == "private");
         Assert.Equal(
             (MeshSendKind.Message, "vault", "knock", "", ""), (send.Kind, send.Service, send.Method, send.SenderService, send.SenderKey));
+    }
+
+    [Fact]
+    public async Task Enqueue_RefusedJobWaitsForARefusedCancellation_DoesNotTakeTheId()
+    {
+        await using var cluster = await StartAsync();
+
+        await cluster.SendAsync(messages =>
+        {
+            var job = messages.Job<IVault>(UncancelableKey);
+            job.Enqueue(vault => vault.Open());
+            job.Enqueue(vault => vault.Knock());
+            for (var sent = 0; sent < MailboxBatch.FirstLimit; sent++) // the cancellation must be in a later batch
+            {
+                messages.To<IVault>(UncancelableKey).Send(vault => vault.Knock());
+            }
+
+            job.Cancel();
+        });
+        await cluster.AdvanceAsync(TimeSpan.FromHours(1));
+
+        Assert.Equal(MeshJobState.Succeeded, (await cluster.Background.FindJobAsync("vault", UncancelableKey))?.State);
+    }
+
+    [Fact]
+    public async Task CancelJobAsync_JobHasEndedBesideARefusedJob_KeepsItsRecord()
+    {
+        await using var cluster = await StartAsync();
+        await cluster.SendAsync(messages =>
+        {
+            messages.Job<IVault>("public").Enqueue(vault => vault.Open());
+            messages.Job<IVault>("public").Enqueue(vault => vault.Knock());
+        });
+        await cluster.AdvanceAsync(TimeSpan.FromHours(1));
+
+        Assert.False(await cluster.Background.CancelJobAsync("vault", "public"));
+        Assert.Equal(MeshJobState.Succeeded, (await cluster.Background.FindJobAsync("vault", "public"))?.State);
     }
 
     [Theory]
@@ -202,7 +241,7 @@ public sealed class DeliveryCheckTests
                 throw failure;
             }
 
-            if (!send.Key.StartsWith("public", StringComparison.Ordinal))
+            if (!send.Key.StartsWith("public", StringComparison.Ordinal) || send is { Key: UncancelableKey, Method: Deferral.CancelMethod })
             {
                 throw MeshException.Refused("private", "The key is private.");
             }

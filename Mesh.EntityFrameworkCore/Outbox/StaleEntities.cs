@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Transactions;
 using Mesh.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
@@ -10,20 +11,21 @@ namespace Mesh.EntityFrameworkCore.Outbox;
 internal sealed class StaleEntities
 {
     private readonly List<object> _accepted = []; // by the running save
-    private readonly Dictionary<object, (ObservedTransaction Transaction, int Save)> _undecided = new(ReferenceEqualityComparer.Instance);
-    private readonly HashSet<object> _stale = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<ObservedTransaction, List<Save>> _undecided = [];
+    private ConditionalWeakTable<object, Save>? _saveByEntity; // weak, because EF Core does not report ChangeTracker.Clear()
     private ObservedTransaction? _savingIn;
     private int _saves;
+    private bool _hasUndoneSaves;
 
     /// <summary>Called before each save. The transaction is null unless Mesh will learn whether it commits.</summary>
     public void OnSaving(DbContext context, ObservedTransaction? current)
     {
-        foreach (var (entity, (transaction, _)) in _undecided)
+        foreach (var (transaction, saves) in _undecided)
         {
             var hasEnded = transaction.Identity is Transaction ? transaction.HasEnded : transaction != current;
-            if (hasEnded && _undecided.Remove(entity) && !transaction.IsCommitted)
+            if (hasEnded && _undecided.Remove(transaction) && !transaction.IsCommitted)
             {
-                _stale.Add(entity);
+                Undo(saves);
             }
         }
 
@@ -42,7 +44,17 @@ internal sealed class StaleEntities
     public void OnSaved()
     {
         _saves++;
-        _accepted.ForEach(entity => _undecided[entity] = (_savingIn!, _saves));
+        if (_savingIn is not null && _accepted.Count > 0)
+        {
+            var save = new Save(_saves);
+            _undecided.TryAdd(_savingIn, []);
+            _undecided[_savingIn].Add(save);
+            foreach (var entity in _accepted.Where(entity => !IsStale(entity)))
+            {
+                (_saveByEntity ??= []).AddOrUpdate(entity, save);
+            }
+        }
+
         _accepted.Clear();
         _savingIn = null;
     }
@@ -51,12 +63,22 @@ internal sealed class StaleEntities
     public Action Mark()
     {
         var saves = _saves;
-        return () => _stale.UnionWith(_undecided.Where(saved => saved.Value.Save > saves).Select(saved => saved.Key));
+        return () => Undo(_undecided.Values.SelectMany(all => all).Where(save => save.Number > saves));
     }
 
     /// <summary>Returns a stale entity that the context still tracks; null if there is none.</summary>
     public EntityEntry? FindTracked(DbContext context) =>
-        _stale.Count == 0 ? null : EntitySnapshot.GetEntries(context).FirstOrDefault(entry => _stale.Contains(entry.Entity));
+        _hasUndoneSaves ? EntitySnapshot.GetEntries(context).FirstOrDefault(entry => IsStale(entry.Entity)) : null;
+
+    private bool IsStale(object entity) => _saveByEntity is not null && _saveByEntity.TryGetValue(entity, out var save) && save.IsUndone;
+
+    private void Undo(IEnumerable<Save> saves)
+    {
+        foreach (var save in saves)
+        {
+            (save.IsUndone, _hasUndoneSaves) = (true, true);
+        }
+    }
 
     private void OnStateChanged(object? sender, EntityStateChangedEventArgs change)
     {
@@ -73,9 +95,13 @@ internal sealed class StaleEntities
     /// <summary>An entity that the application attaches again begins a new attempt.</summary>
     private void OnTracked(object? sender, EntityTrackedEventArgs tracked) => Forget(tracked.Entry.Entity);
 
-    private void Forget(object entity)
+    private void Forget(object entity) => _saveByEntity?.Remove(entity);
+
+    /// <summary>One save in a transaction. Its entities share this object, so a long transaction adds no work to a later save.</summary>
+    private sealed class Save(int number)
     {
-        _undecided.Remove(entity);
-        _stale.Remove(entity);
+        public int Number => number;
+
+        public bool IsUndone { get; set; }
     }
 }

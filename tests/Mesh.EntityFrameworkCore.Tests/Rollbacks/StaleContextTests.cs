@@ -82,6 +82,27 @@ public sealed class StaleContextTests(SharedPostgres postgres) : IClassFixture<S
         await app.ExpectAsync("a", "own scope foreign added", sweeps: true);
     }
 
+    [PostgresFact]
+    public async Task Save_ContextIsClearedInALongTransaction_KeepsNoEntity()
+    {
+        await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+        var db = app.CreateContext();
+        await using var transaction = await db.Database.BeginTransactionAsync();
+
+        var imported = Enumerable.Range(0, 3).Select(_ => ImportOrder(db)).ToList();
+        GC.Collect();
+
+        Assert.False(imported[0].IsAlive);
+    }
+
+    private static WeakReference ImportOrder(ShopDb db)
+    {
+        var order = db.Orders.Add(new() { CustomerName = "imported" }).Entity;
+        db.SaveChanges();
+        db.ChangeTracker.Clear();
+        return new(order);
+    }
+
     private static async Task<(ShopDb Db, int Id)> AddOrderAsync(ShopApp app)
     {
         var db = app.CreateContext();

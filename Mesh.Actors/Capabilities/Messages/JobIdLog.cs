@@ -9,7 +9,7 @@ internal static partial class JobIdLog
     public static partial void BegunJobCanceled(this ILogger log, string key, string service);
 
     [LoggerMessage(
-        2966, LogLevel.Information,
+        2966, LogLevel.Warning,
         "Attempt of a canceled job has failed: the job {Key} of {Service} was canceled, or has ended on another node. Cause: {Detail}")]
     public static partial void CanceledAttemptFailed(this ILogger log, Exception? exception, string key, string service, string detail);
 

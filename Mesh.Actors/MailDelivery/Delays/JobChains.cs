@@ -15,7 +15,8 @@ namespace Mesh.MailDelivery;
 internal static class JobChains
 {
     /// <summary>Returns the number after which a cancellation must have been stored to apply to a job.</summary>
-    public static long GetPlace(DecodedMessage job) => job.Call?.Deferral?.Parent?.First ?? job.Seq;
+    /// <remarks>An import gives the job a new number, which can be lower than the number that the job has stored.</remarks>
+    public static long GetPlace(DecodedMessage job) => Math.Min(job.Call?.Deferral?.Parent?.First ?? job.Seq, job.Seq);
 
     /// <summary>Describes an attempt that begins. Returns null if the job cannot have a chosen ID.</summary>
     public static OwnJob? Describe(DecodedMessage job, RunningJob? attempt) =>

@@ -1,4 +1,6 @@
 using System.Transactions;
+using Mesh.Capabilities;
+using Mesh.MailDelivery;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Background;
@@ -92,6 +94,28 @@ public sealed class JobChainTests(ITestOutputHelper output) : ClusterTest(output
 
         Assert.Equal([script, "next"], Work.Started);
         Assert.Empty(_cluster.Database.Tables.AllMail);
+    }
+
+    [Fact]
+    public async Task Chain_AttemptFailsAfterItHasEnqueuedItsSuccessor_Warns()
+    {
+        await StartAndHoldAsync(isStateful: false, "hold cancel enqueue fail");
+
+        await ReleaseAsync();
+
+        Assert.True(IsLogged("Warning", "The feed is down."));
+    }
+
+    [Fact]
+    public async Task GetPlace_ImportHasGivenTheSuccessorALowerNumber_IsThatNumber()
+    {
+        await StartAndHoldAsync(isStateful: false, "hold cancel enqueue");
+        _release.SetResult();
+        await _cluster.WaitUntilIdleAsync();
+        var successor = Assert.Single(_cluster.Database.Tables.AllMail).Mail.Message;
+
+        Assert.InRange(JobChains.GetPlace(new DecodedMessage(successor)), 2, successor.Seq - 1);
+        Assert.Equal(1, JobChains.GetPlace(new DecodedMessage(successor with { Seq = 1 })));
     }
 
     private static async Task RunAsync(JobWork work, string script, Func<Action<IMessages>, ValueTask> send, Func<string, Task> other)

@@ -109,6 +109,7 @@ internal static class KeyComponents
             EventTypes = provider.GetRequiredService<EventTypeCheck>(),
             IsTransient = provider.GetRequiredService<TransientPublisher>().Topics.IsDeclared,
             Clock = GetNode(provider).RequestClock,
+            RefusesUncommittedScopes = settings.RefusesStaleSends,
         };
     }
 }

@@ -133,6 +133,7 @@ internal static class StateHosting
         Json = options.Json,
         HoldsReminders = options.HoldsReminders,
         UsesDatabaseClock = options.UsesDatabaseClock,
+        RefusesStaleSends = options.RefusesStaleSends,
         StoresExceptions = options.StoresExceptions,
         InboxRetention = options.InboxRetention,
         TrustsLease = !options.ComparesReads || !safeguards.IsOn(Safeguard.CompareWithStore),

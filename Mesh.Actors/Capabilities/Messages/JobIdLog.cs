@@ -2,9 +2,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.Capabilities;
 
-/// <summary>Log events about the IDs and the cancellations of jobs: 2965 to 2969 of <c>docs/reference/log-events.md</c>.</summary>
+/// <summary>Log events about the IDs and the cancellations of jobs: 2964 to 2969 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class JobIdLog
 {
+    [LoggerMessage(
+        2964, LogLevel.Warning,
+        "Message of an uncommitted scope is stored: a method of {Service} has sent in a TransactionScope that was not committed. The "
+        + "method's commit does not follow that scope. Send outside the scope. To roll back, throw an exception.")]
+    public static partial void SentInUncommittedScope(this ILogger log, string service);
+
     [LoggerMessage(2965, LogLevel.Information, "Job canceled: no further attempt of the job {Key} of {Service} begins, and no failure handler runs.")]
     public static partial void BegunJobCanceled(this ILogger log, string key, string service);
 

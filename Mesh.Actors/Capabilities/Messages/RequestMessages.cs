@@ -81,8 +81,24 @@ internal sealed class RequestMessages(RequestAccess access, OutboxSettings setti
         }
     }
 
-    /// <summary>Fails the request if it has sent in a scope that was not committed.</summary>
-    public void Validate() => _scoped?.ThrowIfUncommitted();
+    /// <summary>Fails the request, or logs a warning, if it has sent in a scope that was not committed.</summary>
+    public void Validate(string service)
+    {
+        if (_scoped is not { HasUncommitted: true })
+        {
+            return;
+        }
+
+        if (settings.RefusesUncommittedScopes)
+        {
+            throw new InvalidOperationException(
+                "Cannot store the method's changes, because it has sent a message in a TransactionScope that was not committed. Remove the "
+                + "scope: the method already runs in one transaction. To roll back, throw an exception, or use BeginTransaction on the "
+                + "context of IMeshDb.");
+        }
+
+        settings.Log.Of($"{service} scope").SentInUncommittedScope(service);
+    }
 
     /// <inheritdoc cref="UnitOfWork.Mark"/>
     public Undo Mark()

@@ -8,6 +8,8 @@ internal sealed class ScopedSends
 {
     private int _uncommitted;
 
+    public bool HasUncommitted => Volatile.Read(ref _uncommitted) > 0;
+
     /// <summary>Returns null outside a scope, and after the scope's <c>Complete</c>.</summary>
     public static Transaction? FindTransaction()
     {
@@ -26,16 +28,5 @@ internal sealed class ScopedSends
         Interlocked.Increment(ref _uncommitted);
         transaction.TransactionCompleted += (_, completed) =>
             Interlocked.Add(ref _uncommitted, completed.Transaction?.TransactionInformation.Status == TransactionStatus.Committed ? -1 : 0);
-    }
-
-    public void ThrowIfUncommitted()
-    {
-        if (Volatile.Read(ref _uncommitted) > 0)
-        {
-            throw new InvalidOperationException(
-                "Cannot store the method's changes, because it has sent a message in a TransactionScope that was not committed. Remove the "
-                + "scope: the method already runs in one transaction. To roll back, throw an exception, or use BeginTransaction on the "
-                + "context of IMeshDb.");
-        }
     }
 }

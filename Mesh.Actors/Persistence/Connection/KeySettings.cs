@@ -16,6 +16,9 @@ internal sealed record KeySettings(int MaxPayloadBytes)
     /// <summary>Whether <c>mesh.state.lease-clock</c> is <c>database</c>.</summary>
     public bool UsesDatabaseClock { get; init; }
 
+    /// <summary>The value of <c>mesh.state.refuse-stale-sends</c>.</summary>
+    public bool RefusesStaleSends { get; init; }
+
     /// <summary>The value of <c>mesh.state.store-exceptions</c>.</summary>
     public bool StoresExceptions { get; init; } = true;
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.Transport;
 
-/// <summary>Log events about Akka.NET's serializers: 2960 to 2964 of <c>docs/reference/log-events.md</c>.</summary>
+/// <summary>Log events about Akka.NET's serializers: 2960 to 2963 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class SerializerLog
 {
     [LoggerMessage(2960, LogLevel.Error, "Cannot send or store an Akka.NET message of type {Type}: {Reason}")]

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Mesh.Contracts;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Capabilities;
 

@@ -6,7 +6,6 @@ using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
-using Mesh.Storage.Postgres;
 using Mesh.Telemetry;
 
 namespace Mesh.MailDelivery;

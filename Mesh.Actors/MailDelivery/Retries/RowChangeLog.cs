@@ -1,9 +1,5 @@
 using Mesh.Capabilities;
-using Mesh.Contracts;
 using Mesh.Invoking;
-using Mesh.Primitives;
-using Mesh.Services;
-using Mesh.Storage;
 using Mesh.Storage.Postgres;
 using Mesh.Telemetry;
 

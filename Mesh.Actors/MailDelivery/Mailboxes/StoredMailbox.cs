@@ -6,7 +6,6 @@ using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
-using Mesh.Storage.Postgres;
 using Mesh.Telemetry;
 
 namespace Mesh.MailDelivery;
@@ -122,6 +121,11 @@ internal sealed class StoredMailbox(
     /// <param name="decline">Set if this node leaves a job that it cannot run to other nodes.</param>
     public async Task<RowChange> RecordAsync(DecodedMessage message, AttemptResult result, JobDecline? decline = null)
     {
+        if (decline is not null)
+        {
+            result = AttemptResult.Fail(result.Failure!.Value with { NeedsOtherVersion = true }); // uses no attempt
+        }
+
         var stored = _taken.Find(message.Name) ?? message.Tried;
         var before = result.End is AttemptEnd.Failed or AttemptEnd.LeftToWorkers ? message.AddCrashes(stored) : stored;
         var final = result.Failure is null ? null : FindFinalFailure(message, before);
@@ -137,8 +141,9 @@ internal sealed class StoredMailbox(
         var change = RowRules.Decide(result, facts);
         if (result.Failure is { } failure)
         {
+            var outlastsCancellation = served.Definition.CancelsOnlyScheduledJobs && JobRows.IsGeneratedKey(key.Key);
             var outcomeLog = message.GetKind(key) is RowKind.Job or RowKind.DeferredJob
-                ? await CanceledAttempts.ChooseLogAsync(store.Store, key, message, failure, log, clock).ConfigureAwait(false)
+                ? await CanceledAttempts.ChooseLogAsync(store.Store, key, message, failure, outlastsCancellation, log, clock).ConfigureAwait(false)
                 : log;
             RowChangeLog.Write(outcomeLog, message, failure, facts, change);
         }

@@ -1,5 +1,4 @@
 using Mesh.Configuration;
-using Mesh.Contracts;
 using Mesh.Storage;
 
 namespace Mesh.Persistence;

@@ -11,7 +11,7 @@ x-replica: &replica
   stop_grace_period: 30s # time for a node to finish its requests and hand over its keys
   environment:
     # By default, PostgreSQL prefers a schema with the user's name. EF Core would miss its history once the schema `shop` exists.
-    ConnectionStrings__shop: Host=database;Database=shop;Username=shop;Password=shop;Search Path=public;Maximum Pool Size=20
+    ConnectionStrings__shop: Host=database;Database=shop;Username=shop;Password=shop;Search Path=public;Maximum Pool Size=20;Max Auto Prepare=20
     ConnectionStrings__broker: amqp://shop:shop@broker
     MESH_GATEWAY_ANONYMOUS: "on"
 

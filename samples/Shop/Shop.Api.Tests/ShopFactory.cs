@@ -34,7 +34,7 @@ public sealed class ShopFactory : WebApplicationFactory<Program>, IAsyncLifetime
 
     // Each factory has its own database, which the application's migrations create.
     protected override void ConfigureWebHost(IWebHostBuilder builder) => builder
-        .UseSetting("ConnectionStrings:shop", $"{_postgres.ConnectionTo("public")};Database=shop_{Guid.NewGuid():N}")
+        .UseSetting("ConnectionStrings:shop", $"{_postgres.ConnectionTo("public")};Database=shop_{Guid.NewGuid():N};Max Auto Prepare=20")
         .ConfigureTestServices(services => services.AddSingleton<IBroker>(Broker));
 
     private async Task ResetTablesAsync()

@@ -10,7 +10,7 @@ var builder = WebApplication.CreateBuilder(args);
 var database = builder.Configuration.GetConnectionString("shop")!;
 var broker = new Uri(builder.Configuration.GetConnectionString("broker")!);
 
-builder.Services.AddDbContext<ShopDb>(options => options
+builder.Services.AddDbContextPool<ShopDb>(options => options
     .UseNpgsql(database, npgsql => npgsql.EnableRetryOnFailure())
     .UseMeshOutbox()); // lets the context send messages in its transaction
 builder.Services.AddScoped<TransactionBehavior>().AddScoped<ChangePriceHandler>().AddScoped<CatalogSeeder>();

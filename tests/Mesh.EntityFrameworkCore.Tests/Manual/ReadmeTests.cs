@@ -57,7 +57,7 @@ public sealed class ReadmeTests(SharedPostgres postgres) : IClassFixture<SharedP
         ]);
 
         // recipe: README.md
-        builder.Services.AddSingleton(carrier).AddDbContext<ShopDb>(options => options.UseNpgsql(connectionString));
+        builder.Services.AddSingleton(carrier).AddDbContextPool<ShopDb>(options => options.UseNpgsql(connectionString));
         builder.AddMesh(mesh => mesh
             .UseDefaults(MeshDefaults.V1_9)
             .UsePostgresCluster(connectionString).UseDbContext<ShopDb>()

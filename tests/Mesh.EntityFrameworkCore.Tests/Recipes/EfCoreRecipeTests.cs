@@ -71,7 +71,7 @@ public sealed class EfCoreRecipeTests(SharedPostgres postgres) : IClassFixture<S
         using var ports = new HeldPorts();
         var builder = CreateBuilder(ports);
         // recipe: docs/reference/transactions.md
-        builder.Services.AddDbContext<WarehouseDb>(options => options.UseNpgsql(connectionString));
+        builder.Services.AddDbContextPool<WarehouseDb>(options => options.UseNpgsql(connectionString));
         builder.AddMesh(mesh => mesh
             .UseDefaults(MeshDefaults.V1_9)
             .UsePostgresCluster(connectionString)
@@ -106,7 +106,7 @@ public sealed class EfCoreRecipeTests(SharedPostgres postgres) : IClassFixture<S
             new MeshTestOptions
             {
                 Hocon = $"mesh.state.postgres = \"{connectionString}\"",
-                Services = services => services.AddDbContext<WarehouseDb>(options => options.UseNpgsql(connectionString)),
+                Services = services => services.AddDbContextPool<WarehouseDb>(options => options.UseNpgsql(connectionString)),
             });
 
         await cluster.Get<IShelf>("apple").Withdraw(2);

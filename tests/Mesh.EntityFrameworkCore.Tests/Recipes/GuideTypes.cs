@@ -22,7 +22,7 @@ public interface IShipping : IWorkflow<Order>;
 public static class Orders
 {
     public static void AddShopDb(IServiceCollection services, string connectionString) =>
-        services.AddDbContext<ShopDb>(options => options.UseNpgsql(connectionString).UseMeshOutbox());
+        services.AddDbContextPool<ShopDb>(options => options.UseNpgsql(connectionString).UseMeshOutbox());
 
     public static void MapOrders(WebApplication app) => app.MapPost("/orders", async (Order order, ShopDb db) =>
     {

@@ -41,7 +41,7 @@ public sealed class OutboxRecipeTests(SharedPostgres postgres) : IClassFixture<S
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
 
         // recipe: docs/guides/ef-core.md
-        builder.Services.AddDbContext<BankDb>(options => options.UseNpgsql(connectionString).UseMeshOutbox());
+        builder.Services.AddDbContextPool<BankDb>(options => options.UseNpgsql(connectionString).UseMeshOutbox());
         builder.AddMeshOutbox(mesh => mesh.UseDefaults(MeshDefaults.V1_9).UsePostgresCluster(connectionString));
         // end recipe
         using var api = builder.Build();
@@ -80,7 +80,7 @@ public sealed class OutboxRecipeTests(SharedPostgres postgres) : IClassFixture<S
                 Services = services => services.AddSingleton(_received).AddSingleton(new SenderRequest(IsPresent: false)),
             });
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
-        builder.Services.AddDbContext<BankDb>(options => options.UseNpgsql(connectionString).UseMeshOutbox())
+        builder.Services.AddDbContextPool<BankDb>(options => options.UseNpgsql(connectionString).UseMeshOutbox())
             .AddSingleton(_received).AddSingleton(new SenderRequest(IsPresent: true)).AddSingleton<IAuthorizationHandler, AllowAll>();
         builder.AddMeshOutbox(mesh => Configure(mesh).UsePostgresCluster(connectionString));
         using var api = builder.Build();

@@ -4,6 +4,7 @@ using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders;
 using Mesh.Benchmarks.Contenders.Orleans;
 using Mesh.Benchmarks.Contenders.Outbox;
+using Mesh.Benchmarks.Contenders.Typed;
 using Mesh.Benchmarks.Reports;
 
 namespace Mesh.Benchmarks.Cli;
@@ -34,6 +35,15 @@ internal sealed class DatabaseVerb
             Note = "- key: owned by another node than the caller's",
         });
 
+    /// <summary><c>large-state</c>: reads of a large state, for a comparison with another build.</summary>
+    internal static DatabaseVerb LargeState { get; } = new(
+        "large-state",
+        "Reads of keys with a state of 16 KB in PostgreSQL. Use --former to compare two builds.",
+        new("Reads of a large state", [MeshContender.LargeReads], "1,64", Plan.Nodes, OrderHistory.KeyCount)
+        {
+            Note = "- request: returns one record of a state of 16 KB",
+        });
+
     /// <summary><c>busy-mailbox</c>: all messages go to the same key.</summary>
     internal static DatabaseVerb BusyMailbox { get; } = new(
         "busy-mailbox",
@@ -49,7 +59,7 @@ internal sealed class DatabaseVerb
         "A row and a message in one transaction, until the handler has run, beside Wolverine.",
         new("A row and a message", [MeshContender.Outbox, WolverineContender.Outbox], "1,8,64", Nodes: 1, KeyCount: 1_000)
         {
-            Note = "- request: saves a row and a message with a new DbContext; ends when the handler has run",
+            Note = "- request: saves a row and a message with a pooled DbContext; ends when the handler has run",
         });
 
     /// <summary><c>outbox-rows</c>: the same, and each handler stores a row too.</summary>
@@ -58,7 +68,7 @@ internal sealed class DatabaseVerb
         "A row and a message in one transaction, until the handler has stored a row, beside Wolverine.",
         new("A handler that stores a row", [MeshContender.OutboxRows, WolverineContender.Rows], "1,8,64", Nodes: 1, KeyCount: 1_000)
         {
-            Note = "- request: saves a row and a message with a new DbContext; ends when the handler's row is committed",
+            Note = "- request: saves a row and a message with a pooled DbContext; ends when the handler's row is committed",
         });
 
     /// <summary><c>tables</c>: a method writes a row of the application in its key's commit.</summary>
@@ -66,8 +76,8 @@ internal sealed class DatabaseVerb
         "tables",
         "Calls that change their state in PostgreSQL, with and without a row in the same commit, beside plain EF Core.",
         new(
-            "A row in a key's commit", [MeshContender.Tables, PlainEfContender.Instance, MeshContender.Replica], "1,64", Nodes: 1,
-            KeyCount: 1_000)
+            "A row in a key's commit", [MeshContender.Tables, PlainEfContender.Blind, PlainEfContender.ReadFirst, MeshContender.Replica],
+            "1,64", Nodes: 1, KeyCount: 1_000)
         {
             Note = "- request: calls a random key, and ends after its commit",
         });

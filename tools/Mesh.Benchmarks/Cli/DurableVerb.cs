@@ -14,14 +14,15 @@ internal static class DurableVerb
     private static readonly Option<string> Latency = LoopOptions.CreateLatencies("0,1,2");
     private static readonly Option<string> Cold = LoopOptions.CreateLoads("--cold", "The numbers of requests in flight to new keys.", "");
     private static readonly Option<int> Keys = Options.Number("--keys", "How many keys the memory of a key is measured with; 0 for none.", 50_000, least: 0);
+    private static readonly Option<int> Nodes = Options.Number("--nodes", "How many nodes each contender has in the closed loops.", Plan.Nodes);
 
     internal static Command Command { get; } = Create();
 
     private static Command Create()
     {
-        var command = new Command("durable", "Three nodes of each contender that keep state in PostgreSQL, asked as fast as they answer.")
+        var command = new Command("durable", "Nodes of each contender that keep state in PostgreSQL, asked as fast as they answer.")
         {
-            Latency, Cold, Keys,
+            Latency, Cold, Keys, Nodes,
         };
         Loops.AddTo(command);
         command.Validators.Add(given =>
@@ -46,6 +47,7 @@ internal static class DurableVerb
         ];
         var latencies = LoopOptions.ParseNumbers(result.GetValue(Latency));
         var plan = Loops.CreatePlan(result, latencies.SelectMany(latency => loads.Select(load => load with { LatencyMilliseconds = latency })));
+        plan = plan with { NodeCount = result.GetValue(Nodes) };
         var run = new ClusterRun(plan, Console.Error);
         await run.RunAsync(cancellationToken);
 

@@ -1,10 +1,8 @@
-using System.Collections.Immutable;
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders;
-using Mesh.Benchmarks.Processes;
 
 namespace Mesh.Benchmarks.Cli;
 
@@ -22,13 +20,7 @@ internal sealed class LoopOptions
     private readonly Option<double> _seconds = Options.Seconds("--seconds", "How long each load is measured.", 4);
     private readonly Option<double> _warmUp = Options.Seconds("--warm-up", "How long each load runs in each pass of the warm-up.", 2);
     private readonly Option<int> _passes = Options.Number("--passes", "The maximum number of passes of the warm-up.", 60);
-
-    private readonly Option<DirectoryInfo?> _former = new("--former")
-    {
-        Description = "The folder of another build of this program. Each contender of Mesh also runs in that build."
-            + " That build must have the same command.",
-        HelpName = "FOLDER",
-    };
+    private readonly Option<DirectoryInfo?> _former = Options.Former();
 
     /// <param name="contenders">The default contenders.</param>
     /// <param name="inFlight">The default loads.</param>
@@ -39,13 +31,6 @@ internal sealed class LoopOptions
         _contenders = Options.List("--contenders", "The contenders, in this order.", Contestants.Names(contenders, ","));
         _contenders.Validators.Add(Options.All("--contenders", Contestants.IsKnown, Contestants.KnownNames));
         _inFlight = CreateLoads("--in-flight", "The numbers of requests in flight.", inFlight);
-        _former.Validators.Add(given =>
-        {
-            if (given.GetValueOrDefault<DirectoryInfo>() is var folder && !File.Exists(Path.Combine(folder.FullName, LocalProgram.File)))
-            {
-                given.AddError($"--former is {folder}; it must be a folder that contains {LocalProgram.File}.");
-            }
-        });
         _runs.Validators.Add(given =>
         {
             if (!given.Implicit && !given.GetValue(SideBySide))
@@ -103,7 +88,8 @@ internal sealed class LoopOptions
 
     internal Plan CreatePlan(ParseResult result, IEnumerable<Cell> cells)
     {
-        var plan = new Plan(GetContenders(result), [.. cells], result.GetValue(_rounds), result.GetValue(_seconds), result.GetValue(_warmUp))
+        var contenders = Contestants.FindAll(result.GetValue(_contenders)!, result.GetValue(_former));
+        var plan = new Plan(contenders, [.. cells], result.GetValue(_rounds), result.GetValue(_seconds), result.GetValue(_warmUp))
         {
             NodeCount = _nodes,
             MaxWarmUpPasses = result.GetValue(_passes),
@@ -114,15 +100,5 @@ internal sealed class LoopOptions
         }
 
         return result.GetValue(Quick) ? plan with { Runs = 1, Rounds = 1, Seconds = 1, WarmUpSeconds = 1, MaxWarmUpPasses = 1 } : plan;
-    }
-
-    private ImmutableArray<IContender> GetContenders(ParseResult result)
-    {
-        var former = result.GetValue(_former);
-        return
-        [
-            .. result.GetValue(_contenders)!.Split(',').Select(Contestants.Find).SelectMany<IContender, IContender>(
-                contender => former is not null && contender is MeshContender ? [contender, new FormerBuild(contender, former)] : [contender]),
-        ];
     }
 }

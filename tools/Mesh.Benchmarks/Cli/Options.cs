@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Mesh.Benchmarks.Processes;
 
 namespace Mesh.Benchmarks.Cli;
 
@@ -51,6 +52,29 @@ internal static class Options
 
     /// <summary>An option without a value, which is on if it is given.</summary>
     internal static Option<bool> Flag(string name, string description) => new(name) { Description = description };
+
+    /// <summary>The folder of another build, which is measured beside this one.</summary>
+    internal static Option<DirectoryInfo?> Former()
+    {
+        var option = new Option<DirectoryInfo?>("--former")
+        {
+            Description = "The folder of another build of this program. Each contender of Mesh also runs in that build."
+                + " That build must have the same command.",
+            HelpName = "FOLDER",
+        };
+        option.Validators.Add(given =>
+        {
+            if (given.GetValueOrDefault<DirectoryInfo>() is var folder && !File.Exists(Path.Combine(folder.FullName, LocalProgram.File)))
+            {
+                given.AddError($"--former is {folder}; it must be a folder that contains {LocalProgram.File}.");
+            }
+        });
+        return option;
+    }
+
+    /// <summary>The limit of the wait for a quiet JIT compiler.</summary>
+    internal static Option<double> JitTimeout() =>
+        Seconds("--jit-timeout", "How long the windows of a cluster are repeated because the JIT compiler was not quiet in them.", 180);
 
     /// <summary>The file that gets the report as well as the console.</summary>
     internal static Option<FileInfo?> Document() =>

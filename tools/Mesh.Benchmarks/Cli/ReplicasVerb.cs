@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using Mesh.Benchmarks.Contenders.Postgres;
+using Mesh.Benchmarks.Idle;
 using Mesh.Benchmarks.Processes;
 using Mesh.Benchmarks.Replicas;
 using Mesh.Benchmarks.Reports;
@@ -38,9 +39,10 @@ internal static class ReplicasVerb
         var settle = Options.Seconds("--settle", "The pause between the last join and the first window.", 30);
         var seconds = Options.Seconds("--seconds", "The duration of each window.", defaultSeconds);
         var windows = Options.Number("--windows", "The number of windows in which the idle cluster is measured.", 3);
+        var jitTimeout = Options.JitTimeout();
         var quick = Options.Flag("--quick", "Checks only that the benchmark runs.");
         var document = Options.Document();
-        Option[] options = [counts, builds, rounds, step, settle, seconds, windows, quick, document];
+        Option[] options = [counts, builds, rounds, step, settle, seconds, windows, jitTimeout, quick, document];
         Array.ForEach(options, command.Add);
         command.SetAction(async (result, cancellationToken) =>
         {
@@ -48,8 +50,9 @@ internal static class ReplicasVerb
             var isQuick = result.GetValue(quick);
             var pause = TimeSpan.FromSeconds(isQuick ? 1 : result.GetValue(settle));
             var window = TimeSpan.FromSeconds(isQuick ? 1 : result.GetValue(seconds));
+            var maxJitWait = TimeSpan.FromSeconds(isQuick ? 0 : result.GetValue(jitTimeout));
             int[] values = [.. result.GetValue(counts)!.Split(',').Select(text => int.Parse(text, null)).Order()];
-            var run = new ReplicasRun(pause, window, result.GetValue(windows), result.GetValue(step), cancellationToken);
+            var run = new ReplicasRun(pause, window, result.GetValue(windows), maxJitWait, result.GetValue(step), cancellationToken);
             var faults = new List<string>();
             foreach (var build in Enumerable.Range(0, result.GetValue(rounds)).SelectMany(_ => result.GetValue(builds)!.Split(',')))
             {
@@ -70,6 +73,7 @@ internal static class ReplicasVerb
                 .. Surroundings.Lines(),
                 $"- database: {BenchmarkServer.Version} on the same machine, with default settings",
                 $"- idle: {result.GetValue(windows)} windows of {window.TotalSeconds} s, from {pause.TotalSeconds} s after the last join",
+                $"- JIT: {QuietWindows.Describe(maxJitWait)}",
                 "",
                 .. Report.Head(columns),
                 .. run.Rows,

@@ -30,10 +30,12 @@ internal static class Contestants
         ("mesh-replica", "orleans-stored"),
         ("mesh-replica-reads", "postgres-select"),
         ("mesh-replica-reads", "mesh-stored-reads"),
+        ("mesh-stale-reads", "orleans-reads"),
         ("mesh-outbox", "wolverine"),
         ("mesh-outbox-rows", "wolverine-rows"),
         ("mesh-outbox-rows", "wolverine-rows-lightweight"),
         ("mesh-tables", "ef-core"),
+        ("mesh-tables", "ef-core-read-first"),
         ("mesh-tables", "mesh-replica"),
         ("mesh-route", "akka-entities"),
         ("mesh-route", "akka-entities-tuned"),
@@ -87,6 +89,9 @@ internal static class Contestants
         MeshContender.Replica,
         MeshContender.ReplicaReads,
         SqlContender.Select,
+        MeshContender.StaleReads,
+        OrleansContender.StoredReads,
+        MeshContender.LargeReads,
         MeshContender.Mailbox,
         MeshContender.Outbox,
         WolverineContender.Outbox,
@@ -94,7 +99,8 @@ internal static class Contestants
         WolverineContender.Rows,
         WolverineContender.LightweightRows,
         MeshContender.Tables,
-        PlainEfContender.Instance,
+        PlainEfContender.Blind,
+        PlainEfContender.ReadFirst,
     ];
 
     /// <summary>Those with an actor for each key that holds its state.</summary>
@@ -148,6 +154,15 @@ internal static class Contestants
     internal static IContender Find(string name) =>
         Known.FirstOrDefault(contender => contender.Name == name)
         ?? throw new ArgumentException($"There is no contender '{name}'; there are {KnownNames}.");
+
+    /// <summary>Returns the contenders of a list. If there is a former build, its contender follows each of Mesh's.</summary>
+    /// <param name="names">The names, separated by commas.</param>
+    /// <param name="former">The folder of the former build; null for none.</param>
+    internal static ImmutableArray<IContender> FindAll(string names, DirectoryInfo? former) =>
+    [
+        .. names.Split(',').Select(Find).SelectMany<IContender, IContender>(
+            contender => former is not null && contender is MeshContender ? [contender, new FormerBuild(contender, former)] : [contender]),
+    ];
 
     /// <summary>Whether there is a contender of this name.</summary>
     internal static bool IsKnown(string name) => Known.Any(contender => contender.Name == name);

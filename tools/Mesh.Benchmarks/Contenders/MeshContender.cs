@@ -209,9 +209,41 @@ internal sealed class MeshContender : IContender
     /// <summary><see cref="StoredReads"/> in replica mode.</summary>
     internal static MeshContender ReplicaReads { get; } = new(
         "mesh-replica-reads",
-        "replica mode; each call is [ReadOnly], and is compared with PostgreSQL; every key has state",
+        "replica mode; each call is [ReadOnly], and asks PostgreSQL; every key has state",
         mesh => mesh.AddService<IOrders, OrdersService>(),
         (host, place) => new TypedNode(host, place, Read, prepare: Add))
+    {
+        IsStored = true,
+        IsReplica = true,
+    };
+
+    /// <summary><see cref="ReplicaReads"/> from the owner's memory, as a grain of Orleans reads.</summary>
+    /// <remarks>With the default of 10 s, most keys would be confirmed again after each pause of the load.</remarks>
+    internal static MeshContender StaleReads { get; } = new(
+        "mesh-stale-reads",
+        "replica mode; each call is [ReadOnly], with stale-reads = always and max-staleness = 10m; every key has state",
+        mesh => mesh.AddService<IOrders, OrdersService>(),
+        (host, place) => new TypedNode(host, place, Read, prepare: Add),
+        "mesh.service-defaults { stale-reads = always, max-staleness = 10m }")
+    {
+        IsStored = true,
+        IsReplica = true,
+    };
+
+    /// <summary><see cref="ReplicaReads"/> with a large state and a small reply.</summary>
+    internal static MeshContender LargeReads { get; } = new(
+        "mesh-large-reads",
+        "replica mode; each call is [ReadOnly], and returns one record of a state of 16 KB",
+        mesh => mesh.AddService<IOrderHistory, OrderHistoryService>(),
+        (host, place) => new TypedNode(
+            host,
+            place,
+            static (mesh, key, options) => mesh.Get<IOrderHistory>(key, options).ReadLastAsync(),
+            prepare: static (mesh, key, options) => mesh.Get<IOrderHistory>(key, options).FillAsync())
+        {
+            PreparedKeyCount = OrderHistory.KeyCount,
+        },
+        hasCallerOutside: false)
     {
         IsStored = true,
         IsReplica = true,
@@ -432,10 +464,7 @@ internal sealed class MeshContender : IContender
         if (ConfigureDb is { } configureDb)
         {
             var connectionString = HasDefaultPool ? ClusterDatabase.ConnectionTo(place) : OrdersDb.GetConnectionString(place);
-
-            // Wolverine's registration also makes the options a singleton.
-            builder.Services.AddDbContext<OrdersDb>(
-                options => configureDb(options.UseNpgsql(connectionString)), optionsLifetime: ServiceLifetime.Singleton);
+            builder.Services.AddDbContextPool<OrdersDb>(options => configureDb(options.UseNpgsql(connectionString)));
             builder.Services.AddScoped<CommitReport>();
         }
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders;
 using Mesh.Benchmarks.Processes;
@@ -11,8 +10,10 @@ namespace Mesh.Benchmarks.Idle;
 /// <param name="rounds">How often each is started and measured.</param>
 /// <param name="settleSeconds">How long it runs before: the compiler works on for a while.</param>
 /// <param name="seconds">How long it is measured.</param>
+/// <param name="jitTimeout">How long a window is repeated because the JIT compiler was not quiet.</param>
 /// <param name="progress">Receives each figure when it has been measured.</param>
-internal sealed class IdleRun(ImmutableArray<IContender> contenders, int rounds, double settleSeconds, double seconds, TextWriter progress)
+internal sealed class IdleRun(
+    ImmutableArray<IContender> contenders, int rounds, double settleSeconds, double seconds, TimeSpan jitTimeout, TextWriter progress)
 {
     private readonly List<string> _faults = [];
 
@@ -48,14 +49,7 @@ internal sealed class IdleRun(ImmutableArray<IContender> contenders, int rounds,
     {
         await using var cluster = await ContenderCluster.StartAsync(contender, Plan.Nodes, Plan.Timeout);
         await Task.Delay(TimeSpan.FromSeconds(settleSeconds), cancellation);
-        ImmutableArray<int> nodes = [.. cluster.Nodes.Select(node => node.Id)];
-        var (processor, switches) = (Footprint.ProcessorSeconds(nodes), Footprint.ContextSwitches(nodes));
-        var began = Stopwatch.GetTimestamp();
-        await Task.Delay(TimeSpan.FromSeconds(seconds), cancellation);
-        var elapsed = Stopwatch.GetElapsedTime(began).TotalSeconds * nodes.Length;
-        return new IdleFigures(
-            (Footprint.ProcessorSeconds(nodes) - processor) / elapsed * 100,
-            Footprint.Between(switches, Footprint.ContextSwitches(nodes)) / elapsed,
-            nodes.Average(Footprint.ResidentBytes) / 1e6);
+        return await new QuietWindows(jitTimeout).MeasureAsync(
+            () => IdleFigures.MeasureAsync(cluster, () => Task.Delay(TimeSpan.FromSeconds(seconds), cancellation)), figures => figures.Jit);
     }
 }

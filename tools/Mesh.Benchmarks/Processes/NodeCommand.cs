@@ -4,6 +4,7 @@ using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders;
 using Mesh.Benchmarks.Events;
 using Mesh.Benchmarks.Failover;
+using Mesh.Benchmarks.Idle;
 using Mesh.Benchmarks.Jobs;
 using Mesh.Benchmarks.Keys;
 using Mesh.Benchmarks.Overload;
@@ -18,6 +19,7 @@ namespace Mesh.Benchmarks.Processes;
 [JsonDerivedType(typeof(SwitchTelemetry), "switch-telemetry")]
 [JsonDerivedType(typeof(CountCompiled), "count-compiled")]
 [JsonDerivedType(typeof(LoadKeys), "load-keys")]
+[JsonDerivedType(typeof(SendAtRate), "send-at-rate")]
 [JsonDerivedType(typeof(FindRemoteKey), "find-remote-key")]
 [JsonDerivedType(typeof(MeasureLiveHeap), "measure-live-heap")]
 [JsonDerivedType(typeof(ActivateKeys), "activate-keys")]

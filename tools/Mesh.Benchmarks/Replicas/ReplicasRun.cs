@@ -1,13 +1,15 @@
 using System.Diagnostics;
 using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders.Postgres;
+using Mesh.Benchmarks.Idle;
 using Mesh.Benchmarks.Reports;
 using Npgsql;
 
 namespace Mesh.Benchmarks.Replicas;
 
 /// <summary>Measures clusters of replicas without requests, and collects the rows of a table.</summary>
-internal sealed class ReplicasRun(TimeSpan settle, TimeSpan window, int windows, int step, CancellationToken cancellationToken)
+internal sealed class ReplicasRun(
+    TimeSpan settle, TimeSpan window, int windows, TimeSpan jitTimeout, int step, CancellationToken cancellationToken)
 {
     internal const int SizeBeforeJoin = 7;
 
@@ -94,9 +96,12 @@ internal sealed class ReplicasRun(TimeSpan settle, TimeSpan window, int windows,
     private async Task<List<ProcessorUse>> MeasureWindowsAsync(ReplicaCluster cluster)
     {
         var uses = new List<ProcessorUse>();
+        var quiet = new QuietWindows(jitTimeout);
         while (uses.Count < windows)
         {
-            uses.Add(await cluster.MeasureAsync(() => Task.Delay(window, cancellationToken)));
+            uses.Add(await quiet.MeasureAsync(
+                () => cluster.MeasureAsync(() => Task.Delay(window, cancellationToken)),
+                use => (use.Total - use.WithoutCompiler) / use.Elapsed / cluster.Replicas.Count * 100));
         }
 
         return uses;

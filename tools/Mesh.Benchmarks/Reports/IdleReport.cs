@@ -20,7 +20,7 @@ internal static class IdleReport
                 "",
                 .. contenders.Select(contender => $"- **{contender.Name}**: {contender.Description}"),
                 "",
-                .. Report.Head("contender", "% of a processor", "context switches/s", "MB", "rounds"),
+                .. Report.Head("contender", "% of a processor", "JIT time, %", "context switches/s", "MB", "rounds"),
                 .. found.Select(Row),
                 "",
                 .. Report.Faults(faults),
@@ -31,6 +31,7 @@ internal static class IdleReport
     private static string Row(IGrouping<string, IdleFigures> contender) => Report.Row(
         contender.Key,
         $"{Median(contender, figures => figures.Processor):N2}",
+        $"{Median(contender, figures => figures.Jit):N2}",
         $"{Median(contender, figures => figures.Switches):N0}",
         $"{Median(contender, figures => figures.Megabytes):N0}",
         $"{contender.Count()}");

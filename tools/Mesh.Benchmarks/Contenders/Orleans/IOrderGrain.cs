@@ -6,4 +6,6 @@ internal interface IOrderGrain : IGrainWithStringKey
     ValueTask<StoredOrder> AddAsync(StoredOrder order);
 
     ValueTask<StoredOrder> AddAfterAsync(StoredOrder order, int waitMilliseconds);
+
+    ValueTask<StoredOrder> ReadAsync();
 }

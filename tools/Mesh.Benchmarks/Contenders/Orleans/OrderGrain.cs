@@ -20,4 +20,7 @@ internal sealed class OrderGrain([PersistentState("order", GrainStorage.Name)] I
         await Task.Delay(waitMilliseconds);
         return await AddAsync(order);
     }
+
+    /// <inheritdoc/>
+    public ValueTask<StoredOrder> ReadAsync() => new(state.State);
 }

@@ -63,6 +63,22 @@ internal sealed class OrleansContender : IContender
         IsStored = true,
     };
 
+    /// <summary>The same grain, whose state is only read. Orleans answers from memory.</summary>
+    internal static OrleansContender StoredReads { get; } = new(
+        "orleans-reads",
+        ", IPersistentState by its AdoNet storage; each call returns the state from memory; every key has state",
+        (host, place) => new OrleansNode<StoredOrder>(
+            host,
+            place,
+            static (grains, key, _) => grains.GetGrain<IOrderGrain>(key).ReadAsync(),
+            static order => order is not null) // the keys of the probes have no state
+        {
+            Prepare = static (grains, key) => grains.GetGrain<IOrderGrain>(key).AddAsync(StoredOrder.Sample),
+        })
+    {
+        IsStored = true,
+    };
+
     /// <summary><see cref="Stored"/> with a grain that waits for a dependency.</summary>
     internal static OrleansContender Waiting { get; } = new(
         "orleans-waiting",

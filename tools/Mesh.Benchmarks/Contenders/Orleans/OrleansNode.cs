@@ -14,11 +14,19 @@ internal sealed class OrleansNode<TReply>(
 {
     private readonly IClusterClient _grains = host.Services.GetRequiredService<IClusterClient>();
 
+    /// <summary>A call that each key gets before it is measured; null for none.</summary>
+    internal Func<IGrainFactory, string, ValueTask<TReply>>? Prepare { get; init; }
+
     /// <inheritdoc/>
     public async Task ReadyAsync(CancellationToken cancellation)
     {
         await Probes.UntilAsync(SeesAllAsync, cancellation);
         await Probes.AnsweredAsync(this, place, cancellation);
+        if (Prepare is not null && place.Index == 0)
+        {
+            var options = new ParallelOptions { MaxDegreeOfParallelism = 64, CancellationToken = cancellation };
+            await Parallel.ForEachAsync(Workload.Keys, options, async (key, _) => await Prepare(_grains, key));
+        }
     }
 
     /// <summary>Activates the key's <see cref="IOrderGrain"/>, and returns whether it is in this silo.</summary>

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Contenders.Typed;
 using Microsoft.EntityFrameworkCore;
@@ -14,16 +15,23 @@ internal sealed class OrdersDb(DbContextOptions<OrdersDb> options) : DbContext(o
         create table states ("Id" text primary key, "Json" text not null)
         """;
 
-    /// <summary>The connection string of the application, with prepared statements.</summary>
+    /// <summary>The connection string of the application, with the settings of docs/guides/ef-core.md.</summary>
     internal static string GetConnectionString(ContenderPlace place) =>
-        $"{ClusterDatabase.ConnectionTo(place)};Maximum Pool Size={MaxConnections};Max Auto Prepare=20;Auto Prepare Min Usages=2"
-        + ";No Reset On Close=true";
+        $"{ClusterDatabase.ConnectionTo(place)};Maximum Pool Size={MaxConnections};Max Auto Prepare=20";
 
     /// <summary>Adds a row, which the next save inserts.</summary>
     internal void AddOrder(Order order) => Add(new OrderRow(Guid.CreateVersion7(), order.Customer, order.Article, order.Count));
 
-    /// <summary>Replaces the state of a key with the next save. Only the contender without Mesh uses this table.</summary>
-    internal void SetState(string key, string json) => Update(new StateRow(key, json));
+    /// <summary>Replaces the state of a key with the next save. Only the contenders without Mesh use this table.</summary>
+    internal void SetState(string key, Order order) => Update(new StateRow { Id = key, Json = JsonSerializer.Serialize(order) });
+
+    /// <summary>Reads the state of a key, and adds an order to it. The next save stores the sum.</summary>
+    internal async Task AddToStateAsync(string key, Order order)
+    {
+        var row = await Set<StateRow>().SingleAsync(state => state.Id == key);
+        var previous = JsonSerializer.Deserialize<Order>(row.Json)!;
+        row.Json = JsonSerializer.Serialize(order with { Count = previous.Count + order.Count });
+    }
 
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {
@@ -31,7 +39,12 @@ internal sealed class OrdersDb(DbContextOptions<OrdersDb> options) : DbContext(o
         modelBuilder.Entity<StateRow>().ToTable("states");
     }
 
-    private sealed record StateRow(string Id, string Json);
+    private sealed class StateRow
+    {
+        public required string Id { get; init; }
+
+        public required string Json { get; set; }
+    }
 
     private sealed record OrderRow(Guid Id, string Customer, string Article, int Count);
 }

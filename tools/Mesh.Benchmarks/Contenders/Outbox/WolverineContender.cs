@@ -35,7 +35,8 @@ internal sealed class WolverineContender(string name, TransactionMiddlewareMode?
     /// <inheritdoc/>
     public string Description =>
         $"Wolverine {Versions.Of<WolverineOptions>()}, IDbContextOutbox with envelopes mapped in the DbContext, a durable local queue with "
-        + $"{OrdersDb.MaxConnections} parallel messages, Solo mode, a precompiled handler, no telemetry, prepared statements"
+        + $"{OrdersDb.MaxConnections} parallel messages, Solo mode, a precompiled handler, no telemetry, pooled contexts, "
+        + "prepared statements"
         + (mode is null ? "" : $"; the handler inserts a row in the transaction mode {mode}");
 
     /// <inheritdoc/>
@@ -49,7 +50,7 @@ internal sealed class WolverineContender(string name, TransactionMiddlewareMode?
         var (handler, connectionString) = (new OrderPlacedHandler(mode), OrdersDb.GetConnectionString(place));
         builder.Services.AddWolverine(ExtensionDiscovery.ManualOnly, options => Configure(options, connectionString, handler));
         var host = builder.Build();
-        handler.DbOptions = host.Services.GetRequiredService<DbContextOptions<OrdersDb>>();
+        handler.Services = host.Services;
         await host.StartAsync(cancellation);
         return new WolverineNode(host, place);
     }
@@ -57,10 +58,13 @@ internal sealed class WolverineContender(string name, TransactionMiddlewareMode?
     private static void Configure(WolverineOptions options, string connectionString, OrderPlacedHandler handler)
     {
         options.Durability.Mode = DurabilityMode.Solo;
-        options.PersistMessagesWithPostgresql(connectionString, Schema);
 
-        // This registration lets EF Core insert the row and the envelope in one batch.
-        options.Services.AddDbContextWithWolverineIntegration<OrdersDb>(db => db.UseNpgsql(connectionString), Schema);
+        // Like Mesh's store, Wolverine's store has its own connections, which are not reset.
+        options.PersistMessagesWithPostgresql($"{connectionString};No Reset On Close=true", Schema);
+
+        // Wolverine's registration keeps the pool, and lets EF Core insert the row and the envelope in one batch.
+        options.Services.AddDbContextPool<OrdersDb>(db => db.UseNpgsql(connectionString));
+        options.Services.AddDbContextWithWolverineIntegration<OrdersDb>(_ => { }, Schema);
 
         // A handler of this kind is what Wolverine's code generation produces, so the benchmarks need no compiler at run time.
         options.CodeGeneration.TypeLoadMode = TypeLoadMode.Static;
@@ -75,13 +79,14 @@ internal sealed class WolverineContender(string name, TransactionMiddlewareMode?
     /// <summary>Has the steps that Wolverine generates for its transactional middleware.</summary>
     private sealed class OrderPlacedHandler(TransactionMiddlewareMode? mode) : MessageHandler<OrderPlaced>
     {
-        public DbContextOptions<OrdersDb> DbOptions { get; set; } = null!;
+        public IServiceProvider Services { get; set; } = null!;
 
         protected override async Task HandleAsync(OrderPlaced message, MessageContext context, CancellationToken cancellation)
         {
             if (mode is not null)
             {
-                await using var db = new OrdersDb(DbOptions);
+                await using var scope = Services.CreateAsyncScope();
+                var db = scope.ServiceProvider.GetRequiredService<OrdersDb>();
                 db.AddOrder(message.Order);
                 await (mode == TransactionMiddlewareMode.Eager
                     ? CommitAsync(db, context, cancellation)

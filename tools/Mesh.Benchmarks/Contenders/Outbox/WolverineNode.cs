@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Npgsql;
 using Wolverine.EntityFrameworkCore;
+using Wolverine.EntityFrameworkCore.Internals;
 
 namespace Mesh.Benchmarks.Contenders.Outbox;
 
@@ -12,6 +13,7 @@ internal sealed class WolverineNode(IHost host, ContenderPlace place) : IContend
     /// <summary>Sends one message, and checks that Wolverine has stored it: a queue that is not durable would look fast.</summary>
     public async Task ReadyAsync(CancellationToken cancellation)
     {
+        CheckRegistration();
         await EchoAsync(Workload.Keys[0], Workload.Payload);
         await using var connection = new NpgsqlConnection(OrdersDb.GetConnectionString(place));
         await connection.OpenAsync(cancellation);
@@ -36,6 +38,17 @@ internal sealed class WolverineNode(IHost host, ContenderPlace place) : IContend
     {
         await host.StopAsync();
         host.Dispose();
+    }
+
+    /// <summary>Two registrations share the context. If one replaced the other, Wolverine would look slow.</summary>
+    private void CheckRegistration()
+    {
+        using var scope = host.Services.CreateScope();
+        var db = scope.ServiceProvider.GetRequiredService<OrdersDb>();
+        if (db.ContextId.Lease == 0 || db.Model.FindEntityType(typeof(IncomingMessage)) is null)
+        {
+            throw new InvalidOperationException("Wolverine's context is not pooled, or does not map Wolverine's envelopes.");
+        }
     }
 
     private async ValueTask SaveAsync(OrderPlaced message)

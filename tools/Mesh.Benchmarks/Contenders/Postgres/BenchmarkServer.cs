@@ -19,7 +19,7 @@ internal static class BenchmarkServer
     private static DelayProxy? _proxy;
 
     /// <summary>The limit with which the server starts. Side by side, the pools of all contenders exceed PostgreSQL's default.</summary>
-    internal static int MaxConnections { get; set; } = 300;
+    internal static int MaxConnections { get; set; } = 500;
 
     /// <summary>The server's <c>shared_preload_libraries</c>. Set this before the server starts.</summary>
     internal static string Libraries { get; set; } = "";

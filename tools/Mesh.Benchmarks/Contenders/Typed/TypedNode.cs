@@ -20,6 +20,9 @@ internal sealed class TypedNode(
     private readonly IMesh _mesh = host.Services.GetRequiredService<IMesh>();
     private readonly bool _prepares = prepare is not null && place.Index == 0;
 
+    /// <summary>How many keys of the workload get the preparing call.</summary>
+    internal int PreparedKeyCount { get; init; } = Workload.KeyCount;
+
     /// <inheritdoc/>
     public override async Task ReadyAsync(CancellationToken cancellation)
     {
@@ -27,7 +30,7 @@ internal sealed class TypedNode(
         if (_prepares)
         {
             var options = new ParallelOptions { MaxDegreeOfParallelism = 64, CancellationToken = cancellation };
-            await Parallel.ForEachAsync(Workload.Keys, options, async (key, _) => await prepare!(_mesh, key, Options));
+            await Parallel.ForEachAsync(Workload.Keys.Take(PreparedKeyCount), options, async (key, _) => await prepare!(_mesh, key, Options));
         }
     }
 

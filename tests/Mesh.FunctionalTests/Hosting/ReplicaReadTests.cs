@@ -12,6 +12,7 @@ using Npgsql;
 namespace Mesh.FunctionalTests.Hosting;
 
 /// <summary>Reads of real replicas, one of which has a database connection that the test can hold.</summary>
+[System.Diagnostics.CodeAnalysis.SuppressMessage("Reliability", "CA1001", Justification = "The node disposes of its database.")]
 public sealed class ReplicaReadTests(PostgresServer postgres) : IClassFixture<PostgresServer>
 {
     private const string Service = "meters";

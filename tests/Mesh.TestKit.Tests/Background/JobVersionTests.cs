@@ -45,7 +45,7 @@ public sealed class JobVersionTests(ITestOutputHelper output) : ClusterTest(outp
         {
             for (var label = 0; label < 50; label++)
             {
-                _ = hasNewMethod ? messages.Enqueue<IModelJobs>(jobs => jobs.RunNew(1)) : messages.Enqueue<IModelJobs>(jobs => jobs.Run(1, "option"));
+                _ = hasNewMethod ? messages.Enqueue<IModelJobs>(jobs => jobs.RunAdded(1)) : messages.Enqueue<IModelJobs>(jobs => jobs.Run(1, "option"));
             }
         });
         await cluster.WaitUntilIdleAsync();
@@ -161,9 +161,9 @@ public sealed class JobVersionTests(ITestOutputHelper output) : ClusterTest(outp
 
     private sealed class NewJobs(JobWork work) : IModelJobs
     {
-        public Task Run(int label, string? option) => RunNew(label);
+        public Task Run(int label, string? option) => RunAdded(label);
 
-        public Task RunNew(int label)
+        public Task RunAdded(int label)
         {
             work.Started.Enqueue("new");
             return Task.CompletedTask;

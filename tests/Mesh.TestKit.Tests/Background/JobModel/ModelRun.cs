@@ -95,7 +95,7 @@ internal sealed class ModelRun(ModelCluster cluster, int seed)
             }
 
             var option = version == Version.Any ? null : "option";
-            job.Enqueue(jobs => version == Version.NewMethod ? jobs.RunNew(label) : jobs.Run(label, option));
+            job.Enqueue(jobs => version == Version.NewMethod ? jobs.RunAdded(label) : jobs.Run(label, option));
         }
     }
 

@@ -14,7 +14,7 @@ public interface IModelJobs
 {
     Task Run(int label, string? option = null);
 
-    Task RunNew(int label);
+    Task RunAdded(int label);
 }
 
 /// <summary>One process of the model. Its attempts ignore their tokens, and end only when the model says so.</summary>
@@ -44,5 +44,5 @@ public sealed class ModelJobs(Replica replica) : IModelJobs
 {
     public Task Run(int label, string? option) => replica.RunAsync(label);
 
-    public Task RunNew(int label) => replica.RunAsync(label);
+    public Task RunAdded(int label) => replica.RunAsync(label);
 }

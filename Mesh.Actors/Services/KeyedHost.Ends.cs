@@ -21,6 +21,11 @@ internal sealed partial class KeyedHost
         if (call.IsReader)
         {
             activation.EndReader(_clock.Monotonic());
+            if (call.Request.ReadsRow)
+            {
+                Interlocked.Decrement(ref _rowReads);
+            }
+
             if (!isAnswered)
             {
                 OnReaderEnded();

@@ -7,6 +7,7 @@ namespace Mesh.Services;
 internal sealed partial class KeyedHost
 {
     private int _readers;
+    private int _rowReads; // includes abandoned reads, until their methods end
 
     /// <summary>Number of read-only requests that were not abandoned.</summary>
     public int Readers => Volatile.Read(ref _readers);
@@ -14,11 +15,22 @@ internal sealed partial class KeyedHost
     /// <summary>Answers reads from the keys' rows; null if only owners answer reads.</summary>
     public IRowReader? RowReader { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>
+    /// Whether further reads must go to their owners. A read from a row counts against no limit of its key, so the slow or hung reads of one key
+    /// could otherwise fill the service's queue, and abandoned reads would have no limit at all.
+    /// </summary>
+    private bool HasTooManyRowReads => Volatile.Read(ref _rowReads) >= Math.Max(1, Definition.QueueLimit / 4);
+
     /// <summary>Returns why this node's <see cref="RowReader"/> must not be used now; null if it may be.</summary>
-    public string? FindRowReadObstacle(IRowReader reader) =>
-        _isDraining || IsSuspended || MissingStore is not null || Strict is null or { StandsAside: true }
-            ? "this node is starting, is stopping or stands aside"
-            : reader.FindObstacle();
+    public string? FindRowReadObstacle(IRowReader reader)
+    {
+        if (_isDraining || IsSuspended || MissingStore is not null || Strict is null or { StandsAside: true })
+        {
+            return "this node is starting, is stopping or stands aside";
+        }
+
+        return HasTooManyRowReads ? "the reads that this node is answering from rows have reached a quarter of queue-limit" : reader.FindObstacle();
+    }
 
     /// <summary>A read-only request may always be abandoned: it counts against its key's limit until it ends.</summary>
     public bool MayAbandon() => true;
@@ -38,7 +50,7 @@ internal sealed partial class KeyedHost
     /// <summary>Runs a read in an activation of its own, which no other request finds.</summary>
     private void AcceptRowRead(in IncomingRequest request)
     {
-        if (RowReader is not { } reader || _isDraining || reader.Classify(request.Payload.Span) != RequestKind.ReadOnlyCall)
+        if (RowReader is not { } reader || _isDraining || HasTooManyRowReads || reader.Classify(request.Payload.Span) != RequestKind.ReadOnlyCall)
         {
             request.Answer(Moved);
         }
@@ -68,6 +80,11 @@ internal sealed partial class KeyedHost
             case Entry.Closed:
                 OnReaderEnded();
                 return false;
+        }
+
+        if (request.ReadsRow)
+        {
+            Interlocked.Increment(ref _rowReads);
         }
 
         var call = new KeyedCall(request, this, activation, kind);

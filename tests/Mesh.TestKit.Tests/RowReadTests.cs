@@ -175,20 +175,43 @@ public sealed class RowReadTests(ITestOutputHelper output) : ClusterTest(output)
     public async Task Read_QueueIsFull_IsRejectedAsOverloaded()
     {
         await using var cluster = await StartAsync<Pad>("mesh.services.pads.queue-limit = 2");
-        var pad = GetPad(cluster);
-        Task<string>[] running = [pad.ReadSlowly(), pad.ReadSlowly()];
-        await WaitUntilAsync(() => DescribeRowReads(cluster) == "Read 2");
+        var local = GetLocalPad(cluster);
+        Task<string>[] running = [local.ReadSlowly(), local.ReadSlowly()];
+        await WaitUntilAsync(() => GetOther(cluster).Runtime.Services.FindKeyed(Service)!.Readers == 2);
 
-        var exception = await Assert.ThrowsAnyAsync<MeshException>(pad.Read);
+        var exception = await Assert.ThrowsAnyAsync<MeshException>(GetPad(cluster).Read);
 
         Mentions.All(exception.Message, "queue-limit");
         await AdvanceUntilAsync(TimeSpan.FromMilliseconds(100), () => running.All(call => call.IsCompleted));
         await Task.WhenAll(running);
     }
 
+    [Fact]
+    public async Task Read_ManySlowReadsOfOneKey_LeavePlacesForOtherKeys()
+    {
+        await using var cluster = await StartAsync<Pad>("mesh.services.pads.queue-limit = 8");
+        var running = Enumerable.Range(0, 8).Select(_ => GetPad(cluster).ReadSlowly()).ToArray();
+        await WaitUntilAsync(() => cluster.Nodes.Sum(node => node.Runtime.Services.FindKeyed(Service)!.Readers) == 8);
+
+        await GetLocalPad(cluster).Write("tea");
+
+        Mentions.All(Explain(cluster), "queue-limit");
+        await AdvanceUntilAsync(TimeSpan.FromMilliseconds(100), () => running.All(call => call.IsCompleted));
+        await Task.WhenAll(running);
+        Mentions.All(Explain(cluster), "from the key's row");
+    }
+
     private static MeshTestNode GetOther(MeshTestCluster cluster) => cluster.Nodes.Single(node => node != cluster.OwnerOf<IPad>(Key));
 
     private static IPad GetPad(MeshTestCluster cluster) => GetOther(cluster).Services.GetRequiredService<IMesh>().Get<IPad>(Key);
+
+    /// <summary>Returns a key that belongs to the replica which gets the calls.</summary>
+    private static IPad GetLocalPad(MeshTestCluster cluster)
+    {
+        var node = GetOther(cluster);
+        var key = Enumerable.Range(0, 1_000).Select(number => $"pad-{number}").First(key => cluster.OwnerOf<IPad>(key) == node);
+        return node.Services.GetRequiredService<IMesh>().Get<IPad>(key);
+    }
 
     private static string Explain(MeshTestCluster cluster) => GetOther(cluster).State.Explain(Service, Key)!.Reads ?? "";
 

@@ -21,6 +21,7 @@ internal sealed class StatefulKeys(
     IStateAuthority authority,
     KeyContextSupport support,
     ServiceVersions versions,
+    StateWarnings warnings,
     NodeContext node)
 {
     /// <summary>Returns the factory for the keys of a typed service.</summary>
@@ -78,7 +79,7 @@ internal sealed class StatefulKeys(
     private RowReader<TState>? CreateRowReader<TState>(ServiceDefinition definition, TypedService service)
         where TState : class, new() =>
         definition is { IsDurable: true, RowReads: not RowReads.Off } && authority is DatabaseAuthority database
-            ? new(definition, service, database, support, versions)
+            ? new(definition, service, database, support, versions, warnings)
             : null;
 
     private sealed class Factory<TState>(StatefulKeys keys, TypedService service, ServiceDefinition definition) : IKeyHandlerFactory

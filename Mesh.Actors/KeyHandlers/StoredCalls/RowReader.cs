@@ -16,7 +16,12 @@ namespace Mesh.KeyHandlers;
 /// that was current during that read. The reader takes no claim, and keeps nothing.
 /// </remarks>
 internal sealed class RowReader<TState>(
-    ServiceDefinition definition, TypedService service, DatabaseAuthority database, KeyContextSupport support, ServiceVersions versions)
+    ServiceDefinition definition,
+    TypedService service,
+    DatabaseAuthority database,
+    KeyContextSupport support,
+    ServiceVersions versions,
+    StateWarnings warnings)
     : IRowReader
     where TState : class, new()
 {
@@ -98,8 +103,17 @@ internal sealed class RowReader<TState>(
         try
         {
             var loaded = LoadedState<TState>.Parse(key, new ClaimedKey(0, stored), check: default, hasNewerNodes: static () => false, support.Settings.Json);
-            var mayMissMembers = loaded.State.JsonWithUnknownMembers is not null && versions.HasNewerVersion(key.Service);
-            return loaded.State.ReadError is null && !mayMissMembers ? loaded : null;
+            if (loaded.State.JsonWithUnknownMembers is { } json)
+            {
+                if (versions.HasNewerVersion(key.Service))
+                {
+                    return null;
+                }
+
+                warnings.OnUnknownMembers(key, json, support.Settings.Json.TypeOf<TState>()); // the owner may never load this key
+            }
+
+            return loaded.State.ReadError is null ? loaded : null;
         }
         catch (IncompatibleStateException)
         {

@@ -33,7 +33,7 @@ internal sealed class RouterActor : ReceiveActor, IWithTimers
     private readonly Dictionary<Link, IActorRef> _keepers = [];
     private readonly Action _onBusy;
     private long _keeperCount;
-    private volatile bool _hasBeenBusy; // since the last refresh
+    private bool _hasBeenBusy; // since the last refresh
     private volatile bool _refreshesRarely;
 
     /// <param name="router">Sends the requests.</param>
@@ -138,7 +138,7 @@ internal sealed class RouterActor : ReceiveActor, IWithTimers
     /// <summary>Runs on the thread of a request. Under light traffic, every request finds the node idle.</summary>
     private void OnBusy(IActorRef self)
     {
-        _hasBeenBusy = true;
+        Interlocked.Exchange(ref _hasBeenBusy, true);
         if (_refreshesRarely)
         {
             self.Tell(Refresh.Instance, ActorRefs.NoSender);
@@ -147,7 +147,8 @@ internal sealed class RouterActor : ReceiveActor, IWithTimers
 
     private void OnRefresh()
     {
-        (_refreshesRarely, _hasBeenBusy) = (!_hasBeenBusy && !_router.Busy.IsBusy, false);
+        _refreshesRarely = true; // set first, so that a request which arrives during the next line asks for a refresh
+        _refreshesRarely = !Interlocked.Exchange(ref _hasBeenBusy, false) && !_router.Busy.IsBusy;
         Timers.StartSingleTimer("refresh", Refresh.Instance, _refreshesRarely ? IdleRefreshInterval : RefreshInterval);
         var before = _router.Routes;
         var refreshed = _routes.Refresh(before);

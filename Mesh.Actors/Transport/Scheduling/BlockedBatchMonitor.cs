@@ -8,7 +8,7 @@ namespace Mesh.Transport;
 /// </summary>
 /// <remarks>
 /// The checks run on a dedicated thread. A timer would need a pool thread, and the handlers may be blocking all of those. A batch pays only
-/// two writes to a field of its <see cref="BatchWorker"/> for being monitored.
+/// two writes to a field of its <see cref="BatchWorker"/>, and one memory barrier, for being monitored.
 /// </remarks>
 internal sealed class BlockedBatchMonitor(TimeProvider clock)
 {
@@ -59,6 +59,7 @@ internal sealed class BlockedBatchMonitor(TimeProvider clock)
         }
 
         worker.Begin(batch);
+        Interlocked.MemoryBarrier(); // a watch that is ending must see this batch, or this thread must see that the watch has ended
         if (ChecksItself && Volatile.Read(ref _watching) == 0 && !WorkPool.IsSimulated)
         {
             StartToWatch();

@@ -115,7 +115,14 @@ internal sealed record ReplicaFormation(Safeguards Safeguards)
             return new BootstrapDecision.Waits("a node that started at the same time has not answered yet");
         }
 
-        if (FindOtherName(listing) is { } other)
+        // A row with this node's address is that of an earlier process, or of a node on another machine. Only the latter keeps its row live.
+        if (now - unansweredSince < WaitForRunningNodes
+            && listing.AheadWithOtherNames.Any(row => row.Address == listing.Self.Address && row.Age < NodeListing.RecentFor))
+        {
+            return new BootstrapDecision.Waits("the table mesh_node lists a node with this address and another cluster name, which may be running");
+        }
+
+        if (listing.AheadWithOtherNames.FirstOrDefault(NodeListing.IsLive) is { } other) // a second cluster would run that cluster's stored work
         {
             return new BootstrapDecision.IsRefused(
             [
@@ -130,11 +137,6 @@ internal sealed record ReplicaFormation(Safeguards Safeguards)
                 "nodes of Mesh 1.2.2 or earlier may be using the database, and would answer with stale state. Upgrade or stop those nodes")
             : new BootstrapDecision.Forms();
     }
-
-    /// <summary>Returns a running node with another name. A second cluster would run the stored work of that node's cluster.</summary>
-    private static NodeRow? FindOtherName(NodeListing listing) => listing.Self.ClusterName is { } name
-        ? listing.ContactsAhead.FirstOrDefault(row => NodeListing.IsLive(row) && row.ClusterName is not null && row.ClusterName != name)
-        : null;
 
     /// <summary>Returns whether no other node needs time to see this node's row.</summary>
     /// <remarks>Each node writes its row before it reads the table, so at most one of two nodes finds itself alone.</remarks>

@@ -38,15 +38,18 @@ internal sealed record NodeListing(NodeRow Self, IReadOnlyList<NodeRow> Rows)
     public IEnumerable<NodeRow> Contacts => Replicas.Where(row => row.Address != Self.Address);
 
     /// <summary>The contacts that take precedence in forming a cluster: those that are in a cluster, or older than this node.</summary>
-    public IEnumerable<NodeRow> ContactsAhead
-    {
-        get
-        {
-            var older = Rows.TakeWhile(row => row.Id != Self.Id).Select(row => row.Id).ToHashSet();
-            return Contacts.Where(row => row.Cluster is not null || older.Contains(row.Id));
-        }
-    }
+    public IEnumerable<NodeRow> ContactsAhead => SelectAhead(Contacts);
+
+    /// <summary>The replicas at any address that take precedence, and have a cluster name other than this node's. Empty if this node has no name.</summary>
+    public IEnumerable<NodeRow> AheadWithOtherNames =>
+        Self.ClusterName is { } name ? SelectAhead(Replicas).Where(row => (row.ClusterName ?? name) != name) : [];
 
     /// <summary>Whether a row is evidence that its node is running.</summary>
     public static bool IsLive(NodeRow row) => row.Age < LiveFor;
+
+    private IEnumerable<NodeRow> SelectAhead(IEnumerable<NodeRow> rows)
+    {
+        var older = Rows.TakeWhile(row => row.Id != Self.Id).Select(row => row.Id).ToHashSet();
+        return rows.Where(row => row.Cluster is not null || older.Contains(row.Id));
+    }
 }

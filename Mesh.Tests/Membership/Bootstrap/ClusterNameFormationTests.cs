@@ -14,7 +14,23 @@ public sealed class ClusterNameFormationTests
     [InlineData(null, "production", 1, false)]
     public void Decide_NoMemberAnswers_IsRefusedOnlyBesideARunningNodeWithAnotherName(string? own, string? other, int ageSeconds, bool isRefused)
     {
-        var self = new NodeRow("b#1", "b:4053", Cluster: null, []) { CertificateHash = "b", ClusterName = own };
+        var decision = Decide("b:4053", own, other, ageSeconds, ReplicaFormation.WaitForRunningNodes);
+
+        Assert.IsType(isRefused ? typeof(BootstrapDecision.IsRefused) : typeof(BootstrapDecision.Forms), decision);
+    }
+
+    [Theory]
+    [InlineData("production", 1, 20, typeof(BootstrapDecision.IsRefused))] // two machines that both use a loopback address
+    [InlineData("production", 1, 0, typeof(BootstrapDecision.Waits))]
+    [InlineData("production", 9, 0, typeof(BootstrapDecision.Waits))]
+    [InlineData("production", 16, 15, typeof(BootstrapDecision.Forms))] // the node was killed, and was then renamed
+    [InlineData("staging", 1, 0, typeof(BootstrapDecision.Forms))]
+    public void Decide_RowHasTheOwnAddress_IsRefusedOnlyIfAnotherNameStaysLive(string other, int ageSeconds, int waitedSeconds, Type expected) =>
+        Assert.IsType(expected, Decide("a:4053", "staging", other, ageSeconds, TimeSpan.FromSeconds(waitedSeconds)));
+
+    private static BootstrapDecision Decide(string address, string? own, string? other, int ageSeconds, TimeSpan waited)
+    {
+        var self = new NodeRow("b#1", address, Cluster: null, []) { CertificateHash = "b", ClusterName = own };
         var member = new NodeRow("a#1", "a:4053", "one", [])
         {
             CertificateHash = "a",
@@ -24,9 +40,6 @@ public sealed class ClusterNameFormationTests
         };
         var listing = new NodeListing(self, [member, self]) { ReadableFor = TimeSpan.FromMinutes(1) };
         var formation = new ReplicaFormation(Safeguards.All).Observe(listing, tableError: null, TimeSpan.Zero);
-
-        var decision = formation.Decide(listing, tableError: null, ReplicaFormation.WaitForRunningNodes);
-
-        Assert.IsType(isRefused ? typeof(BootstrapDecision.IsRefused) : typeof(BootstrapDecision.Forms), decision);
+        return formation.Decide(listing, tableError: null, waited);
     }
 }

@@ -21,7 +21,12 @@ internal sealed class PoolEvents : EventListener
     private volatile bool _isEnabled;
     private volatile bool _hasSeenEvent;
 
-    private PoolEvents() => _works = _isEnabled && Probe();
+    private PoolEvents()
+    {
+        // .NET creates the source of the events when the pool is first used. A console program may not have used the pool yet.
+        ThreadPool.UnsafeQueueUserWorkItem(static _ => { }, null);
+        _works = _isEnabled && Probe();
+    }
 
     /// <summary>Starts to listen, once for the process. Returns false if the runtime does not report the pool's items.</summary>
     public static bool TryStart() => Listener.Value._works;

@@ -8,7 +8,7 @@ using Mesh.Transport;
 namespace Mesh.Routing;
 
 /// <summary>This node as a candidate of its own routes: never suspect, and reached without a connection.</summary>
-internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink sink, StandAsideState? standAside = null) : IPeer
+internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink sink, StandAsideState? standAside = null) : IPeer, IRowReadingPeer
 {
     private int _inFlight;
 
@@ -74,11 +74,9 @@ internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink s
         return SendResult.Sent;
     }
 
-    /// <summary>Whether this node can now answer a service's read-only calls from the rows of its keys.</summary>
     public bool CanReadRows(string service) =>
         services.FindKeyed(service) is { RowReader: { } reader } host && host.FindRowReadObstacle(reader) is null;
 
-    /// <summary>Describes who answers the read-only calls of another node's key; null if <c>row-reads</c> does not apply to the service.</summary>
     public string? DescribeReads(string service)
     {
         if (services.FindKeyed(service) is not { RowReader: { } reader } host)

@@ -2,6 +2,7 @@ using Mesh.Capabilities;
 using Mesh.Configuration;
 using Mesh.Invoking;
 using Mesh.Storage;
+using Mesh.Workflows;
 
 namespace Mesh.KeyHandlers;
 
@@ -15,7 +16,7 @@ internal static class RowReadRules
     public static string? FindExclusion(ServiceDefinition definition, TypedService service) => service.Class switch
     {
         _ when definition.StaleReads != StaleReads.Never => "stale-reads needs the state in the owner's memory",
-        var type when type.IsTrusted || DurableServices.IsWorkflow(definition) => "the service is a workflow or is built in",
+        var type when type.IsTrusted || WorkflowArguments.IsWorkflow(type.Contract.Type) => "the service is a workflow or is built in",
         { IsLive: true } => "the service has live objects, timers or hooks",
         { HasCollections: true } => "the service has collections",
         var type when type.Has(ServiceNeeds.CommitParticipants) => "the service uses the application's tables",

@@ -114,7 +114,7 @@ internal sealed record ServiceRoutes(ServiceView Service, IPeer[] Peers, Service
     public Route? FindRowRead(ulong position) =>
         FindLocalPeerUnlessOwner(position)?.CanReadRows(Service.Name) == true ? new Route(_self, RouteRule.RowRead) : null;
 
-    /// <inheritdoc cref="LocalPeer.DescribeReads"/>
+    /// <inheritdoc cref="IRowReadingPeer.DescribeReads"/>
     public string? DescribeReads(ulong position) => FindLocalPeerUnlessOwner(position)?.DescribeReads(Service.Name);
 
     /// <summary>Chooses the node for a request whose decision is recorded.</summary>
@@ -153,6 +153,6 @@ internal sealed record ServiceRoutes(ServiceView Service, IPeer[] Peers, Service
     public RouteQuery Query(ulong position, ReadOnlySpan<string> tried) =>
         new(Ring, Peers, position, tried, KeepsState, Conditions);
 
-    private LocalPeer? FindLocalPeerUnlessOwner(ulong position) =>
-        IsDurable && _self >= 0 && Ring.OwnerAt(position) != _self ? (LocalPeer)Peers[_self] : null;
+    private IRowReadingPeer? FindLocalPeerUnlessOwner(ulong position) =>
+        IsDurable && _self >= 0 && Ring.OwnerAt(position) != _self ? Peers[_self] as IRowReadingPeer : null;
 }

@@ -9,6 +9,9 @@ internal sealed record CommandEnvironment(TextWriter Out, TextWriter Error, Func
     /// <summary>The names of all variables that are set.</summary>
     internal IEnumerable<string> Variables { get; init; } = [];
 
+    /// <summary>Whether standard output is a terminal.</summary>
+    internal bool IsTerminal { get; init; }
+
     /// <summary>How long <c>--health</c> waits for the node's answer.</summary>
     internal TimeSpan HealthTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
@@ -22,6 +25,7 @@ internal sealed record CommandEnvironment(TextWriter Out, TextWriter Error, Func
         return new(Console.Out, Console.Error, System.Environment.GetEnvironmentVariable)
         {
             Variables = [.. System.Environment.GetEnvironmentVariables().Keys.Cast<string>()],
+            IsTerminal = !Console.IsOutputRedirected,
         };
     }
 }

@@ -102,6 +102,11 @@ internal static class NodeCommand
                 .. UnreadSections.Find(new SettingsReader(plans[0].Config, Config.Empty)).Select(section => section.ToString()),
             ],
         });
+        if (around.IsTerminal)
+        {
+            plans = NodePlans.ForTerminal(plans);
+        }
+
         return arguments.CheckConfig
             ? Report(plans, files, around)
             : await NodeGroup.RunAsync(plans, reload, around.Out, around.Error, extras).ConfigureAwait(false);

@@ -24,6 +24,12 @@ internal sealed record NodePlan(Config Config, MeshOptions Options, GatewayOptio
     /// </summary>
     internal ImmutableArray<string> Unread { get; init; } = [];
 
+    /// <summary>Whether this node is one of several, and a file or a variable sets a log level, even if the value equals the default.</summary>
+    internal bool HasExplicitLogLevel { get; init; }
+
+    /// <summary>The filter of the terminal that the nodes of this process share; null to print the whole log.</summary>
+    internal TerminalLog? Terminal { get; init; }
+
     /// <summary>The addresses of this node's gateway, for the detection of forwarding loops.</summary>
     internal GatewayEntry GatewayEntry => new(
         [.. new[] { Gateway.Host, Options.Node.Hostname }

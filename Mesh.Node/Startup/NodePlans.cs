@@ -43,7 +43,30 @@ internal static class NodePlans
             .Select(number => ReadOne(OfNode(first, number, nodes).WithFallback(config)))
             .ToImmutableArray();
         faults = [.. read.SelectMany(one => one.Faults).Distinct()];
-        return faults.IsEmpty ? ([.. read.Select(one => one.Plan!)], []) : ([], faults);
+        var hasLogLevel = SetsLogLevel(sources, environment);
+        return faults.IsEmpty ? ([.. read.Select(one => one.Plan! with { HasExplicitLogLevel = hasLogLevel })], []) : ([], faults);
+    }
+
+    /// <summary>Shortens the output of several nodes in a terminal, unless the user has chosen a log level or JSON.</summary>
+    internal static ImmutableArray<NodePlan> ForTerminal(ImmutableArray<NodePlan> plans)
+    {
+        if (plans.Length == 1 || plans[0].HasExplicitLogLevel || plans[0].Options.Log.IsJson)
+        {
+            return plans;
+        }
+
+        var terminal = new TerminalLog();
+        return [.. plans.Select(plan => plan with { Terminal = terminal })];
+    }
+
+    /// <summary>Replaces the default levels with a marker, which remains only if no file and no variable sets a level.</summary>
+    private static bool SetsLogLevel(IEnumerable<HoconSource> sources, Func<string, string?> environment)
+    {
+        const string Unset = "unset";
+        string[] keys = ["mesh.log.level", "akka.loglevel"];
+        var markers = new HoconSource("markers", string.Join('\n', keys.Select(key => $"{key} = {Unset}")));
+        var config = MeshConfig.Load(sources.Prepend(markers), environment).Config!;
+        return keys.Any(key => config.GetString(key) != Unset);
     }
 
     private static (NodePlan? Plan, ImmutableArray<string> Faults) ReadOne(Config config)

@@ -119,6 +119,11 @@ internal sealed class Reload : IDisposable
             log.SettingsWait(waiting.Length, string.Join(", ", waiting.Take(MaxKeys)));
         }
 
+        if (plan.HasExplicitLogLevel)
+        {
+            host.Plan.Terminal?.ShowAll();
+        }
+
         host.Services.GetRequiredService<LogLevels>().Configure(plan.Options.Log.Level); // at last: it may silence the lines above
     }
 

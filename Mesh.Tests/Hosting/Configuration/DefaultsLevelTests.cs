@@ -35,27 +35,38 @@ public sealed class DefaultsLevelTests
     public void Defaults_WithV19_DifferInExactlyTheseValues()
     {
         var (without, with) = (new SettingsReader(Config.Empty, Reference), new SettingsReader(ConfigurationFactory.ParseString(Level), Reference));
+        string[] released =
+        [
+            "mesh.authorization.check-sends-without-user = on",
+            "mesh.authorization.check-workflow-calls = on",
+            "mesh.authorization.require-known-scheme = on",
+            "mesh.cluster.keep-starved = on",
+            "mesh.service-defaults.max-queue-wait = 1s",
+            "mesh.service-defaults.on-rollback = restore-state",
+            "mesh.service-defaults.ordered-deletion = on",
+            "mesh.service-defaults.repeated-sends = deliver",
+            "mesh.service-defaults.replace-due-messages = on",
+            "mesh.service-defaults.row-reads = auto",
+            "mesh.service-defaults.runs-wait-for-abandoned = on",
+            "mesh.service-defaults.strict-deletion = on",
+            "mesh.service-defaults.unknown-job-arguments = wait",
+            "mesh.state.lease-clock = database",
+            "mesh.state.refuse-stale-sends = on",
+            "mesh.workflows.strict-cancellation = on",
+        ];
 
-        Assert.Equal(
-            [
-                "mesh.authorization.check-sends-without-user = on",
-                "mesh.authorization.check-workflow-calls = on",
-                "mesh.authorization.require-known-scheme = on",
-                "mesh.cluster.keep-starved = on",
-                "mesh.service-defaults.max-queue-wait = 1s",
-                "mesh.service-defaults.on-rollback = restore-state",
-                "mesh.service-defaults.ordered-deletion = on",
-                "mesh.service-defaults.repeated-sends = deliver",
-                "mesh.service-defaults.replace-due-messages = on",
-                "mesh.service-defaults.row-reads = auto",
-                "mesh.service-defaults.runs-wait-for-abandoned = on",
-                "mesh.service-defaults.strict-deletion = on",
-                "mesh.service-defaults.unknown-job-arguments = wait",
-                "mesh.state.lease-clock = database",
-                "mesh.state.refuse-stale-sends = on",
-                "mesh.workflows.strict-cancellation = on",
-            ],
-            with.Defaults.Except(without.Defaults).Select(pair => $"{pair.Key} = {pair.Value}"));
+        AssertIsReleased(DefaultsLevels.GetValues("V1_9")); // also finds an added value that equals the value without a level
+        AssertIsReleased(with.Defaults.Except(without.Defaults));
+
+        void AssertIsReleased(IEnumerable<KeyValuePair<string, Setting>> values)
+        {
+            var actual = values.Select(pair => $"{pair.Key} = {pair.Value}").ToArray();
+            Assert.True(
+                released.Order().SequenceEqual(actual.Order()),
+                "The level V1_9 has changed, but a released level never changes. Restore V1_9, and add a new level to DefaultsLevels and "
+                + $"MeshDefaults. Do not edit this test. Missing: [{string.Join(", ", released.Except(actual))}]. "
+                + $"Unexpected: [{string.Join(", ", actual.Except(released))}].");
+        }
     }
 
     [Fact]

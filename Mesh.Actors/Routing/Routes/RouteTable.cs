@@ -38,7 +38,7 @@ internal sealed record ServiceRoutes(ServiceView Service, IPeer[] Peers, Service
 {
     private readonly IRoutePolicy _keyed = RoutePolicies.Named(Definition.Policy);
     private readonly IRoutePolicy _keyless = RoutePolicies.Named(Definition.KeylessPolicy);
-    private readonly int _self = Array.FindIndex(Peers, peer => peer is LocalPeer); // -1 if this node does not offer the service
+    private readonly int _self = Array.FindIndex(Peers, peer => peer is IRowReadingPeer); // -1 if this node does not offer the service
 
     public Ring Ring => Service.Ring;
 
@@ -154,5 +154,5 @@ internal sealed record ServiceRoutes(ServiceView Service, IPeer[] Peers, Service
         new(Ring, Peers, position, tried, KeepsState, Conditions);
 
     private IRowReadingPeer? FindLocalPeerUnlessOwner(ulong position) =>
-        IsDurable && _self >= 0 && Ring.OwnerAt(position) != _self ? Peers[_self] as IRowReadingPeer : null;
+        IsDurable && _self >= 0 && Ring.OwnerAt(position) != _self ? (IRowReadingPeer)Peers[_self] : null;
 }

@@ -47,7 +47,7 @@ internal sealed partial class KeyedHost
 
     public void OnHung(RunningRequest request) => ReportHungCall(request, Log);
 
-    /// <summary>Runs a read in an activation of its own, which no other request finds.</summary>
+    /// <summary>Runs a read in a temporary activation, which other requests do not share.</summary>
     private void AcceptRowRead(in IncomingRequest request)
     {
         if (RowReader is not { } reader || _isDraining || HasTooManyRowReads || reader.Classify(request.Payload.Span) != RequestKind.ReadOnlyCall)

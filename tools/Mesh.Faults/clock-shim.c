@@ -1,7 +1,7 @@
 /* Moves the clocks of one process while it runs.
    gcc -O2 -shared -fPIC -o clock-shim.so clock-shim.c -ldl; LD_PRELOAD=clock-shim.so MESH_FAULTS_CLOCK=FILE program
    FILE holds two 64-bit numbers in the machine's own byte order: nanoseconds to add to the wall clock, and nanoseconds for which the
-   process's machine was paused. No clock has counted those, as in a virtual machine. */
+   process's machine was paused. The monotonic clocks have not counted those, as in a virtual machine. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -71,7 +71,7 @@ int clock_gettime(clockid_t clock, struct timespec *now)
     switch (clock) {
     case CLOCK_REALTIME:
     case CLOCK_REALTIME_COARSE:
-        shift(now, clocks->ahead - clocks->paused);
+        shift(now, clocks->ahead);
         break;
     case CLOCK_MONOTONIC:
     case CLOCK_MONOTONIC_COARSE:

@@ -71,7 +71,7 @@ internal sealed partial class FaultyNode(int number, INodeNetwork network, NodeS
         await _process.EndsWithinAsync(TimeSpan.FromSeconds(10)).ConfigureAwait(false);
     }
 
-    /// <summary>Freezes the process by SIGSTOP. A clock of its own stands still from then on, as in a paused virtual machine.</summary>
+    /// <summary>Freezes the process by SIGSTOP. If it has its own monotonic clock, that clock stops, as in a paused virtual machine.</summary>
     internal async Task FreezeAsync()
     {
         await _process!.StopAsync().ConfigureAwait(false);

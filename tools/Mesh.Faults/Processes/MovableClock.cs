@@ -4,9 +4,12 @@ using Mesh.Faults.Records;
 namespace Mesh.Faults.Processes;
 
 /// <summary>
-/// The clocks of one node's machine. They are right until the wall clock is moved, or the machine is paused: no clock of a virtual machine
-/// counts that time.
+/// The clocks of one node's machine. The wall clock can be moved, and the monotonic clock stands still while the machine is paused.
 /// </summary>
+/// <remarks>
+/// The wall clock is right after a pause, as if the host had corrected it. Otherwise the nodes' wall clocks would soon differ by more than
+/// 3 seconds, beyond which Mesh does not keep the order of a moving key's messages.
+/// </remarks>
 internal sealed class MovableClock
 {
     private readonly string _shim;
@@ -47,10 +50,10 @@ internal sealed class MovableClock
         Write();
     }
 
-    /// <summary>Stops all clocks. Nobody may read them until they go on.</summary>
+    /// <summary>Stops the monotonic clock. No process may read that clock until it continues.</summary>
     internal void Stop() => _stoppedAt = Monotonic.Now;
 
-    /// <summary>Lets the clocks go on where they stood.</summary>
+    /// <summary>Lets the monotonic clock continue from where it stopped.</summary>
     internal void Continue()
     {
         _paused += Monotonic.Duration(Monotonic.Now - _stoppedAt);

@@ -7,8 +7,8 @@ using Mesh.Faults.Records;
 namespace Mesh.Faults.Scenarios;
 
 /// <summary>
-/// Nodes in virtual machines that are paused, as for a migration or a snapshot. No clock of such a machine counts that time, so the
-/// node can't know that others have done its work meanwhile.
+/// Nodes in virtual machines that are paused, as for a migration or a snapshot. The monotonic clock of such a machine does not count
+/// that time, so the node cannot know that other nodes have done its work meanwhile.
 /// </summary>
 internal static class PausedMachineScenarios
 {

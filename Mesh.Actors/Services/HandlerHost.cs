@@ -226,7 +226,7 @@ internal sealed class HandlerHost(
         WaitLimit?.OnCallEnded();
         if (wait is { } waited)
         {
-            _limiter.Overload.OnEnded(waited, Now, outcome, isCanceled);
+            _limiter.Overload.OnEnded(waited, Now, outcome, isCanceled, hasWaitLimit: WaitLimit is not null);
         }
     }
 

@@ -50,7 +50,8 @@ internal sealed partial class KeyedCall
     {
         if (_leftQueueAt != Never && !activation.Handler.StoreMayBeLost)
         {
-            activation.Overload!.OnEnded(new(_queuedAt, _leftQueueAt, Deadline), host.Now, answer.Outcome, IsInterrupted);
+            var wait = new QueueWait(_queuedAt, _leftQueueAt, Deadline);
+            activation.Overload!.OnEnded(wait, host.Now, answer.Outcome, IsInterrupted, hasWaitLimit: host.WaitLimit is not null);
         }
 
         if (IsFromCaller)

@@ -22,7 +22,8 @@ public sealed class StoredQueueTests
         rig.Clock.Advance(TimeSpan.FromSeconds(28));
         for (var call = 0; call < OverloadRule.TimeoutsUntilShedding; call++)
         {
-            rig.Activation.Overload!.OnEnded(new(queuedAt, rig.Host.Now, rig.Host.Now), rig.Host.Now, Outcome.Unknown, isCanceled: false);
+            rig.Activation.Overload!.OnEnded(
+                new(queuedAt, rig.Host.Now, rig.Host.Now), rig.Host.Now, Outcome.Unknown, isCanceled: false, hasWaitLimit: false);
         }
 
         var recent = rig.Call("add 5");

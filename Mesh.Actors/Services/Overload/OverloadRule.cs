@@ -4,7 +4,7 @@ namespace Mesh.Services;
 
 /// <summary>
 /// Decides which calls one queue rejects (load shedding). After three calls have started late and timed out, a call may wait only a tenth
-/// of its time, until the queue is empty. A caller's cancellation counts as a timeout. The rule has no clock and does no I/O. Thread-safe.
+/// of its time, until the queue is empty. A caller's cancellation can count as a timeout. The rule has no clock and does no I/O. Thread-safe.
 /// </summary>
 /// <remarks>Decision 53 gives the reasons. A call that does not wait never reaches this class.</remarks>
 internal sealed class OverloadRule
@@ -92,7 +92,10 @@ internal sealed class OverloadRule
     /// <param name="now">The monotonic time.</param>
     /// <param name="outcome">The outcome of the run.</param>
     /// <param name="isCanceled">Whether the call's token was canceled, so that no caller gets the answer.</param>
-    public void OnEnded(in QueueWait wait, TimeSpan now, Outcome outcome, bool isCanceled)
+    /// <param name="hasWaitLimit">
+    /// Whether the service has <c>max-queue-wait</c>. Otherwise a cancellation is no timeout, so that patient callers can wait until their deadlines.
+    /// </param>
+    public void OnEnded(in QueueWait wait, TimeSpan now, Outcome outcome, bool isCanceled, bool hasWaitLimit)
     {
         var runTime = now - wait.LeftAt;
         var isAnswered = outcome is Outcome.Replied or Outcome.Refused;
@@ -101,11 +104,14 @@ internal sealed class OverloadRule
         var hasTimedOut = now >= (isAnswered ? wait.Deadline : wait.Deadline - wait.TenthOfBudget);
         using (_gate.Enter())
         {
-            if (isCanceled && !hasTimedOut)
+            if (hasTimedOut)
             {
-                OnCanceled(wait, now);
+                if (wait.IsLate && wait.QueuedAt >= _emptyAt)
+                {
+                    AddTimeout(wait, now, patience: TimeSpan.MaxValue);
+                }
             }
-            else if (!hasTimedOut)
+            else if (!isCanceled)
             {
                 _timeouts = _timeouts.Offset(runTime);
                 if (isAnswered)
@@ -113,9 +119,9 @@ internal sealed class OverloadRule
                     _runTime = _runTime == TimeSpan.Zero ? runTime : _runTime + new TimeSpan((runTime - _runTime).Ticks / AveragedCalls);
                 }
             }
-            else if (wait.IsLate && wait.QueuedAt >= _emptyAt)
+            else if (hasWaitLimit)
             {
-                AddTimeout(wait, now, patience: TimeSpan.MaxValue);
+                OnCanceled(wait, now);
             }
         }
     }

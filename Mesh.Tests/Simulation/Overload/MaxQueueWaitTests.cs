@@ -7,6 +7,7 @@ namespace Mesh.Tests.Simulation.Overload;
 public sealed class MaxQueueWaitTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LongLimit = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     [Theory]
@@ -33,19 +34,32 @@ public sealed class MaxQueueWaitTests
     [InlineData(QueueKind.StoredKey, 50, 1.5, 60)]
     [InlineData(QueueKind.StoredKey, 50, 10, 60)]
     [InlineData(QueueKind.Stateless, 700, 4, 15)]
-    public Task CallersThatCancel_WithoutTheLimit_GetMostOfTheRate(QueueKind kind, int methodMilliseconds, double load, int seconds) => Task.Run(() =>
+    public Task CallersThatCancel_BeforeALongLimit_GetMostOfTheRate(QueueKind kind, int methodMilliseconds, double load, int seconds) => Task.Run(() =>
     {
-        var run = new OverloadRun(kind, methodMilliseconds) { Patience = Patience, CallersCancel = true };
+        var run = new OverloadRun(kind, methodMilliseconds, maxQueueWait: LongLimit) { Patience = Patience, CallersCancel = true };
         run.Offer(load, seconds: 10);
 
         Assert.InRange(run.Offer(load, seconds), 0.6, 1.1);
         Mentions.Any(run.Log.All, "Queue overloaded");
     });
 
+    [Theory]
+    [InlineData(QueueKind.StoredKey, 200, 1.6)]
+    [InlineData(QueueKind.Stateless, 700, 4)]
+    public Task CallersThatCancel_WithoutTheLimit_CauseNoRejection(QueueKind kind, int methodMilliseconds, double load) => Task.Run(() =>
+    {
+        var run = new OverloadRun(kind, methodMilliseconds) { Patience = Patience, CallersCancel = true };
+
+        run.Offer(load, seconds: 25);
+
+        Assert.Contains(run.Calls, call => call.StartedAt - call.SentAt > Patience * 0.9);
+        Assert.DoesNotContain(run.Calls, call => call.IsOverloaded);
+    });
+
     [Fact]
     public Task Burst_ThreeCallersCancelInTurn_ShedsNoOtherCall() => Task.Run(() =>
     {
-        var run = new OverloadRun(QueueKind.StoredKey, 1_000) { HasFixedTimes = true };
+        var run = new OverloadRun(QueueKind.StoredKey, 1_000, maxQueueWait: LongLimit) { HasFixedTimes = true };
         var calls = run.Burst(10);
         run.Pass(1);
         foreach (var call in calls[1..4])
@@ -62,7 +76,7 @@ public sealed class MaxQueueWaitTests
     [Fact]
     public Task Burst_OneTokenCancelsItsRunningCalls_ShedsNoOtherCall() => Task.Run(() =>
     {
-        var run = new OverloadRun(QueueKind.Stateless, 1_000) { HasFixedTimes = true };
+        var run = new OverloadRun(QueueKind.Stateless, 1_000, maxQueueWait: LongLimit) { HasFixedTimes = true };
         var calls = run.Burst(4 * 256);
         run.Pass(1.1);
         Array.ForEach(calls[256..512], run.Cancel);

@@ -148,6 +148,9 @@ public sealed record ServiceDefinition
     /// <summary>Whether a cancellation or a replacement also removes a delayed message that has become due.</summary>
     internal bool ReplacesDueMessages { get; init; }
 
+    /// <summary>Whether the cancellation of a running job covers the job that its attempt enqueues under its own ID.</summary>
+    internal bool CancelsSuccessors { get; init; }
+
     /// <summary>What happens when a retry repeats a send that has no message ID.</summary>
     internal RepeatedSends RepeatedSends { get; init; }
 

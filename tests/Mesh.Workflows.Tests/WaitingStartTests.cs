@@ -47,7 +47,7 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
     [InlineData("start", true, WorkflowPhase.Cancelled)]
     public async Task CancelOrTerminate_TheStartIsDelayed_SparesOnlyALaterStart(string? name, bool isInMailbox, WorkflowPhase phase)
     {
-        await (isInMailbox ? HoldMessagesAsync() : StartClusterAsync(DelayedJobAsync));
+        await (isInMailbox ? HoldMessagesAsync(strictCancellation: "on") : StartClusterAsync(DelayedJobAsync));
 
         // A restart would also begin after the cancellation has ended the instance. In the mailbox, the start is already due.
         await SendLaterAsync(isInMailbox ? TimeSpan.Zero : Day);
@@ -64,6 +64,22 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
 
         ValueTask SendLaterAsync(TimeSpan delay) =>
             Cluster.SendAsync(messages => messages.To<ICase>(Key).SendAfter(delay, job => job.StartAsync("now", Restart), name));
+    }
+
+    [Theory]
+    [InlineData(CurrentMesh.WithoutLevel, 2)]
+    [InlineData("", 1)]
+    public async Task Cancel_OfAnEndedRun_RemovesItsDelayedRestartOnlyWithTheLevel(string hocon, int runs)
+    {
+        await StartClusterAsync(DelayedJobAsync, hocon: hocon);
+        await Case.StartAsync("now");
+        await Cluster.SendAsync(messages => messages.To<ICase>(Key).SendAfter(Day, job => job.StartAsync("now", Restart)));
+        await Cluster.WaitUntilIdleAsync();
+
+        await Case.CancelAsync();
+        await Cluster.AdvanceAsync(2 * Day);
+
+        Assert.Equal((WorkflowPhase.Completed, runs), ((await Case.GetStatusAsync()).Phase, Effects.Length));
     }
 
     [Fact]

@@ -47,6 +47,7 @@ internal static class IneffectiveSettings
             "it applies only to typed services whose state or messages are in a store. Configure a store, or remove the setting."),
         new("job-records", (service, _) => !HasBackgroundWork(service), OnlyBackground),
         new("cancel-job", (service, _) => !service.ReceivesMessages, OnlyBackground),
+        new("cancel-successors", (service, _) => !service.ReceivesMessages, OnlyBackground),
         new("unknown-job-arguments", (service, _) => !service.ReceivesMessages, OnlyBackground),
         new("moved-jobs", (service, _) => !service.IsDurable, OnlyStored),
         new("failure-cause", (service, _) => !service.ReceivesMessages, OnlyBackground),

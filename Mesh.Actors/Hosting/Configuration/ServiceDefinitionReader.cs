@@ -134,6 +134,7 @@ internal static class ServiceDefinitionReader
         HasStrictDeletion = settings.Flag($"{section}.strict-deletion", $"{Defaults}.strict-deletion"),
         HasOrderedDeletion = settings.Flag($"{section}.ordered-deletion", $"{Defaults}.ordered-deletion"),
         ReplacesDueMessages = settings.Flag($"{section}.replace-due-messages", $"{Defaults}.replace-due-messages"),
+        CancelsSuccessors = settings.Flag($"{section}.cancel-successors", $"{Defaults}.cancel-successors"),
         BackgroundTimeout = settings.DurationOr(
             "auto", $"{section}.background-timeout", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1), $"{Defaults}.background-timeout")
             ?? GetAutomaticBackgroundTimeout(requests),

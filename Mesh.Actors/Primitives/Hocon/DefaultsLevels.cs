@@ -23,6 +23,7 @@ internal static class DefaultsLevels
             ("mesh.service-defaults.ordered-deletion", "on"),
             ("mesh.service-defaults.unknown-job-arguments", "wait"),
             ("mesh.service-defaults.replace-due-messages", "on"),
+            ("mesh.service-defaults.cancel-successors", "on"),
             ("mesh.service-defaults.runs-wait-for-abandoned", "on"),
             ("mesh.state.refuse-stale-sends", "on"),
             ("mesh.state.lease-clock", "database"),

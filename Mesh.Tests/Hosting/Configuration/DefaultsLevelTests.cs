@@ -46,6 +46,7 @@ public sealed class DefaultsLevelTests
             "mesh.service-defaults.ordered-deletion = on",
             "mesh.service-defaults.repeated-sends = deliver",
             "mesh.service-defaults.replace-due-messages = on",
+            "mesh.service-defaults.cancel-successors = on",
             "mesh.service-defaults.row-reads = auto",
             "mesh.service-defaults.runs-wait-for-abandoned = on",
             "mesh.service-defaults.strict-deletion = on",

@@ -62,6 +62,7 @@ internal static class NodeVerb
                 JournalServices.AddTo(mesh);
                 BacklogServices.AddTo(mesh);
                 ContainmentServices.AddTo(mesh);
+                RouteServices.AddTo(mesh);
                 OverloadServices.AddTo(mesh);
                 NumberList.AddTo(mesh);
                 if (Environment.GetEnvironmentVariable(TallyService.Variable) is { Length: > 0 })

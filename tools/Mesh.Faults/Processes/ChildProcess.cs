@@ -9,6 +9,7 @@ internal sealed class ChildProcess : IAsyncDisposable
     private readonly StreamWriter _output;
     private readonly Lock _disposal = new();
     private bool _isDisposed;
+    private int? _exitCode;
 
     private ChildProcess(ProcessStartInfo start, string output)
     {
@@ -40,7 +41,7 @@ internal sealed class ChildProcess : IAsyncDisposable
     }
 
     /// <summary>Its exit code; 128 plus the signal's number if a signal ended it.</summary>
-    internal int ExitCode => _process.ExitCode;
+    internal int ExitCode => _exitCode ?? _process.ExitCode;
 
     /// <summary>Starts a program and appends its output to a file.</summary>
     internal static ChildProcess Start(ProcessStartInfo start, string output)
@@ -90,6 +91,7 @@ internal sealed class ChildProcess : IAsyncDisposable
         lock (_disposal)
         {
             _isDisposed = true;
+            _exitCode = _process.ExitCode; // a disposed process does not return it
         }
 
         _process.Dispose();

@@ -37,6 +37,9 @@ internal sealed partial class FaultyNode(int number, INodeNetwork network, NodeS
     /// <summary>The exit code of its process.</summary>
     internal int ExitCode => _process!.ExitCode;
 
+    /// <summary>The exit code of the process before the last start; null if the node has not been restarted.</summary>
+    internal int? PreviousExitCode { get; private set; }
+
     /// <summary>When it was last started, on the monotonic clock.</summary>
     internal long StartedAt { get; private set; }
 
@@ -50,6 +53,7 @@ internal sealed partial class FaultyNode(int number, INodeNetwork network, NodeS
     internal async Task StartAsync()
     {
         await DisposeAsync().ConfigureAwait(false);
+        PreviousExitCode = _process?.ExitCode;
         string[] arguments = [Assembly, "node", .. setup.Arguments];
         var start = setup.Output is null && setup.Memory is null
             ? network.StartInfo(Number, SelfProcess.Program, arguments)

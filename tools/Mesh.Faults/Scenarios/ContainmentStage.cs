@@ -97,14 +97,20 @@ internal sealed class ContainmentStage(ScenarioContext context, BacklogStage bac
         await WaitForReturnAsync(node, startedAt);
     }
 
+    /// <summary>Stops a replica gracefully, and waits until the supervisor has started it again and it has joined.</summary>
+    internal async Task StopAndWaitAsync(FaultyNode node)
+    {
+        var startedAt = node.StartedAt;
+        node.Terminate();
+        await WaitForReturnAsync(node, startedAt);
+    }
+
     /// <summary>Stops each replica gracefully, and waits for its return before it stops the next replica.</summary>
     internal async Task DeployAsync()
     {
         foreach (var node in Cluster.Nodes)
         {
-            var startedAt = node.StartedAt;
-            node.Terminate();
-            await WaitForReturnAsync(node, startedAt);
+            await StopAndWaitAsync(node);
         }
     }
 

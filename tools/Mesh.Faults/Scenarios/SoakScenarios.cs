@@ -4,10 +4,12 @@ using Mesh.Faults.Services;
 
 namespace Mesh.Faults.Scenarios;
 
-/// <summary>Three replicas run calls, messages, jobs, workflows and a schedule for a long time. Two replicas are killed in turn.</summary>
+/// <summary>
+/// Three replicas run calls, reads, messages, a route, jobs, workflows and a schedule for a long time. Two replicas are killed and stopped in turn.
+/// </summary>
 internal sealed class SoakScenarios(ScenarioContext context, ContainmentStage stage)
 {
-    private const double KillIntervalSeconds = 300;
+    private const double FaultIntervalSeconds = 150;
     private const double SampleSeconds = 2;
     private const double MaxMemoryGrowth = 1.1;
 
@@ -24,15 +26,18 @@ internal sealed class SoakScenarios(ScenarioContext context, ContainmentStage st
         "select string_agg(relname::text, ' ' order by relname) from pg_class "
         + "where relname like 'mesh%' and relkind in ('r', 'p') and not relispartition";
 
+    /// <summary>Kills alternate with graceful stops, and each of the two replicas gets both.</summary>
+    private static readonly (int Replica, bool IsKill)[] FaultCycle = [(2, true), (3, false), (3, true), (2, false)];
+
     private readonly double _seconds = context.For?.TotalSeconds ?? context.FullOrShort(3_600, 60);
     private readonly Stopwatch _watch = Stopwatch.StartNew();
 
     internal static Scenario[] All { get; } =
-        [new("76", "three replicas: an hour of mixed work and kills", Tier.Night, Needs.Postgres, RunAsync)];
+        [new("76", "three replicas: an hour of mixed work, kills and graceful stops", Tier.Night, Needs.Postgres, RunAsync)];
 
     private static async Task RunAsync(ScenarioContext context)
     {
-        var stage = await ContainmentStage.StartAsync(context, StoredCounterServices.Variable, ScheduleServices.Variable);
+        var stage = await ContainmentStage.StartAsync(context, StoredCounterServices.Variable, ScheduleServices.Variable, RouteServices.Variable);
         await new SoakScenarios(context, stage).RunAndCheckAsync();
     }
 
@@ -40,40 +45,58 @@ internal sealed class SoakScenarios(ScenarioContext context, ContainmentStage st
     {
         context.ExtendTimeLimit(TimeSpan.FromSeconds(_seconds));
         using var load = new StoredCounterLoad(context, [stage.Cluster[1]]) { SendsWork = true };
-        var killing = KillInTurnAsync();
-        var sampling = SampleMemoryAsync(killing);
-        var calls = await load.RunDuringAsync(Task.WhenAll(killing, sampling));
+        using var reads = new CounterReadLoad(context, load, stage.Cluster[1]);
+        using var route = new RouteLoad(context, stage);
+        var faults = InjectFaultsAsync();
+        var sampling = SampleMemoryAsync(faults);
+        var period = Task.WhenAll(faults, sampling);
+        var calls = await load.RunDuringAsync(Task.WhenAll(period, reads.RunDuringAsync(period), route.RunDuringAsync(period)));
         context.ReportFigure("slowest stored call", calls.Max(call => call.Took));
         CheckMemory(await sampling);
 
         await load.CheckAsync();
+        reads.Check();
+        await route.CheckAsync();
         await OwnerScenarios.CheckWorkAsync(context, stage.Backlog, load.WorkCount);
         using var caller = stage.CreateCaller();
         await new ScheduleScenarios(context, stage, caller).CheckScheduleAsync();
-        await CheckTablesAsync(calls.Length, load.WorkCount);
-
-        var (kills, exits) = (await killing, stage.Supervisor.Ended.Count);
-        context.Promise("only killed replicas exit", exits == kills, $"{kills} kills, {exits} exits");
+        await CheckTablesAsync(calls.Length + route.MessageCount, load.WorkCount);
+        CheckExits(await faults);
     }
 
-    /// <summary>Kills the second or the third replica in the middle of each interval, and returns the number of kills.</summary>
-    private async Task<int> KillInTurnAsync()
+    /// <summary>Kills or stops a replica in the middle of each interval. Even a short run has the whole cycle of faults.</summary>
+    private async Task<IReadOnlyList<ReplicaExit>> InjectFaultsAsync()
     {
-        var interval = Math.Min(KillIntervalSeconds, _seconds);
-        var kills = 0;
+        var interval = Math.Min(FaultIntervalSeconds, _seconds / FaultCycle.Length);
+        var exits = new List<ReplicaExit>();
         for (var due = interval / 2; due < _seconds; due += interval)
         {
             await context.DelayAsync(Math.Max(0, due - _watch.Elapsed.TotalSeconds));
-            await stage.KillAndWaitAsync(stage.Cluster[2 + (kills % 2)]);
-            kills++;
+            var (replica, isKill) = FaultCycle[exits.Count % FaultCycle.Length];
+            var node = stage.Cluster[replica];
+            await (isKill ? stage.KillAndWaitAsync(node) : stage.StopAndWaitAsync(node));
+            exits.Add(new(isKill, node.PreviousExitCode));
         }
 
-        return kills;
+        return exits;
+    }
+
+    private void CheckExits(IReadOnlyList<ReplicaExit> caused)
+    {
+        var stops = caused.Where(exit => !exit.IsKill).ToList();
+        context.Promise(
+            "each graceful stop exits with code 0",
+            stops.All(stop => stop.Code == 0),
+            string.Join(", ", stops.GroupBy(stop => stop.Code, (code, same) => $"{same.Count()} with code {code}")));
+
+        var exits = stage.Supervisor.Ended.Count;
+        context.Promise(
+            "only killed and stopped replicas exit", exits == caused.Count, $"{caused.Count - stops.Count} kills, {stops.Count} stops, {exits} exits");
     }
 
     /// <summary>Returns the median resident memory of the first replica in each quarter of the run, in MiB.</summary>
-    /// <param name="killing">Fails if a killed replica does not return, which ends the run early.</param>
-    private async Task<long[]> SampleMemoryAsync(Task<int> killing)
+    /// <param name="faults">Fails if a replica does not return, which ends the run early.</param>
+    private async Task<long[]> SampleMemoryAsync(Task faults)
     {
         var medians = new long[4];
         for (var quarter = 0; quarter < medians.Length; quarter++)
@@ -84,7 +107,7 @@ internal sealed class SoakScenarios(ScenarioContext context, ContainmentStage st
                 await context.DelayAsync(SampleSeconds);
                 samples.Add(stage.Cluster[1].Footprint()?.Bytes ?? 0);
             }
-            while (!killing.IsFaulted && _watch.Elapsed.TotalSeconds < _seconds * (quarter + 1) / medians.Length);
+            while (!faults.IsFaulted && _watch.Elapsed.TotalSeconds < _seconds * (quarter + 1) / medians.Length);
 
             samples.Sort();
             medians[quarter] = samples[samples.Count / 2] >> 20;
@@ -106,7 +129,7 @@ internal sealed class SoakScenarios(ScenarioContext context, ContainmentStage st
     }
 
     /// <summary>Compares each table with the rows that the default retention keeps.</summary>
-    /// <param name="calls">The number of stored calls.</param>
+    /// <param name="calls">The number of stored calls, including the calls of the route.</param>
     /// <param name="work">The number of workflows, which is also the number of jobs.</param>
     private async Task CheckTablesAsync(int calls, int work)
     {
@@ -116,7 +139,7 @@ internal sealed class SoakScenarios(ScenarioContext context, ContainmentStage st
         {
             var (retained, reason) = table switch
             {
-                "mesh_state" => (work + runs, "workflows, and the states of scheduled runs"),
+                "mesh_state" => (work + runs + RouteServices.Keys, "workflows, scheduled runs, and the keys of the route"),
                 "mesh_collection" => (work, "the histories of workflows"),
                 "mesh_entry" => (work * 3, "the start, the step and the end of each workflow"),
                 "mesh_index_entry" => (work * 3, "the three indexes of workflows"),
@@ -136,4 +159,6 @@ internal sealed class SoakScenarios(ScenarioContext context, ContainmentStage st
         var healthChecks = stage.Cluster.Nodes.Length * Math.Min(uptime.TotalSeconds, ReplySeconds);
         return (int)((requests * Math.Min(1, ReplySeconds / _seconds)) + healthChecks);
     }
+
+    private sealed record ReplicaExit(bool IsKill, int? Code);
 }

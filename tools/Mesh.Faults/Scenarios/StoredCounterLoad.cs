@@ -8,13 +8,17 @@ namespace Mesh.Faults.Scenarios;
 /// <summary>Changes stored counters at a fixed rate through some replicas. Each call has the default deadline.</summary>
 internal sealed class StoredCounterLoad(ScenarioContext context, IEnumerable<FaultyNode> through) : IDisposable
 {
-    private const int Keys = 61; // odd, so that each key is called through both gateways
+    internal const int Keys = 61; // odd, so that each key is called through both gateways
+
     private const int CallsPerWork = 25;
 
     private static readonly TimeSpan DefaultDeadline = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan GiveUpAfter = DefaultDeadline * 1.5;
 
     private readonly RepeatingCaller _caller = new(through.Select(node => node.Address.Gateway)) { IsBehindLoadBalancer = true };
     private readonly List<Task<CallResult>> _calls = [];
+    private readonly int[] _confirmedCounts = new int[Keys];
+    private volatile int _lastConfirmedKey;
 
     internal int CallsPerSecond { get; init; } = 50;
 
@@ -31,6 +35,21 @@ internal sealed class StoredCounterLoad(ScenarioContext context, IEnumerable<Fau
     internal int WorkCount { get; private set; }
 
     internal int CallCount => _calls.Count;
+
+    /// <summary>The key of the last change that was answered.</summary>
+    internal int LastConfirmedKey => _lastConfirmedKey;
+
+    /// <summary>Returns a read of a key, which the caller does not repeat.</summary>
+    internal static Call CreateSingleRead(int key) => CreateCall(key, "read", new { }) with { GiveUpAfter = GiveUpAfter };
+
+    /// <summary>Returns the highest count with which a change of a key has been answered.</summary>
+    internal int GetConfirmedCount(int key)
+    {
+        lock (_confirmedCounts)
+        {
+            return _confirmedCounts[key];
+        }
+    }
 
     /// <summary>Calls each key twice, one call at a time, so that the replicas do not all compile their first call at once.</summary>
     internal async Task WarmUpAsync()
@@ -94,8 +113,24 @@ internal sealed class StoredCounterLoad(ScenarioContext context, IEnumerable<Fau
     {
         int? work = SendsWork && _calls.Count % CallsPerWork == 0 ? WorkCount++ : null;
         var call = CreateCall(_calls.Count, "add", new { work });
-        _calls.Add(_caller.CallAsync(RepeatsCalls ? call with { Id = $"add-{_calls.Count}" } : call with { GiveUpAfter = DefaultDeadline * 1.5 }));
+        call = RepeatsCalls ? call with { Id = $"add-{_calls.Count}" } : call with { GiveUpAfter = GiveUpAfter };
+        _calls.Add(ChangeAsync(_calls.Count % Keys, call));
         return _calls[^1];
+    }
+
+    private async Task<CallResult> ChangeAsync(int key, Call call)
+    {
+        var result = await _caller.CallAsync(call);
+        if (result.IsReplied)
+        {
+            lock (_confirmedCounts)
+            {
+                _confirmedCounts[key] = Math.Max(_confirmedCounts[key], result.Read<int>());
+                _lastConfirmedKey = key;
+            }
+        }
+
+        return result;
     }
 
     private static Call CreateCall(int number, string method, object arguments) =>

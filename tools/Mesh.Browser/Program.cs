@@ -7,12 +7,11 @@ using var playwright = await Playwright.CreateAsync();
 await using var browser = await Chromium.LaunchAsync(playwright);
 switch (args)
 {
-    case ["screenshots", var folder]:
-        await Screenshots.TakeAsync(browser, folder);
-        await BackgroundScenario.TakeScreenshotAsync(browser, Path.Combine(folder, "background-work.png"));
+    case ["failover-screenshot", var folder]:
+        await new Screenshots(browser, folder).TakeFailoverAsync();
         return 0;
-    case ["background-screenshot", var path]:
-        await BackgroundScenario.TakeScreenshotAsync(browser, path);
+    case ["background-screenshots", var folder, var text] when uint.TryParse(text, out var minutes):
+        await new Screenshots(browser, folder).TakeBackgroundWorkAsync(TimeSpan.FromMinutes(minutes));
         return 0;
     case ["run"]:
         var report = new Report();
@@ -64,7 +63,7 @@ switch (args)
         return ofShop.ExitCode;
     default:
         Console.Error.WriteLine(
-            "usage: run | screenshots FOLDER | background-screenshot FILE | state FOLDER | workflows FOLDER | background FOLDER"
-            + " | balanced FOLDER | shop PROJECT-FOLDER");
+            "usage: run | failover-screenshot FOLDER | background-screenshots FOLDER MINUTES | state FOLDER | workflows FOLDER"
+            + " | background FOLDER | balanced FOLDER | shop PROJECT-FOLDER");
         return 64;
 }

@@ -30,7 +30,8 @@ public interface IBillingJobs
 }
 
 /// <summary>Three replicas of an application with a cookie login, on PostgreSQL, behind a proxy that sends each request to the next replica.</summary>
-internal sealed class BalancedReplicas : IAsyncDisposable
+/// <param name="addServices">Adds the application's services to a replica.</param>
+internal sealed class BalancedReplicas(Action<MeshBuilder> addServices) : IAsyncDisposable
 {
     private const string LoginPage = "<!DOCTYPE html><link rel=icon href=data:,><form method=post><button>Sign in as Anna</button></form>";
 
@@ -54,6 +55,11 @@ internal sealed class BalancedReplicas : IAsyncDisposable
     public ConcurrentQueue<int> PageRequests { get; } = [];
 
     private string ConnectionString => $"Host={_postgres.SocketDirectory};Username=mesh;Database=postgres";
+
+    /// <summary>Adds the jobs that <see cref="Events"/> controls, and their schedule.</summary>
+    public static void AddBilling(MeshBuilder mesh) => mesh
+        .AddService<IBillingJobs, BillingJobs>(jobs => (jobs.MessageAttempts, jobs.BackgroundTimeout) = (1, TimeSpan.FromMinutes(10)))
+        .AddSchedule<IBillingJobs>("yearly-invoices", "0 6 1 1 *", "UTC", jobs => jobs.SendInvoice());
 
     public async Task StartAsync()
     {
@@ -109,10 +115,8 @@ internal sealed class BalancedReplicas : IAsyncDisposable
         builder.Services.AddDataProtection().PersistKeysToFileSystem(_keyRing);
         builder.Services.AddAuthentication().AddCookie(cookies => cookies.LoginPath = "/login");
         builder.Services.AddAuthorizationBuilder().AddPolicy("admins", policy => policy.RequireRole("Admin"));
-        builder.AddMesh(mesh => mesh.UseDefaults(MeshDefaults.V1_9).UsePostgresCluster(ConnectionString)
-            .Set("mesh.node.hostname", "127.0.0.1").Set("mesh.node.name", name)
-            .AddService<IBillingJobs, BillingJobs>(jobs => (jobs.MessageAttempts, jobs.BackgroundTimeout) = (1, TimeSpan.FromMinutes(10)))
-            .AddSchedule<IBillingJobs>("yearly-invoices", "0 6 1 1 *", "UTC", jobs => jobs.SendInvoice()));
+        builder.AddMesh(mesh => addServices(mesh.UseDefaults(MeshDefaults.V1_9).UsePostgresCluster(ConnectionString)
+            .Set("mesh.node.hostname", "127.0.0.1").Set("mesh.node.name", name)));
         var app = builder.Build();
         _replicas.Add(app);
         app.MapGet("/login", () => Results.Content(LoginPage, "text/html"));

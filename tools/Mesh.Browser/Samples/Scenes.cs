@@ -4,10 +4,10 @@ using Mesh.Tests.Support;
 
 namespace Mesh.Browser.Samples;
 
-/// <summary>The scenes of the screenshots in <c>docs/images</c>.</summary>
+/// <summary>The sample clusters of the accessibility checks.</summary>
 internal static class Scenes
 {
-    /// <summary>The name of each screenshot's file, the address of the page, and the snapshot that it shows.</summary>
+    /// <summary>The name of each scene, the address of the page, and the snapshot that it shows.</summary>
     internal static ImmutableArray<(string Name, string Address, ClusterSnapshot Picture)> All { get; } =
     [
         ("3-nodes", "/?service=sessions&key=customer-42", SampleSnapshots.Of(3)),

@@ -51,22 +51,6 @@ internal static class BackgroundScenario
         string? GetScreenshotPath(string name) => screenshotFolder is null ? null : Path.Combine(screenshotFolder, $"background-{name}.png");
     }
 
-    /// <summary>Saves the screenshot for the manual.</summary>
-    internal static async Task TakeScreenshotAsync(IBrowser browser, string path)
-    {
-        await using var work = await SampleWork.StartAsync(DashboardGateway.Tokens);
-        await work.SeedAsync();
-        foreach (var key in SampleWork.CreateKeys("order-", 3901, 14))
-        {
-            await SampleWorkflow.StartAsync(work.Host, key);
-        }
-
-        await using var view = await ObservedPage.OpenAsync(browser, height: 600);
-        await SignInAsync(view.Page, work);
-        await view.Page.ScreenshotAsync(new() { Path = path, FullPage = true });
-        Console.WriteLine(path);
-    }
-
     private static async Task SignInAsync(IPage page, SampleWork work)
     {
         await page.GotoAsync(new Uri(work.Host.Address, "background").AbsoluteUri);

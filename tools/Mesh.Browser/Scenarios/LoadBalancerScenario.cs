@@ -24,7 +24,7 @@ internal sealed class LoadBalancerScenario(BalancedReplicas replicas, ObservedPa
             return;
         }
 
-        await using var replicas = new BalancedReplicas();
+        await using var replicas = new BalancedReplicas(BalancedReplicas.AddBilling);
         await replicas.StartAsync();
         await using var view = await ObservedPage.OpenAsync(browser);
         var scenario = new LoadBalancerScenario(replicas, view, screenshotFolder);

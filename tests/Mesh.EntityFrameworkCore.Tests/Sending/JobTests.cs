@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using Mesh.Hosting;
 using Mesh.Configuration;
+using Mesh.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 

@@ -3,7 +3,7 @@ using Akka.Hosting;
 
 namespace Mesh.Faults.Services;
 
-/// <summary>Sends numbered messages to the route of its own node.</summary>
+/// <summary>Sends numbered messages to the route of the node that runs this service.</summary>
 [MeshService(RouteServices.Sender)]
 internal interface IRouteSender
 {

@@ -13,6 +13,9 @@ internal interface IStateDatabase : IAsyncDisposable
     /// <summary>The number of times that the database has responded again after a connection was lost or could not be opened.</summary>
     long LostConnections { get; }
 
+    /// <summary>Whether a statement waits for a database server. The statements of the node table do not count.</summary>
+    bool IsBusy => false;
+
     /// <summary>
     /// Distinguishes this database from others that have the same tables. Available once the database is open. Replicas and backups have
     /// the same id. Null if nodes detect a shared database in another way.

@@ -14,6 +14,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
     private readonly OverdueStatements _overdue;
     private long _lost;
     private long _answers;
+    private int _pendingStatements;
     private volatile bool _mayReadCatalogs = true;
     private bool _isReservedReplaced; // since the last successful check
     private bool _isCut; // a connection was lost or could not be made, and none has answered since
@@ -68,6 +69,9 @@ internal sealed class PostgresConnections : IAsyncDisposable
 
     /// <summary>How often the server answered again after a connection was lost, or could not be made.</summary>
     public long Lost => Volatile.Read(ref _lost);
+
+    /// <summary>Whether a statement is running, or waits for a connection. Urgent statements and long operations do not count.</summary>
+    public bool IsBusy => Volatile.Read(ref _pendingStatements) > 0;
 
     /// <inheritdoc cref="PostgresSource.Database"/>
     public DatabaseId? Database
@@ -219,6 +223,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
     private async Task<T> UseSessionAsync<T>(Func<PostgresSession, Task<T>> run, SessionUse use = SessionUse.Statement)
     {
         using var untraced = _source.SuppressBackgroundSpans();
+        using var pending = use == SessionUse.Urgent ? default : new PendingStatement(this);
         await using var session = await _sessions.TakeAsync(use, default).ConfigureAwait(false);
         try
         {
@@ -377,6 +382,26 @@ internal sealed class PostgresConnections : IAsyncDisposable
             }
 
             throw fault;
+        }
+    }
+
+    /// <summary>Counts a statement for <see cref="IsBusy"/>, until it is disposed of. The default value counts nothing.</summary>
+    private readonly struct PendingStatement : IDisposable
+    {
+        private readonly PostgresConnections? _connections;
+
+        public PendingStatement(PostgresConnections connections)
+        {
+            _connections = connections;
+            Interlocked.Increment(ref connections._pendingStatements);
+        }
+
+        public void Dispose()
+        {
+            if (_connections is not null)
+            {
+                Interlocked.Decrement(ref _connections._pendingStatements);
+            }
         }
     }
 }

@@ -47,6 +47,9 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     public long LostConnections => _connections.Lost;
 
     /// <inheritdoc/>
+    public bool IsBusy => _connections.IsBusy;
+
+    /// <inheritdoc/>
     public OlderNodes Older { get; } = new();
 
     /// <inheritdoc/>

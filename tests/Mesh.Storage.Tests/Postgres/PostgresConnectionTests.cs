@@ -34,6 +34,20 @@ public sealed class PostgresConnectionTests : StoreTest
     }
 
     [StoreFact]
+    public async Task IsBusy_StatementOutsideTheQueuesIsWaiting_IsTrueUntilItsAnswer()
+    {
+        Task read;
+        await using (await _database.BlockAsync("lock table mesh_message"))
+        {
+            read = Store.Work!.ReadAsync([1]);
+            Assert.True(Store.IsBusy);
+        }
+
+        await read;
+        Assert.False(Store.IsBusy);
+    }
+
+    [StoreFact]
     public async Task ACutCommitIsInDoubtIfItsCallerCanWaitNoLonger()
     {
         var anna = await ClaimAsync("anna");

@@ -93,7 +93,8 @@ internal sealed class OverloadRule
     /// <param name="outcome">The outcome of the run.</param>
     /// <param name="isCanceled">Whether the call's token was canceled, so that no caller gets the answer.</param>
     /// <param name="hasWaitLimit">
-    /// Whether the service has <c>max-queue-wait</c>. Otherwise a cancellation is no timeout, so that patient callers can wait until their deadlines.
+    /// Whether the service has <c>max-queue-wait</c>. Otherwise a canceled run counts like any other, so that it cannot cause the
+    /// rejection of patient callers.
     /// </param>
     public void OnEnded(in QueueWait wait, TimeSpan now, Outcome outcome, bool isCanceled, bool hasWaitLimit)
     {
@@ -111,17 +112,17 @@ internal sealed class OverloadRule
                     AddTimeout(wait, now, patience: TimeSpan.MaxValue);
                 }
             }
-            else if (!isCanceled)
+            else if (isCanceled && hasWaitLimit)
+            {
+                OnCanceled(wait, now);
+            }
+            else
             {
                 _timeouts = _timeouts.Offset(runTime);
                 if (isAnswered)
                 {
                     _runTime = _runTime == TimeSpan.Zero ? runTime : _runTime + new TimeSpan((runTime - _runTime).Ticks / AveragedCalls);
                 }
-            }
-            else if (hasWaitLimit)
-            {
-                OnCanceled(wait, now);
             }
         }
     }

@@ -19,7 +19,8 @@ public interface IWorkflow<TInput, TResult>
     /// <remarks>
     /// Starts that were sent before this call, and are still waiting, run no step. With <c>strict-cancellation</c>, which
     /// <c>UseDefaults</c> turns on, later starts need <see cref="WorkflowRestart"/> even if no run had begun. Otherwise, they are not affected.
-    /// That setting also removes the starts that were sent before this call with a delay, even if the instance has ended.
+    /// With <c>cancel-delayed-starts</c>, which <c>UseDefaults</c> turns on too, the call also removes the starts that were sent before it
+    /// with a delay, even if the instance has ended. A call that was itself sent with a delay removes none.
     /// </remarks>
     /// <exception cref="MeshException">The instance does not exist, and no start is waiting (<c>not-started</c>).</exception>
     ValueTask CancelAsync();

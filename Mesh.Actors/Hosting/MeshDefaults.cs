@@ -15,7 +15,8 @@ public enum MeshDefaults
     /// overloaded, and a replica with a starved thread pool stays a member. A job waits for a node that knows its arguments, a delayed
     /// message can be replaced until it has run, and a context that shows a rolled-back change cannot send. A schedule waits for
     /// its abandoned run, and the leases of jobs follow the clock of the database. A replica answers a read-only call from the key's row.
-    /// Canceling a running job also cancels the job that its attempt enqueues under its own ID.
+    /// Canceling a running job also cancels the job that its attempt enqueues under its own ID, and canceling a workflow also removes
+    /// its delayed starts.
     /// </summary>
     [SuppressMessage("Naming", "CA1707", Justification = "The underscore separates the parts of a version.")]
     V1_9 = 1,

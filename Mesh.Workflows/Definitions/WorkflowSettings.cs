@@ -46,6 +46,9 @@ internal sealed record WorkflowSettings(TimeSpan KeepFor, int Steps, TimeSpan St
     /// <summary>The value of <c>strict-cancellation</c>.</summary>
     public bool HasStrictCancellation { get; init; }
 
+    /// <summary>The value of <c>cancel-delayed-starts</c>.</summary>
+    public bool CancelsDelayedStarts { get; init; }
+
     /// <summary>Whether decisions may depend on what the workflow's code does with its tasks.</summary>
     public bool InspectsTasks => AllowsInspection && TaskProbe.IsSupported && Safeguards.IsOn(Safeguard.SignalsWaitForAnAwait);
 
@@ -65,6 +68,7 @@ internal sealed record WorkflowSettings(TimeSpan KeepFor, int Steps, TimeSpan St
             AlwaysReplay = reader.FlagOr("auto", "mesh.workflows.always-replay"),
             AllowsInspection = reader.Flag("mesh.workflows.inspect-tasks"),
             HasStrictCancellation = reader.Flag("mesh.workflows.strict-cancellation"),
+            CancelsDelayedStarts = reader.Flag("mesh.workflows.cancel-delayed-starts"),
             StoresExceptions = reader.Flag("mesh.state.store-exceptions"),
         };
         return reader.Faults.IsEmpty ? settings : throw new MeshConfigurationException(reader.Faults);

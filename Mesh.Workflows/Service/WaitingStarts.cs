@@ -23,7 +23,7 @@ internal readonly struct WaitingStarts(WorkflowEngine engine, string key, Instan
         var stopped = new StoppedStarts(instance.Id, error, [.. starts.Take(StoppedStarts.MaxMessages).Select(StoppedStarts.GetName)]);
 
         // The number of a delayed cancellation does not show which delayed starts were sent before it.
-        var coversDelayedStarts = engine.Definition.Settings.HasStrictCancellation && !store.IsMessageDelayed;
+        var coversDelayedStarts = engine.Definition.Settings.CancelsDelayedStarts && !store.IsMessageDelayed;
         var hasDelayedStarts = coversDelayedStarts && await CancelDelayedAsync(ownNumber).ConfigureAwait(false);
         if ((starts.Count > 0 || hasDelayedStarts) && instance.Phase == WorkflowPhase.NotStarted)
         {

@@ -120,7 +120,7 @@ internal sealed class StateStore : IAsyncDisposable
     /// <summary>The inbox. Its methods neither wait nor retry.</summary>
     public IInboxTable Inbox => _database.Inbox ?? throw new NotSupportedException("This kind of state store has no inbox.");
 
-    /// <summary>Whether a claim, a commit, a send or a read is waiting or running, or any other statement waits for a database server.</summary>
+    /// <summary>Whether a claim, a commit, a send or a read is waiting or running, or <see cref="IStateDatabase.IsBusy"/> is true.</summary>
     public bool IsBusy => _claims.IsBusy || _commits.IsBusy || _takes.IsBusy || _comparisons.IsBusy || _rows.IsBusy || _sends.IsBusy
         || _reads.IsBusy || _blockedSends.IsBusy || _releases.IsBusy || Collections.IsBusy || Indexes.IsBusy || BackgroundJobs.IsBusy
         || ApplicationTables is { IsBusy: true } || _database.IsBusy;

@@ -47,7 +47,7 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
     [InlineData("start", true, WorkflowPhase.Cancelled)]
     public async Task CancelOrTerminate_TheStartIsDelayed_SparesOnlyALaterStart(string? name, bool isInMailbox, WorkflowPhase phase)
     {
-        await (isInMailbox ? HoldMessagesAsync(strictCancellation: "on") : StartClusterAsync(DelayedJobAsync));
+        await (isInMailbox ? HoldMessagesAsync() : StartClusterAsync(DelayedJobAsync));
 
         // A restart would also begin after the cancellation has ended the instance. In the mailbox, the start is already due.
         await SendLaterAsync(isInMailbox ? TimeSpan.Zero : Day);
@@ -68,8 +68,10 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
 
     [Theory]
     [InlineData(CurrentMesh.WithoutLevel, 2)]
+    [InlineData($"{CurrentMesh.WithoutLevel}\nmesh.workflows.strict-cancellation = on", 2)]
+    [InlineData($"{CurrentMesh.WithoutLevel}\nmesh.workflows.cancel-delayed-starts = on", 1)]
     [InlineData("", 1)]
-    public async Task Cancel_OfAnEndedRun_RemovesItsDelayedRestartOnlyWithTheLevel(string hocon, int runs)
+    public async Task Cancel_OfAnEndedRun_RemovesItsDelayedRestartOnlyWithItsSetting(string hocon, int runs)
     {
         await StartClusterAsync(DelayedJobAsync, hocon: hocon);
         await Case.StartAsync("now");

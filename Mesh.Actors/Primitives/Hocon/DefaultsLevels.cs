@@ -31,6 +31,7 @@ internal static class DefaultsLevels
             ("mesh.service-defaults.max-queue-wait", "1s"),
             ("mesh.service-defaults.row-reads", "auto"),
             ("mesh.workflows.strict-cancellation", "on"),
+            ("mesh.workflows.cancel-delayed-starts", "on"),
             ("mesh.authorization.check-workflow-calls", "on"),
             ("mesh.authorization.check-sends-without-user", "on"),
             ("mesh.authorization.require-known-scheme", "on"),

@@ -53,6 +53,7 @@ public sealed class DefaultsLevelTests
             "mesh.service-defaults.unknown-job-arguments = wait",
             "mesh.state.lease-clock = database",
             "mesh.state.refuse-stale-sends = on",
+            "mesh.workflows.cancel-delayed-starts = on",
             "mesh.workflows.strict-cancellation = on",
         ];
 

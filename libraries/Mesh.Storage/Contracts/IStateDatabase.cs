@@ -13,7 +13,7 @@ internal interface IStateDatabase : IAsyncDisposable
     /// <summary>The number of times that the database has responded again after a connection was lost or could not be opened.</summary>
     long LostConnections { get; }
 
-    /// <summary>Whether a statement waits for a database server. The statements of the node table do not count.</summary>
+    /// <summary>Whether a statement waits for a database server. The node table and long operations, such as an export, do not count.</summary>
     bool IsBusy => false;
 
     /// <summary>

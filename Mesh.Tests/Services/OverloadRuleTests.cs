@@ -1,4 +1,3 @@
-using Mesh.Contracts;
 using Mesh.Services;
 
 namespace Mesh.Tests.Services;

@@ -66,12 +66,13 @@ internal static class OtherBuild
     internal static async Task<string> MakeAsync(string folder, string property)
     {
         var output = Path.Combine(folder, "program");
-        string[] arguments =
-        [
-            "publish", Path.Combine(Source(), "tools", "Mesh.Faults"), "--artifacts-path", folder, "--output", output, $"-p:{property}",
-            .. Options.Split(' '),
-        ];
-        await BuildAsync(property, new("dotnet", arguments)).ConfigureAwait(false);
+        string[] project = [Path.Combine(Source(), "tools", "Mesh.Faults"), "--artifacts-path", folder, $"-p:{property}"];
+
+        // A publish for one runtime would restore for that runtime, and so rewrite a lock file of the checkout.
+        string[] restore = ["restore", .. project, "--disable-build-servers", "-p:PublishReadyToRun=true", "-p:NuGetAudit=false"];
+        string[] publish = ["publish", .. project, "--no-restore", "--output", output, .. Options.Split(' ')];
+        await BuildAsync(property, new("dotnet", restore)).ConfigureAwait(false);
+        await BuildAsync(property, new("dotnet", publish)).ConfigureAwait(false);
         return Path.Combine(output, "Mesh.Faults.dll");
     }
 

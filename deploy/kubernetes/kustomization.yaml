@@ -16,4 +16,4 @@ configMapGenerator:
 images:
   - name: mesh
     newName: mesh # replace with REGISTRY/mesh, the image in your registry
-    newTag: "1.8.1"
+    newTag: "1.9.0"

@@ -22,9 +22,10 @@ public sealed class EventsOfAFaultTests(ThreeProcesses three)
 
         var told = await one.FindAsync("picture", picture => picture.GetProperty("happenings").EnumerateArray().Any(IsSuspicionOfBoth));
         await two.FindAsync("picture", picture => picture.GetProperty("happenings").EnumerateArray().Any(IsSuspicionOfBoth));
-        var seen = await one.FindAsync("picture", IsNode3AtFault);
+
+        // On a busy machine, node1 can briefly suspect node2 too. The picture then doubts the accusers, so wait for one that does not.
+        await one.FindAsync("picture", picture => IsNode3AtFault(picture) && BlamesLostConnections(picture));
         await two.FindAsync("picture", IsNode3AtFault);
-        Assert.Contains("node1 and node2 lost their connections to it", WhyOf(seen.Data, "node3"), StringComparison.Ordinal);
 
         await using var again = await EventStream.OpenAsync(first, "?types=happening", told.EventId);
         var missed = await again.FindAsync("happening", happening => happening.GetProperty("kind").GetString() == "removed");
@@ -39,11 +40,9 @@ public sealed class EventsOfAFaultTests(ThreeProcesses three)
         && node.GetProperty("state").GetString() is "suspect" or "unreachable"
         && node.GetProperty("accusers").EnumerateArray().Count(accuser => accuser.GetProperty("cause").GetString() == "connection-lost") == 2;
 
-    private static string? WhyOf(string picture, string node)
-    {
-        using var document = JsonDocument.Parse(picture);
-        return NodeOf(document.RootElement, node).GetProperty("why").GetString();
-    }
+    private static bool BlamesLostConnections(JsonElement picture) =>
+        NodeOf(picture, "node3").GetProperty("why").GetString() is { } why
+        && why.Contains("node1 and node2 lost their connections to it", StringComparison.Ordinal);
 
     private static JsonElement NodeOf(JsonElement picture, string node) =>
         picture.GetProperty("nodes").EnumerateArray().Single(one => one.GetProperty("name").GetString() == node);

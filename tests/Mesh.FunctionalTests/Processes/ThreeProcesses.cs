@@ -13,7 +13,7 @@ public sealed class ThreeProcesses : IAsyncLifetime
 
     public async Task DisposeAsync() => await _nodes.DisposeAsync();
 
-    /// <summary>Returns all three nodes running, whatever the last test has done to them.</summary>
+    /// <summary>Returns all three nodes running and granting leases to each other, whatever the last test has done to them.</summary>
     internal async Task<NodeProcesses> WholeAsync()
     {
         await _nodes.AgreeAsync();
@@ -24,7 +24,25 @@ public sealed class ThreeProcesses : IAsyncLifetime
             async () => (verified = await ClientRun.Of($"{_nodes[0].Pbm} mesh verify --keys 1")).ExitCode == 0,
             () => $"{verified}",
             TimeSpan.FromMinutes(1));
+
+        // A restarted voter is ready at once, but grants no lease for 4 s. A fault in that time can cost a healthy node its lease.
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(index => WaitForAllGrantsAsync(_nodes[index])));
         return _nodes;
+    }
+
+    private Task WaitForAllGrantsAsync(NodeProcess node)
+    {
+        string? granting = null;
+        return Eventually.Async(
+            async () =>
+            {
+                var metrics = await _nodes.Http.GetStringAsync(new Uri(node.Gateway, "/metrics"));
+                granting = metrics.Split('\n').FirstOrDefault(line =>
+                    line.StartsWith("mesh_lease_voters{", StringComparison.Ordinal) && line.Contains("\"granting\"", StringComparison.Ordinal));
+                return granting?.Split("} ")[1].Split(' ')[0] == "3";
+            },
+            () => $"{node.Name}: {granting}",
+            Patience);
     }
 }
 

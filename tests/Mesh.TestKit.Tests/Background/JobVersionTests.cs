@@ -40,18 +40,24 @@ public sealed class JobVersionTests(ITestOutputHelper output) : ClusterTest(outp
         await using var cluster = await StartAsync(AddService);
         _startsOldVersion = false;
         await cluster.StartNode();
+        var refusal = hasNewMethod ? "has no method" : "has no parameter for the argument 'option'";
 
-        await cluster.SendAsync(messages =>
+        // Both nodes compete for the jobs, so the new node can take a whole batch before the old node looks for work.
+        for (var batches = 1; batches <= 10 && !IsLogged(refusal); batches++)
         {
-            for (var label = 0; label < 50; label++)
+            await cluster.SendAsync(messages =>
             {
-                _ = hasNewMethod ? messages.Enqueue<IModelJobs>(jobs => jobs.RunAdded(1)) : messages.Enqueue<IModelJobs>(jobs => jobs.Run(1, "option"));
-            }
-        });
-        await cluster.WaitUntilIdleAsync();
+                for (var label = 0; label < 50; label++)
+                {
+                    _ = hasNewMethod ? messages.Enqueue<IModelJobs>(jobs => jobs.RunAdded(1)) : messages.Enqueue<IModelJobs>(jobs => jobs.Run(1, "option"));
+                }
+            });
+            await cluster.WaitUntilIdleAsync();
 
-        Assert.Equal(Enumerable.Repeat("new", 50), Work.Started);
-        Assert.True(IsLogged(hasNewMethod ? "has no method" : "has no parameter for the argument 'option'"));
+            Assert.Equal(Enumerable.Repeat("new", 50 * batches), Work.Started);
+        }
+
+        Assert.True(IsLogged(refusal));
     }
 
     [Theory]

@@ -46,7 +46,6 @@ x-node: &node
 # The gateway allows anonymous access, because this file publishes the ports only on the host's loopback address. Before you publish the
 # gateway on another address, remove MESH_GATEWAY_ANONYMOUS and list the callers in mesh.access.tokens.
 x-environment: &environment
-  MESH_DEFAULTS: V1_9
   MESH_SEEDS: node1:4053,node2:4053,node3:4053
   MESH_GATEWAY_HOST: 0.0.0.0
   MESH_GATEWAY_ANONYMOUS: "on"

@@ -84,7 +84,6 @@ internal static class ActorSystemHosting
     {
         var (runtime, services) = (provider.GetRequiredService<MeshRuntime>(), provider.GetRequiredService<ServiceStartup>());
         runtime.Identify(system);
-        DefaultsHosting.Log(runtime.Node.Log, provider.GetRequiredService<NodeDefaults>(), provider.GetRequiredService<Deployment>().Reader);
         LogUnread(
             provider.GetRequiredService<Deployment>(),
             runtime.Options,

@@ -21,9 +21,6 @@ internal static partial class HostingLog
     [LoggerMessage(1007, LogLevel.Information, "This node runs Mesh {Version}")]
     public static partial void MeshVersionRuns(this ILogger log, string version);
 
-    [LoggerMessage(1008, LogLevel.Information, "Level of defaults: {Level}. {Details}")]
-    public static partial void DefaultsLevelUsed(this ILogger log, string level, string details);
-
     [LoggerMessage(1004, LogLevel.Warning, "{Section}")]
     public static partial void SectionUnread(this ILogger log, string section);
 

@@ -31,19 +31,6 @@ public sealed partial class MeshBuilder
     internal Config Settings => HoconTree.ConfigOf(_settings);
 
     /// <summary>
-    /// Selects the defaults that a release recommends. Call this method in every new application. Each explicit setting overrides the
-    /// level, regardless of the order of the calls. Without a level, Mesh has the defaults of release 1.8.1.
-    /// </summary>
-    /// <param name="level">The level. The deployment's <c>mesh.defaults</c> overrides it.</param>
-    /// <remarks>In a running cluster, upgrade all nodes first, and raise the level in a second deployment.</remarks>
-    /// <exception cref="InvalidOperationException">The node was given its complete configuration. Set <c>mesh.defaults</c> there.</exception>
-    public MeshBuilder UseDefaults(MeshDefaults level)
-    {
-        ThrowIfConfigured($"{DefaultsLevels.Key} = {level}");
-        return Set(DefaultsLevels.Key, level.ToString());
-    }
-
-    /// <summary>
     /// Sets any key of <c>reference.conf</c>, such as <c>mesh.node.port</c>. HOCON files, the host's configuration and <c>MESH_</c>
     /// environment variables override the value.
     /// </summary>

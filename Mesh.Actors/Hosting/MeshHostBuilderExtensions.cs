@@ -17,9 +17,9 @@ public static class MeshHostBuilderExtensions
     /// <param name="configure">Adds the services that this node offers, and changes settings.</param>
     /// <remarks>
     /// <para>
-    /// Settings come from these sources, from lowest to highest precedence: <c>reference.conf</c>, the level of
-    /// <see cref="MeshBuilder.UseDefaults"/>, code (<paramref name="configure"/>), HOCON files (<see cref="MeshBuilder.AddHoconFile"/>), the
-    /// host's configuration, and environment variables such as <c>MESH_PORT</c>.
+    /// Settings come from these sources, from lowest to highest precedence: <c>reference.conf</c>, code (<paramref name="configure"/>),
+    /// HOCON files (<see cref="MeshBuilder.AddHoconFile"/>), the host's configuration, and environment variables such as
+    /// <c>MESH_PORT</c>.
     /// </para>
     /// <para>
     /// In the host's configuration, the section <c>Mesh</c> has the same keys as <c>mesh</c> in HOCON. Mesh reads <c>appsettings.json</c>

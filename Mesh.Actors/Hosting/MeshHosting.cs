@@ -210,7 +210,6 @@ public static class MeshHosting
         builder.Extensions.ForEach(extension => extension.AddTo(services, deployment, options));
         services.AddServices(options);
         builder.Calls.AddTo(services, options.Json, options.Authorization);
-        services.AddSingleton(_ => DefaultsHosting.Read(deployment.Reader, builder.Calls));
         services.AddTypedServices(builder.Typed, options, builder.Features);
         services.AddStatefulKeys(builder.Postgres);
         services.AddNodeSending(builder);

@@ -25,7 +25,7 @@ public static class MeshOutboxHosting
     /// <typeparam name="TBuilder">The type of the host builder, such as <c>WebApplicationBuilder</c>.</typeparam>
     /// <param name="builder">The host builder. The host need not be started.</param>
     /// <param name="configure">
-    /// Selects the level of defaults, names the database, and adds JSON options, context types, filters and authorization. You can pass
+    /// Names the database, and adds JSON options, context types, filters and authorization. You can pass
     /// the method that configures your nodes: its services do not run in this process, and only supply their <c>[Authorize]</c> attributes
     /// and event types. The nodes run the send filters that this process lacks on delivery, and always evaluate authorization.
     /// </param>
@@ -84,7 +84,6 @@ public static class MeshOutboxHosting
     private static T Read<T>(Config hocon, Func<SettingsReader, T> read)
     {
         var reader = new SettingsReader(hocon, MeshConfig.Reference(static _ => null));
-        DefaultsLevels.ReadName(reader);
         var value = read(reader);
         return reader.Faults.IsEmpty ? value : throw new MeshConfigurationException(reader.Faults);
     }

@@ -149,7 +149,6 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 .Append(NodeQueryHandler.Handler.Of(
                     NodeQueryKinds.DashboardAction, (query, _) => provider.GetRequiredService<DashboardActions>().Answer(query)))
                 .Append(NodeQueryHandler.Handler.Of(NodeQueryKinds.Pauses, (_, _) => ConfirmPauses()))
-                .Append(NodeQueryHandler.Handler.Of(NodeQueryKinds.Defaults, (_, _) => provider.GetRequiredService<NodeDefaults>()))
                 .Append(NodeQueryHandler.Handler.Of(
                     NodeQueryKinds.CancelJob, (query, _) => provider.GetRequiredService<JobCanceler>().Signal(query)))
                 .Append(NodeQueryHandler.Handler.Of(

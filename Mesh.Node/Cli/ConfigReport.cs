@@ -25,7 +25,6 @@ internal static class ConfigReport
         yield return $"  data      port {(node.DataPort == 0 ? "chosen by the system" : node.DataPort)}";
         yield return $"  tls       {(plan.Options.Tls.Files is { } files ? files.Certificate : node.IsReplica ? "a new certificate at each start" : "none")}";
         yield return $"  seeds     {DescribeSeeds(node)}";
-        yield return $"  defaults  {plan.Options.DefaultsLevel}";
         yield return $"  roles     {(node.Roles.IsEmpty ? "none configured" : string.Join(", ", node.Roles))}";
         yield return $"  services  {string.Join(", ", plan.Options.Services.Select(OfService).DefaultIfEmpty("none"))}";
         yield return $"  state     {OfState(plan.Options.State)}";

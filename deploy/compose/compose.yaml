@@ -16,7 +16,6 @@ services:
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     environment:
-      MESH_DEFAULTS: V1_9
       MESH_CLUSTER_POSTGRES: Host=database;Database=mesh;Username=mesh;Password=mesh
       MESH_GATEWAY_HOST: 0.0.0.0
       MESH_GATEWAY_ANONYMOUS: "on"

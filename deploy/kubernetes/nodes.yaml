@@ -37,8 +37,6 @@ spec:
             - --config=/etc/mesh/settings/mesh.conf
             - --config=/etc/mesh/tokens/tokens.conf
           env:
-            - name: MESH_DEFAULTS # the recommended settings
-              value: V1_9
             - name: MESH_NODE_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - name: MESH_HOSTNAME # use the pod's DNS name, because its IP address changes on every start

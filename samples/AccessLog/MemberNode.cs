@@ -60,7 +60,6 @@ internal sealed class MemberNode : IAsyncDisposable
         var tls = way.Certificate ?? new TlsFiles(string.Empty, string.Empty, string.Empty);
         var list = string.Join(", ", way.Seeds.Select(seed => $"\"{seed}\""));
         var text = string.Create(CultureInfo.InvariantCulture, $$"""
-            mesh.defaults = V1_9
             mesh.node {
               name = "access-log-{{Guid.NewGuid():N}}"
               hostname = "{{way.Hostname}}"

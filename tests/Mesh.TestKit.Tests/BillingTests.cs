@@ -67,7 +67,7 @@ public sealed class BillingTests(ITestOutputHelper output)
 
     private async Task<MeshTestCluster> StartAsync(int nodes)
     {
-        var cluster = await CurrentMesh.StartAsync(
+        var cluster = await MeshTestCluster.StartAsync(
             nodes,
             _clock,
             mesh => mesh.AddService<ICard, CardService>().AddService<IBank, BankService>().AddService<IBilling, BillingService>(),

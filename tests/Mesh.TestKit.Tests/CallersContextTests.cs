@@ -29,7 +29,7 @@ public sealed class CallersContextTests(ITestOutputHelper output)
     public async Task AServiceSeesTheSameOnEveryNode()
     {
         Tenant.Value = "started"; // nodes must not keep this either
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             2,
             TimeProvider.System,
             mesh => mesh.AddService<IPlace, Place>().AddService<IKeptPlace, KeptPlace>().AddService<Handler>("handler").AddService<Actor>("actor"),

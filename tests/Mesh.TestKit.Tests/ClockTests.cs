@@ -66,7 +66,7 @@ public sealed class ClockTests(ITestOutputHelper output)
     [Fact]
     public async Task TheClockMayBeTheSystems()
     {
-        await using var cluster = await CurrentMesh.StartAsync(1, TimeProvider.System, mesh => mesh.AddService<Counter>("counter"));
+        await using var cluster = await MeshTestCluster.StartAsync(1, TimeProvider.System, mesh => mesh.AddService<Counter>("counter"));
 
         Assert.Equal("1", await TestServices.SendAsync(cluster, "counter"));
     }
@@ -75,7 +75,7 @@ public sealed class ClockTests(ITestOutputHelper output)
     public async Task AYearSetsEachTimerOffOnce()
     {
         var clock = new CountingClock();
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             1, clock, mesh => mesh.AddService<IBasket, BasketService>(), new() { Log = output.WriteLine });
         await cluster.Get<IBasket>("anna").Add("tea", 2); // it has state, and a reminder
 

@@ -9,7 +9,7 @@ public sealed class ClusterHealthTests
     [Fact]
     public async Task DescribePending_NodeSeesItsMembersButHasNoRoutesYet_WaitsForThatNode()
     {
-        await using var cluster = await CurrentMesh.StartAsync(1, new FakeTimeProvider(), mesh => mesh.AddService<IShelf, ShelfService>());
+        await using var cluster = await MeshTestCluster.StartAsync(1, new FakeTimeProvider(), mesh => mesh.AddService<IShelf, ShelfService>());
         var node = cluster.Nodes[0];
         var routes = node.Runtime.Router.Routes;
 
@@ -23,7 +23,7 @@ public sealed class ClusterHealthTests
     [Fact]
     public async Task DescribePending_RoutesStillHaveADownedMember_WaitsForThatNode()
     {
-        await using var cluster = await CurrentMesh.StartAsync(1, new FakeTimeProvider(), mesh => mesh.AddService<IShelf, ShelfService>());
+        await using var cluster = await MeshTestCluster.StartAsync(1, new FakeTimeProvider(), mesh => mesh.AddService<IShelf, ShelfService>());
         await cluster.Settle();
         var node = cluster.Nodes[0];
         var routes = node.Runtime.Router.Routes;

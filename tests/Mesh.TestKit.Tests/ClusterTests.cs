@@ -34,7 +34,7 @@ public sealed class ClusterTests(ITestOutputHelper output)
     public async Task AServiceThatCannotBeCreatedIsNamed()
     {
         var fault = await Assert.ThrowsAsync<MeshConfigurationException>(
-            () => CurrentMesh.StartAsync(1, _test.Clock, mesh => mesh.AddService<Note>("note")));
+            () => MeshTestCluster.StartAsync(1, _test.Clock, mesh => mesh.AddService<Note>("note")));
 
         Assert.Contains(nameof(Store), fault.Message, StringComparison.Ordinal);
     }
@@ -53,7 +53,7 @@ public sealed class ClusterTests(ITestOutputHelper output)
     public async Task TheNodesLogIsWrittenToTheTest()
     {
         var lines = new List<string>();
-        await using (await CurrentMesh.StartAsync(1, _test.Clock, mesh => mesh.AddService<Counter>("counter"), new() { Log = lines.Add }))
+        await using (await MeshTestCluster.StartAsync(1, _test.Clock, mesh => mesh.AddService<Counter>("counter"), new() { Log = lines.Add }))
         {
         }
 

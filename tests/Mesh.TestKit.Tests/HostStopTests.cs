@@ -10,7 +10,7 @@ public sealed class HostStopTests
     [Fact]
     public async Task Stop_AfterDisposal_Completes()
     {
-        await using var cluster = await CurrentMesh.StartAsync(1, new FakeTimeProvider(), _ => { });
+        await using var cluster = await MeshTestCluster.StartAsync(1, new FakeTimeProvider(), _ => { });
         var startup = cluster.Nodes[0].Services.GetRequiredService<ServiceStartup>();
 
         startup.Dispose();

@@ -70,7 +70,7 @@ public sealed class MaxQueueWaitTests
         return (desk, held);
     }
 
-    private Task<MeshTestCluster> StartAsync(Action<MeshBuilder> configure) => CurrentMesh.StartAsync(
+    private Task<MeshTestCluster> StartAsync(Action<MeshBuilder> configure) => MeshTestCluster.StartAsync(
         2, _gate.Clock, mesh => configure(mesh.AddService<IDesk, Desk>()), new() { Services = services => services.AddSingleton(_gate) });
 
     public sealed record Count

@@ -82,7 +82,7 @@ public sealed class NodeEndTests(ITestOutputHelper output)
     public async Task ANodeMayTakeLongToClose()
     {
         var closed = 0;
-        var cluster = await CurrentMesh.StartAsync(
+        var cluster = await MeshTestCluster.StartAsync(
             1,
             _test.Clock,
             mesh => mesh.AddService<Counter>("counter"),

@@ -8,7 +8,7 @@ public sealed class NodeLeakTests
     [Fact]
     public async Task RunningNodes_TestCluster_ListsNodesUntilKilledOrStopped()
     {
-        await using (var cluster = await CurrentMesh.StartAsync(3, new FakeTimeProvider(), _ => { }))
+        await using (var cluster = await MeshTestCluster.StartAsync(3, new FakeTimeProvider(), _ => { }))
         {
             Assert.Equal(["client", "node1", "node2", "node3"], GetOwnNodes());
 

@@ -94,7 +94,7 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output)
             StartClock = startClock,
             Services = services => services.AddHostedService(_ => new StuckService(() => Interlocked.Increment(ref stuckNodes))),
         };
-        var start = CurrentMesh.StartAsync(1, _test.Clock, mesh => mesh.AddService<Counter>("counter"), options);
+        var start = MeshTestCluster.StartAsync(1, _test.Clock, mesh => mesh.AddService<Counter>("counter"), options);
         await Eventually.Async(() => Volatile.Read(ref stuckNodes) == 2, () => "node1 and the client did not reach the service", Patience);
 
         startClock.Advance(options.Timeout);
@@ -110,7 +110,7 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output)
         var startClock = new FakeTimeProvider();
         var gate = new ConstructorGate();
         var options = new MeshTestOptions { StartClock = startClock, Services = services => services.AddSingleton(gate) };
-        await using var cluster = await CurrentMesh.StartAsync(1, _test.Clock, mesh => mesh.AddService<BlockingHandler>("blocking"), options);
+        await using var cluster = await MeshTestCluster.StartAsync(1, _test.Clock, mesh => mesh.AddService<BlockingHandler>("blocking"), options);
         gate.IsClosed = true;
         var start = cluster.StartNode();
         await gate.Reached.Task.WaitAsync(Patience);

@@ -25,7 +25,7 @@ internal sealed class ObservedCluster(ITestOutputHelper output)
     public async Task StartAsync(Action<MeshBuilder> configure, Action<IServiceCollection>? services = null, string hocon = "")
     {
         _configure = configure;
-        _cluster = await CurrentMesh.StartAsync(1, Clock, mesh => _configure(mesh), new()
+        _cluster = await MeshTestCluster.StartAsync(1, Clock, mesh => _configure(mesh), new()
         {
             Hocon = hocon,
             Services = all =>

@@ -69,7 +69,7 @@ public sealed class OddValueTests
     }
 
     private static Task<MeshTestCluster> StartAsync() =>
-        CurrentMesh.StartAsync(1, TimeProvider.System, mesh => mesh.AddService<IOdd, OddService>());
+        MeshTestCluster.StartAsync(1, TimeProvider.System, mesh => mesh.AddService<IOdd, OddService>());
 
     [MeshService("odd")]
     internal interface IOdd

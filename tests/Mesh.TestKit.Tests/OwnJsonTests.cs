@@ -17,7 +17,7 @@ public sealed class OwnJsonTests(ITestOutputHelper output)
     public async Task TypesOfALibraryTravelAndAreStoredAndRemembered()
     {
         var clock = new FakeTimeProvider();
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             2, clock, mesh => mesh.AddService<ITrips, TripsService>().ConfigureJson(TripsJson.Configure), new() { Log = output.WriteLine });
         var anna = cluster.Get<ITrips>("anna");
 
@@ -34,7 +34,7 @@ public sealed class OwnJsonTests(ITestOutputHelper output)
     public async Task WithoutItTheStartNamesWhatIsMissing()
     {
         var fault = await Assert.ThrowsAsync<MeshConfigurationException>(() =>
-            CurrentMesh.StartAsync(1, TimeProvider.System, mesh => mesh.AddService<ITrips, TripsService>()));
+            MeshTestCluster.StartAsync(1, TimeProvider.System, mesh => mesh.AddService<ITrips, TripsService>()));
 
         Assert.Contains(" If NodaTime provides a JSON converter for the type, register that converter with mesh.ConfigureJson.", fault.Message, StringComparison.Ordinal);
     }
@@ -57,7 +57,7 @@ public sealed class OwnJsonTests(ITestOutputHelper output)
     [Fact]
     public async Task AGeneratedContextNeedNotHaveAllTypes()
     {
-        await using var cluster = await CurrentMesh.StartAsync(1, TimeProvider.System, mesh => mesh
+        await using var cluster = await MeshTestCluster.StartAsync(1, TimeProvider.System, mesh => mesh
             .ConfigureJson(json => json.TypeInfoResolver = PostsJson.Default)
             .ConfigureJson(json => json.Converters.Add(new JsonStringEnumConverter(JsonNamingPolicy.KebabCaseLower)))
             .AddService<IPosts, PostsService>());
@@ -68,7 +68,7 @@ public sealed class OwnJsonTests(ITestOutputHelper output)
     [Fact]
     public async Task ADepthOfTheProgramsOwnCountsForCallsAndForStateThatAnotherNodeReads()
     {
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             2, new FakeTimeProvider(), mesh => mesh.AddService<IChains, ChainsService>().ConfigureJson(json => json.MaxDepth = 200));
         var chains = cluster.Get<IChains>("anna");
         var chain = Enumerable.Range(0, 150).Aggregate((Chain?)null, (next, _) => new() { Next = next })!;
@@ -84,7 +84,7 @@ public sealed class OwnJsonTests(ITestOutputHelper output)
     [Fact]
     public async Task WhatWouldLoseMembersIsRefused()
     {
-        var fault = await Assert.ThrowsAsync<MeshConfigurationException>(() => CurrentMesh.StartAsync(1, TimeProvider.System, mesh => mesh
+        var fault = await Assert.ThrowsAsync<MeshConfigurationException>(() => MeshTestCluster.StartAsync(1, TimeProvider.System, mesh => mesh
             .AddService<IPosts, PostsService>()
             .ConfigureJson(json => json.ReferenceHandler = ReferenceHandler.IgnoreCycles)));
 

@@ -13,7 +13,7 @@ public sealed class RandomStateTests(ITestOutputHelper output)
     [Fact]
     public async Task WhateverIsStoredComesBackFromAKilledNode()
     {
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             nodes: 3,
             new FakeTimeProvider(),
             mesh => mesh.AddService<IRecords, Keeper<Customer>>().AddService<IObjects, Keeper<Basis>>(),

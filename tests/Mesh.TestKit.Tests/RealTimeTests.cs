@@ -29,7 +29,7 @@ public sealed class RealTimeTests
     public async Task Stream_SilentForLongerThanTheDeadlineWhileTheTestsClockStands_Continues()
     {
         var deadline = TimeSpan.FromSeconds(5); // an empty page is sent after half of the deadline, and has the other half to arrive
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             1,
             new FakeTimeProvider(),
             mesh => mesh.AddService<IQuiet, Quiet>(),

@@ -10,7 +10,7 @@ public sealed class ReplicaModeTests
     [Fact]
     public async Task Start_StoredServices_NeedsNoDatabaseAndKeepsStateThroughAKill()
     {
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             nodes: 2,
             new FakeTimeProvider(),
             mesh => mesh.UsePostgresCluster(Database).AddService<IBasket, BasketService>().AddService<IShelf, ShelfService>());
@@ -27,7 +27,7 @@ public sealed class ReplicaModeTests
     public async Task Start_StrictActorWithoutStoredState_IsRefusedAsInProduction()
     {
         var exception = await Assert.ThrowsAsync<MeshConfigurationException>(
-            () => CurrentMesh.StartAsync(nodes: 1, new FakeTimeProvider(), mesh => mesh.UsePostgresCluster(Database).AddService<Counter>("counter")));
+            () => MeshTestCluster.StartAsync(nodes: 1, new FakeTimeProvider(), mesh => mesh.UsePostgresCluster(Database).AddService<Counter>("counter")));
 
         Assert.Contains("mesh.services.counter.affinity = preferred", Assert.Single(exception.Faults), StringComparison.Ordinal);
     }

@@ -17,7 +17,7 @@ public sealed class SettleTests
     public async Task Settle_AnotherThreadIsInsideTheClockDuringAdvance_WaitsForTheDueTimers()
     {
         var clock = new FakeTimeProvider();
-        await using var cluster = await CurrentMesh.StartAsync(1, clock, mesh => mesh.AddService<IClock, Clock>());
+        await using var cluster = await MeshTestCluster.StartAsync(1, clock, mesh => mesh.AddService<IClock, Clock>());
         await cluster.Get<IClock>("a").Expose();
         await cluster.Settle();
         var fired = new TaskCompletionSource();

@@ -131,7 +131,7 @@ public sealed class SharedCommitComparisonTests(ITestOutputHelper output, Postgr
     private async Task<(List<string> Lines, long SharingCalls)> RunAsync(bool isMutable, SharedCommits setting, string hocon, string key)
     {
         var (clock, random, lines) = (new FakeTimeProvider(), new Random(Seed), new List<string>());
-        await using var cluster = await CurrentMesh.StartAsync(nodes: 2, clock, AddServices, new()
+        await using var cluster = await MeshTestCluster.StartAsync(nodes: 2, clock, AddServices, new()
         {
             Hocon = $"{Deadlines}\nmesh.service-defaults.max-queue-wait = off\n{hocon}",
             Timeout = TimeSpan.FromMinutes(1),

@@ -135,7 +135,7 @@ public sealed class SharedCommitTests(ITestOutputHelper output)
     }
 
     private Task<MeshTestCluster> StartAsync(Action<MeshBuilder> configure) =>
-        CurrentMesh.StartAsync(3, _clock, configure, new() { Log = output.WriteLine, Hocon = "mesh.service-defaults.max-queue-wait = off" });
+        MeshTestCluster.StartAsync(3, _clock, configure, new() { Log = output.WriteLine, Hocon = "mesh.service-defaults.max-queue-wait = off" });
 
     internal sealed class PassingFilter : IMeshFilter
     {

@@ -41,7 +41,7 @@ public sealed class StoredStateTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public async Task WithoutAStoreACrashTakesWhatIsInMemory()
     {
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             3, _clock, mesh => mesh.AddService<IShelf, ShelfService>(), new() { Log = output.WriteLine, Hocon = "mesh.state.store = memory" });
         await cluster.Get<IShelf>("tea").Take(2);
 
@@ -73,7 +73,7 @@ public sealed class StoredStateTests(ITestOutputHelper output) : IDisposable
         Assert.NotEmpty(Directory.GetFiles(_directory));
     }
 
-    private Task<MeshTestCluster> StartAsync(string hocon = "") => CurrentMesh.StartAsync(
+    private Task<MeshTestCluster> StartAsync(string hocon = "") => MeshTestCluster.StartAsync(
         nodes: 3,
         _clock,
         mesh => mesh.AddService<IBasket, BasketService>().AddService<IShelf, ShelfService>(),

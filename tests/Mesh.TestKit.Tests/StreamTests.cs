@@ -18,7 +18,7 @@ public sealed class StreamTests
     [Fact]
     public async Task AStreamStaysAtItsNodeWhenItsKeyGoesToAnother()
     {
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             1,
             new FakeTimeProvider(),
             mesh => mesh.AddService<INumbers, NumbersService>(),

@@ -12,7 +12,7 @@ internal sealed class TestServices(ITestOutputHelper output)
 
     public Store Store { get; } = new();
 
-    public Task<MeshTestCluster> StartAsync(int nodes, string hocon = "") => CurrentMesh.StartAsync(
+    public Task<MeshTestCluster> StartAsync(int nodes, string hocon = "") => MeshTestCluster.StartAsync(
         nodes,
         Clock,
         mesh => mesh.AddService<Counter>("counter").AddService<Note>("note").AddService<Slow>("slow"),

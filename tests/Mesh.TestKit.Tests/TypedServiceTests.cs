@@ -86,7 +86,7 @@ public sealed class TypedServiceTests(ITestOutputHelper output)
     [Fact]
     public async Task SettingsInCodeCount()
     {
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             1,
             new FakeTimeProvider(),
             mesh => mesh.AddService<Counter>("counter").Set("mesh.services.counter.passivate-after", "1h"),
@@ -96,7 +96,7 @@ public sealed class TypedServiceTests(ITestOutputHelper output)
         Assert.Equal((TimeSpan.FromHours(1), 7), (counter.PassivateAfter, counter.QueueLimit));
     }
 
-    private Task<MeshTestCluster> StartAsync(IPrices prices, Action<string>? log = null, string hocon = "") => CurrentMesh.StartAsync(
+    private Task<MeshTestCluster> StartAsync(IPrices prices, Action<string>? log = null, string hocon = "") => MeshTestCluster.StartAsync(
         nodes: 3,
         new FakeTimeProvider(),
         mesh => mesh.AddService<ICart, CartService>().AddFake<IPrices>(prices),

@@ -92,7 +92,6 @@ internal sealed partial class NodeProcess : IAsyncDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        start.Environment["MESH_DEFAULTS"] = nameof(MeshDefaults.V1_9);
         start.Environment["MESH_NODE_NAME"] = name;
         start.Environment["MESH_PORT"] = $"{ports.Control}";
         start.Environment["MESH_DATA_PORT"] = $"{ports.Data}";

@@ -14,7 +14,6 @@ internal static class TestOptions
     {
         var (options, faults) = MeshOptionsReader.Read(ConfigurationFactory.ParseString(
             $$"""
-            mesh.defaults = V1_9
             mesh.node { name = node1, data-port = 0 }
             {{hocon}}
             """));

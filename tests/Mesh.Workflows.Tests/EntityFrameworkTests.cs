@@ -16,7 +16,7 @@ public sealed class EntityFrameworkTests(PostgresServer postgres) : IClassFixtur
     public async Task Steps_ThatAreRetriedRefusedOrParallel_SaveOnlyTheirOwnRows()
     {
         var connection = postgres.ConnectionTo("public");
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             1, TimeProvider.System, mesh => mesh.AddWorkflow<IInvoice, Invoice>(), new()
             {
                 Hocon = $"mesh.workflows.always-replay = off\nmesh.state.postgres = \"\"\"{connection}\"\"\"",

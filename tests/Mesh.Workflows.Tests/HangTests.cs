@@ -108,7 +108,7 @@ public sealed class HangTests(ITestOutputHelper output) : WorkflowTest(output)
     public async Task Constructor_ThatBlocksDuringAnOutage_TakesOneThreadAndIsTriedAgain()
     {
         var broker = new Broker();
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             1,
             new FakeTimeProvider(),
             mesh => mesh.AddWorkflow<IExport, Export>(),

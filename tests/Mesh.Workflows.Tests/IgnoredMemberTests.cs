@@ -19,7 +19,7 @@ public sealed class IgnoredMemberTests
     {
         var log = new ConcurrentQueue<string>();
 
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             1, new FakeTimeProvider(), mesh => mesh.AddWorkflow<IReview, Review>(), new() { Log = log.Enqueue });
 
         Assert.Contains(log, line => line.Contains("Review.Accept is ignored", StringComparison.Ordinal));

@@ -19,7 +19,7 @@ public sealed class LoggingTests
             return "done";
         };
         var clock = new FakeTimeProvider();
-        await using var cluster = await CurrentMesh.StartAsync(1, clock, mesh => mesh.AddWorkflow<IJob, FirstBuild>(), new()
+        await using var cluster = await MeshTestCluster.StartAsync(1, clock, mesh => mesh.AddWorkflow<IJob, FirstBuild>(), new()
         {
             Services = services => services.AddSingleton(scripts).AddScoped<Scoped>().AddSingleton<ILoggerProvider>(provider),
         });

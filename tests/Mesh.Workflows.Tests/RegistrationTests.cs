@@ -49,7 +49,7 @@ public sealed class RegistrationTests
     [Fact]
     public async Task CronReminder_StartsAnInternalWorkflowWithoutAResult_UnderTheApplicationsJsonOptions()
     {
-        await using var cluster = await CurrentMesh.StartAsync(1, _clock, mesh => mesh
+        await using var cluster = await MeshTestCluster.StartAsync(1, _clock, mesh => mesh
             .ConfigureJson(json => json.PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseUpper)
             .AddService<ISchedule, Schedule>()
             .AddWorkflow<IReport, ReportWorkflow>(options => options.KeepFor = TimeSpan.FromDays(30)));
@@ -73,7 +73,7 @@ public sealed class RegistrationTests
     [Fact]
     public async Task Authorize_OnTheWorkflowsClass_IsEnforcedForCallersAndNotForItsSteps()
     {
-        await using var cluster = await CurrentMesh.StartAsync(1, _clock, mesh => mesh.AddAuthorization().AddWorkflow<IReport, GuardedWorkflow>());
+        await using var cluster = await MeshTestCluster.StartAsync(1, _clock, mesh => mesh.AddAuthorization().AddWorkflow<IReport, GuardedWorkflow>());
         var user = cluster.WithContext(MeshUser.From(new(new System.Security.Claims.ClaimsIdentity([new(System.Security.Claims.ClaimTypes.Role, "clerk")], "test"))));
 
         var refusal = await Assert.ThrowsAsync<MeshException>(async () => await cluster.Get<IReport>("a").StartAsync(new(1)));
@@ -131,7 +131,7 @@ public sealed class RegistrationTests
     }
 
     private async Task<string> FailAsync(Action<MeshBuilder> configure, string hocon = "") =>
-        (await Assert.ThrowsAsync<MeshConfigurationException>(() => CurrentMesh.StartAsync(1, _clock, configure, new() { Hocon = hocon }))).Message;
+        (await Assert.ThrowsAsync<MeshConfigurationException>(() => MeshTestCluster.StartAsync(1, _clock, configure, new() { Hocon = hocon }))).Message;
 
     internal sealed record ReportRequest(int DayOfYear);
 

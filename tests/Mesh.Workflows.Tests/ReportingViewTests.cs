@@ -14,7 +14,7 @@ public sealed class ReportingViewTests
     {
         var directory = Directory.CreateTempSubdirectory("mesh-view-");
         var options = new MeshTestOptions { Hocon = $"mesh.state {{ store = sqlite, directory = \"\"\"{directory.FullName}\"\"\" }}" };
-        await using (var cluster = await CurrentMesh.StartAsync(1, TimeProvider.System, mesh => mesh.AddWorkflow<IGreeting, Greeting>(), options))
+        await using (var cluster = await MeshTestCluster.StartAsync(1, TimeProvider.System, mesh => mesh.AddWorkflow<IGreeting, Greeting>(), options))
         {
             var user = MeshUser.From(new ClaimsPrincipal(new ClaimsIdentity([new Claim("email", "private-claim")], "test")));
             await cluster.WithContext(user).Get<IGreeting>("a").StartAsync("public-input");

@@ -65,7 +65,7 @@ public sealed class ScopeTests(SharedClusters clusters) : IClassFixture<SharedCl
     private async Task<string?> RunAsync<TWorkflow>(string path)
         where TWorkflow : class
     {
-        var cluster = await clusters.GetAsync(typeof(TWorkflow), () => CurrentMesh.StartAsync(
+        var cluster = await clusters.GetAsync(typeof(TWorkflow), () => MeshTestCluster.StartAsync(
             1, new FakeTimeProvider(), mesh => mesh.AddWorkflow<IBooking, TWorkflow>(), new()
             {
                 Hocon = "mesh.workflows.always-replay = off",

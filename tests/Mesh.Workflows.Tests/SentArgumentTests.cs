@@ -18,7 +18,7 @@ public sealed class SentArgumentTests
     [Fact]
     public async Task Send_ToAWorkflow_IsRefusedExactlyLikeTheCall()
     {
-        await using var cluster = await CurrentMesh.StartAsync(1, new FakeTimeProvider(), mesh => mesh.AddWorkflow<IReport, Report>());
+        await using var cluster = await MeshTestCluster.StartAsync(1, new FakeTimeProvider(), mesh => mesh.AddWorkflow<IReport, Report>());
         var deep = Enumerable.Range(0, 58).Aggregate(new Folder("a", null), (inner, _) => new("a", inner));
         (Func<IReport, ValueTask> Call, string? Code)[] cases =
         [

@@ -15,7 +15,7 @@ public sealed class StoredResultTests
     public async Task GetResult_AfterAMemberWasRenamed_FailsInsteadOfReturningZero()
     {
         Action<MeshBuilder> build = mesh => mesh.AddWorkflow<IQuote, Quote>();
-        await using var cluster = await CurrentMesh.StartAsync(1, new FakeTimeProvider(), mesh => build(mesh));
+        await using var cluster = await MeshTestCluster.StartAsync(1, new FakeTimeProvider(), mesh => build(mesh));
         await cluster.Get<IQuote>("1").StartAsync(4200);
         Assert.Equal(new Price(4200), await cluster.Get<IQuote>("1").GetResultAsync());
 

@@ -11,7 +11,7 @@ public sealed class TransientEventTests
     public async Task Workflow_PublishesItselfAndInAStep_ReachesListenersInOrder()
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             nodes: 1, new FakeTimeProvider(), mesh => mesh.AddWorkflow<IExport, ExportWorkflow>().AddTransientTopic<Progress>());
 
         await cluster.Get<IExport>("anna").StartAsync("orders");

@@ -11,7 +11,7 @@ public sealed class TutorialRecipeTests
     [Fact]
     public async Task Order_OnlyOneOfTwoIsPaidInTime_GivesOneVoucher()
     {
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             1, new FakeTimeProvider(), mesh => mesh.AddService<ICart, CartService>().AddWorkflow<IOrder, OrderWorkflow>());
         var (paid, unpaid) = (cluster.Get<IOrder>("1"), cluster.Get<IOrder>("2"));
         await paid.StartAsync(new("anna"));

@@ -60,7 +60,7 @@ public sealed class ValueTests(ITestOutputHelper output) : WorkflowTest(output)
     [Fact]
     public async Task Start_WithTheSameSetsAndDictionariesInAnotherOrder_IsRecognized()
     {
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             1, new FakeTimeProvider(), mesh => mesh.AddWorkflow<IPayroll, Payroll>());
         var payroll = cluster.Get<IPayroll>("may");
         await payroll.StartAsync(new(new() { ["anna"] = ["a", "b"], ["ben"] = [] }, [1, 2]));

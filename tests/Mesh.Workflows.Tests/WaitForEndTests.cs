@@ -156,7 +156,7 @@ public sealed class WaitForEndTests
     }
 
     private Task<MeshTestCluster> StartAsync(int nodes) =>
-        CurrentMesh.StartAsync(nodes, _clock, mesh => mesh.AddWorkflow<IAwaited, Awaited>().AddWorkflow<IWaiter, Waiter>());
+        MeshTestCluster.StartAsync(nodes, _clock, mesh => mesh.AddWorkflow<IAwaited, Awaited>().AddWorkflow<IWaiter, Waiter>());
 
     public sealed record WaitOrder(string Key)
     {

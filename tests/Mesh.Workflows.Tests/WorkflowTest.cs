@@ -82,7 +82,7 @@ public abstract class WorkflowTest(ITestOutputHelper output, SharedWorkflowClust
         _cluster = await (shared?.GetAsync((nodes, hocon), StartNewAsync) ?? StartNewAsync());
         shared?.Scripts.Effects.Clear();
 
-        Task<MeshTestCluster> StartNewAsync() => CurrentMesh.StartAsync(nodes, Clock, mesh => CurrentTest!.ConfigureNode(mesh), new()
+        Task<MeshTestCluster> StartNewAsync() => MeshTestCluster.StartAsync(nodes, Clock, mesh => CurrentTest!.ConfigureNode(mesh), new()
         {
             Hocon = hocon,
             Timeout = RunTimeout,

@@ -7,7 +7,4 @@ internal static partial class AlarmLog
 {
     [LoggerMessage(2400, LogLevel.Warning, "Alarm still active since {Since}: {Alarm}")]
     public static partial void AlarmLasts(this ILogger log, string since, string alarm);
-
-    [LoggerMessage(2401, LogLevel.Warning, "{Alarm}")]
-    public static partial void DefaultsDiffer(this ILogger log, string alarm);
 }

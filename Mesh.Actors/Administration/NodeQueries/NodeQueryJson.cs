@@ -38,7 +38,6 @@ namespace Mesh.Administration;
 [JsonSerializable(typeof(PaceStatus))]
 [JsonSerializable(typeof(JobHistory))]
 [JsonSerializable(typeof(PausesAnswer))]
-[JsonSerializable(typeof(NodeDefaults))]
 [JsonSerializable(typeof(VoterQuery))]
 [JsonSerializable(typeof(VoterAnswer))]
 [JsonSerializable(typeof(HistoryQuery))]

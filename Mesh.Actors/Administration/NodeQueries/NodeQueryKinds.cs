@@ -56,9 +56,6 @@ internal static class NodeQueryKinds
     /// <summary>Makes the node read the pauses, and returns the background work that still runs there.</summary>
     public static NodeQueryKind<Nothing, PausesAnswer> Pauses { get; } = new("pauses-1", DefaultTimeout);
 
-    /// <summary>Returns the node's level of defaults, and the values that a level can change.</summary>
-    public static NodeQueryKind<Nothing, NodeDefaults> Defaults { get; } = new("defaults-1", DefaultTimeout);
-
     /// <summary>Returns the node's voters, and has it vote on others.</summary>
     public static NodeQueryKind<VoterQuery, VoterAnswer> Voters { get; } = new("voters-1", DefaultTimeout);
 

@@ -114,9 +114,6 @@ public sealed record MeshOptions(
     /// <summary>The value of <c>mesh.cluster.compact-roles</c>.</summary>
     internal bool HasCompactRoles { get; init; }
 
-    /// <summary>The name of the level of defaults, for display. The other options already have the level's values.</summary>
-    internal string DefaultsLevel { get; init; } = DefaultsLevels.None;
-
     /// <summary>The section <c>mesh.authorization</c>.</summary>
     internal AuthorizationSettings Authorization { get; init; }
 

@@ -16,7 +16,6 @@ internal static class NodeFeatures
     [
         new HistoryFeature(node),
         new RingAgreementFeature(node),
-        new DefaultsFeature(node.Context, options, services),
         new CertificateDisputeFeature(node),
         new UpstreamsFeature(node, options.UpstreamRouting, services),
         new StoreWatchFeature(node, services),

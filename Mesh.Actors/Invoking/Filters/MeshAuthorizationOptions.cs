@@ -15,13 +15,13 @@ public sealed class MeshAuthorizationOptions
 
     /// <summary>
     /// Whether <c>[Authorize]</c> also applies to a workflow's <c>CallAsync</c> and to the start of its children. Those calls are then
-    /// checked against the user who started the workflow. The default is true with <see cref="MeshDefaults.V1_9"/>, and otherwise false.
+    /// checked against the user who started the workflow. The default is true.
     /// </summary>
     public bool CheckWorkflowCalls { get => _checkWorkflowCalls ?? Settings.CheckWorkflowCalls; set => _checkWorkflowCalls = value; }
 
     /// <summary>
     /// Whether <c>[Authorize]</c> also applies to a message without a user, if it is sent with <c>IMesh.SendAsync</c> or an outbox. Such
-    /// messages are always checked if they carry a user. The default is true with <see cref="MeshDefaults.V1_9"/>, and otherwise false.
+    /// messages are always checked if they carry a user. The default is true.
     /// </summary>
     public bool CheckSendsWithoutUser { get => _checkSendsWithoutUser ?? Settings.CheckSendsWithoutUser; set => _checkSendsWithoutUser = value; }
 
@@ -30,7 +30,7 @@ public sealed class MeshAuthorizationOptions
 
     /// <summary>
     /// Whether a policy with authentication schemes refuses a user whose scheme Mesh cannot determine. With false, Mesh checks only
-    /// the policy's requirements, and logs a warning. The default is true with <see cref="MeshDefaults.V1_9"/>, and otherwise false.
+    /// the policy's requirements, and logs a warning. The default is true.
     /// </summary>
     public bool RequireKnownScheme { get => _requireKnownScheme ?? Settings.RequireKnownScheme; set => _requireKnownScheme = value; }
 

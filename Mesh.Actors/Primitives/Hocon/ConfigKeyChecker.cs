@@ -129,7 +129,7 @@ internal static class ConfigKeyChecker
         var depth = path.Count(letter => letter == '.') + 1;
         var nearest = EditDistance.Nearest(path, known.Select(key => string.Join('.', key.Split('.').Take(depth))).Distinct());
         var hint = nearest is null ? string.Empty : $". Perhaps you meant {nearest}";
-        return $"{path} is unknown; it must be a setting from reference.conf{hint}.";
+        return $"{path} is unknown; it must be a setting from reference.conf{hint}. For removed settings, see docs/releases/2.0.0.md.";
     }
 
     private static bool IsSection(string path, ImmutableSortedSet<string> known) => known.Any(key => IsBelow(key, path));

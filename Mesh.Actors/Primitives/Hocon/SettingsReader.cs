@@ -15,21 +15,8 @@ internal sealed class SettingsReader
     private readonly HashSet<string> _faulty = new(StringComparer.Ordinal);
 
     /// <param name="config">The deployment's configuration; may already include the reference.</param>
-    /// <param name="reference">The default values. The values of the configured level of defaults replace them.</param>
-    public SettingsReader(Config config, Config reference)
-    {
-        (_given, _defaults) = (SettingsTree.Leaves(config), SettingsTree.Leaves(reference));
-        foreach (var (key, value) in DefaultsLevels.GetValues(Find(DefaultsLevels.Key)?.Text))
-        {
-            // An application's own file can have the name reference.conf, so the value is compared too.
-            if (_given.GetValueOrDefault(key) is { IsDefault: true } included && included == _defaults.GetValueOrDefault(key, included))
-            {
-                _given = _given.SetItem(key, value);
-            }
-
-            _defaults = _defaults.SetItem(key, value);
-        }
-    }
+    /// <param name="reference">The default values.</param>
+    public SettingsReader(Config config, Config reference) => (_given, _defaults) = (SettingsTree.Leaves(config), SettingsTree.Leaves(reference));
 
     /// <summary>The errors so far, one sentence each, without duplicates. A URL in the wrong setting loses its password.</summary>
     internal ImmutableArray<string> Faults => [.. _faults.Select(Setting.Printable).Select(PostgresUrl.Redact).Distinct()];
@@ -37,7 +24,7 @@ internal sealed class SettingsReader
     /// <summary>All settings of the deployment.</summary>
     internal ImmutableSortedDictionary<string, Setting> Given => _given;
 
-    /// <summary>All settings of the reference, with the values of the level of defaults.</summary>
+    /// <summary>All settings of the reference.</summary>
     internal ImmutableSortedDictionary<string, Setting> Defaults => _defaults;
 
     /// <summary>Adds an error: the key, the value found and the value wanted.</summary>
@@ -79,7 +66,7 @@ internal sealed class SettingsReader
     /// <summary>Whether the deployment sets this key.</summary>
     internal bool Has(string path) => _given.ContainsKey(path);
 
-    /// <summary>Whether the value of this key comes from neither the level of defaults nor <c>reference.conf</c>.</summary>
+    /// <summary>Whether the value of this key does not come from <c>reference.conf</c>.</summary>
     internal bool IsGiven(string path) => Find(path) is { IsDefault: false };
 
     /// <summary>Reads a whole number within an inclusive range.</summary>

@@ -97,10 +97,8 @@ internal sealed record Setting(string? Text, ImmutableArray<string>? List, bool 
     /// <summary>Where it comes from: <c>node.conf, line 3</c> or <c>variable MESH_PORT</c>; null if that is not known.</summary>
     internal string? Origin { get; private init; }
 
-    /// <summary>Whether this text comes from <c>reference.conf</c>, or from a level of defaults.</summary>
+    /// <summary>Whether this text comes from <c>reference.conf</c>.</summary>
     internal bool IsDefault { get; private init; }
-
-    internal static Setting CreateDefault(string text, string origin) => new(text, null, false) { Origin = origin, IsDefault = true };
 
     internal static Setting Of(HoconValue value)
     {

@@ -55,11 +55,6 @@ public sealed class ConfigurationSchemaTests
             Assert.Equal((true, true, false), (IsAccepted(Nest(setting.Key)), IsAccepted(Nest(pascalCase)), IsAccepted(Nest(setting.Key + "x"))));
         });
 
-    [Fact]
-    public void Schema_TheKeyOfTheLevel_SuggestsEachLevel() => Assert.Equal(
-        Enum.GetNames<MeshDefaults>().Prepend(DefaultsLevels.None),
-        JsonNode.Parse(Generated)!["definitions"]!["Mesh"]!["properties"]!["defaults"]!["examples"]!.AsArray().GetValues<string>());
-
     [Theory]
     [InlineData("""{ "Mesh": { "services": { "cart": { "passivate-after": "5m", "type": "A, B" } } } }""", true)]
     [InlineData("""{ "Mesh": { "services": { "cart": { "pasivate-after": "5m" } } } }""", false)]

@@ -38,8 +38,6 @@ spec:
             - --config=/etc/mesh/settings/mesh.conf
             - --config=/etc/mesh/tokens/tokens.conf
           env:
-            - name: MESH_DEFAULTS # the recommended settings
-              value: V1_9
             - name: MESH_CLUSTER_POSTGRES # the whole configuration of the cluster
               valueFrom: { secretKeyRef: { name: mesh-postgres, key: connection } }
             - name: MESH_STATE_STORE # makes an empty connection string an error, so that the node does not fall back to memory

@@ -11,7 +11,7 @@ public sealed class AccountTests() : TestKit("akka.test.single-expect-default = 
     [Fact]
     public async Task Deposits_OwnerIsKilled_TakeEffectOnceAndInOrder()
     {
-        await using var cluster = await MeshTestCluster.StartAsync(3, new FakeTimeProvider(), mesh => mesh.UseDefaults(MeshDefaults.V1_9).AddAccounts());
+        await using var cluster = await MeshTestCluster.StartAsync(3, new FakeTimeProvider(), mesh => mesh.AddAccounts());
         var accounts = cluster.GetRoute<Accounts>();
         var probe = CreateTestProbe();
 
@@ -36,7 +36,7 @@ public sealed class AccountTests() : TestKit("akka.test.single-expect-default = 
     [Fact]
     public async Task Withdraw_MoreThanTheBalance_RepliesWithAFailure()
     {
-        await using var cluster = await MeshTestCluster.StartAsync(1, new FakeTimeProvider(), mesh => mesh.UseDefaults(MeshDefaults.V1_9).AddAccounts());
+        await using var cluster = await MeshTestCluster.StartAsync(1, new FakeTimeProvider(), mesh => mesh.AddAccounts());
         var probe = CreateTestProbe();
 
         cluster.GetRoute<Accounts>().Tell(new Withdraw("anna", 5), probe);

@@ -14,7 +14,6 @@ var branch = builder.Configuration["Branch"]
 
 builder.AddMesh(mesh =>
 {
-    mesh.UseDefaults(MeshDefaults.V1_9);
     mesh.AddAccounts()
         .AllowMessages(typeof(CashTaken)) // the journal stores this event as Akka's JSON
         .ConfigureAkka(akka => akka // the body of AddAkka

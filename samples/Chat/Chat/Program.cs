@@ -8,7 +8,6 @@ builder.Services.AddSingleton<IChatClient, FakeModel>(); // replace this with th
 builder.Services.AddSingleton<CommitCounter>();
 builder.AddMesh(mesh =>
 {
-    mesh.UseDefaults(MeshDefaults.V1_9);
     mesh.AddService<IConversation, ConversationService>(conversation => conversation.BackgroundTimeout = TimeSpan.FromMinutes(5));
     mesh.AddTransientTopic<ReplyProgress>();
     if (builder.Configuration.GetConnectionString("chat") is { } database)

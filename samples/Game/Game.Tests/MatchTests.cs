@@ -29,7 +29,7 @@ public sealed class MatchTests
     {
         var clock = new FakeTimeProvider();
         await using var cluster = await MeshTestCluster.StartAsync(
-            2, clock, mesh => mesh.UseDefaults(MeshDefaults.V1_9).AddService<IMatch, MatchService>());
+            2, clock, mesh => mesh.AddService<IMatch, MatchService>());
         var matches = Enumerable.Range(0, 12).Select(number => cluster.Get<IMatch>($"match-{number}")).ToArray();
         foreach (var match in matches)
         {

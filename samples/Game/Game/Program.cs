@@ -5,7 +5,6 @@ var builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning); // the page sends 20 requests a second
 builder.AddMesh(mesh =>
 {
-    mesh.UseDefaults(MeshDefaults.V1_9);
     mesh.AddService<IMatch, MatchService>(match => match.ExpireAfter = TimeSpan.FromDays(1));
     if (builder.Configuration.GetConnectionString("game") is { } database)
     {

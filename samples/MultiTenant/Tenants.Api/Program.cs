@@ -5,7 +5,6 @@ var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddAuthentication().AddJwtBearer();
 builder.Services.AddAuthorization();
 builder.AddMesh(mesh => mesh
-    .UseDefaults(MeshDefaults.V1_9)
     .AddService<IOrders, OrdersService>()
     .AddService<IOrder, OrderService>()
     .AddService<IStock, StockService>()

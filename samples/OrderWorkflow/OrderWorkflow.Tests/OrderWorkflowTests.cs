@@ -27,7 +27,7 @@ public sealed class OrderWorkflowTests : IAsyncLifetime
         _cluster = await MeshTestCluster.StartAsync(
             nodes: 3,
             new FakeTimeProvider(),
-            mesh => mesh.UseDefaults(MeshDefaults.V1_9).AddService<IStock, StockService>().AddWorkflow<IOrder, OrderWorkflow>(),
+            mesh => mesh.AddService<IStock, StockService>().AddWorkflow<IOrder, OrderWorkflow>(),
             new()
             {
                 // The container creates the carrier, because RunToEnd sees only the delays that use a node's TimeProvider.

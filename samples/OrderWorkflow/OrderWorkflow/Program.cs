@@ -8,7 +8,6 @@ builder.Services.AddSingleton<FakeDepot>();
 builder.Services.AddSingleton<ICarrier, FakeCarrier>();
 builder.Services.AddSingleton<IPaymentProvider, FakePaymentProvider>();
 builder.AddMesh(mesh => mesh
-    .UseDefaults(MeshDefaults.V1_9)
     .AddService<IStock, StockService>()
     .AddWorkflow<IOrder, OrderWorkflow>()
     .AddAuthorization()); // enforces any [Authorize]

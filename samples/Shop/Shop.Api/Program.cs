@@ -16,7 +16,6 @@ builder.Services.AddDbContextPool<ShopDb>(options => options
 builder.Services.AddScoped<TransactionBehavior>().AddScoped<ChangePriceHandler>().AddScoped<CatalogSeeder>();
 builder.Services.Configure<OrderOptions>(builder.Configuration.GetSection("Orders"));
 builder.AddMesh(mesh => mesh
-    .UseDefaults(MeshDefaults.V1_9)
     .UsePostgresCluster(database)
     .UseDbContext<ShopDb>() // lets services write tables in their commit
     .AddService<IStock, StockService>()

@@ -103,7 +103,6 @@ public sealed class ShopTests(ITestOutputHelper output)
         nodes: 3,
         _clock,
         mesh => mesh
-            .UseDefaults(MeshDefaults.V1_9)
             .AddService<ICart, CartService>()
             .AddService<IRateLimiter, RateLimiterService>()
             .AddService<ISales, SalesService>()

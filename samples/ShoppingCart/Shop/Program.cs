@@ -4,7 +4,6 @@ using Shop;
 var builder = WebApplication.CreateBuilder(args);
 builder.AddMesh(mesh =>
 {
-    mesh.UseDefaults(MeshDefaults.V1_9);
     mesh.AddService<ICart, CartService>(cart => cart.ExpireAfter = cart.ForgetAfter = TimeSpan.FromDays(1)) // with or without a store
         .AddService<IRateLimiter, RateLimiterService>()
         .AddService<ISales, SalesService>()

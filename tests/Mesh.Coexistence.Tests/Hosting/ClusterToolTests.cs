@@ -141,7 +141,7 @@ public sealed class ClusterToolTests(PostgresServer postgres) : IClassFixture<Po
     public async Task TestCluster_SingletonOrSharding_RunsOnTheApplicationsNodes(bool isSingleton)
     {
         var clock = new FakeTimeProvider();
-        await using var cluster = await CurrentMesh.StartAsync(2, clock, mesh => mesh.ConfigureAkka(isSingleton ? AddSingleton : AddRegion));
+        await using var cluster = await MeshTestCluster.StartAsync(2, clock, mesh => mesh.ConfigureAkka(isSingleton ? AddSingleton : AddRegion));
 
         var answer = cluster.Nodes[1].Services.GetRequiredService<ActorRegistry>().Get<Locator>().Ask<string>("a", RealNodes.Patience);
         await cluster.Pass(TimeSpan.FromSeconds(5));

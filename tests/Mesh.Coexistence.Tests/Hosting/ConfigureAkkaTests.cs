@@ -310,7 +310,7 @@ public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.tes
     public async Task TestCluster_ProbeReplacesTheRoute_GetsTheActorsMessages()
     {
         var probe = CreateTestProbe();
-        await using var cluster = await CurrentMesh.StartAsync(1, new FakeTimeProvider(), mesh => Ledgers.AddTo(mesh)
+        await using var cluster = await MeshTestCluster.StartAsync(1, new FakeTimeProvider(), mesh => Ledgers.AddTo(mesh)
             .ConfigureAkka(akka => akka.WithActors((_, registry) => registry.Register<Ledgers>(probe, overwrite: true)))
             .ConfigureAkka(akka => akka.WithActors((system, registry, resolver) => registry.Register<Clerk>(system.ActorOf(resolver.Props<Clerk>())))),
             new() { Services = services => services.AddSingleton(new Gate()) });

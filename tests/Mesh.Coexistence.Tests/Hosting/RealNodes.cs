@@ -73,7 +73,7 @@ internal sealed class RealNodes : IAsyncDisposable, ILoggerProvider, ILogger
     {
         var builder = CreateBuilder();
         services?.Invoke(builder.Services);
-        return Build(builder.AddMesh(mesh => configure(mesh.UseDefaults(MeshDefaults.V1_9))));
+        return Build(builder.AddMesh(mesh => configure(mesh)));
     }
 
     /// <summary>Starts a node, and waits until it is ready.</summary>

@@ -22,7 +22,6 @@ public sealed class MovingInTests(PostgresServer postgres) : Akka.TestKit.Xunit2
         {
             var builder = nodes.CreateBuilder();
             builder.AddMesh(mesh => mesh
-                .UseDefaults(MeshDefaults.V1_9)
                 .AllowMessages(typeof(Deposit), typeof(GetBalance), typeof(Balance), typeof(Deposited))
                 .ConfigureAkka((akka, services) => akka
                     .WithClustering(new ClusterOptions { Roles = ["bank"] })
@@ -51,7 +50,7 @@ public sealed class MovingInTests(PostgresServer postgres) : Akka.TestKit.Xunit2
     public async Task Deposit_OwnerIsKilled_TakesEffectOnce()
     {
         await using var cluster = await MeshTestCluster.StartAsync(nodes: 3, new FakeTimeProvider(),
-            mesh => AddAccounts(mesh.UseDefaults(MeshDefaults.V1_9)),
+            mesh => AddAccounts(mesh),
             new() { Services = services => services.AddSingleton<AccountJournal>() });
         var (accounts, probe) = (cluster.GetRoute<AccountActor>(), CreateTestProbe());
 

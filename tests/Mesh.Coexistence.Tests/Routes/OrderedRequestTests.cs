@@ -133,7 +133,7 @@ public sealed class OrderedRequestTests
     private void AddGate(IServiceCollection services) => services.AddSingleton(_gate);
 
     private Task<MeshTestCluster> StartAsync(int nodes, FakeTimeProvider clock) =>
-        CurrentMesh.StartAsync(
+        MeshTestCluster.StartAsync(
             nodes, clock, AddNumbers, new() { Services = AddGate, Timeout = RealNodes.Patience, Hocon = "mesh.requests.max-deadline = 10m" });
 
     public sealed class Numbers(IState<Entries> state, Gate gate) : KeyedActor

@@ -391,7 +391,7 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
     }
 
     private Task<MeshTestCluster> StartAsync(int nodes = 1, Action<MeshBuilder>? more = null, Action<IServiceCollection>? services = null) =>
-        CurrentMesh.StartAsync(
+        MeshTestCluster.StartAsync(
             nodes,
             new FakeTimeProvider(),
             (mesh => Ledgers.AddTo(mesh)) + more,

@@ -13,7 +13,7 @@ public sealed class TermTests
     public async Task Term_IsReadWhereItFencesNothing_WarnsOnce(string affinity, string readsIn, int warnings)
     {
         var log = new ConcurrentQueue<string>();
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             1,
             new FakeTimeProvider(),
             mesh => mesh.AddService<Reader>("reader").Set("mesh.services.reader.affinity", affinity),

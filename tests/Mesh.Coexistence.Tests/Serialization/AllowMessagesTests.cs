@@ -91,7 +91,7 @@ public sealed class AllowMessagesTests
         var log = new ConcurrentQueue<string>();
         Type[] allowed = [typeof(Box)];
         await using var cluster = new SerializingCluster(
-            await CurrentMesh.StartAsync(
+            await MeshTestCluster.StartAsync(
                 1, new FakeTimeProvider(), mesh => mesh.AllowMessages(allowed), new() { Log = log.Enqueue }),
             log);
         allowed = [typeof(Unlisted)];

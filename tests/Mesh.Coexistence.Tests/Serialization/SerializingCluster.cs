@@ -41,7 +41,7 @@ internal sealed class SerializingCluster(MeshTestCluster cluster, ConcurrentQueu
                 return new IdleService();
             }),
         };
-        var cluster = await CurrentMesh.StartAsync(nodes, new FakeTimeProvider(), mesh => mesh.AllowMessages(allowed), options);
+        var cluster = await MeshTestCluster.StartAsync(nodes, new FakeTimeProvider(), mesh => mesh.AllowMessages(allowed), options);
         var started = new SerializingCluster(cluster, log) { Hosts = hosts };
         started.AllSystems.ToList().ForEach(started.RecordAkkasLog);
         return started;

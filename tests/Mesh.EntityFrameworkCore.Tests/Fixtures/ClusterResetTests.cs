@@ -120,7 +120,7 @@ public sealed class ClusterResetTests(SharedPostgres postgres, ITestOutputHelper
         Assert.Equal(["failure"], _effects.All);
     }
 
-    private Task<MeshTestCluster> StartAsync(Action<MeshBuilder> configure, string hocon = "") => CurrentMesh.StartAsync(
+    private Task<MeshTestCluster> StartAsync(Action<MeshBuilder> configure, string hocon = "") => MeshTestCluster.StartAsync(
         nodes: 2,
         _clock,
         configure,

@@ -27,7 +27,7 @@ internal static class OfficeApp
 
         void Configure(MeshBuilder mesh)
         {
-            mesh.UseDefaults(MeshDefaults.V1_9).UsePostgresCluster(builder.Configuration.GetConnectionString("office")!);
+            mesh.UsePostgresCluster(builder.Configuration.GetConnectionString("office")!);
             Action<MeshBuilder> addServices = builder.Configuration[CountsSetting] is null ? AddServices : AddCountedServices;
             addServices(mesh);
         }

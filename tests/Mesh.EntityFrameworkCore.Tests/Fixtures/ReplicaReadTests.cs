@@ -67,7 +67,7 @@ public sealed class ReplicaReadTests(SharedPostgres postgres, ITestOutputHelper 
         await command.ExecuteNonQueryAsync();
     }
 
-    private Task<MeshTestCluster> StartAsync(string database) => CurrentMesh.StartAsync(
+    private Task<MeshTestCluster> StartAsync(string database) => MeshTestCluster.StartAsync(
         nodes: 2,
         new FakeTimeProvider(),
         mesh => OfficeApp.AddServices(mesh.UsePostgresCluster(database)),

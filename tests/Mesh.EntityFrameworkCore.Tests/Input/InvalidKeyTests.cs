@@ -18,7 +18,7 @@ public sealed class InvalidKeyTests
     [Fact]
     public async Task Endpoints_KeyTooLong_AnswerWithAClientError()
     {
-        await using var cluster = await CurrentMesh.StartAsync(1, TimeProvider.System, mesh => mesh.AddService<IStock, StockService>());
+        await using var cluster = await MeshTestCluster.StartAsync(1, TimeProvider.System, mesh => mesh.AddService<IStock, StockService>());
         var builder = WebApplication.CreateBuilder();
         builder.WebHost.UseTestServer();
         builder.Logging.ClearProviders();

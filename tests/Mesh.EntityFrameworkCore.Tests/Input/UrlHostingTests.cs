@@ -27,7 +27,7 @@ public sealed class UrlHostingTests(SharedPostgres postgres) : IClassFixture<Sha
         var socket = Uri.EscapeDataString(postgres.Server.SocketDirectory);
         var url = $"postgresql://mesh:hush@{socket}:1,{socket}/{connection.Database}?options=-c%20search_path%3Dshop&keepalives_idle=9";
         var log = new ConcurrentQueue<string>();
-        await using (var cluster = await CurrentMesh.StartAsync(
+        await using (var cluster = await MeshTestCluster.StartAsync(
             1,
             TimeProvider.System,
             mesh => mesh.AddService<ITally, Tally>(),

@@ -59,7 +59,6 @@ public sealed class ReadmeTests(SharedPostgres postgres) : IClassFixture<SharedP
         // recipe: README.md
         builder.Services.AddSingleton(carrier).AddDbContextPool<ShopDb>(options => options.UseNpgsql(connectionString));
         builder.AddMesh(mesh => mesh
-            .UseDefaults(MeshDefaults.V1_9)
             .UsePostgresCluster(connectionString).UseDbContext<ShopDb>()
             .AddService<IStock, StockService>().AddWorkflow<IShipping, Shipping>());
 

@@ -32,7 +32,7 @@ public sealed class AccessPathTests(SharedPostgres postgres) : IClassFixture<Sha
     public async Task Path_RefusedByFilterOrPolicy_DoesNotReachTheData()
     {
         var connection = await postgres.CreateDatabaseAsync();
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             1,
             TimeProvider.System,
             mesh => Secure(mesh).UseDbContext<ShopDb>().AddService<ISafe, Safe>().AddService<IDesk, Desk>(),

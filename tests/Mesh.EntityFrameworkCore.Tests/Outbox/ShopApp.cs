@@ -41,7 +41,7 @@ internal sealed class ShopApp : IAsyncDisposable
     {
         var app = new ShopApp($"{connectionString};Connection Idle Lifetime=1;Connection Pruning Interval=1");
         register ??= services => services.AddDbContext<ShopDb>(options => options.UseNpgsql(app.ConnectionString).UseMeshOutbox());
-        app.Cluster = await CurrentMesh.StartAsync(
+        app.Cluster = await MeshTestCluster.StartAsync(
             1,
             app.Clock,
             mesh => mesh.AddContext<Tenant>().AddFilter<TenantFilter>()

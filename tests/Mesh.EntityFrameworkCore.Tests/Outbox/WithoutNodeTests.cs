@@ -35,7 +35,7 @@ public sealed class WithoutNodeTests(SharedPostgres postgres) : IClassFixture<Sh
     {
         var connection = await postgres.CreateDatabaseAsync();
         using var host = CreateBuilder(connection)
-            .AddMeshOutbox(mesh => mesh.UseDefaults(MeshDefaults.V1_9).UsePostgresCluster(connection).AddContext<Tenant>().AddFilter<TenantFilter>())
+            .AddMeshOutbox(mesh => mesh.UsePostgresCluster(connection).AddContext<Tenant>().AddFilter<TenantFilter>())
             .Build();
         var db = host.Services.GetRequiredService<ShopDb>();
         var acme = db.Messages().WithContext(new Tenant("acme"));

@@ -75,7 +75,7 @@ public class PathCluster : IAsyncLifetime
     }
 
     protected async Task StartAsync(string hocon, Action<MeshBuilder> configure, Action<IServiceCollection> services) =>
-        Cluster = await CurrentMesh.StartAsync(
+        Cluster = await MeshTestCluster.StartAsync(
             1,
             Clock,
             mesh => configure(mesh
@@ -122,7 +122,7 @@ public sealed class PostgresPathCluster : PathCluster
         await StartAsync(ShopApp.InPostgres(connection), mesh => mesh.UseDbContext<PathDb>().AddService<ITables, TablesService>(), AddDb);
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         AddDb(builder.Services);
-        ProcessWithoutNode = builder.AddMeshOutbox(mesh => mesh.UseDefaults(MeshDefaults.V1_9).UsePostgresCluster(connection).AddContext<Tenant>()).Build();
+        ProcessWithoutNode = builder.AddMeshOutbox(mesh => mesh.UsePostgresCluster(connection).AddContext<Tenant>()).Build();
 
         void AddDb(IServiceCollection services) => services.AddDbContext<PathDb>(options => options.UseNpgsql(connection).UseMeshOutbox());
     }

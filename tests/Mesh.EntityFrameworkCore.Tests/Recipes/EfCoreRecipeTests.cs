@@ -38,7 +38,6 @@ public sealed class EfCoreRecipeTests(SharedPostgres postgres) : IClassFixture<S
         Orders.AddShopDb(builder.Services, connectionString);
         builder.Services.AddSingleton(_received).AddSingleton(_ => NpgsqlDataSource.Create(connectionString)).AddSingleton<OrderWriter>();
         builder.AddMesh(mesh => mesh
-            .UseDefaults(MeshDefaults.V1_9)
             .UsePostgresCluster(connectionString).AddWorkflow<IShipping, Shipping>().AddService<IJournal, JournalService>());
         await using var app = builder.Build();
         Orders.MapOrders(app);
@@ -73,7 +72,6 @@ public sealed class EfCoreRecipeTests(SharedPostgres postgres) : IClassFixture<S
         // recipe: docs/reference/transactions.md
         builder.Services.AddDbContextPool<WarehouseDb>(options => options.UseNpgsql(connectionString));
         builder.AddMesh(mesh => mesh
-            .UseDefaults(MeshDefaults.V1_9)
             .UsePostgresCluster(connectionString)
             .UseDbContext<WarehouseDb>()
             .AddService<IShelf, ShelfService>());
@@ -100,7 +98,6 @@ public sealed class EfCoreRecipeTests(SharedPostgres postgres) : IClassFixture<S
             nodes: 1,
             TimeProvider.System,
             mesh => mesh
-                .UseDefaults(MeshDefaults.V1_9)
                 .UseDbContext<WarehouseDb>()
                 .AddService<IShelf, ShelfService>(),
             new MeshTestOptions
@@ -177,7 +174,7 @@ public sealed class EfCoreRecipeTests(SharedPostgres postgres) : IClassFixture<S
 
     private Task<MeshTestCluster> StartClusterAsync(
         string connectionString, Action<MeshBuilder> configure, Action<IServiceCollection> add) =>
-        CurrentMesh.StartAsync(1, TimeProvider.System, configure, new()
+        MeshTestCluster.StartAsync(1, TimeProvider.System, configure, new()
         {
             Hocon = $"{InPostgres(connectionString)}\nmesh.requests.default-deadline = 30s",
             Services = services => add(services.AddSingleton(_received)),

@@ -138,7 +138,7 @@ public sealed class JobTests
 
     private static IMesh GetMesh(MeshTestCluster cluster) => cluster.Nodes[0].Services.GetRequiredService<IMesh>();
 
-    private Task<MeshTestCluster> StartAsync(Action<ServiceSettings>? configure = null) => CurrentMesh.StartAsync(
+    private Task<MeshTestCluster> StartAsync(Action<ServiceSettings>? configure = null) => MeshTestCluster.StartAsync(
         1,
         _clock,
         mesh => mesh.AddService<IChores, Chores>(chores => configure?.Invoke(chores)),

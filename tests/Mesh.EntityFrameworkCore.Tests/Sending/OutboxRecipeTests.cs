@@ -32,7 +32,7 @@ public sealed class OutboxRecipeTests(SharedPostgres postgres) : IClassFixture<S
     public async Task Send_ForbiddenOnlyOnTheNodes_IsParked(bool checksSendsWithoutUser, string delivered, int parked)
     {
         var connectionString = await postgres.CreateDatabaseAsync();
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             1,
             new FakeTimeProvider(TimeProvider.System.GetUtcNow()),
             mesh => mesh.AddService<IVault, VaultService>().AddFilter<PublicKeysFilter>()
@@ -42,7 +42,7 @@ public sealed class OutboxRecipeTests(SharedPostgres postgres) : IClassFixture<S
 
         // recipe: docs/guides/ef-core.md
         builder.Services.AddDbContextPool<BankDb>(options => options.UseNpgsql(connectionString).UseMeshOutbox());
-        builder.AddMeshOutbox(mesh => mesh.UseDefaults(MeshDefaults.V1_9).UsePostgresCluster(connectionString));
+        builder.AddMeshOutbox(mesh => mesh.UsePostgresCluster(connectionString));
         // end recipe
         using var api = builder.Build();
         var db = api.Services.GetRequiredService<BankDb>();
@@ -70,7 +70,7 @@ public sealed class OutboxRecipeTests(SharedPostgres postgres) : IClassFixture<S
     public async Task Send_WithTheNodesConfiguration_RepeatsOnlyAuthorizationAndMissingFilters()
     {
         var connectionString = await postgres.CreateDatabaseAsync();
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             1,
             new FakeTimeProvider(TimeProvider.System.GetUtcNow()),
             mesh => Configure(mesh).AddFilter<PublicKeysFilter>(),

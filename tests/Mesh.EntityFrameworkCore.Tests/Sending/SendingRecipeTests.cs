@@ -31,7 +31,7 @@ public sealed class SendingRecipeTests(SharedPostgres postgres) : IClassFixture<
     {
         var failure = new TransientFailure(retried);
         var connection = await postgres.CreateDatabaseAsync();
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             1,
             new FakeTimeProvider(TimeProvider.System.GetUtcNow()), // no sweep runs, so each event needs its notification
             mesh => mesh

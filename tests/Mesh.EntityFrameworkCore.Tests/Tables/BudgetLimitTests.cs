@@ -78,7 +78,7 @@ public sealed class BudgetLimitTests
 
     private static async Task<int> GetLimitAfterAStepAsync(string database)
     {
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             1,
             TimeProvider.System,
             mesh => mesh.UseDbContext<StockDb>().AddWorkflow<IReport, Report>(),

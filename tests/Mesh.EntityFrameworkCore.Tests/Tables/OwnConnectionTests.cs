@@ -32,7 +32,7 @@ public sealed class OwnConnectionTests(SharedPostgres postgres) : IClassFixture<
         builder.ConnectionStringBuilder.Host = string.Join(',', Enumerable.Repeat(postgres.Server.SocketDirectory, hosts));
         await using var source = builder.Build();
         var api = new SlowApi();
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             1,
             TimeProvider.System,
             mesh => (isShared ? mesh.UsePostgres(source) : mesh.UsePostgres(database)).AddWorkflow<IExport, Export>(),

@@ -126,7 +126,7 @@ public sealed class PooledContextTests(SharedPostgres postgres) : IClassFixture<
     private async Task StartAsync()
     {
         _database = await postgres.CreateDatabaseAsync();
-        _cluster = await CurrentMesh.StartAsync(
+        _cluster = await MeshTestCluster.StartAsync(
             1,
             TimeProvider.System,
             mesh => mesh.AddContext<Tenant>().UseDbContext<NotesDb>()

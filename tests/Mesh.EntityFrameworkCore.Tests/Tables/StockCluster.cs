@@ -36,7 +36,7 @@ public sealed class StockCluster : IAsyncDisposable
     {
         var stock = new StockCluster(connectionString);
         await stock.QueryAsync<int>(StockDb.Schema);
-        stock.Cluster = await CurrentMesh.StartAsync(
+        stock.Cluster = await MeshTestCluster.StartAsync(
             1,
             clock ?? TimeProvider.System,
             mesh =>

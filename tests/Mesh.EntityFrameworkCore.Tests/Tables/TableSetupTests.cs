@@ -173,7 +173,7 @@ public sealed class TableSetupTests(SharedPostgres postgres) : IClassFixture<Sha
     }
 
     private static Task<MeshConfigurationException> RefuseAsync(Action<MeshBuilder> configure, string hocon) =>
-        Assert.ThrowsAsync<MeshConfigurationException>(() => CurrentMesh.StartAsync(
+        Assert.ThrowsAsync<MeshConfigurationException>(() => MeshTestCluster.StartAsync(
             1, TimeProvider.System, configure, new() { Hocon = hocon, Services = services => services.AddSingleton(new Scripts()) }));
 
     private async Task AssertWorksAsync(Action<IServiceCollection, string> register)

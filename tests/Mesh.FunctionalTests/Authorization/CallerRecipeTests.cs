@@ -41,7 +41,7 @@ public sealed class CallerRecipeTests : IAsyncLifetime
         // recipe: docs/guides/request-context.md
         builder.Services.AddAuthentication().AddJwtBearer();   // from the package Microsoft.AspNetCore.Authentication.JwtBearer
         builder.Services.AddAuthorization();
-        builder.AddMesh(mesh => mesh.UseDefaults(MeshDefaults.V1_9).AddService<IDocument, DocumentService>().AddContext<Caller>());
+        builder.AddMesh(mesh => mesh.AddService<IDocument, DocumentService>().AddContext<Caller>());
 
         var app = builder.Build();
         app.MapMeshServices("/mesh").WithContext(http => new Caller(

@@ -22,7 +22,6 @@ public sealed class LeaseClockTests(PostgresServer postgres) : IClassFixture<Pos
         var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var builder = Host.CreateEmptyApplicationBuilder(new());
         var config = ConfigurationFactory.ParseString($$"""
-            mesh.defaults = V1_9
             mesh.cluster.postgres = "{{postgres.ConnectionTo("public").EscapeForHocon()}}"
             mesh.node { hostname = "127.0.0.1", port = {{Ports.Free()}}, data-port = {{Ports.Free()}} }
             petabridge.cmd.port = 0

@@ -7,7 +7,6 @@ internal static class LoneNode
 {
     /// <summary>Sets free ports, and the limits of <see cref="BusyMachine"/>.</summary>
     public static MeshBuilder ForTest(this MeshBuilder mesh, int? port = null) => mesh
-        .UseDefaults(MeshDefaults.V1_9)
         .WithLimitsOfBusyMachine()
         .Set("mesh.node.port", $"{port ?? Ports.Free()}")
         .Set("mesh.node.data-port", "0")

@@ -106,7 +106,6 @@ public sealed class ReplicaReadTests(PostgresServer postgres) : IClassFixture<Po
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
         var config = ConfigurationFactory.ParseString($$"""
-            mesh.defaults = V1_9
             mesh.cluster.postgres = "{{connectionString.EscapeForHocon()}}"
             mesh.node { hostname = "127.0.0.1", port = {{Ports.Free()}}, data-port = {{Ports.Free()}} }
             petabridge.cmd.port = 0

@@ -97,7 +97,6 @@ internal sealed class TestCluster : IAsyncDisposable
     /// machine. Otherwise Mesh has its default settings.
     /// </summary>
     private const string Quick = $$"""
-        mesh.defaults = V1_9
         petabridge.cmd.port = 0
         mesh.drain.announce = 0ms
         mesh.formation.alone = on

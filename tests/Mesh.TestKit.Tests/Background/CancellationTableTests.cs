@@ -146,7 +146,7 @@ public sealed class CancellationTableTests(ITestOutputHelper output) : ClusterTe
     [Fact]
     public async Task DeleteKey_ServiceTakesOnlyItsState_CancelsTheDelayedJob()
     {
-        await using var cluster = await CurrentMesh.StartAsync(1, new FakeTimeProvider(), mesh => mesh.AddService<IDrafts, Drafts>());
+        await using var cluster = await MeshTestCluster.StartAsync(1, new FakeTimeProvider(), mesh => mesh.AddService<IDrafts, Drafts>());
         var id = "";
         await cluster.SendAsync(messages => id = messages.EnqueueAfter<IDrafts>(Hour, drafts => drafts.Discard()));
 

@@ -45,7 +45,7 @@ public abstract class ClusterTest(ITestOutputHelper output)
         StartAsync(mesh => mesh.AddService<IJobs, JobsService>(settings), hocon);
 
     protected Task<MeshTestCluster> StartAsync(Action<MeshBuilder> configure, string hocon = "", int nodes = 1) =>
-        CurrentMesh.StartAsync(nodes, Clock, configure, new()
+        MeshTestCluster.StartAsync(nodes, Clock, configure, new()
         {
             Hocon = hocon,
             Services = services => services.AddSingleton(Work),

@@ -40,7 +40,7 @@ public sealed class ExternalStoreTests(ITestOutputHelper output, PostgresServer 
     public async Task Dispose_KilledNodeOpenedItsStoreLate_ClosesThatStore()
     {
         var (database, waiting) = ($"late_{Guid.NewGuid():N}", new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
-        var start = CurrentMesh.StartAsync(1, Clock, mesh => mesh.AddService<IJobs, JobsService>(), new()
+        var start = MeshTestCluster.StartAsync(1, Clock, mesh => mesh.AddService<IJobs, JobsService>(), new()
         {
             Hocon = $"mesh.state.postgres = \"{postgres.ConnectionTo("public")};Database={database}\"",
             Services = services => services.AddSingleton(Work),

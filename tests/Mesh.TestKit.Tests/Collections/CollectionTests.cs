@@ -193,7 +193,7 @@ public sealed class CollectionTests(ITestOutputHelper output) : ClusterTest(outp
     public void AKeyThatNoStoreAcceptsIsRefused(string text, int times) => Assert.Equal(
         "invalid-entry-key", Assert.Throws<MeshException>(() => new FakeStateMap<string, int>().Set(string.Concat(Enumerable.Repeat(text, times)), 1)).Code);
 
-    private Task<MeshTestCluster> StartAsync(int nodes = 1, string hocon = "") => CurrentMesh.StartAsync(
+    private Task<MeshTestCluster> StartAsync(int nodes = 1, string hocon = "") => MeshTestCluster.StartAsync(
         nodes,
         Clock,
         mesh => mesh.AddService<IRoom, RoomService>(),

@@ -139,7 +139,7 @@ public sealed class QueryAgreementTests
 
     private static async Task<MeshTestCluster> StoreAsync(Sample[] samples, bool hasConverters = false)
     {
-        var cluster = await CurrentMesh.StartAsync(
+        var cluster = await MeshTestCluster.StartAsync(
             1,
             TimeProvider.System,
             mesh => (hasConverters ? mesh.ConfigureJson(AddConverters) : mesh).AddService<ISample, SampleService>(),

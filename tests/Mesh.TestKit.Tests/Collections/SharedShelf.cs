@@ -11,6 +11,6 @@ public sealed class SharedShelf : SharedClusters
 
     public Task<MeshTestCluster> GetAsync() => GetAsync(
         typeof(IShelf),
-        () => CurrentMesh.StartAsync(
+        () => MeshTestCluster.StartAsync(
             1, new FakeTimeProvider(), mesh => mesh.AddService<IShelf, ShelfService>(), new() { Timeout = TimeSpan.FromMinutes(1), Hocon = LongDeadline }));
 }

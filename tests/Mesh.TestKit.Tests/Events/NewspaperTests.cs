@@ -36,7 +36,7 @@ public abstract class NewspaperTests(ITestOutputHelper output)
     }
 
     protected Task<MeshTestCluster> StartAsync(bool isStored, int nodes = 3, Action<MeshBuilder>? configure = null, string hocon = "") =>
-        CurrentMesh.StartAsync(nodes, Clock, configure ?? AddAll, new()
+        MeshTestCluster.StartAsync(nodes, Clock, configure ?? AddAll, new()
         {
             Hocon = $"mesh.requests.default-deadline = 30s\n{(isStored ? "" : "mesh.state.store = memory")}\n{hocon}",
             Services = services => services.AddSingleton(Jams),

@@ -76,7 +76,7 @@ public sealed class TransientCommitTests : IDisposable
         return Task.WhenAll(queue.Hold(() => press.Print().AsTask()), queue.Add(() => press.Announce().AsTask()));
     }
 
-    private Task<MeshTestCluster> StartAsync() => CurrentMesh.StartAsync(
+    private Task<MeshTestCluster> StartAsync() => MeshTestCluster.StartAsync(
         nodes: 1,
         _clock,
         mesh => mesh.AddService<IPress, PressService>().AddTransientTopic<ArticlePrinted>(),

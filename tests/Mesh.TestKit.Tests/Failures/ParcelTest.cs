@@ -207,7 +207,7 @@ public abstract class ParcelTest(ITestOutputHelper output) : IAsyncLifetime
         hocon);
 
     protected async Task StartAsync(Action<MeshBuilder> configure, string hocon = "") =>
-        _cluster = await CurrentMesh.StartAsync(1, Clock, configure, new()
+        _cluster = await MeshTestCluster.StartAsync(1, Clock, configure, new()
         {
             Hocon = hocon,
             Services = services => services.AddSingleton(Depot),

@@ -139,7 +139,7 @@ public sealed class FilterRecipeTests
     public async Task Authorize_SenderLacksTheClass_IsCheckedOnDelivery()
     {
         var isWorker = false;
-        await using var cluster = await CurrentMesh.StartAsync(1, _clock, mesh => _ = isWorker
+        await using var cluster = await MeshTestCluster.StartAsync(1, _clock, mesh => _ = isWorker
             ? mesh.AddAuthorization().AddService<IWallet, WalletService>()
             : mesh.Set("mesh.state.always-open", "on"));
         isWorker = true;
@@ -183,7 +183,7 @@ public sealed class FilterRecipeTests
     {
         await using var other = await StartAsync(_ => { });
         var messages = new FakeMessages();
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             1,
             new FakeTimeProvider(),
             mesh => mesh.AddService<IWallet, WalletService>().AddService<IExport, ExportService>(),
@@ -213,7 +213,7 @@ public sealed class FilterRecipeTests
     }
 
     private Task<MeshTestCluster> StartAsync(Action<MeshBuilder> configure) =>
-        CurrentMesh.StartAsync(1, _clock, mesh => configure(mesh.AddService<IWallet, WalletService>()));
+        MeshTestCluster.StartAsync(1, _clock, mesh => configure(mesh.AddService<IWallet, WalletService>()));
 
     // recipe: docs/guides/filters.md
     public sealed record Caller(string Tenant, bool HasAllTenants = false);

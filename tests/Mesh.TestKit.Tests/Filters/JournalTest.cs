@@ -24,7 +24,7 @@ public abstract class JournalTest(ITestOutputHelper output) : IAsyncLifetime
 
     protected async Task StartAsync(int nodes, Action<MeshBuilder>? configure = null, Action<IServiceCollection>? services = null, string hocon = "")
     {
-        _cluster = await CurrentMesh.StartAsync(
+        _cluster = await MeshTestCluster.StartAsync(
             nodes,
             Clock,
             mesh =>

@@ -22,7 +22,7 @@ public abstract class EngineTest(ITestOutputHelper output) : IAsyncLifetime
 
     public Task DisposeAsync() => _cluster?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 
-    protected async Task StartAsync(int nodes = 1, Action<MeshBuilder>? configure = null, string hocon = "") => _cluster = await CurrentMesh.StartAsync(
+    protected async Task StartAsync(int nodes = 1, Action<MeshBuilder>? configure = null, string hocon = "") => _cluster = await MeshTestCluster.StartAsync(
         nodes,
         Clock,
         configure ?? (mesh => mesh.AddService<IEngine, EngineService>()),

@@ -151,7 +151,7 @@ public sealed class StopCallTests(ITestOutputHelper output)
         await DrainAsync(cluster.Nodes[0]);
     }
 
-    private Task<MeshTestCluster> StartAsync(int nodes, bool isStored) => CurrentMesh.StartAsync(
+    private Task<MeshTestCluster> StartAsync(int nodes, bool isStored) => MeshTestCluster.StartAsync(
         nodes,
         TimeProvider.System,
         mesh => mesh.AddService<IPlayer, Player>().AddService<IRoom, Room>().AddService<INotice, Notice>(),

@@ -59,7 +59,7 @@ public sealed class BasketTests(ITestOutputHelper output)
     {
         var clock = new FakeTimeProvider();
         await using var cluster = await MeshTestCluster.StartAsync(
-            nodes: 3, clock, mesh => mesh.UseDefaults(MeshDefaults.V1_9).AddService<IBasket, BasketService>(),
+            nodes: 3, clock, mesh => mesh.AddService<IBasket, BasketService>(),
             new() { Log = output.WriteLine });
         await cluster.Get<IBasket>("anna").Add("tea");
 

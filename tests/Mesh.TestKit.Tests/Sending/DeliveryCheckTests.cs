@@ -187,7 +187,7 @@ public sealed class DeliveryCheckTests
     private async Task<MeshTestCluster> StartAsync()
     {
         var isWorker = false;
-        var cluster = await CurrentMesh.StartAsync(
+        var cluster = await MeshTestCluster.StartAsync(
             1,
             _clock,
             mesh => _ = isWorker

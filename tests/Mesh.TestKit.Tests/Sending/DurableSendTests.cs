@@ -207,13 +207,13 @@ public sealed class DurableSendTests : IAsyncLifetime
     [Fact]
     public async Task Send_NodeWithoutStatefulServices_NeedsAlwaysOpen()
     {
-        _cluster = await CurrentMesh.StartAsync(1, _clock, mesh => mesh.AddService<IStateless, Stateless>(), new() { Hocon = Sqlite });
+        _cluster = await MeshTestCluster.StartAsync(1, _clock, mesh => mesh.AddService<IStateless, Stateless>(), new() { Hocon = Sqlite });
         var error = await Assert.ThrowsAsync<InvalidOperationException>(() => AddAsync("a", "1", "m1"));
         Mentions.All(error.Message, "mesh.state.always-open");
         await _cluster.DisposeAsync();
 
         var options = new MeshTestOptions { Hocon = $"{Sqlite}\nmesh.state.always-open = on" };
-        _cluster = await CurrentMesh.StartAsync(1, _clock, mesh => mesh.AddService<IStateless, Stateless>(), options);
+        _cluster = await MeshTestCluster.StartAsync(1, _clock, mesh => mesh.AddService<IStateless, Stateless>(), options);
         await AddAsync("a", "1", "m1");
         await _cluster.DisposeAsync();
 
@@ -238,7 +238,7 @@ public sealed class DurableSendTests : IAsyncLifetime
             }
         }
 
-        _cluster = await CurrentMesh.StartAsync(1, _clock, Configure, new() { Hocon = "mesh.state.store = sqlite" });
+        _cluster = await MeshTestCluster.StartAsync(1, _clock, Configure, new() { Hocon = "mesh.state.store = sqlite" });
         isSender = true;
         var sender = (await _cluster.StartNode()).Services.GetRequiredService<IMesh>();
 
@@ -272,7 +272,7 @@ public sealed class DurableSendTests : IAsyncLifetime
         Assert.Equal(["journal stored 2", "journal duplicate 1", "journal failed 0"], counts);
     }
 
-    private async Task StartAsync(string hocon = "", int nodes = 1) => _cluster = await CurrentMesh.StartAsync(
+    private async Task StartAsync(string hocon = "", int nodes = 1) => _cluster = await MeshTestCluster.StartAsync(
         nodes,
         _clock,
         mesh => mesh.AddContext<Tenant>().AddTransientTopic<Typing>()

@@ -255,7 +255,7 @@ public sealed class StatelessReceiverTests
     private IEnumerable<int> GetReceived(string key) => _received.Where(one => one.Key == key).Select(one => one.Number);
 
     private Task<MeshTestCluster> StartAsync(int nodes, Action<ServiceSettings> settings, Action<MeshBuilder>? configure = null) =>
-        CurrentMesh.StartAsync(
+        MeshTestCluster.StartAsync(
             nodes,
             _clock,
             mesh =>

@@ -90,7 +90,7 @@ public sealed class AddedFeatureTests(ITestOutputHelper output)
         Assert.Contains("state store", exception.Message, StringComparison.Ordinal);
     }
 
-    private Task<MeshTestCluster> StartAsync(string hocon = "", Action<string>? log = null) => CurrentMesh.StartAsync(
+    private Task<MeshTestCluster> StartAsync(string hocon = "", Action<string>? log = null) => MeshTestCluster.StartAsync(
         nodes: 1,
         new FakeTimeProvider(),
         mesh => mesh.AddService<IAudited, AuditedService>().AddFeature(new AuditFeature(_steps, _mayComplete.Task)),

@@ -136,7 +136,7 @@ public sealed class FeatureTableTests(ITestOutputHelper output)
 
     private async Task<MeshTestCluster> StartAsync(bool isStored)
     {
-        var cluster = await CurrentMesh.StartAsync(
+        var cluster = await MeshTestCluster.StartAsync(
             nodes: 1,
             _clock,
             mesh => _ = isStored ? mesh.AddService<IFeatures, StoredFeatureService>() : mesh.AddService<IFeatures, MemoryFeatureService>(),

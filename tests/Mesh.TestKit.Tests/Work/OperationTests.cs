@@ -110,7 +110,7 @@ public sealed class OperationTests(ITestOutputHelper output)
     public async Task Id_EventInMemoryIsRetried_IsTheSameAndDiffersFromTheNextEvent()
     {
         _probe.FirstAttempt = _ => Task.FromException(new TimeoutException());
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             nodes: 1,
             _clock,
             mesh => mesh.AddService<IMemoryOperations, MemoryOperationService>(),
@@ -241,7 +241,7 @@ public sealed class OperationTests(ITestOutputHelper output)
     {
         var exception = await Record.ExceptionAsync(async () =>
         {
-            await using var cluster = await CurrentMesh.StartAsync(
+            await using var cluster = await MeshTestCluster.StartAsync(
                 nodes: 1,
                 _clock,
                 mesh => mesh.AddService<IOperationEcho, OperationEchoService>(),
@@ -334,7 +334,7 @@ public sealed class OperationTests(ITestOutputHelper output)
         return [.. _probe.Attempts];
     }
 
-    private Task<MeshTestCluster> StartAsync(int nodes = 1, string hocon = "") => CurrentMesh.StartAsync(
+    private Task<MeshTestCluster> StartAsync(int nodes = 1, string hocon = "") => MeshTestCluster.StartAsync(
         nodes,
         _clock,
         mesh => mesh

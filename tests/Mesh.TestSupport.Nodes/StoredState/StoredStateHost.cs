@@ -20,7 +20,6 @@ internal sealed class StoredStateHost : IAsyncDisposable
         var defaults = ConfigurationFactory.ParseString($$"""
             mesh {
               node { name = node1, port = {{_ports[0]}}, data-port = 0 }
-              defaults = V1_9
               formation.alone = on
               state { store = sqlite, directory = "{{_folder.EscapeForHocon()}}" }
               audit.file = "{{AuditFile.EscapeForHocon()}}"

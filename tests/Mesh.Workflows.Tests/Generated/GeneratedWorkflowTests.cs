@@ -72,7 +72,7 @@ public sealed class GeneratedWorkflowTests
     private static string UseSqlite(string directory) =>
         $"mesh.workflows.always-replay = off\nmesh.state.store = sqlite\nmesh.state.directory = \"\"\"{directory}\"\"\"";
 
-    private static Task<MeshTestCluster> StartClusterAsync(string hocon) => CurrentMesh.StartAsync(
+    private static Task<MeshTestCluster> StartClusterAsync(string hocon) => MeshTestCluster.StartAsync(
         1,
         TimeProvider.System,
         mesh => mesh.AddWorkflow<IGenerated, GeneratedWorkflow>(),

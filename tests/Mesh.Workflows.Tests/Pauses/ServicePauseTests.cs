@@ -199,7 +199,7 @@ public sealed class ServicePauseTests(ITestOutputHelper output) : PauseTest(outp
     public async Task Pause_OfAnUnknownTargetOrWithoutAStore_FailsWithoutARefusal()
     {
         await StartClusterAsync(ShipAsync);
-        await using var storeless = await CurrentMesh.StartAsync(
+        await using var storeless = await MeshTestCluster.StartAsync(
             1, Clock, mesh => mesh.AddService<IStock, StockService>().AddContext<Tenant>(), new() { Hocon = "mesh.state.store = memory" });
         (MeshTestCluster Cluster, PauseTarget Target, string Code)[] cases =
         [

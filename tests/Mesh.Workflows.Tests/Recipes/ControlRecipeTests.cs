@@ -22,7 +22,7 @@ public sealed class ControlRecipeTests : IAsyncLifetime
     private readonly FakeSystems _systems = new();
     private MeshTestCluster _cluster = null!;
 
-    public async Task InitializeAsync() => _cluster = await CurrentMesh.StartAsync(
+    public async Task InitializeAsync() => _cluster = await MeshTestCluster.StartAsync(
         1,
         new FakeTimeProvider(),
         mesh => mesh.AddWorkflow<ISync, SyncWorkflow>(),

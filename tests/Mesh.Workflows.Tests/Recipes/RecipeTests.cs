@@ -379,7 +379,7 @@ public sealed class RecipeTests : IAsyncLifetime
         Assert.Equal(code, (await Assert.ThrowsAsync<MeshException>(async () => await call())).Code);
 
     private async Task StartAsync(Action<MeshBuilder> configure, Snippet? snippet = null) =>
-        _cluster = await CurrentMesh.StartAsync(1, _clock, configure, new()
+        _cluster = await MeshTestCluster.StartAsync(1, _clock, configure, new()
         {
             Timeout = TimeSpan.FromMinutes(1),
             Services = services => services

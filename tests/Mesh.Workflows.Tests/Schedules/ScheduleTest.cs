@@ -75,7 +75,7 @@ public abstract class ScheduleTest(ITestOutputHelper output) : IAsyncLifetime
     protected async Task StartAsync(Action<MeshBuilder> configure, int nodes = 1, bool runSchedules = true, string hocon = "")
     {
         _configure = configure;
-        _cluster = await CurrentMesh.StartAsync(nodes, Clock, mesh => _configure(mesh), new()
+        _cluster = await MeshTestCluster.StartAsync(nodes, Clock, mesh => _configure(mesh), new()
         {
             RunSchedules = runSchedules,
             Hocon = hocon,

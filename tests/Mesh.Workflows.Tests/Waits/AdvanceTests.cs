@@ -98,7 +98,7 @@ public sealed class AdvanceTests : ChoresTest
     [Fact]
     public async Task AdvanceAsync_NegativeTimeOrRealClock_IsRefused()
     {
-        await using var cluster = await CurrentMesh.StartAsync(1, TimeProvider.System, _ => { });
+        await using var cluster = await MeshTestCluster.StartAsync(1, TimeProvider.System, _ => { });
 
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => cluster.AdvanceAsync(TimeSpan.FromTicks(-1)));
         var exception = await Assert.ThrowsAsync<InvalidOperationException>(() => cluster.AdvanceAsync(TimeSpan.FromHours(1)));

@@ -13,7 +13,7 @@ public abstract class ChoresTest
 
     protected ConcurrentQueue<string> Log { get; } = new();
 
-    protected Task<MeshTestCluster> StartAsync(string hocon = "", TimeSpan? grace = null) => CurrentMesh.StartAsync(
+    protected Task<MeshTestCluster> StartAsync(string hocon = "", TimeSpan? grace = null) => MeshTestCluster.StartAsync(
         nodes: 2,
         Clock,
         mesh => mesh.AddService<IChores, Chores>().AddService<IErrands, Errands>().AddWorkflow<IRoutine, Routine>(),

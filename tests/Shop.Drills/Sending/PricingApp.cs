@@ -28,7 +28,6 @@ public static class PricingApp
         if (hasNode)
         {
             builder.AddMesh(mesh => mesh
-            .UseDefaults(MeshDefaults.V1_9)
                 .UsePostgresCluster(database)
                 .UseDbContext<ShopDb>()
                 .AddService<IPricing, PricingService>(pricing => pricing.BackgroundTimeout = TimeLimit)
@@ -38,7 +37,7 @@ public static class PricingApp
         }
         else
         {
-            builder.AddMeshOutbox(mesh => mesh.UseDefaults(MeshDefaults.V1_9).UsePostgresCluster(database));
+            builder.AddMeshOutbox(mesh => mesh.UsePostgresCluster(database));
         }
 
         var app = builder.Build();

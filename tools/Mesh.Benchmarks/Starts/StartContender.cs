@@ -38,7 +38,7 @@ internal sealed record StartContender(string Name, string Description, Func<Acti
     private static async Task RunMeshTestAsync(int nodes, Action replied)
     {
         await using var cluster = await MeshTestCluster.StartAsync(
-            nodes, TimeProvider.System, mesh => mesh.UseDefaults(MeshDefaults.V1_9).AddService<IOrders, OrdersService>());
+            nodes, TimeProvider.System, mesh => mesh.AddService<IOrders, OrdersService>());
         await cluster.Get<IOrders>(Key).AddAsync(Order.Sample);
         replied();
     }

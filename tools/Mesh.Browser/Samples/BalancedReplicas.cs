@@ -115,7 +115,7 @@ internal sealed class BalancedReplicas(Action<MeshBuilder> addServices) : IAsync
         builder.Services.AddDataProtection().PersistKeysToFileSystem(_keyRing);
         builder.Services.AddAuthentication().AddCookie(cookies => cookies.LoginPath = "/login");
         builder.Services.AddAuthorizationBuilder().AddPolicy("admins", policy => policy.RequireRole("Admin"));
-        builder.AddMesh(mesh => addServices(mesh.UseDefaults(MeshDefaults.V1_9).UsePostgresCluster(ConnectionString)
+        builder.AddMesh(mesh => addServices(mesh.UsePostgresCluster(ConnectionString)
             .Set("mesh.node.hostname", "127.0.0.1").Set("mesh.node.name", name)));
         var app = builder.Build();
         _replicas.Add(app);

@@ -16,9 +16,6 @@ internal sealed record NodeSetup(string Folder, string Seeds, string Without)
     /// <summary>The variable with the connection string of replica mode.</summary>
     internal const string ClusterVariable = "MESH_CLUSTER_POSTGRES";
 
-    /// <summary>The variable with the level of defaults.</summary>
-    internal const string DefaultsVariable = "MESH_DEFAULTS";
-
     /// <summary>The variable with the file for a node's records. If it is empty, the node records neither requests nor stalls.</summary>
     internal const string RecordVariable = "MESH_FAULTS_RECORD";
 
@@ -92,11 +89,6 @@ internal sealed record NodeSetup(string Folder, string Seeds, string Without)
         environment["XDG_STATE_HOME"] = State; // what a run stores is not for the next
         environment[RecordVariable] = record;
         environment["MESH_FAULTS_WITHOUT"] = Without;
-        if (Assembly == SelfProcess.Assembly) // a node that begins with another build has no level, even after its upgrade
-        {
-            environment[DefaultsVariable] = nameof(MeshDefaults.V1_9);
-        }
-
         Clock?.Apply(environment);
         foreach (var (variable, value) in Variables)
         {

@@ -61,7 +61,6 @@ internal sealed class OrderCallers : IAsyncDisposable
         var builder = Host.CreateEmptyApplicationBuilder(new());
         builder.Logging.ClearProviders();
         builder.Services.AddMesh(ConfigurationFactory.ParseString(string.Create(CultureInfo.InvariantCulture, $$"""
-            mesh.defaults = V1_9
             mesh.node { name = caller, hostname = "{{address.Host}}", port = {{address.Control}}, data-port = {{address.Data}}, seeds = [{{seeds}}] }
             petabridge.cmd.port = {{address.Pbm}}
             """)), null, Safeguards.All);

@@ -6,7 +6,6 @@ namespace Template._1;
 public static class MeshSetup
 {
     public static void Configure(MeshBuilder mesh) => mesh
-        .UseDefaults(MeshDefaults.V1_9) // the recommended settings; an upgrade of Mesh does not change them
         .AddService<ICounter, CounterService>()
         .AddAuthorization(); // enforces any [Authorize]
 }

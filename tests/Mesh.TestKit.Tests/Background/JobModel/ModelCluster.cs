@@ -69,7 +69,6 @@ internal sealed class ModelCluster(string? postgres, Action<string> log) : IAsyn
 
     private void Configure(MeshBuilder mesh)
     {
-        mesh.UseDefaults(MeshDefaults.V1_9);
         _ = _startsOldVersion ? mesh.AddService<IOldModelJobs, OldModelJobs>(Apply) : mesh.AddService<IModelJobs, ModelJobs>(Apply);
 
         static void Apply(ServiceSettings jobs) =>

@@ -19,7 +19,7 @@ public sealed class MailJobTests
         await using var cluster = await MeshTestCluster.StartAsync(
             nodes: 1,
             clock,
-            mesh => mesh.UseDefaults(MeshDefaults.V1_9).AddService<IMailJobs, MailJobs>()
+            mesh => mesh.AddService<IMailJobs, MailJobs>()
                 .AddSchedule<IMailJobs>("digest", "0 19 * * *", "UTC", jobs => jobs.SendDigest()),
             new() { Services = services => services.AddSingleton<IMailer>(mailer) });
 
@@ -38,7 +38,7 @@ public sealed class MailJobTests
     public async Task ChosenId_JobIsReplaced_RunsOnceAndIsFound()
     {
         var mailer = new FakeMailer();
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             nodes: 1,
             new FakeTimeProvider(),
             builder => builder.AddService<IMailJobs, MailJobs>(),
@@ -74,7 +74,7 @@ public sealed class MailJobTests
     public async Task Tips_ProviderFailsFiveTimes_AreDroppedUnlessItAsksForALaterTry(HttpStatusCode status, int tries)
     {
         var (clock, mailer) = (new FakeTimeProvider(), new FakeMailer { Status = status });
-        await using var cluster = await CurrentMesh.StartAsync(
+        await using var cluster = await MeshTestCluster.StartAsync(
             nodes: 1,
             clock,
             mesh => mesh.AddService<IMailJobs, MailJobs>(),

@@ -31,7 +31,7 @@ public sealed class ShippingTests
     {
         var (clock, carrier) = (new FakeTimeProvider(), new FakeCarrier { IsDown = true });
         await using var cluster = await MeshTestCluster.StartAsync(nodes: 3, clock,
-            mesh => mesh.UseDefaults(MeshDefaults.V1_9).AddWorkflow<IShipping, Shipping>(),
+            mesh => mesh.AddWorkflow<IShipping, Shipping>(),
             new() { Services = services => services.AddSingleton<ICarrier>(carrier) });
         var shipping = cluster.Get<IShipping>("17");
         await shipping.StartAsync(new Order("17", clock.GetUtcNow()));

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.TestKit.Tests.Defaults;
+namespace Mesh.TestKit.Tests;
 
 /// <summary><see cref="MeshTestOptions.Configuration"/>.</summary>
 public sealed class ConfigurationTests : IDisposable
@@ -26,8 +26,7 @@ public sealed class ConfigurationTests : IDisposable
             mesh => mesh.ConfigureServiceDefaults(services => (services.Concurrency, services.QueueLimit, services.MailboxLimit) = (10, 10, 10)),
             "mesh.service-defaults.mailbox-limit = 30",
             "Mesh:ServiceDefaults:QueueLimit=20",
-            "Mesh:ServiceDefaults:MailboxLimit=20",
-            "Mesh:Defaults=V1_9");
+            "Mesh:ServiceDefaults:MailboxLimit=20");
 
         var defaults = GetOptions(cluster).ServiceDefaults;
         Assert.Equal((10, 20, 30, OnRollback.RestoreState), (defaults.Concurrency, defaults.QueueLimit, defaults.MailboxLimit, defaults.OnRollback));
@@ -103,7 +102,7 @@ public sealed class ConfigurationTests : IDisposable
     [Fact]
     public void Configuration_OnlyTheSectionOfMesh_IsRefused()
     {
-        var section = new ConfigurationBuilder().AddCommandLine(["Mesh:Defaults=V1_9"]).Build().GetSection("Mesh");
+        var section = new ConfigurationBuilder().AddCommandLine(["Mesh:Node:Name=node1"]).Build().GetSection("Mesh");
 
         Mentions.All(Assert.Throws<ArgumentException>(() => new MeshTestOptions { Configuration = section }).Message, "contains this section");
     }

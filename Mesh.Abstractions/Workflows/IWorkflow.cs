@@ -17,10 +17,9 @@ public interface IWorkflow<TInput, TResult>
 
     /// <summary>Cancels the token of the workflow's method, which can then compensate. Has no effect on an instance that has ended.</summary>
     /// <remarks>
-    /// Starts that were sent before this call, and are still waiting, run no step. With <c>strict-cancellation</c>, which
-    /// <c>UseDefaults</c> turns on, later starts need <see cref="WorkflowRestart"/> even if no run had begun. Otherwise, they are not affected.
-    /// With <c>cancel-delayed-starts</c>, which <c>UseDefaults</c> turns on too, the call also removes the starts that were sent before it
-    /// with a delay, even if the instance has ended. A call that was itself sent with a delay removes none.
+    /// Starts that were sent before this call, and are still waiting, run no step. Later starts need <see cref="WorkflowRestart"/>, even if
+    /// no run had begun. The call also removes the starts that were sent before it with a delay, even if the instance has ended. A call
+    /// that was itself sent with a delay removes no delayed start.
     /// </remarks>
     /// <exception cref="MeshException">The instance does not exist, and no start is waiting (<c>not-started</c>).</exception>
     ValueTask CancelAsync();

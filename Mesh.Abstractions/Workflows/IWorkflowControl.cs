@@ -61,8 +61,8 @@ public interface IWorkflowControl<TInput>
     /// <param name="reason">The reason, which callers can see in the status.</param>
     /// <remarks>
     /// <para>
-    /// Starts that were sent as messages before this call, and are still waiting, run no step. With <c>cancel-delayed-starts</c>, that
-    /// includes starts with a delay, even if the instance has ended, unless this call was itself sent with a delay.
+    /// Starts that were sent as messages before this call, and are still waiting, run no step. That includes starts with a delay,
+    /// even if the instance has ended, unless this call was itself sent with a delay.
     /// </para>
     /// <para>
     /// A workflow that waits for a discarded start gets <c>workflow-cancelled</c> or <c>workflow-terminated</c>. <c>DeleteAsync</c> and

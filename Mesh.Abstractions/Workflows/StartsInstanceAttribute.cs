@@ -15,7 +15,7 @@ public sealed class StartsInstanceAttribute : Attribute, IInternalUnless
     public WorkflowRestart Restart { get; set; }
 
     /// <summary>What happens to a value that has arrived during a run, and that the run has not received when it ends.</summary>
-    /// <remarks>Set this property whenever you set <see cref="Restart"/>. Without <see cref="Restart"/>, no value starts a run.</remarks>
+    /// <remarks>With <see cref="Restart"/>, this property is required. Without <see cref="Restart"/>, no value starts a run.</remarks>
     public UnreceivedSignalAction IfUnreceived { get; set; }
 
     Type? IInternalUnless.Permission => Restart == WorkflowRestart.Never ? null : typeof(AllowHttpControlAttribute);
@@ -24,7 +24,7 @@ public sealed class StartsInstanceAttribute : Attribute, IInternalUnless
 /// <summary>Says what happens to a signal or a request that can restart its instance, if a run ends without receiving it.</summary>
 public enum UnreceivedSignalAction
 {
-    /// <summary>The same as <see cref="StartNextRun"/>, but the node logs a warning at startup that asks for a choice.</summary>
+    /// <summary>No choice. A node fails at startup if the method also has <see cref="StartsInstanceAttribute.Restart"/>.</summary>
     Unspecified,
 
     /// <summary>

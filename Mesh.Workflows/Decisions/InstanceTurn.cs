@@ -383,7 +383,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
     /// <summary>Tells a child not to begin. The cancellation still follows the child's confirmation, in case the child has begun.</summary>
     private static OpenOperation Withdraw(Execution execution, OpenOperation child)
     {
-        if (!execution.Definition.Settings.HasStrictCancellation || child.WithdrawnAttempt == child.Attempt)
+        if (child.WithdrawnAttempt == child.Attempt)
         {
             return child;
         }

@@ -114,13 +114,6 @@ internal static partial class WorkflowLog
     public static partial void TaskInspectionUnavailable(this ILogger log, Version runtime);
 
     [LoggerMessage(
-        2562,
-        LogLevel.Warning,
-        "Signals can repeat a workflow: each call of {Method} that a run does not receive starts a further run, which repeats the "
-        + "steps. In its [StartsInstance], set IfUnreceived to StartNextRun to keep that behavior, or to Drop to ignore such calls")]
-    public static partial void UnreceivedActionUnspecified(this ILogger log, string method);
-
-    [LoggerMessage(
         2563,
         LogLevel.Warning,
         "Failed run replaced: a new run of key '{Key}' of '{Service}' has replaced a run that had failed, which can no longer be "

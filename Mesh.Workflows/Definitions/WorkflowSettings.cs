@@ -40,17 +40,8 @@ internal sealed record WorkflowSettings(TimeSpan KeepFor, int Steps, TimeSpan St
     /// <summary>The value of <c>mesh.state.store-exceptions</c>.</summary>
     public bool StoresExceptions { get; init; } = true;
 
-    /// <summary>The value of <c>inspect-tasks</c>.</summary>
-    public bool AllowsInspection { get; init; } = true;
-
-    /// <summary>The value of <c>strict-cancellation</c>.</summary>
-    public bool HasStrictCancellation { get; init; }
-
-    /// <summary>The value of <c>cancel-delayed-starts</c>.</summary>
-    public bool CancelsDelayedStarts { get; init; }
-
     /// <summary>Whether decisions may depend on what the workflow's code does with its tasks.</summary>
-    public bool InspectsTasks => AllowsInspection && TaskProbe.IsSupported && Safeguards.IsOn(Safeguard.SignalsWaitForAnAwait);
+    public bool InspectsTasks => TaskProbe.IsSupported && Safeguards.IsOn(Safeguard.SignalsWaitForAnAwait);
 
     /// <exception cref="MeshConfigurationException">A setting is invalid.</exception>
     public static WorkflowSettings Read(Config config)
@@ -66,9 +57,6 @@ internal sealed record WorkflowSettings(TimeSpan KeepFor, int Steps, TimeSpan St
             Retired = [.. ReadRetired(reader)],
             MethodTimeout = reader.Duration("mesh.workflows.method-timeout", TimeSpan.FromSeconds(1), TimeSpan.FromHours(1)),
             AlwaysReplay = reader.FlagOr("auto", "mesh.workflows.always-replay"),
-            AllowsInspection = reader.Flag("mesh.workflows.inspect-tasks"),
-            HasStrictCancellation = reader.Flag("mesh.workflows.strict-cancellation"),
-            CancelsDelayedStarts = reader.Flag("mesh.workflows.cancel-delayed-starts"),
             StoresExceptions = reader.Flag("mesh.state.store-exceptions"),
         };
         return reader.Faults.IsEmpty ? settings : throw new MeshConfigurationException(reader.Faults);

@@ -165,6 +165,12 @@ internal sealed record WorkflowShape(Type Contract, Type Class, Type Input, Type
             return "IfUnreceived = StartNextRun has no effect on a method that cannot restart the instance. Also set Restart.";
         }
 
+        if (signal is { Restarts: true, Start.IfUnreceived: UnreceivedSignalAction.Unspecified })
+        {
+            return "[StartsInstance] has Restart without IfUnreceived, which decides what happens to a call that a run does not receive. "
+                + "Set IfUnreceived to StartNextRun if each call needs a run, or to Drop if such a call is only a repetition.";
+        }
+
         var hasOneValue = signal.Parameters.Length == (signal.Start is null ? 1 : 2);
         return !signal.Info.IsGenericMethod && hasOneValue && signal.Value is { IsValueType: false, IsByRef: false }
             ? null

@@ -164,18 +164,12 @@ internal sealed class WorkflowHosting : IMeshExtension
                 log.SettingHasNoEffect(member, reason);
             }
 
-            foreach (var signal in engines.SelectMany(engine => engine.Definition.Shape.Signals)
-                .Where(signal => signal is { Restarts: true, Start.IfUnreceived: UnreceivedSignalAction.Unspecified }))
-            {
-                log.UnreceivedActionUnspecified($"{TypeNames.Of(signal.Info.DeclaringType!)}.{signal.Info.Name}");
-            }
-
             if (engines.Length == 0 && provider.GetRequiredService<StepFilters>().All.Count > 0)
             {
                 log.SettingHasNoEffect("AddStepFilter", "this node has no workflow.");
             }
 
-            if (engines.Length > 0 && settings is { AllowsInspection: true, InspectsTasks: false })
+            if (engines.Length > 0 && !settings.InspectsTasks)
             {
                 log.TaskInspectionUnavailable(Environment.Version);
             }

@@ -23,14 +23,12 @@ internal readonly struct WaitingStarts(WorkflowEngine engine, string key, Instan
         var stopped = new StoppedStarts(instance.Id, error, [.. starts.Take(StoppedStarts.MaxMessages).Select(StoppedStarts.GetName)]);
 
         // The number of a delayed cancellation does not show which delayed starts were sent before it.
-        var coversDelayedStarts = engine.Definition.Settings.CancelsDelayedStarts && !store.IsMessageDelayed;
-        var hasDelayedStarts = coversDelayedStarts && await CancelDelayedAsync(ownNumber).ConfigureAwait(false);
+        var hasDelayedStarts = !store.IsMessageDelayed && await CancelDelayedAsync(ownNumber).ConfigureAwait(false);
         if ((starts.Count > 0 || hasDelayedStarts) && instance.Phase == WorkflowPhase.NotStarted)
         {
             var run = store.CreateRun(input: null);
-            var isPlaceholder = !engine.Definition.Settings.HasStrictCancellation;
             var record = starts.Count > 0 ? stopped with { Run = run.Id } : null;
-            store.End(Events.Stop(run, error) with { IsPlaceholder = isPlaceholder, Stopped = record });
+            store.End(Events.Stop(run, error) with { Stopped = record });
         }
         else if (starts.Count > 0 || instance is { IsActive: true, CancelledAt: not null, Starts: not null })
         {
@@ -40,8 +38,8 @@ internal readonly struct WaitingStarts(WorkflowEngine engine, string key, Instan
     }
 
     /// <summary>Returns whether the current message starts a child that its parent has canceled since.</summary>
-    public async ValueTask<bool> IsWithdrawnAsync() => engine.Definition.Settings.HasStrictCancellation
-        && store.MessageAnswer is { } parent && await engine.Host.IsWithdrawnAsync(key, parent.Address.Id).ConfigureAwait(false);
+    public async ValueTask<bool> IsWithdrawnAsync() =>
+        store.MessageAnswer is { } parent && await engine.Host.IsWithdrawnAsync(key, parent.Address.Id).ConfigureAwait(false);
 
     /// <summary>If the current message is a stopped start, removes it from the record, and returns the record as it was.</summary>
     public StoppedStarts? TakeCurrent()

@@ -96,7 +96,7 @@ internal sealed record Instance
     /// <summary>The sent starts that must not run; null for none. The record outlives runs. Releases before 1.6 drop it.</summary>
     public StoppedStarts? Stopped { get; init; }
 
-    /// <summary>Whether the run only shows that waiting starts were stopped. Any start replaces it. Releases before 1.6 drop it.</summary>
+    /// <summary>Whether the run only shows that waiting starts were stopped. Any start replaces it. Only 1.6 to 1.9 set it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPlaceholder { get; init; }
 

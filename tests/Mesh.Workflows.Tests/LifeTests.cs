@@ -19,7 +19,7 @@ public sealed class LifeTests(ITestOutputHelper output) : CaseTest(output)
     internal interface IReopened : IWorkflow<string>, IWorkflowControl<string>
     {
         [AllowHttpControl]
-        [StartsInstance(Restart = WorkflowRestart.IfEnded)]
+        [StartsInstance(Restart = WorkflowRestart.IfEnded, IfUnreceived = UnreceivedSignalAction.StartNextRun)]
         ValueTask Pay(string input, Payment payment);
     }
 

@@ -9,10 +9,10 @@ public sealed class StartingSignalTests(ITestOutputHelper output) : CaseTest(out
     [MeshService("till")]
     internal interface ITill : IWorkflow<string, string>
     {
-        [StartsInstance(Restart = WorkflowRestart.IfEnded)]
+        [StartsInstance(Restart = WorkflowRestart.IfEnded, IfUnreceived = UnreceivedSignalAction.StartNextRun)]
         ValueTask<int> Withdraw(string input, Withdrawal withdrawal);
 
-        [StartsInstance(Restart = WorkflowRestart.IfUnsuccessful)]
+        [StartsInstance(Restart = WorkflowRestart.IfUnsuccessful, IfUnreceived = UnreceivedSignalAction.StartNextRun)]
         ValueTask Pay(string input, Payment payment);
 
         ValueTask Approve(Approval approval);
@@ -31,7 +31,7 @@ public sealed class StartingSignalTests(ITestOutputHelper output) : CaseTest(out
     [MeshService("payout")]
     internal interface IEarlierPayout : IWorkflow<string, string>
     {
-        [StartsInstance(Restart = WorkflowRestart.IfEnded)]
+        [StartsInstance(Restart = WorkflowRestart.IfEnded, IfUnreceived = UnreceivedSignalAction.StartNextRun)]
         ValueTask Pay(string input, Payment payment);
     }
 
@@ -41,11 +41,14 @@ public sealed class StartingSignalTests(ITestOutputHelper output) : CaseTest(out
         [StartsInstance(Restart = WorkflowRestart.IfEnded, IfUnreceived = UnreceivedSignalAction.Drop)]
         ValueTask Pay(string input, Payment payment);
 
-        [StartsInstance(Restart = WorkflowRestart.IfUnsuccessful)]
+        [StartsInstance(Restart = WorkflowRestart.IfUnsuccessful, IfUnreceived = UnreceivedSignalAction.StartNextRun)]
         ValueTask PayAgain(string input, Payment payment);
 
         [StartsInstance(IfUnreceived = UnreceivedSignalAction.StartNextRun)]
         ValueTask Approve(string input, Approval approval);
+
+        [StartsInstance(Restart = WorkflowRestart.IfEnded)]
+        ValueTask<int> Withdraw(string input, Withdrawal withdrawal);
     }
 
     [Fact]
@@ -63,7 +66,6 @@ public sealed class StartingSignalTests(ITestOutputHelper output) : CaseTest(out
 
         Assert.Equal((1, 3), (Effects.Length, status.UnreceivedSignals.Count));
         await WaitUntilAsync(() => IsLogged("without receiving 3 of its signals"));
-        Assert.False(IsLogged("Signals can repeat a workflow"));
         await payout.Pay("input", new(100));
         await Cluster.RunToEnd(payout);
         Assert.Equal(2, Effects.Length);
@@ -91,7 +93,6 @@ public sealed class StartingSignalTests(ITestOutputHelper output) : CaseTest(out
         await StartClusterAsync(PayOutAsync);
         await Cluster.Get<IEarlierPayout>(Key).Pay("input", new(100));
         await Cluster.Get<IEarlierPayout>(Key).Pay("input", new(100));
-        Assert.True(IsLogged("Signals can repeat a workflow", "IEarlierPayout.Pay", "IfUnreceived", "StartNextRun", "Drop"));
 
         ConfigureMore = mesh => mesh.AddWorkflow<IPayout, SecondBuild>();
         await DeployAsync(PayOutAsync);
@@ -101,10 +102,11 @@ public sealed class StartingSignalTests(ITestOutputHelper output) : CaseTest(out
     }
 
     [Fact]
-    public void IfUnreceived_ThatIsContradictoryOrHasNoEffect_IsAnError() => Assert.Collection(
+    public void IfUnreceived_ThatIsContradictoryUselessOrMissing_IsAnError() => Assert.Collection(
         WorkflowShape.Read(typeof(IContradiction), typeof(FirstBuild)).Errors,
         error => Assert.Contains("has another IfUnreceived", error, StringComparison.Ordinal),
-        error => Assert.Contains("Also set Restart", error, StringComparison.Ordinal));
+        error => Assert.Contains("Also set Restart", error, StringComparison.Ordinal),
+        error => Assert.Matches(@"IContradiction\.Withdraw: .* without IfUnreceived.*StartNextRun.*Drop", error));
 
     [Fact]
     public async Task Signal_WhoseCommitEndsAnIdleRun_StartsTheNextRun()

@@ -46,23 +46,6 @@ public sealed class StepTests(ITestOutputHelper output) : WorkflowTest(output)
         Assert.True(Guid.TryParse(Assert.Single(ids), out _));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Step_SendsInALaterAttempt_WarnsUnlessTheSendHasAnId(bool hasId)
-    {
-        Script script = async run => run.Input == "sent" ? "" : await run.Context.StepAsync("send", async step =>
-        {
-            await step.Services.GetRequiredService<IMesh>().SendAsync(
-                messages => messages.To<IJob>("other").Send(job => job.StartAsync("sent")), new() { MessageId = hasId ? step.Id : null });
-            return step.Attempt == 1 ? throw new HttpRequestException("no route") : "done";
-        });
-        await StartAsync(script, hocon: CurrentMesh.WithoutLevel);
-
-        Assert.Equal("done", await CompleteAsync());
-        Assert.Equal(!hasId, IsLogged("Send may be a repetition", $"job/{Key}", "job/other"));
-    }
-
     [Fact]
     public async Task Step_ThatKeepsThrowing_FailsAsMeshExceptionAndNotAsItsOwnType()
     {

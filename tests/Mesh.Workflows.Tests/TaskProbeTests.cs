@@ -19,10 +19,8 @@ public sealed class TaskProbeTests(ITestOutputHelper output) : WorkflowTest(outp
         Assert.False(IsLogged(Warning));
     }
 
-    [Theory]
-    [InlineData("on", "unpaid")]
-    [InlineData("off", "paid")]
-    public async Task Loser_ThatIsPolledThroughAStaticField_TakesItsSignalOnlyWithoutInspection(string inspectTasks, string result)
+    [Fact]
+    public async Task Loser_ThatIsPolledThroughAStaticField_LeavesItsSignalQueued()
     {
         await StartAsync(
             async run =>
@@ -32,12 +30,13 @@ public sealed class TaskProbeTests(ITestOutputHelper output) : WorkflowTest(outp
                 await run.Context.SleepAsync("second", 2 * Day);
                 return _polled.IsCompleted ? "paid" : "unpaid";
             },
-            hocon: $"mesh.workflows {{ always-replay = off, inspect-tasks = {inspectTasks} }}");
+            hocon: "mesh.workflows.always-replay = off");
         await Cluster.RunFor(Job, 2 * Day);
 
         await Job.Pay(new(5));
 
-        Assert.Equal(result, (await Cluster.RunToEnd(Job)).Result);
+        var status = await Cluster.RunToEnd(Job);
+        Assert.Equal(("unpaid", "pay"), (status.Result, Assert.Single(status.UnreceivedSignals)));
         Assert.False(IsLogged(Warning));
     }
 

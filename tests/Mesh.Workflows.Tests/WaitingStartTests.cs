@@ -66,14 +66,10 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
             Cluster.SendAsync(messages => messages.To<ICase>(Key).SendAfter(delay, job => job.StartAsync("now", Restart), name));
     }
 
-    [Theory]
-    [InlineData(CurrentMesh.WithoutLevel, 2)]
-    [InlineData($"{CurrentMesh.WithoutLevel}\nmesh.workflows.strict-cancellation = on", 2)]
-    [InlineData($"{CurrentMesh.WithoutLevel}\nmesh.workflows.cancel-delayed-starts = on", 1)]
-    [InlineData("", 1)]
-    public async Task Cancel_OfAnEndedRun_RemovesItsDelayedRestartOnlyWithItsSetting(string hocon, int runs)
+    [Fact]
+    public async Task Cancel_OfAnEndedRun_RemovesItsDelayedRestart()
     {
-        await StartClusterAsync(DelayedJobAsync, hocon: hocon);
+        await StartClusterAsync(DelayedJobAsync);
         await Case.StartAsync("now");
         await Cluster.SendAsync(messages => messages.To<ICase>(Key).SendAfter(Day, job => job.StartAsync("now", Restart)));
         await Cluster.WaitUntilIdleAsync();
@@ -81,7 +77,7 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
         await Case.CancelAsync();
         await Cluster.AdvanceAsync(2 * Day);
 
-        Assert.Equal((WorkflowPhase.Completed, runs), ((await Case.GetStatusAsync()).Phase, Effects.Length));
+        Assert.Equal((WorkflowPhase.Completed, 1), ((await Case.GetStatusAsync()).Phase, Effects.Length));
     }
 
     [Fact]
@@ -136,19 +132,19 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
         _release.SetResult();
         await Cluster.Settle();
         Assert.Equal(cancels ? WorkflowPhase.Cancelled : WorkflowPhase.Terminated, (await Case.GetStatusAsync()).Phase);
-        await Case.StartAsync("input");
+        await Case.StartAsync("input", Restart);
 
         Assert.Equal(WorkflowPhase.Completed, (await Cluster.RunToEnd(Case)).Phase);
     }
 
     [Fact]
-    public async Task Cancel_ADirectStartOvertakesTheWaitingStart_SparesThatRun()
+    public async Task Cancel_ADirectRestartOvertakesTheWaitingStart_SparesThatRun()
     {
         await HoldMessagesAsync();
         await SendAsync(job => job.StartAsync("input"));
         await Case.CancelAsync();
 
-        await Case.StartAsync("input");
+        await Case.StartAsync("input", Restart);
 
         Assert.Equal(WorkflowPhase.Completed, (await ReleaseAsync()).Phase);
         Assert.Null(ReadStored().Stopped);
@@ -250,9 +246,9 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
     [Theory]
     [InlineData(WorkflowPhase.Cancelled)]
     [InlineData(WorkflowPhase.Terminated)]
-    public async Task StrictCancellation_TheStartIsRepeated_RunsOnlyARestart(WorkflowPhase phase)
+    public async Task CancelOrTerminate_TheStartIsRepeated_RunsOnlyARestart(WorkflowPhase phase)
     {
-        await HoldMessagesAsync(strictCancellation: "on");
+        await HoldMessagesAsync();
         await SendAsync(instance => instance.StartAsync("now"));
         await (phase == WorkflowPhase.Cancelled ? Case.CancelAsync() : Case.TerminateAsync());
 
@@ -266,20 +262,17 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
         Assert.Equal(WorkflowPhase.Completed, (await Cluster.RunToEnd(Case)).Phase);
     }
 
-    [Theory]
-    [InlineData("on", 0)]
-    [InlineData("off", 1)]
-    public async Task Cancel_OfAParentWhileItsChildsStartWaits_RunsNoStepIfStrict(string strictCancellation, int steps)
+    [Fact]
+    public async Task Cancel_OfAParentWhileItsChildsStartWaits_RunsNoStep()
     {
-        await HoldMessagesAsync(strictCancellation);
+        await HoldMessagesAsync();
         var parent = Cluster.Get<ICase>("parent");
         await parent.StartAsync("parent");
 
         await parent.CancelAsync();
 
         await ReleaseAsync();
-        var phase = steps == 0 ? WorkflowPhase.Cancelled : WorkflowPhase.Completed;
-        Assert.Equal((phase, steps), ((await Cluster.RunToEnd(parent)).Phase, Effects.Length));
+        Assert.Equal((WorkflowPhase.Cancelled, 0), ((await Cluster.RunToEnd(parent)).Phase, Effects.Length));
     }
 
     [Fact]
@@ -349,12 +342,11 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
         Cluster.SendAsync(messages => messages.To<ICase>(key).Send(call));
 
     /// <summary>Starts a cluster in which a message of another key occupies the workflow's only slot for background work.</summary>
-    private async Task HoldMessagesAsync(string strictCancellation = "off")
+    private async Task HoldMessagesAsync()
     {
         ConfigureMore = mesh => mesh.AddFilter<HoldMessage>();
         AddServices = services => services.AddSingleton(new Gate(_isHeld, _release.Task, () => _refusesStart, () => _failsStart));
-        await StartClusterAsync(
-            DelayedJobAsync, hocon: $"mesh.services.case.background-limit = 1\nmesh.workflows.strict-cancellation = {strictCancellation}");
+        await StartClusterAsync(DelayedJobAsync, hocon: "mesh.services.case.background-limit = 1");
         await SendAsync(job => job.StartAsync("quick"), "busy");
         await _isHeld.Task.WaitAsync(Timeout);
     }

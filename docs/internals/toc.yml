@@ -118,7 +118,7 @@
     href: decisions/0030-one-assembly.md
   - name: 31. Topics are built on keys and messages
     href: decisions/0031-topics.md
-  - name: 32. The API is stable from 1.0, and native AOT is not supported
+  - name: 32. Mesh keeps documented programs and all stored data working, and native AOT is not supported
     href: decisions/0032-stable-api.md
   - name: 33. A key's expiry and subscriptions are stored among its reminders
     href: decisions/0033-key-metadata.md
@@ -166,8 +166,6 @@
     href: decisions/0057-connection-shares.md
   - name: 58. An Akka.NET application keeps its actors, and reaches services through routes
     href: decisions/0058-akka-applications.md
-  - name: 59. A default changes only in a new level
-    href: decisions/0059-levels-of-defaults.md
   - name: 60. A call waits one second behind other calls
     href: decisions/0060-max-queue-wait.md
   - name: 61. Any replica answers a read from the key's row

@@ -117,28 +117,10 @@
   - name: Upgrade guide
     href: ../releases/README.md
     items:
-    - name: 1.9.0
-      href: ../releases/1.9.0.md
-    - name: 1.8.0
-      href: ../releases/1.8.0.md
-    - name: 1.7.0
-      href: ../releases/1.7.0.md
-    - name: 1.6.0
-      href: ../releases/1.6.0.md
-    - name: 1.5.0
-      href: ../releases/1.5.0.md
-    - name: 1.4.0
-      href: ../releases/1.4.0.md
-    - name: 1.3.0
-      href: ../releases/1.3.0.md
-    - name: 1.2.1
-      href: ../releases/1.2.1.md
-    - name: 1.2.0
-      href: ../releases/1.2.0.md
-    - name: 1.0.0
-      href: ../releases/1.0.0.md
-    - name: Before 1.0.0
-      href: ../releases/0.x.md
+    - name: 2.0.0
+      href: ../releases/2.0.0.md
+    - name: Before 2.0.0
+      href: ../releases/before-2.0.md
   - name: Stored state
     href: ../operations/stored-state.md
   - name: Backup and restore
@@ -161,8 +143,6 @@
   items:
   - name: Configuration
     href: ../reference/configuration.md
-  - name: Levels of defaults
-    href: ../reference/defaults.md
   - name: Limits
     href: ../reference/limits.md
   - name: Why a call fails

@@ -47,7 +47,7 @@ public interface IMeshJobHandle<out T>
     /// <inheritdoc cref="EnqueueAt(DateTimeOffset, Func{T, ValueTask})"/>
     void EnqueueAt(DateTimeOffset dueTime, Func<T, Task> call) => EnqueueAt(dueTime, service => new ValueTask(call(service)));
 
-    /// <summary>Cancels the job by the rules of <see cref="IMessages.CancelJob"/>, which frees its ID. <c>cancel-job</c> does not apply.</summary>
+    /// <summary>Cancels the job by the rules of <see cref="IMessages.CancelJob"/>, which frees its ID.</summary>
     /// <exception cref="InvalidOperationException">The request cannot send.</exception>
     void Cancel();
 }

@@ -117,8 +117,7 @@ public interface IMessages
     /// <summary>Cancels a job that is scheduled, queued, retrying or failed. Does nothing if the job has ended.</summary>
     /// <remarks>
     /// A cancellation wins if it is committed before an attempt is taken. A running attempt is not interrupted, but is not retried. The
-    /// rules of <see cref="IMailbox{T}.CancelMessage"/> for filters and authorization apply. If the job's service has
-    /// <c>cancel-job = scheduled</c>, only a delayed job that is not yet due is canceled.
+    /// rules of <see cref="IMailbox{T}.CancelMessage"/> for filters and authorization apply.
     /// </remarks>
     /// <typeparam name="T">The contract with which the job was enqueued.</typeparam>
     /// <param name="jobId">The result of <c>Enqueue</c>, <c>EnqueueAfter</c> or <c>EnqueueAt</c>.</param>
@@ -167,9 +166,7 @@ public interface IMailbox<out T>
     /// <para>
     /// A key holds at most 100 delayed messages, with 256 KiB in total. A further message fails at the receiver, and is retried and parked.
     /// With strict order, that message is parked at once, and does not block the mailbox.
-    /// Delayed messages keep their key from expiring. <c>DeleteKey</c> cancels those that the key has scheduled, but the deletion of a
-    /// workflow instance does not. Without <c>strict-deletion</c>, which <c>UseDefaults</c> turns on, a message that is still in the mailbox
-    /// runs after <c>DeleteKey</c>, unless you call <see cref="CancelMessage"/>.
+    /// Delayed messages keep their key from expiring. <c>DeleteKey</c> cancels them, but the deletion of a workflow instance does not.
     /// </para>
     /// </remarks>
     /// <param name="delay">The delay, from zero to 3,650 days. It counts from this call, and not from the commit.</param>

@@ -67,9 +67,6 @@ public sealed class ServiceSettings
     /// <summary>How long after its last change a stored key is deleted; zero means never. A key with a reminder does not expire.</summary>
     public TimeSpan? ExpireAfter { get; set; }
 
-    /// <summary>Whether <see cref="IState{T}.DeleteKey"/> also cancels the delayed messages and the job in the key's mailbox.</summary>
-    public bool? StrictDeletion { get; set; }
-
     /// <summary>How long the method of a message, an event or a reminder may run.</summary>
     public TimeSpan? BackgroundTimeout { get; set; }
 
@@ -142,7 +139,6 @@ public sealed class ServiceSettings
         ("passivate-after", Text(PassivateAfter)),
         ("forget-after", Text(ForgetAfter)),
         ("expire-after", Text(ExpireAfter)),
-        ("strict-deletion", Text(StrictDeletion)),
         ("background-timeout", Text(BackgroundTimeout)),
         ("abandon-after", AbandonAfter == Timeout.InfiniteTimeSpan ? "off" : Text(AbandonAfter)),
         ("background-limit", BackgroundLimit?.ToString(CultureInfo.InvariantCulture)),

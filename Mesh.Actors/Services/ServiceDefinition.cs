@@ -139,26 +139,11 @@ public sealed record ServiceDefinition
     /// </summary>
     internal TimeSpan? AbandonAfter { get; init; }
 
-    /// <summary>Whether the deletion of a key also cancels the delayed messages and the job in its mailbox.</summary>
-    internal bool HasStrictDeletion { get; init; }
-
-    /// <summary>Whether <see cref="HasStrictDeletion"/> spares the work that follows the deletion.</summary>
-    internal bool HasOrderedDeletion { get; init; }
-
-    /// <summary>Whether a cancellation or a replacement also removes a delayed message that has become due.</summary>
-    internal bool ReplacesDueMessages { get; init; }
-
-    /// <summary>Whether the cancellation of a running job covers the job that its attempt enqueues under its own ID.</summary>
-    internal bool CancelsSuccessors { get; init; }
-
     /// <summary>What happens when a retry repeats a send that has no message ID.</summary>
     internal RepeatedSends RepeatedSends { get; init; }
 
     /// <summary>Whether the end of each job is recorded.</summary>
     internal bool RecordsJobs { get; init; } = true;
-
-    /// <summary>Whether <c>CancelJob</c> leaves a job that was already due.</summary>
-    internal bool CancelsOnlyScheduledJobs { get; init; }
 
     /// <summary>Whether a running job is canceled when its key moves, as a message is.</summary>
     internal bool InterruptsMovedJobs { get; init; }

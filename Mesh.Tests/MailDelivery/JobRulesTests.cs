@@ -38,14 +38,6 @@ public sealed class JobRulesTests
         Assert.Equal(state, JobRules.GetState(new(row), Now));
     }
 
-    [Theory]
-    [InlineData(9, 0, true)]
-    [InlineData(9, -100, true)] // taken together with its cancellation
-    [InlineData(9, 1, false)] // has failed before the cancellation was committed
-    [InlineData(0, 0, false)]
-    public void IsScheduledAfter_Job_NeedsALaterTimeAndNoFailure(int delaySeconds, int tries, bool isScheduled) =>
-        Assert.Equal(isScheduled, JobRules.IsScheduledAfter(new(CreateJob(Now.AddSeconds(delaySeconds)) with { Tries = tries }), Now));
-
     [Fact]
     public void GetState_ParkedRow_IsFailed() =>
         Assert.Equal(MeshJobState.Failed, JobRules.GetState(new(new MessageItem(Key, CreateJob(Now), Due: null, IsParked: true)), Now));

@@ -122,7 +122,6 @@ public sealed class RowReadTests(ITestOutputHelper output) : ClusterTest(output)
     [Theory]
     [InlineData("mesh.services.pads.stale-reads = always", "stale-reads")]
     [InlineData("mesh.services.pads.row-reads = off", null)]
-    [InlineData(CurrentMesh.WithoutLevel, null)]
     public async Task Read_SettingKeepsTheOwnersPath_ReadsNoRow(string hocon, string? reason)
     {
         await using var cluster = await StartAsync<Pad>(hocon);

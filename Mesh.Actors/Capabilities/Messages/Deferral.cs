@@ -40,7 +40,7 @@ internal sealed record Deferral(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsImmediate { get; init; }
 
-    /// <summary>Limits a cancellation to a job that is due after this time; null for no limit.</summary>
+    /// <summary>Limits a cancellation to a job that is due after this time. Only cancellations that 1.x has stored have a limit.</summary>
     [JsonPropertyName("dueAfter")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? DueAfter { get; init; }
@@ -51,7 +51,7 @@ internal sealed record Deferral(
     public bool IsOwn { get; init; }
 
     /// <summary>
-    /// For a cancellation by <c>ordered-deletion</c>, the number of the message that has deleted the key; null for a deletion outside a
+    /// For the cancellation by a key's deletion, the number of the message that has deleted the key; null for a deletion outside a
     /// message. For the cancellation of a workflow, the number of the delayed start.
     /// </summary>
     [JsonPropertyName("deletedIn")]
@@ -59,7 +59,7 @@ internal sealed record Deferral(
     public long? DeletedIn { get; init; }
 
     /// <summary>
-    /// For a cancellation by <c>ordered-deletion</c>, the IDs of the messages that the deleting method has sent through an outbox after the
+    /// For the cancellation by a key's deletion, the IDs of the messages that the deleting method has sent through an outbox after the
     /// deletion; null for none. The outbox stores those messages before the cancellation.
     /// </summary>
     [JsonPropertyName("keeps")]
@@ -83,10 +83,10 @@ internal sealed record Deferral(
 
     /// <summary>Returns the call that cancels the delayed message with a name.</summary>
     public static StoredCall CreateCancellation(
-        string name, DateTimeOffset? dueAfter = null, long? deletedIn = null, Guid[]? keeps = null, JobParent? parent = null) =>
+        string name, long? deletedIn = null, Guid[]? keeps = null, JobParent? parent = null) =>
         new(CancelMethod, JsonSerializer.SerializeToUtf8Bytes(new { name }))
         {
-            Deferral = new(CancelMethod, name) { DueAfter = dueAfter, DeletedIn = deletedIn, Keeps = keeps, Parent = parent },
+            Deferral = new(CancelMethod, name) { DeletedIn = deletedIn, Keeps = keeps, Parent = parent },
         };
 
     /// <summary>Validates a message that is sent after a delay.</summary>

@@ -58,11 +58,6 @@ public interface IState<T>
     /// that, let its method return if the state is empty.
     /// </para>
     /// <para>
-    /// Without <c>strict-deletion</c>, which <c>UseDefaults</c> turns on, a delayed message that is still in the mailbox after its send also
-    /// runs. If the message has a name, call <see cref="IMailbox{T}.CancelMessage"/> in the request that deletes the key. Without
-    /// <c>ordered-deletion</c>, <c>strict-deletion</c> also cancels the work that is behind a deleting message in the mailbox.
-    /// </para>
-    /// <para>
     /// Call <c>Unsubscribe</c> for subscriptions that the key has not recorded: those beyond the limit for one key (event 2383), those
     /// from before Mesh 1.3.0, and, without a store, those of a key that has left memory.
     /// </para>

@@ -20,8 +20,8 @@ internal abstract class KeyState
     }
 
     /// <summary>
-    /// Whether deleting the key must remove more than its state. That can be true for a service that takes only state, because an earlier
-    /// version of the service may have set reminders or subscribed.
+    /// Whether deleting the key must remove more than its state. That is true for each stored key, even if its service takes only state,
+    /// because the deletion cancels the key's job and delayed messages.
     /// </summary>
     public virtual bool HasMoreThanState => false;
 

@@ -90,12 +90,6 @@ internal static class ServiceDefinitionReader
                 + "With preferred affinity, two nodes could each keep a separate copy of a key's state.";
         }
 
-        if (service is { CancelsOnlyScheduledJobs: true, HasStrictDeletion: true })
-        {
-            yield return $"{section}.cancel-job is scheduled; it must be any, because strict-deletion cancels a job in any state. "
-                + $"To keep this value, set {section}.strict-deletion to off, also if the defaults level V1_9 has turned it on.";
-        }
-
         if (service is { IsStrict: true, Policy: not OwnerPolicy })
         {
             yield return $"{section}.policy is {service.Policy}; it must be {OwnerPolicy}, because the service has strict affinity and "
@@ -131,10 +125,6 @@ internal static class ServiceDefinitionReader
         ForgetAfter = settings.Duration(
             $"{section}.forget-after", TimeSpan.Zero, TimeSpan.FromDays(365), $"{Defaults}.forget-after"),
         ExpireAfter = settings.Duration($"{section}.expire-after", TimeSpan.Zero, TimeSpan.FromDays(3_650), $"{Defaults}.expire-after"),
-        HasStrictDeletion = settings.Flag($"{section}.strict-deletion", $"{Defaults}.strict-deletion"),
-        HasOrderedDeletion = settings.Flag($"{section}.ordered-deletion", $"{Defaults}.ordered-deletion"),
-        ReplacesDueMessages = settings.Flag($"{section}.replace-due-messages", $"{Defaults}.replace-due-messages"),
-        CancelsSuccessors = settings.Flag($"{section}.cancel-successors", $"{Defaults}.cancel-successors"),
         BackgroundTimeout = settings.DurationOr(
             "auto", $"{section}.background-timeout", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1), $"{Defaults}.background-timeout")
             ?? GetAutomaticBackgroundTimeout(requests),
@@ -142,7 +132,6 @@ internal static class ServiceDefinitionReader
             "auto", $"{section}.abandon-after", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1), $"{Defaults}.abandon-after", allowsOff: true),
         BackgroundLimit = settings.NumberOr("auto", $"{section}.background-limit", 1, MaxQueue, $"{Defaults}.background-limit"),
         RecordsJobs = settings.Flag($"{section}.job-records", $"{Defaults}.job-records"),
-        CancelsOnlyScheduledJobs = settings.Choice($"{section}.cancel-job", ["any", "scheduled"], $"{Defaults}.cancel-job") == "scheduled",
         InterruptsMovedJobs = settings.Choice($"{section}.moved-jobs", ["finish", "interrupt"], $"{Defaults}.moved-jobs") == "interrupt",
         JobsNeedKnownArguments =
             settings.Choice($"{section}.unknown-job-arguments", ["ignore", "wait"], $"{Defaults}.unknown-job-arguments") == "wait",

@@ -135,7 +135,7 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
     public static async ValueTask<AttemptResult?> FindHoldAsync<TState>(DurableKeyContext<TState> context, long number, string name)
         where TState : class, new()
     {
-        if (!ReplacesDueMessages(context))
+        if (HasStrictOrder(context))
         {
             return null;
         }
@@ -147,8 +147,8 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         return isPending ? AttemptResult.Wait(DelayRules.GetNextCheck(now, now)) : null;
     }
 
-    private static bool ReplacesDueMessages<TState>(DurableKeyContext<TState> context)
-        where TState : class, new() => context.Served.Definition is { ReplacesDueMessages: true, MessageOrder: not MessageOrder.Strict };
+    private static bool HasStrictOrder<TState>(DurableKeyContext<TState> context)
+        where TState : class, new() => context.Served.Definition.MessageOrder == MessageOrder.Strict;
 
     private static DeliveryFailure? Change<TState>(
         KeyChanges<TState> changes, string name, StoredMessage message, Deferral deferral, DateTimeOffset now)
@@ -183,13 +183,10 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         where TState : class, new()
     {
         using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
-        if (context.Served.Definition.HasStrictDeletion)
+        var deletions = await new NamedMail(context.Store, context.Key, Deferral.AllName, deadline).ListAsync().ConfigureAwait(false);
+        if (deletions.ToArray() is [var deletion, ..])
         {
-            var deletions = await new NamedMail(context.Store, context.Key, Deferral.AllName, deadline).ListAsync().ConfigureAwait(false);
-            if (deletions.ToArray() is [var deletion, ..])
-            {
-                return deletion.Seq;
-            }
+            return deletion.Seq;
         }
 
         if (name is null)
@@ -202,7 +199,7 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         await foreach (var (message, call) in mail.ReadAsync(changes).ConfigureAwait(false))
         {
             // A sender without access must not hold the message back. A late replacement would not see the released message, which follows it.
-            var replacesLate = ReplacesDueMessages(context) && message.Tried.Failures == 0;
+            var replacesLate = !HasStrictOrder(context) && message.Tried.Failures == 0;
             if (!message.Tried.IsForbidden && (call.Deferral!.IsCancellation || replacesLate || DelayRules.IsInTime(message.Name, due, now)))
             {
                 return message.Seq;
@@ -224,19 +221,17 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
 
         using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
         var mail = new NamedMail(context.Store, context.Key, name, deadline);
-        var dueMethods = context.Served.Definition.ReplacesDueMessages ? context.Service.Class?.Contract.Methods : null;
+        var dueMethods = context.Service.Class?.Contract.Methods;
         var list = name == Deferral.JobName
             ? mail.ListJobsAsync(before: JobRows.IsGeneratedKey(context.Key.Key) ? message.Seq : long.MaxValue) // see JobChains
             : mail.ListAsync(before: message.Seq, dueMethods?.SelectMany(method => method.Names));
         var others = (await list.ConfigureAwait(false)).Except([message.Name, .. changes.GetRemovedMessages()]);
-        var limit = JobRules.FindCancellationLimit(context.Served.Definition, context.Key, message, context.Clock.GetUtcNow());
         await foreach (var (other, otherCall) in mail.ReadAsync(others).ConfigureAwait(false))
         {
             var isCall = otherCall.Deferral is not { IsCancellation: true };
             if (!JobChains.Covers(deferral, message.Seq, otherCall.Deferral, other.Seq)
                 || deferral.Spares(other.Seq, other.Id, otherCall)
-                || (deferral.DueAfter is { } deletedAt && (otherCall.Deferral?.Due ?? deletedAt) <= deletedAt)
-                || (isCall && limit is { } sentAt && !JobRules.IsScheduledAfter(new(other), sentAt)))
+                || (deferral.DueAfter is { } deletedAt && (otherCall.Deferral?.Due ?? deletedAt) <= deletedAt))
             {
                 continue;
             }

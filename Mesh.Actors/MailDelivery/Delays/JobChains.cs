@@ -7,7 +7,7 @@ using Mesh.Storage;
 
 namespace Mesh.MailDelivery;
 
-/// <summary>Makes a cancellation cover the jobs that a running job enqueues under its own ID (<c>cancel-successors</c>).</summary>
+/// <summary>Makes a cancellation cover the jobs that a running job enqueues under its own ID.</summary>
 /// <remarks>
 /// Such a successor can be stored after the cancellation, so it counts as stored at the place of the first job of its chain. The job's own
 /// cancellation, which precedes each successor, only frees the ID.

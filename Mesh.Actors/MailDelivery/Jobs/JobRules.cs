@@ -35,17 +35,6 @@ internal static class JobRules
     public static MessageItem? FindCancellation(IReadOnlyList<MessageItem> rows, long number) =>
         rows.FirstOrDefault(row => row.Message is { Method: JobRows.CancelMethod, Tried.IsForbidden: false } && row.Message.Seq > number);
 
-    /// <summary>Returns the time after which a job must be due for a message to cancel it; null if the job's time does not matter.</summary>
-    /// <remarks>The message's ID has its time in whole milliseconds, and a job that was due within that millisecond may have begun.</remarks>
-    public static DateTimeOffset? FindCancellationLimit(ServiceDefinition service, DurableKey key, StoredMessage message, DateTimeOffset now) =>
-        service.CancelsOnlyScheduledJobs && message.Method == JobRows.CancelMethod && JobRows.IsGeneratedKey(key.Key)
-            ? new DecodedMessage(message).FindQueueTime(now)?.AddTicks(TimeSpan.TicksPerMillisecond - 1) ?? now
-            : null;
-
-    /// <summary>Returns whether a job is due after a time. A job that has failed is not, because a cancellation can commit long after its time.</summary>
-    public static bool IsScheduledAfter(DecodedMessage job, DateTimeOffset time) =>
-        job is { Tried.Failures: 0, Error: null } && job.Call?.Deferral?.Due > time;
-
     /// <summary>Returns the other job that has the ID of a job; null if the job is no duplicate.</summary>
     /// <remarks>A duplicate whose transaction has committed late has the lower number, so a job that waits or has failed comes first.</remarks>
     public static MessageItem? FindOriginal(IReadOnlyList<MessageItem> rows, long number, DateTimeOffset now)

@@ -9,9 +9,8 @@ namespace Mesh.MailDelivery;
 internal static class CanceledAttempts
 {
     /// <summary>Returns the log for the next step of a failed job. If the job is canceled, logs that, and returns a silent log.</summary>
-    /// <remarks>With <c>cancel-job = scheduled</c>, a job that has begun outlasts a sent cancellation, and only an operator ends that job.</remarks>
     public static async Task<ThrottledLog> ChooseLogAsync(
-        StateStore store, DurableKey key, DecodedMessage job, DeliveryFailure failure, bool outlastsCancellation, ThrottledLog log, TimeProvider clock)
+        StateStore store, DurableKey key, DecodedMessage job, DeliveryFailure failure, ThrottledLog log, TimeProvider clock)
     {
         IReadOnlyList<MessageItem> rows;
         try
@@ -24,7 +23,7 @@ internal static class CanceledAttempts
             return log;
         }
 
-        var awaitsCancellation = !outlastsCancellation && JobRules.FindCancellation(rows, JobChains.GetPlace(job)) is not null;
+        var awaitsCancellation = JobRules.FindCancellation(rows, JobChains.GetPlace(job)) is not null;
         if (rows.Any(row => row.Message.Name == job.Name) && !awaitsCancellation)
         {
             return log;

@@ -94,7 +94,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         var retried = isRetry && final is null ? RunningCall.CurrentChain : null;
         retried?.IsRetry = true;
         RunningCall.Own?.HoldsJobId = message.IsDeferredJob;
-        RunningCall.Own?.Job = context.Served.Definition.CancelsSuccessors ? JobChains.Describe(message, job) : null;
+        RunningCall.Own?.Job = JobChains.Describe(message, job);
         var failure = DeliveryFilters.Run(outbox, key, context.Service.Class?.Contract, stored)
             ?? await turn.CallAsync(context.Service, changes, call, context.Settings.MaxPayloadBytes).ConfigureAwait(false);
         statelessCall?.Sends = null;

@@ -141,9 +141,8 @@ internal sealed class StoredMailbox(
         var change = RowRules.Decide(result, facts);
         if (result.Failure is { } failure)
         {
-            var outlastsCancellation = served.Definition.CancelsOnlyScheduledJobs && JobRows.IsGeneratedKey(key.Key);
             var outcomeLog = message.GetKind(key) is RowKind.Job or RowKind.DeferredJob
-                ? await CanceledAttempts.ChooseLogAsync(store.Store, key, message, failure, outlastsCancellation, log, clock).ConfigureAwait(false)
+                ? await CanceledAttempts.ChooseLogAsync(store.Store, key, message, failure, log, clock).ConfigureAwait(false)
                 : log;
             RowChangeLog.Write(outcomeLog, message, failure, facts, change);
         }

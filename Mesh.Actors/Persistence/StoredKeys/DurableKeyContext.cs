@@ -117,8 +117,6 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
         var changes = loaded.BeginChanges(Service.Class, support.WorkingCopies);
         changes.Entries = CreateEntries(loaded, deadline, earlierCalls: null);
         changes.Participants = Participants;
-        changes.HasStrictDeletion = Served.Definition.HasStrictDeletion;
-        changes.HasOrderedDeletion = Served.Definition.HasOrderedDeletion;
         if (changes.KeepsActive && Service.Class is not { CanKeepActive: true })
         {
             changes.KeepsActive = false; // another version has set it, and this version would not watch the key's reminders

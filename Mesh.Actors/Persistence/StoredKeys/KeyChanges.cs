@@ -96,12 +96,6 @@ internal sealed class KeyChanges<T>(
     /// <inheritdoc cref="KeyCommit.JobEnd"/>
     public JobEnd? JobEnd { get; set; }
 
-    /// <summary>The service's <c>strict-deletion</c>.</summary>
-    public bool HasStrictDeletion { get; set; }
-
-    /// <summary>The service's <c>ordered-deletion</c>.</summary>
-    public bool HasOrderedDeletion { get; set; }
-
     /// <summary>The total size of the sent messages.</summary>
     public long SentBytes { get; private set; }
 
@@ -116,9 +110,7 @@ internal sealed class KeyChanges<T>(
         && (service is not { HasCollections: true } || Collections.LeavesNoEntries);
 
     /// <inheritdoc/>
-    public override bool HasMoreThanState => !Reminders.IsEmpty || !Subscriptions.IsEmpty || DeletionCancelsWork;
-
-    private bool DeletionCancelsWork => HasStrictDeletion || JobRows.IsGeneratedKey(version.Key.Key);
+    public override bool HasMoreThanState => true;
 
     /// <inheritdoc/>
     public override int LoadNumber => loadNumber;
@@ -171,8 +163,6 @@ internal sealed class KeyChanges<T>(
     public KeyChanges<T> Continue() => new(service, support, version, state.Copy(), GetColumn(), loadNumber)
     {
         Collections = Collections,
-        HasStrictDeletion = HasStrictDeletion,
-        HasOrderedDeletion = HasOrderedDeletion,
         _previous = this,
     };
 
@@ -250,21 +240,16 @@ internal sealed class KeyChanges<T>(
     public OutgoingMessage[] CreateCancellations(Guid[]? keeps = null)
     {
         var key = version.Key;
-        if (!DeletionCancelsWork || service is null || WorkflowArguments.IsWorkflow(service.Contract.Type))
+        if (service is null || WorkflowArguments.IsWorkflow(service.Contract.Type))
         {
             return [];
         }
 
-        if (!HasStrictDeletion)
-        {
-            return [Deferral.CreateCancellation(Deferral.JobName, dueAfter: Settings.Clock.GetUtcNow()).ToMessage(key)];
-        }
-
-        var (deletedIn, kept) = HasOrderedDeletion ? (RunningMessage?.Seq, keeps) : default;
+        var deletedIn = RunningMessage?.Seq;
         return
         [
-            Deferral.CreateCancellation(Deferral.JobName, deletedIn: deletedIn, keeps: kept, parent: RunningCall.Own?.Job?.Parent).ToMessage(key),
-            Deferral.CreateCancellation(Deferral.AllName, deletedIn: deletedIn, keeps: kept).ToMessage(key),
+            Deferral.CreateCancellation(Deferral.JobName, deletedIn: deletedIn, keeps: keeps, parent: RunningCall.Own?.Job?.Parent).ToMessage(key),
+            Deferral.CreateCancellation(Deferral.AllName, deletedIn: deletedIn, keeps: keeps).ToMessage(key),
         ];
     }
 

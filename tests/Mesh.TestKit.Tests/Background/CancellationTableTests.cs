@@ -12,17 +12,17 @@ public sealed class CancellationTableTests(ITestOutputHelper output) : ClusterTe
     /// <summary>Whether the work is removed. Null means that the way does not exist for that form.</summary>
     private static readonly Row[] Table =
     [
-        new(Kind.Reminder, Form.Scheduled, Cancel: true, Replace: true, Delete: true, StrictDelete: true),
-        new(Kind.Message, Form.Scheduled, Cancel: true, Replace: true, Delete: true, StrictDelete: true),
-        new(Kind.Message, Form.JustSent, Cancel: true, Replace: true, Delete: false, StrictDelete: true),
-        new(Kind.Message, Form.Retrying, Cancel: true, Replace: true, Delete: false, StrictDelete: false),
-        new(Kind.Message, Form.Failed, Cancel: true, Replace: true, Delete: false, StrictDelete: false),
-        new(Kind.Job, Form.Scheduled, Cancel: true, Replace: null, Delete: true, StrictDelete: true),
-        new(Kind.Job, Form.JustSent, Cancel: true, Replace: null, Delete: true, StrictDelete: true),
-        new(Kind.Job, Form.Queued, Cancel: true, Replace: null, Delete: false, StrictDelete: true),
-        new(Kind.Job, Form.Retrying, Cancel: true, Replace: null, Delete: false, StrictDelete: true),
-        new(Kind.Job, Form.Failed, Cancel: true, Replace: null, Delete: false, StrictDelete: true),
-        .. Enum.GetValues<Form>().Select(form => new Row(Kind.ChosenJob, form, Cancel: true, Replace: true, Delete: false, StrictDelete: true)),
+        new(Kind.Reminder, Form.Scheduled, Cancel: true, Replace: true, Delete: true),
+        new(Kind.Message, Form.Scheduled, Cancel: true, Replace: true, Delete: true),
+        new(Kind.Message, Form.JustSent, Cancel: true, Replace: true, Delete: true),
+        new(Kind.Message, Form.Retrying, Cancel: true, Replace: true, Delete: false),
+        new(Kind.Message, Form.Failed, Cancel: true, Replace: true, Delete: false),
+        new(Kind.Job, Form.Scheduled, Cancel: true, Replace: null, Delete: true),
+        new(Kind.Job, Form.JustSent, Cancel: true, Replace: null, Delete: true),
+        new(Kind.Job, Form.Queued, Cancel: true, Replace: null, Delete: true),
+        new(Kind.Job, Form.Retrying, Cancel: true, Replace: null, Delete: true),
+        new(Kind.Job, Form.Failed, Cancel: true, Replace: null, Delete: true),
+        .. Enum.GetValues<Form>().Select(form => new Row(Kind.ChosenJob, form, Cancel: true, Replace: true, Delete: true)),
     ];
 
     private enum Kind
@@ -49,17 +49,11 @@ public sealed class CancellationTableTests(ITestOutputHelper output) : ClusterTe
         Delete,
     }
 
-    [Theory]
-    [InlineData(false, "any")]
-    [InlineData(false, "scheduled")]
-    [InlineData(true, "any")]
-    public async Task Removal_OfEachFormOfWork_FollowsTheTable(bool isStrict, string cancelJob)
+    [Fact]
+    public async Task Removal_OfEachFormOfWork_FollowsTheTable()
     {
-        await using var cluster = await StartJobsAsync(
-            jobs => (jobs.StrictDeletion, jobs.MessageAttempts) = (isStrict, 1), $"mesh.service-defaults.cancel-job = {cancelJob}");
-        var cells = Table
-            .Select(row => cancelJob == "scheduled" && row.Kind == Kind.Job ? row with { Cancel = row.Form is Form.Scheduled or Form.JustSent } : row)
-            .SelectMany(row => row.GetCells(isStrict)).Where(cell => cell.IsRemoved is not null).ToList();
+        await using var cluster = await StartJobsAsync(jobs => jobs.MessageAttempts = 1);
+        var cells = Table.SelectMany(row => row.GetCells()).Where(cell => cell.IsRemoved is not null).ToList();
         var keys = new Dictionary<Cell, string>();
         Work.Run = (name, _) => Task.FromException(
             name == nameof(Form.Failed) ? new IOException("The work fails.") : MeshException.RetryLater(Hour, "The work waits."));
@@ -97,12 +91,10 @@ public sealed class CancellationTableTests(ITestOutputHelper output) : ClusterTe
         }
     }
 
-    [Theory]
-    [InlineData("on", "other plain new")]
-    [InlineData("off", "new old other plain")]
-    public async Task SendAfter_EarlierMessageIsRetrying_ReplacesOnlyThatMessageIfTheSettingIsOn(string setting, string expected)
+    [Fact]
+    public async Task SendAfter_EarlierMessageIsRetrying_ReplacesOnlyThatMessage()
     {
-        await using var cluster = await StartJobsAsync(_ => { }, $"mesh.service-defaults.replace-due-messages = {setting}");
+        await using var cluster = await StartJobsAsync(_ => { });
         Work.Run = (_, _) => Task.FromException(MeshException.RetryLater(3 * Hour, "The work waits."));
         await cluster.SendAsync(messages =>
         {
@@ -118,16 +110,7 @@ public sealed class CancellationTableTests(ITestOutputHelper output) : ClusterTe
         await cluster.AdvanceAsync(6 * Hour);
 
         var finished = await cluster.Get<IJobs>("tea").GetFinished();
-        Assert.Equal(expected.Split(' ').Order(StringComparer.Ordinal), finished.Order(StringComparer.Ordinal));
-    }
-
-    [Fact]
-    public async Task Start_StrictDeletionCouldNotCancelADueJob_IsRefused()
-    {
-        var error = await Assert.ThrowsAnyAsync<Exception>(
-            () => StartJobsAsync(jobs => jobs.StrictDeletion = true, "mesh.service-defaults.cancel-job = scheduled"));
-
-        Mentions.All(error.Message, "mesh.services.jobs.cancel-job", "strict-deletion");
+        Assert.Equal(["new", "other", "plain"], finished.Order(StringComparer.Ordinal));
     }
 
     [Fact]
@@ -214,11 +197,9 @@ public sealed class CancellationTableTests(ITestOutputHelper output) : ClusterTe
         }
     }
 
-    private sealed record Row(Kind Kind, Form Form, bool Cancel, bool? Replace, bool Delete, bool StrictDelete)
+    private sealed record Row(Kind Kind, Form Form, bool Cancel, bool? Replace, bool Delete)
     {
-        public Cell[] GetCells(bool isStrict) => isStrict
-            ? [new(Kind, Form, Way.Delete, StrictDelete)]
-            : [new(Kind, Form, Way.Cancel, Cancel), new(Kind, Form, Way.Replace, Replace), new(Kind, Form, Way.Delete, Delete)];
+        public Cell[] GetCells() => [new(Kind, Form, Way.Cancel, Cancel), new(Kind, Form, Way.Replace, Replace), new(Kind, Form, Way.Delete, Delete)];
     }
 
     private sealed record Cell(Kind Kind, Form Form, Way Way, bool? IsRemoved);

@@ -194,18 +194,16 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
     }
 
     [Fact]
-    public async Task DeleteKey_DelayedMessagesAreStillInTheMailbox_KeepsThoseThatAreNotCanceled()
+    public async Task DeleteKey_DelayedMessagesAreStillInTheMailbox_CancelsThem()
     {
-        await StartDelaysAsync(jobs => jobs.StrictDeletion = false);
+        await StartDelaysAsync();
         await _cluster.PauseAsync(Jobs);
-        await DelayAsync("kept");
         await DelayAsync("canceled");
 
         await _cluster.Get<IJobs>("a").Delete(thenSchedule: "much later");
-        await SendAsync(mailbox => mailbox.CancelMessage("canceled"));
         await _cluster.ResumeAsync(Jobs);
 
-        Assert.Equal("kept", await PassAsync(Hour));
+        Assert.Equal("", await PassAsync(Hour));
     }
 
     [Theory]
@@ -220,20 +218,6 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         await _cluster.SendAsync(isJobFirst ? enqueue + delete : delete + enqueue);
 
         Assert.Equal(expected, await PassAsync(Hour));
-    }
-
-    [Fact]
-    public async Task DeleteKey_StrictWithoutALevel_AlsoCancelsWhatIsBehindTheDeletingMessage()
-    {
-        _cluster = await StartJobsAsync(jobs => jobs.StrictDeletion = true, CurrentMesh.WithoutLevel);
-
-        await SendAsync(mailbox =>
-        {
-            mailbox.Send(jobs => jobs.Delete("much later"));
-            mailbox.SendAfter(Hour, jobs => jobs.Run("after"));
-        });
-
-        Assert.Equal("", await PassAsync(Hour));
     }
 
     [Fact]
@@ -252,12 +236,10 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         Assert.Equal("later", await PassAsync(Hour));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task DeleteKey_RunsInAMessage_CancelsOnlyTheDelayedMessagesSentBeforeIt(bool isStrict)
+    [Fact]
+    public async Task DeleteKey_RunsInAMessage_CancelsOnlyTheDelayedMessagesSentBeforeIt()
     {
-        await StartDelaysAsync(jobs => jobs.StrictDeletion = isStrict);
+        await StartDelaysAsync();
 
         await SendAsync(mailbox =>
         {

@@ -57,23 +57,6 @@ public sealed partial class JobCancellationTests(ITestOutputHelper output) : Job
         Assert.DoesNotContain(Log, line => NextStep().IsMatch(line));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Cancel_OnlyScheduledJobsAreCanceled_LogsThatTheJobIsParked(bool isStateful)
-    {
-        await StartReportsAsync(
-            isStateful, reports => (reports.MessageAttempts, reports.StrictDeletion) = (1, false), hocon: "mesh.service-defaults.cancel-job = scheduled");
-        var id = await EnqueueAsync("hold and fail");
-        await WaitForStartsAsync(1);
-
-        await CancelAsync(id);
-        await ReleaseAsync();
-
-        await AssertJobAsync(id, MeshJobState.Failed);
-        Assert.True(IsLogged("Message parked", id));
-    }
-
     [Fact]
     public async Task CancelJob_PauseLastsBeyondTheDueTime_Wins()
     {

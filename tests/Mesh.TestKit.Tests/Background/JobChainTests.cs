@@ -80,28 +80,6 @@ public sealed class JobChainTests(ITestOutputHelper output) : ClusterTest(output
     }
 
     [Theory]
-    [InlineData(false, false)]
-    [InlineData(false, true)]
-    [InlineData(true, false)]
-    [InlineData(true, true)]
-    public async Task CancelOrReplace_WithoutCancelSuccessors_SparesTheSuccessor(bool isStateful, bool replaces)
-    {
-        await StartAndHoldAsync(isStateful, "hold cancel enqueue", cancelSuccessors: "off");
-
-        await _cluster.SendAsync(messages =>
-        {
-            messages.Job<IFeeds>(Id).Cancel();
-            if (replaces)
-            {
-                messages.Job<IFeeds>(Id).EnqueueAfter(2 * Minute, feeds => feeds.Poll("replacement"));
-            }
-        });
-        await ReleaseAsync();
-
-        Assert.Equal(["hold cancel enqueue", "next"], Work.Started);
-    }
-
-    [Theory]
     [InlineData(false, "hold cancel enqueue")]
     [InlineData(false, "hold cancel enqueue fail")]
     [InlineData(false, "hold cancel cancel enqueue fail")]
@@ -159,7 +137,7 @@ public sealed class JobChainTests(ITestOutputHelper output) : ClusterTest(output
     private static void EnqueueNext(IMessages messages) => messages.Job<IFeeds>(Id).EnqueueAfter(Minute, feeds => feeds.Poll("next"));
 
     /// <summary>The job replaces a scheduled job, so its ID already has the record of a cancellation.</summary>
-    private async Task StartAndHoldAsync(bool isStateful, string script, string cancelSuccessors = "on")
+    private async Task StartAndHoldAsync(bool isStateful, string script)
     {
         var isHeld = false;
         Work.Run = (_, _) =>
@@ -168,8 +146,7 @@ public sealed class JobChainTests(ITestOutputHelper output) : ClusterTest(output
             return _release.Task;
         };
         _cluster = await StartAsync(
-            mesh => _ = isStateful ? mesh.AddService<IFeeds, StatefulFeeds>() : mesh.AddService<IFeeds, StatelessFeeds>(),
-            $"mesh.service-defaults.cancel-successors = {cancelSuccessors}");
+            mesh => _ = isStateful ? mesh.AddService<IFeeds, StatefulFeeds>() : mesh.AddService<IFeeds, StatelessFeeds>());
         await _cluster.SendAsync(messages =>
         {
             EnqueueNext(messages);

@@ -13,13 +13,10 @@ public sealed class ReplacedWhilePausedTests(ITestOutputHelper output) : Cluster
         Task Save(string text);
     }
 
-    [Theory]
-    [InlineData("on", "new")]
-    [InlineData("off", "old new")]
-    public async Task Resume_DueMessageWasReplaced_FollowsTheSetting(string replacesDueMessages, string expected)
+    [Fact]
+    public async Task Resume_DueMessageWasReplaced_RunsOnlyTheReplacement()
     {
-        await using var cluster = await StartAsync(
-            mesh => mesh.AddService<IDrafts, Drafts>(), $"mesh.service-defaults.replace-due-messages = {replacesDueMessages}");
+        await using var cluster = await StartAsync(mesh => mesh.AddService<IDrafts, Drafts>());
         await cluster.SendAsync(messages => messages.To<IDrafts>("a").SendAfter(Minute, drafts => drafts.Save("old"), "save"));
         await cluster.WaitUntilIdleAsync();
         await cluster.PauseAsync(PauseTarget.Service("drafts"));
@@ -30,7 +27,7 @@ public sealed class ReplacedWhilePausedTests(ITestOutputHelper output) : Cluster
         await cluster.WaitUntilIdleAsync();
         await cluster.AdvanceAsync(2 * Minute);
 
-        Assert.Equal(expected, string.Join(' ', Work.Started));
+        Assert.Equal("new", string.Join(' ', Work.Started));
     }
 
     private sealed class Drafts(JobWork work) : IDrafts

@@ -97,11 +97,10 @@ internal sealed record StoredFailure(string Summary)
     /// <summary>Keeps what a failure handler must know of the earlier attempts.</summary>
     /// <param name="earlier">The failure that this failure replaces; null for none.</param>
     /// <param name="hasUnknownEnd">Whether an attempt has ended without an outcome since that failure.</param>
-    /// <param name="ignoresEarlierEnds">Whether the service has <c>failure-cause = last-attempt</c>.</param>
-    public StoredFailure After(StoredFailure? earlier, bool hasUnknownEnd, bool ignoresEarlierEnds = false) => this with
+    public StoredFailure After(StoredFailure? earlier, bool hasUnknownEnd) => this with
     {
-        HasTimedOut = HasTimedOut || (!ignoresEarlierEnds && earlier?.HasTimedOut == true),
-        HasUnknownEnd = !ignoresEarlierEnds && (hasUnknownEnd || earlier?.HasUnknownEnd == true),
+        HasTimedOut = HasTimedOut || earlier?.HasTimedOut == true,
+        HasUnknownEnd = hasUnknownEnd || earlier?.HasUnknownEnd == true,
         ReminderDue = earlier?.ReminderDue,
         AllFailures = earlier?.AllFailures ?? 0,
     };

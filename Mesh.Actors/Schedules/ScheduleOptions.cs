@@ -9,8 +9,8 @@ public sealed class ScheduleOptions
 
     /// <summary>Whether an occurrence starts a run while the last run has not ended. By default, Mesh skips that occurrence.</summary>
     /// <remarks>
-    /// A job has ended when its message is done or parked. With <c>runs-wait-for-abandoned</c>, its abandoned attempt must have returned
-    /// too. A workflow has ended when its instance is neither running nor blocked.
+    /// A job has ended when its message is done or parked, and any abandoned attempt has returned.
+    /// A workflow has ended when its instance is neither running nor blocked.
     /// </remarks>
     public bool AllowOverlap { get; set; }
 

@@ -146,7 +146,7 @@ internal sealed class HangWatch(KeyedHost host)
     }
 
     private bool HoldsMailbox(RunningMethod? method) =>
-        method is { IsMessage: true } && host.Definition is { MessageOrder: MessageOrder.Strict, WaitsForAbandoned: true };
+        method is { IsMessage: true } && host.Definition.MessageOrder == MessageOrder.Strict;
 
     private void AbandonIfDue(Activation activation, TimeSpan now)
     {

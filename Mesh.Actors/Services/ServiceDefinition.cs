@@ -151,15 +151,6 @@ public sealed record ServiceDefinition
     /// <summary>Whether a job waits for another version if its method has no parameter for one of its arguments.</summary>
     internal bool JobsNeedKnownArguments { get; init; }
 
-    /// <summary>Whether the cause of a failed message ignores the timeouts and crashes of earlier attempts.</summary>
-    internal bool ReportsOnlyLastAttempt { get; init; }
-
-    /// <summary>Whether messages in strict order wait for the method of an abandoned message.</summary>
-    internal bool WaitsForAbandoned { get; init; } = true;
-
-    /// <summary>Whether the run of a schedule that allows no overlap waits for its abandoned attempt.</summary>
-    internal bool RunsWaitForAbandoned { get; init; }
-
     /// <summary>How many abandoned methods may still run on a node; null for the default.</summary>
     internal int? MaxAbandoned { get; init; }
 

@@ -30,7 +30,6 @@ public interface IFailedMessageHandler
 }
 
 /// <summary>Specifies why a message has failed for good.</summary>
-/// <remarks>If the service has <c>failure-cause = last-attempt</c>, the timeouts and crashes of earlier attempts are ignored.</remarks>
 public enum FailedMessageCause
 {
     /// <summary>The message has used all attempts. Each attempt threw, or could not save its changes.</summary>

@@ -135,10 +135,6 @@ internal static class ServiceDefinitionReader
         InterruptsMovedJobs = settings.Choice($"{section}.moved-jobs", ["finish", "interrupt"], $"{Defaults}.moved-jobs") == "interrupt",
         JobsNeedKnownArguments =
             settings.Choice($"{section}.unknown-job-arguments", ["ignore", "wait"], $"{Defaults}.unknown-job-arguments") == "wait",
-        ReportsOnlyLastAttempt =
-            settings.Choice($"{section}.failure-cause", ["any-attempt", "last-attempt"], $"{Defaults}.failure-cause") == "last-attempt",
-        WaitsForAbandoned = settings.Flag($"{section}.wait-for-abandoned", $"{Defaults}.wait-for-abandoned"),
-        RunsWaitForAbandoned = settings.Flag($"{section}.runs-wait-for-abandoned", $"{Defaults}.runs-wait-for-abandoned"),
         MessageOrder = settings.Choice($"{section}.message-order", ["relaxed", "strict"], $"{Defaults}.message-order") == "strict"
             ? MessageOrder.Strict
             : MessageOrder.Relaxed,

@@ -167,7 +167,7 @@ internal sealed class ReminderProcessor<TState>(
         var key = context.Key;
         var hasUnknownEnd = started.UnknownEnds > 1; // one is the attempt that has failed
         var error = failure.ToStored(now, context.Settings.StoresExceptions)
-            .After(started.Error, hasUnknownEnd, context.Served.Definition.ReportsOnlyLastAttempt);
+            .After(started.Error, hasUnknownEnd);
         var failed = MailRules.FailAttempt(started, now, retries) with { Error = error };
         DateTimeOffset? since = failure.RetryAfter is null ? null : started.Error?.PostponedSince ?? now;
         var kept = MailRules.LimitError(failed with { Error = error with { PostponedSince = since } }, current.Reminders.Remove(name));

@@ -167,9 +167,8 @@ internal sealed class StoredMailbox(
     public async Task RecordAbandonedAsync(DecodedMessage message)
     {
         var (_, tries, retryAt) = await RecordAsync(message, AttemptResult.Fail(DeliveryFailure.Abandoned)).ConfigureAwait(false);
-        var forbidsOverlap = served.Definition.RunsWaitForAbandoned && Lease is null
-            && ScheduledRuns.ForbidsOverlap(message.Call?.Context, key.Service, key.Key);
-        if (forbidsOverlap || (served.Definition.WaitsForAbandoned && HasStrictOrder && retryAt is not null))
+        var forbidsOverlap = Lease is null && ScheduledRuns.ForbidsOverlap(message.Call?.Context, key.Service, key.Key);
+        if (forbidsOverlap || (HasStrictOrder && retryAt is not null))
         {
             if (forbidsOverlap)
             {
@@ -297,7 +296,7 @@ internal sealed class StoredMailbox(
         var error = failure.ToStored(facts.Now, StoresExceptions);
         return change.Action == RowAction.ParkAfterHandler
             ? final!.Error.WithHandlerFailure(error) with { Crashes = 0 }
-            : error.After(earlier, hasUnknownEnd: crashes > 0, served.Definition.ReportsOnlyLastAttempt) with
+            : error.After(earlier, hasUnknownEnd: crashes > 0) with
             {
                 AllFailures = change.Tries.IsForbidden ? earlier?.AllFailures ?? 0 : message.FailuresBeforeRetry + change.Tries.Failures,
                 PostponedSince = change.PostponedSince,

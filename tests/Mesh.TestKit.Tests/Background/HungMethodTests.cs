@@ -88,21 +88,6 @@ public sealed class HungMethodTests(ITestOutputHelper output) : ClusterTest(outp
     }
 
     [Fact]
-    public async Task StrictMessage_IsAbandonedAndTheServiceDoesNotWait_IsRetriedBeforeLaterMessages()
-    {
-        await using var cluster = await StartStrictErrandsAsync(waitForAbandoned: "off");
-        await SendErrandsAsync(cluster, "tea", "hang", "later");
-        await WaitForHangsAsync(1);
-
-        Clock.Advance(PastAbandonment);
-        await cluster.WaitUntilIdleAsync();
-        await PassHoldAsync(cluster);
-
-        Assert.Equal(["hang", "later"], Work.Started);
-        await ReleaseAsync(cluster);
-    }
-
-    [Fact]
     public async Task StrictMessage_IsAbandoned_BlocksTheMailboxInTheStoreUntilItReturns()
     {
         await using var cluster = await StartStrictErrandsAsync();
@@ -323,12 +308,11 @@ public sealed class HungMethodTests(ITestOutputHelper output) : ClusterTest(outp
         cluster.SendAsync(messages => Array.ForEach(jobs, job => messages.To<IErrands>(key).Send(errands => errands.Run(job))));
 
     /// <summary>Starts a service with one background slot, whose jobs are recorded when they end.</summary>
-    private async Task<MeshTestCluster> StartStrictErrandsAsync(string waitForAbandoned = "on")
+    private async Task<MeshTestCluster> StartStrictErrandsAsync()
     {
         var cluster = await StartHangingAsync(
             blocksThread: false,
-            mesh => mesh.AddService<IErrands, ErrandsService>(errands => (errands.MessageOrder, errands.BackgroundLimit) = (MessageOrder.Strict, 1))
-                .Set("mesh.service-defaults.wait-for-abandoned", waitForAbandoned));
+            mesh => mesh.AddService<IErrands, ErrandsService>(errands => (errands.MessageOrder, errands.BackgroundLimit) = (MessageOrder.Strict, 1)));
         var run = Work.Run;
         Work.Run = async (job, cancellationToken) =>
         {

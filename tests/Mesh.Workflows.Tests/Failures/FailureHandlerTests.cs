@@ -51,13 +51,11 @@ public interface IAccount
 public sealed class FailureHandlerTests(ITestOutputHelper output) : FailingWorkTest(output)
 {
     [Theory]
-    [InlineData("job", "", FailedMessageCause.TimedOut)]
-    [InlineData("reminder", "", FailedMessageCause.TimedOut)]
-    [InlineData("job", "mesh.service-defaults.failure-cause = last-attempt", FailedMessageCause.Failed)]
-    [InlineData("reminder", "mesh.service-defaults.failure-cause = last-attempt", FailedMessageCause.Failed)]
-    public async Task Cause_FirstAttemptTimesOutAndTheLastThrows_FollowsTheSetting(string kind, string hocon, FailedMessageCause cause)
+    [InlineData("job")]
+    [InlineData("reminder")]
+    public async Task Cause_FirstAttemptTimesOutAndTheLastThrows_IsTimedOut(string kind)
     {
-        await StartCourierAsync(hocon);
+        await StartCourierAsync();
         Tour.Drive = token => Tour.Attempts.Count == 1 ? new TaskCompletionSource().Task.WaitAsync(token) : throw new IOException("409");
         await BeginAsync(kind);
         await WaitUntilAsync(() => !Tour.Attempts.IsEmpty);
@@ -66,7 +64,7 @@ public sealed class FailureHandlerTests(ITestOutputHelper output) : FailingWorkT
         await PassHoursAsync(1);
 
         var failed = Assert.Single(Tour.Failures).Message;
-        Assert.Equal((cause, "IOException: 409"), (failed.Cause, failed.Error));
+        Assert.Equal((FailedMessageCause.TimedOut, "IOException: 409"), (failed.Cause, failed.Error));
     }
 
     [Fact]

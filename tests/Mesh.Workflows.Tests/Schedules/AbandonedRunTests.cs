@@ -26,7 +26,7 @@ public sealed class AbandonedRunTests(ITestOutputHelper output) : ScheduleTest(o
     [InlineData(1, MeshJobState.Failed, "count 01T01:00,count 01T03:00")]
     public async Task Run_AttemptIsAbandoned_RetryAndNextRunWaitUntilItReturns(int attempts, MeshJobState end, string runs)
     {
-        await AbandonAsync(attempts, allowsOverlap: false, "on");
+        await AbandonAsync(attempts, allowsOverlap: false);
         await WaitForLogAsync("Scheduled run waits for an abandoned method");
         await AdvanceAsync(0.5, times: 2);
 
@@ -46,12 +46,10 @@ public sealed class AbandonedRunTests(ITestOutputHelper output) : ScheduleTest(o
         Assert.Equal(runs.Split(','), Runs);
     }
 
-    [Theory]
-    [InlineData(true, "on")]
-    [InlineData(false, "off")]
-    public async Task Run_AbandonedWhileOverlapIsAllowed_IsRetriedAtOnce(bool allowsOverlap, string waitForAbandoned)
+    [Fact]
+    public async Task Run_AbandonedWhileOverlapIsAllowed_IsRetriedAtOnce()
     {
-        await AbandonAsync(attempts: 10, allowsOverlap, waitForAbandoned);
+        await AbandonAsync(attempts: 10, allowsOverlap: true);
         await AdvanceAsync(0.1);
 
         Assert.Equal(["count 01T01:00", "count 01T01:00"], Runs);
@@ -60,7 +58,7 @@ public sealed class AbandonedRunTests(ITestOutputHelper output) : ScheduleTest(o
     [Fact]
     public async Task Run_NodeOfTheAbandonedAttemptDies_IsRetried()
     {
-        await AbandonAsync(attempts: 10, allowsOverlap: false, "on");
+        await AbandonAsync(attempts: 10, allowsOverlap: false);
 
         await RestartAsync(mesh => mesh.AddService<IStock, Stock>(), hours: 0.1);
 
@@ -70,7 +68,7 @@ public sealed class AbandonedRunTests(ITestOutputHelper output) : ScheduleTest(o
     [Fact]
     public async Task Run_OperatorCancelsTheWaitingRun_ScheduleContinues()
     {
-        await AbandonAsync(attempts: 10, allowsOverlap: false, "on");
+        await AbandonAsync(attempts: 10, allowsOverlap: false);
 
         Assert.True(await Cluster.Background.CancelJobAsync("stock", "count/2030-01-01T01:00:00Z"));
         await AdvanceAsync(1);
@@ -80,11 +78,10 @@ public sealed class AbandonedRunTests(ITestOutputHelper output) : ScheduleTest(o
 
     protected override void AddServices(IServiceCollection services) => services.AddSingleton(_gate);
 
-    private async Task AbandonAsync(int attempts, bool allowsOverlap, string waitForAbandoned)
+    private async Task AbandonAsync(int attempts, bool allowsOverlap)
     {
         await StartAsync(mesh => mesh
             .AddService<IStock, Stock>(stock => stock.MessageAttempts = attempts)
-            .Set("mesh.services.stock.runs-wait-for-abandoned", waitForAbandoned)
             .AddSchedule<IStock>("count", Hourly, "UTC", stock => stock.Count(), options => options.AllowOverlap = allowsOverlap));
         Clock.Advance(TimeSpan.FromMinutes(30));
         await _gate.Started.Task.WaitAsync(Timeout);

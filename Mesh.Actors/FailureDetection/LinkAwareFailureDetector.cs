@@ -14,7 +14,7 @@ namespace Mesh.FailureDetection;
 /// Akka's heartbeats share one connection with gossip. TCP delays everything behind a lost packet, for seconds when it is lost
 /// repeatedly; the two connections of a link are seldom delayed at the same time. Links vouch for a member for three acceptable
 /// pauses at most: after that, remoting itself is broken, and the cluster has to know. That limit does not apply while this
-/// node's thread pool is starved, because its own heartbeats are then late. With <c>mesh.cluster.keep-starved</c>, it does not apply
+/// node's thread pool is starved, because its own heartbeats are then late. It does not apply
 /// to a member that reports a starved pool either.
 /// </para>
 /// <para>

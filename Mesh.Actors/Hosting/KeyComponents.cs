@@ -18,7 +18,7 @@ internal static class KeyComponents
     /// <summary>
     /// Adds the components to a container.
     /// The container must also have a <see cref="NodeContext"/>, <see cref="KeySettings"/>, <see cref="StoreConnection"/>,
-    /// <see cref="MailNotices"/>, <see cref="CrashPolicy"/>, <see cref="CallPipeline"/>, <see cref="EventTypeCheck"/>,
+    /// <see cref="MailNotices"/>, <see cref="CallPipeline"/>, <see cref="EventTypeCheck"/>,
     /// <see cref="SuspectPace"/>, <see cref="TopicCounts"/> and <see cref="TransientPublisher"/>.
     /// </summary>
     /// <param name="services">The container.</param>

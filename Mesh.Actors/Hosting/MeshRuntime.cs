@@ -38,7 +38,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     private readonly RunningRequests _running;
     private readonly bool _watchesProcess; // false in a test cluster, whose nodes share the thread pool and the heap with other tests
     private readonly MemoryWatch _memory;
-    private readonly StarvedMembers _starved;
+    private readonly StarvedMembers _starved = new();
     private int _ticks;
     private long _sweptAt; // monotonic time, in ticks
 
@@ -132,7 +132,6 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             Leave = Lifecycle.Leave,
         };
         ManagedNode.Drain.Add(OrderedCalls);
-        _starved = new(options.KeepsStarvedMembers);
         PoolWatch = new(ManagedNode, options.Node.IsReplica ? CreateStandAside() : null, _starved);
         Features = NodeFeatures.Of(ManagedNode, options, provider);
         State.FeatureChecks = () => Features.Select(feature => feature.Readiness).OfType<ReadinessCheck>();

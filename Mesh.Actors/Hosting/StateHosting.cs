@@ -87,7 +87,6 @@ internal static class StateHosting
         services.AddSingleton(provider => GetRuntime(provider).Node);
         services.AddSingleton(provider => CreateSettings(GetRuntime(provider).Options, GetRuntime(provider).Node.Safeguards));
         services.AddSingleton(provider => CreateConnection(provider, postgres ?? new()));
-        services.AddSingleton(provider => new CrashPolicy(GetRuntime(provider).Options.CrashLimit, BindView(provider)));
         services.AddSingleton(CreatePace);
         services.AddSingleton(CreateNotices);
         services.AddSingleton<IBackgroundWork>(provider => provider.GetRequiredService<NodeWorkers>());

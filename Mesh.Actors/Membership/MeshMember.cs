@@ -71,9 +71,6 @@ public sealed record MeshMember(
     /// <summary>Whether it accepts continuation tokens that are bound to the conditions of a query. Releases before 1.4.0 don't.</summary>
     internal bool ChecksTokenConditions => HasRole(NodeRoles.QueryTokens);
 
-    /// <summary>Whether the member's crash limit is above two. Releases up to 1.5.0 always park a message after two crashes.</summary>
-    internal bool RunsSuspectsTogether => HasRole(NodeRoles.Suspects);
-
     /// <summary>Whether the member reads the pauses and the changed limits from its store. Releases up to 1.6.0 do not.</summary>
     internal bool HonorsPauses => HasRole(NodeRoles.Pauses);
 

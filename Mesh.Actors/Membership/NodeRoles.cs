@@ -70,9 +70,6 @@ public static class NodeRoles
     /// <summary>The role of a node with durable services: see <see cref="MeshMember.ChecksTokenConditions"/>.</summary>
     internal const string QueryTokens = "mesh-query-tokens:2";
 
-    /// <summary>The role of a node with durable services: see <see cref="MeshMember.RunsSuspectsTogether"/>.</summary>
-    internal const string Suspects = "mesh-suspects:2";
-
     /// <summary>The role of a node with stored background work: see <see cref="MeshMember.HonorsPauses"/>.</summary>
     internal const string Pauses = "mesh-pauses:1";
 
@@ -135,7 +132,7 @@ public static class NodeRoles
 
     /// <summary>Returns whether a role is reserved for Mesh.</summary>
     public static bool IsReserved(string role) =>
-        role is Voter or ConfirmsReads or KeyMetadata or QueryTokens or Suspects or WorkflowQueues or Pauses or JobLeases or Replica
+        role is Voter or ConfirmsReads or KeyMetadata or QueryTokens or WorkflowQueues or Pauses or JobLeases or Replica
             or ReadsCompact or WritesCompact or ReadsNames
         || Prefixes.Any(prefix => role.StartsWith(prefix, StringComparison.Ordinal));
 

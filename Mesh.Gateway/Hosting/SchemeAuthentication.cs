@@ -67,7 +67,7 @@ internal sealed class SchemeAuthentication(string[] claimTypes)
         {
             extended = schemes.Length == 0 ? null : CreateContext(http, new(SchemeUsers.HashCurrentUser(), users, schemes));
         }
-        catch (ArgumentException tooLarge) // without the results, the user's scheme would be unknown and might not be checked
+        catch (ArgumentException tooLarge) // without the results, the user's scheme would be unknown
         {
             await ProblemResponse.WriteAsync(http, GatewayFault.Rejected(Reason.TooLarge, tooLarge.Message));
             return;

@@ -15,7 +15,7 @@ public sealed class StarvedMembersTests
     [InlineData(MemberStatus.Up, false, 30, false)]
     public void AreKept_AnotherMemberWaitsForAChange_EndsAfter30Seconds(MemberStatus status, bool isReachable, int seconds, bool areKept)
     {
-        var starved = new StarvedMembers(isEnabled: true);
+        var starved = new StarvedMembers();
         var view = MeshView.Empty with { Members = [Members.Of("other") with { Status = status, Reachable = isReachable }] };
 
         starved.Update(view, isAnyStarved: false, TimeSpan.Zero); // a wait before the starvation does not count
@@ -24,7 +24,4 @@ public sealed class StarvedMembersTests
 
         Assert.Equal(areKept, starved.AreKept);
     }
-
-    [Fact]
-    public void AreKept_SettingIsOff_IsFalse() => Assert.False(new StarvedMembers(isEnabled: false).AreKept);
 }

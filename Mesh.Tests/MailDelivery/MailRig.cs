@@ -45,9 +45,6 @@ internal sealed class MailRig : IAsyncDisposable
 
     public TestKeys Store { get; private set; }
 
-    /// <summary>The crash limit of the next process.</summary>
-    public int CrashLimit { get; set; } = MailRules.DefaultCrashLimit;
-
     /// <summary>The settings of the keys that are activated next.</summary>
     public ServiceDefinition Settings { get; set; } = TestOptions.Of().ServiceDefaults with { Name = "account", Type = typeof(KeyedActor) };
 
@@ -110,7 +107,7 @@ internal sealed class MailRig : IAsyncDisposable
     private TestKeys CreateStore(bool holdsReminders)
     {
         var settings = new KeySettings(MaxPayloadBytes: 1_000) { HoldsReminders = holdsReminders };
-        return new(new SqliteStoreProvider("a file"), Node, settings, () => View, key => OnNotice(key), CrashLimit);
+        return new(new SqliteStoreProvider("a file"), Node, settings, () => View, key => OnNotice(key));
     }
 }
 

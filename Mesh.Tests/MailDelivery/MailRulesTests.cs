@@ -7,16 +7,14 @@ namespace Mesh.Tests.MailDelivery;
 public sealed class MailRulesTests
 {
     [Theory]
-    [InlineData(0, 0, 3, nameof(MailStep.Run))]
-    [InlineData(9, 0, 3, nameof(MailStep.Run))]
-    [InlineData(0, 1, 3, nameof(MailStep.RunAsSuspect))]
-    [InlineData(0, 2, 3, nameof(MailStep.RunAlone))]
-    [InlineData(0, 3, 3, nameof(MailStep.Park))]
-    [InlineData(0, 1, 2, nameof(MailStep.RunAlone))]
-    [InlineData(0, 2, 2, nameof(MailStep.Park))]
-    [InlineData(10, 0, 3, nameof(MailStep.Park))]
-    public void ChooseStep_LastRunBeforeTheCrashLimit_IsAlone(int failures, int unknownEnds, int crashLimit, string step) =>
-        Assert.Equal(step, MailRules.ChooseStep(failures, unknownEnds, MailRetries.Default, crashLimit).ToString());
+    [InlineData(0, 0, nameof(MailStep.Run))]
+    [InlineData(9, 0, nameof(MailStep.Run))]
+    [InlineData(0, 1, nameof(MailStep.RunAsSuspect))]
+    [InlineData(0, 2, nameof(MailStep.RunAlone))]
+    [InlineData(0, 3, nameof(MailStep.Park))]
+    [InlineData(10, 0, nameof(MailStep.Park))]
+    public void ChooseStep_LastRunBeforeTheCrashLimit_IsAlone(int failures, int unknownEnds, string step) =>
+        Assert.Equal(step, MailRules.ChooseStep(failures, unknownEnds, MailRetries.Default).ToString());
 
     [Fact]
     public void FailAttempt_AfterAnAttemptWithoutAnOutcome_CountsOneFailure()

@@ -7,20 +7,17 @@ namespace Mesh.Tests.MailDelivery;
 /// <summary>Tests which of the messages that were in flight when their node ended are suspected of causing a crash.</summary>
 public sealed class SuspectMessageTests : MailTest
 {
-    [Theory]
-    [InlineData(3)]
-    [InlineData(2)]
-    public async Task Message_CrashesItsProcess_IsParkedAtTheCrashLimit(int crashLimit)
+    [Fact]
+    public async Task Message_CrashesItsProcess_IsParkedAtTheCrashLimit()
     {
         await PayAsync(1);
-        Rig.CrashLimit = crashLimit;
         var crashes = 0;
         for (var node = 0; node < 8; node++)
         {
             crashes += await RunTurnAndCrashAsync(crashAtCents: 1) ? 1 : 0;
         }
 
-        Assert.Equal(crashLimit, crashes);
+        Assert.Equal(3, crashes);
         Assert.Equal(crashes, Assert.Single(await Rig.Store.Store.Archive.ListParkedAsync("account", 0, 10)).Message.Tried.All);
     }
 
@@ -106,17 +103,17 @@ public sealed class SuspectMessageTests : MailTest
         Assert.Equal("\"4: 1 3\"", await Rig.Activate("b").Ask("show"));
     }
 
-    [Theory]
-    [InlineData(2, false)]
-    [InlineData(3, true)]
-    public async Task Suspects_AnotherCrashCouldParkThem_RunOneAtATime(int crashLimit, bool hasOlderMembers)
+    [Fact]
+    public async Task Suspects_AnotherCrashCouldParkThem_RunOneAtATime()
     {
-        Rig.CrashLimit = crashLimit;
         await PayAsync(1);
         await Sender.Ask("transfer", """{"to":"c","cents":1}""");
-        await RunTurnAndCrashAsync(crashAtCents: 1);
-        await RunTurnAndCrashAsync(crashAtCents: 1, key: "c");
-        Rig.View = hasOlderMembers ? NewerVersionTests.ViewOf("5-1", "5-1", "account") : Rig.View;
+        for (var crash = 0; crash < 2; crash++)
+        {
+            await RunTurnAndCrashAsync(crashAtCents: 1);
+            await RunTurnAndCrashAsync(crashAtCents: 1, key: "c");
+        }
+
         var (running, release) = (new TaskCompletionSource(), new TaskCompletionSource());
         Rig.OnDeposit = (_, _) =>
         {

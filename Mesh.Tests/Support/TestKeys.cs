@@ -22,15 +22,13 @@ internal sealed class TestKeys
         NodeContext node,
         KeySettings settings,
         Func<MeshView> getView,
-        CheckMailbox? notify = null,
-        int crashLimit = MailRules.DefaultCrashLimit)
+        CheckMailbox? notify = null)
     {
         var services = new ServiceCollection()
             .AddSingleton(node)
             .AddSingleton(settings)
             .AddSingleton(new StoreConnection(new(store), node, getView))
             .AddSingleton(new MailNotices(notify ?? (_ => Task.CompletedTask)))
-            .AddSingleton(new CrashPolicy(crashLimit, getView))
             .AddSingleton(new SuspectPace(node, default, cluster: null))
             .AddSingleton(CallPipeline.Empty)
             .AddSingleton(new EventTypeCheck([], settings.Json, node.Log))

@@ -170,7 +170,6 @@ public static class AkkaConfig
                 ? Array.Empty<string>()
                 : [$"{NodeRoles.TablesPrefix}{StateStore.TablesVersion}", GetReadLeaseRole(options.Lease.ReadDuration)],
             .. durable.Length > 0 ? [NodeRoles.KeyMetadata, NodeRoles.QueryTokens, NodeRoles.WorkflowQueues] : Array.Empty<string>(),
-            .. receiving.Length > 0 && options.CrashLimit > MailRules.MinCrashLimit ? [NodeRoles.Suspects] : Array.Empty<string>(),
             .. receiving.Length > 0 ? [NodeRoles.Pauses, NodeRoles.JobLeases] : Array.Empty<string>(),
             .. durable.Length > 0 && options.Lease.ConfirmReads ? [NodeRoles.ConfirmsReads] : Array.Empty<string>(),
             .. node.ClusterName is { } cluster ? [NodeRoles.ClusterNamePrefix + cluster] : Array.Empty<string>(),

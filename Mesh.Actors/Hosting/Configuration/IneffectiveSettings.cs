@@ -68,10 +68,9 @@ internal static class IneffectiveSettings
     {
         ServiceDefinition[] offered = [.. services.Where(service => service.Type is not null)];
         var hasClusterDatabase = settings.Text(ClusterOptionsReader.Postgres).Length > 0;
-        string[] replicaSettings = [ClusterOptionsReader.StandAside, ClusterOptionsReader.KeepStarved];
-        foreach (var setting in replicaSettings.Where(setting => !hasClusterDatabase && IsGiven(setting)))
+        if (!hasClusterDatabase && IsGiven(ClusterOptionsReader.StandAside))
         {
-            yield return (setting, "it applies only in replica mode. Remove the setting.");
+            yield return (ClusterOptionsReader.StandAside, "it applies only in replica mode. Remove the setting.");
         }
 
         var staleReads = new Rule(

@@ -102,9 +102,6 @@ public sealed record MeshOptions(
     /// <summary>The value of <c>mesh.state.store-exceptions</c>.</summary>
     internal bool StoresExceptions { get; init; } = true;
 
-    /// <summary>The number of crashes after which a message or reminder is parked.</summary>
-    internal int CrashLimit { get; init; } = MailRules.DefaultCrashLimit;
-
     /// <summary>The percentage by which a delay before a retry can be shortened; null for auto.</summary>
     internal int? RetryJitterPercent { get; init; }
 
@@ -125,9 +122,6 @@ public sealed record MeshOptions(
 
     /// <summary>The value of <c>mesh.cluster.stand-aside</c>.</summary>
     internal bool MayStandAside { get; init; } = true;
-
-    /// <summary>The value of <c>mesh.cluster.keep-starved</c>.</summary>
-    internal bool KeepsStarvedMembers { get; init; }
 
     /// <summary>The value of <c>mesh.drain.force-exit</c>.</summary>
     internal bool MayForceExit { get; init; } = true;

@@ -5,8 +5,7 @@ namespace Mesh.Hosting;
 
 /// <summary>Decides whether replicas with a starved thread pool stay members. One thread writes, and any thread reads.</summary>
 /// <remarks>Akka.NET completes a join or a removal only when all reachable members have seen it, and a starved member sees nothing.</remarks>
-/// <param name="isEnabled">The value of <c>mesh.cluster.keep-starved</c>.</param>
-internal sealed class StarvedMembers(bool isEnabled)
+internal sealed class StarvedMembers
 {
     /// <summary>Leaves time to remove the starved replica before a joining replica gives up, which it does after a minute.</summary>
     public static readonly TimeSpan MaxDelayOfChange = TimeSpan.FromSeconds(30);
@@ -14,7 +13,7 @@ internal sealed class StarvedMembers(bool isEnabled)
     private TimeSpan? _delaysSince;
     private volatile bool _hasDelayedTooLong;
 
-    public bool AreKept => isEnabled && !_hasDelayedTooLong;
+    public bool AreKept => !_hasDelayedTooLong;
 
     /// <param name="view">The members.</param>
     /// <param name="isAnyStarved">Whether a peer reports a starved thread pool.</param>

@@ -14,7 +14,6 @@ internal sealed class MailboxFactory(
     DelayedMessages delayed,
     MailNotices notices,
     ConnectionBudget budget,
-    CrashPolicy crashes,
     Suspects suspects,
     ParkGrace parkGrace,
     ServiceVersions versions)
@@ -36,8 +35,8 @@ internal sealed class MailboxFactory(
     {
         var gate = new SuspectGate(suspects, turns.RequestAsync, context.Clock, context.Store.Resumption, context.Stopping);
         var mailbox = CreateMailbox(context, turns.Ahead, lease: null);
-        var messages = new MessageProcessor<TState>(context, gate, mailbox, turns.Ahead, calls, jobs, declines, crashes, parkGrace, versions);
-        return new(messages, new(context, gate, crashes, delayed) { Jitter = node.Jitter, Counts = node.Retries }, gate);
+        var messages = new MessageProcessor<TState>(context, gate, mailbox, turns.Ahead, calls, jobs, declines, parkGrace, versions);
+        return new(messages, new(context, gate, delayed) { Jitter = node.Jitter, Counts = node.Retries }, gate);
     }
 
     public StoredMailbox CreateMailbox<TState>(DurableKeyContext<TState> context, TakeAhead? ahead, JobLease? lease)
@@ -51,7 +50,6 @@ internal sealed class MailboxFactory(
             Counts = node.Retries,
             JobCounts = jobCounts,
             Class = context.Service.Class,
-            CrashLimit = crashes.Limit,
             StoresExceptions = context.Settings.StoresExceptions,
         };
     }

@@ -17,7 +17,6 @@ internal sealed class MessageProcessor<TState>(
     MessageCall calls,
     JobDelivery jobs,
     JobDeclines declines,
-    CrashPolicy crashes,
     ParkGrace parkGrace,
     ServiceVersions versions)
     where TState : class, new()
@@ -364,14 +363,14 @@ internal sealed class MessageProcessor<TState>(
         var unknownEnds = context.Service.IsTrusted ? 0 : tries.UnknownEnds;
         var final = mailbox.FindFinalFailure(message, tries);
         var step = final is null
-            ? crashes.ChooseStep(Key.Service, tries.Failures, unknownEnds, mailbox.GetRetries(message))
-            : crashes.ChooseHandlerStep(Key.Service, unknownEnds);
+            ? MailRules.ChooseStep(tries.Failures, unknownEnds, mailbox.GetRetries(message))
+            : MailRules.ChooseHandlerStep(unknownEnds);
         return new(step)
         {
             Final = final,
             IsJob = JobDelivery.GetKind(context, message).IsJob(),
             HasRun = tries.Failures > 0 || message.Error is { IsRetryLater: true },
-            HasReachedCrashLimit = unknownEnds >= crashes.Limit,
+            HasReachedCrashLimit = unknownEnds >= MailRules.CrashLimit,
             WasInRefusedCommit = message.Seq <= _commitSeparatelyUpTo,
         };
     }

@@ -12,7 +12,7 @@ namespace Mesh.MailDelivery;
 /// changes and removes the reminder. Only the key's mailbox turn may use this object.
 /// </summary>
 internal sealed class ReminderProcessor<TState>(
-    DurableKeyContext<TState> context, SuspectGate suspectGate, CrashPolicy crashes, DelayedMessages delayed)
+    DurableKeyContext<TState> context, SuspectGate suspectGate, DelayedMessages delayed)
     where TState : class, new()
 {
     private Attempt? _lastAttempt;
@@ -75,7 +75,7 @@ internal sealed class ReminderProcessor<TState>(
 
         // Failures are checked when an attempt fails.
         var unknownEnds = context.Service.IsTrusted ? 0 : reminder.UnknownEnds;
-        var step = crashes.ChooseStep(context.Key.Service, failures: 0, unknownEnds, GetRetries(reminder));
+        var step = MailRules.ChooseStep(failures: 0, unknownEnds, GetRetries(reminder));
         if (step == MailStep.Park)
         {
             return await ParkAsync(loaded, name, reminder).ConfigureAwait(false);

@@ -41,9 +41,6 @@ internal sealed class StoredMailbox(
     /// <inheritdoc cref="IKeyRequests.Class"/>
     public required ServiceClass? Class { private get; init; }
 
-    /// <summary>The value of <c>mesh.state.crash-limit</c>.</summary>
-    public required int CrashLimit { private get; init; }
-
     /// <inheritdoc cref="KeySettings.StoresExceptions"/>
     public required bool StoresExceptions { private get; init; }
 
@@ -88,7 +85,7 @@ internal sealed class StoredMailbox(
 
     /// <summary>Returns the final failure of a message whose next step is the service's failure handler; null for any other message.</summary>
     public FinalFailure? FindFinalFailure(DecodedMessage message, MessageTries tries) =>
-        HasHandler(message) && FailureRules.IsHandlerDue(tries, GetRetries(message), CrashLimit)
+        HasHandler(message) && FailureRules.IsHandlerDue(tries, GetRetries(message))
             && message.Error is not { SkipsHandler: true } // a reminder whose access was denied
             ? FailureRules.Describe(message, tries, GetRetries(message), clock.GetUtcNow())
             : null;
@@ -208,7 +205,7 @@ internal sealed class StoredMailbox(
         if (_taken.Find(message) is { } tries)
         {
             var due = MailRules.GetImmediateDueTime(clock.GetUtcNow());
-            var wasHandler = tries.UnknownEnds >= CrashLimit; // a handler that ends proves nothing about the message's method
+            var wasHandler = tries.UnknownEnds >= MailRules.CrashLimit; // a handler that ends proves nothing about the message's method
             await PostponeAsync(message, wasHandler ? tries : tries with { UnknownEnds = 0 }, due, isUrgent: true).ConfigureAwait(false);
             _taken.Remove(message);
         }

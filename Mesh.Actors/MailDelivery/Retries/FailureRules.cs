@@ -12,8 +12,8 @@ namespace Mesh.MailDelivery;
 internal static class FailureRules
 {
     /// <summary>Returns whether the next step of a message is the handler. A handler that keeps crashing its process is skipped.</summary>
-    public static bool IsHandlerDue(MessageTries tries, MailRetries retries, int crashLimit) =>
-        retries.IsExhausted(tries.Failures) ? tries.UnknownEnds < crashLimit : tries.UnknownEnds == crashLimit;
+    public static bool IsHandlerDue(MessageTries tries, MailRetries retries) =>
+        retries.IsExhausted(tries.Failures) ? tries.UnknownEnds < MailRules.CrashLimit : tries.UnknownEnds == MailRules.CrashLimit;
 
     /// <summary>Describes a message for which <see cref="IsHandlerDue"/> is true.</summary>
     public static FinalFailure Describe(DecodedMessage message, MessageTries tries, MailRetries retries, DateTimeOffset now)

@@ -27,11 +27,8 @@ internal static class MailRules
     /// <summary>Up to this many failures, later messages wait for a message that encountered a deadlock or lost its connection.</summary>
     public const int LostTransactionsInOrder = 3;
 
-    /// <summary>By default, a message or reminder is parked after this many processes have ended while running it.</summary>
-    public const int DefaultCrashLimit = 3;
-
-    /// <summary>The crash limit at which every suspect runs alone. Releases up to 1.5.0 always use it.</summary>
-    public const int MinCrashLimit = 2;
+    /// <summary>A message or reminder is parked after this many processes have ended while running it.</summary>
+    public const int CrashLimit = 3;
 
     /// <summary>
     /// How long to wait before a message at the crash limit is parked: the key's previous owner may be alive, and still run it. That owner
@@ -73,10 +70,9 @@ internal static class MailRules
     /// <param name="failures">How often the call's method has failed.</param>
     /// <param name="unknownEnds">How often the call was dequeued (a message) or started (a reminder) without a recorded outcome.</param>
     /// <param name="retries">The service's limits.</param>
-    /// <param name="crashLimit">The number of unknown ends at which the call is parked.</param>
-    public static MailStep ChooseStep(int failures, int unknownEnds, MailRetries retries, int crashLimit)
+    public static MailStep ChooseStep(int failures, int unknownEnds, MailRetries retries)
     {
-        if (unknownEnds >= crashLimit || retries.IsExhausted(failures))
+        if (unknownEnds >= CrashLimit || retries.IsExhausted(failures))
         {
             return MailStep.Park;
         }
@@ -86,8 +82,12 @@ internal static class MailRules
             return MailStep.Run;
         }
 
-        return unknownEnds == crashLimit - 1 ? MailStep.RunAlone : MailStep.RunAsSuspect;
+        return unknownEnds == CrashLimit - 1 ? MailStep.RunAlone : MailStep.RunAsSuspect;
     }
+
+    /// <summary>Decides how a failure handler runs. The handler is a suspect like any method, and runs alone at the crash limit.</summary>
+    public static MailStep ChooseHandlerStep(int unknownEnds) =>
+        unknownEnds >= CrashLimit ? MailStep.RunAlone : ChooseStep(failures: 0, unknownEnds, MailRetries.Default);
 
     /// <summary>
     /// Returns the due time for a message that must keep its position. The time must also have passed on the clock of the key's next

@@ -25,6 +25,6 @@ public sealed class TemplateSettingsTests
     {
         var (options, checks) = (node.GetRequiredService<MeshOptions>(), node.GetRequiredService<MeshAuthorizationOptions>());
         return (options.DefinitionOf("counter"), options.ServiceDefaults,
-            checks is { CheckWorkflowCalls: true, CheckSendsWithoutUser: true, RequireKnownScheme: true });
+            checks.CheckSendsWithoutUser);
     }
 }

@@ -84,11 +84,7 @@ internal static class ActorSystemHosting
     {
         var (runtime, services) = (provider.GetRequiredService<MeshRuntime>(), provider.GetRequiredService<ServiceStartup>());
         runtime.Identify(system);
-        LogUnread(
-            provider.GetRequiredService<Deployment>(),
-            runtime.Options,
-            provider.GetRequiredService<CallRegistrations>(),
-            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh"));
+        LogUnread(provider.GetRequiredService<Deployment>(), runtime.Options, provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh"));
         if (runtime.Plane.Identity is { UsesPinning: false })
         {
             TlsPlatform.Current.Report(runtime.Node);
@@ -126,7 +122,7 @@ internal static class ActorSystemHosting
         services.OnActorsStarted(mesh);
     }
 
-    private static void LogUnread(Deployment deployment, MeshOptions options, CallRegistrations calls, ILogger log)
+    private static void LogUnread(Deployment deployment, MeshOptions options, ILogger log)
     {
         var settings = deployment.Reader;
         foreach (var section in UnreadSections.Find(settings).Where(section => section.Meant is not null))
@@ -134,7 +130,7 @@ internal static class ActorSystemHosting
             log.SectionUnread(section.ToString());
         }
 
-        foreach (var (setting, why) in IneffectiveSettings.Find(options.Services, settings).Concat(calls.FindIgnoredSettings(settings)))
+        foreach (var (setting, why) in IneffectiveSettings.Find(options.Services, settings))
         {
             log.SettingHasNoEffect(setting, why);
         }

@@ -23,9 +23,10 @@ internal sealed class CallRegistrations
     public List<Func<IServiceProvider, IMeshFilter>> Outgoing { get; } = [];
 
     /// <summary>Whether <c>[Authorize]</c> is enforced.</summary>
-    public bool Authorizes { get; set; }
+    public bool Authorizes { get; private set; }
 
-    public MeshAuthorizationOptions Authorization { get; } = new();
+    /// <summary>The options of <c>AddAuthorization</c>. Without that call, a send without a user is trusted.</summary>
+    public MeshAuthorizationOptions Authorization { get; private set; } = new() { CheckSendsWithoutUser = false };
 
     /// <summary>Returns a factory for a filter that the container has registered, or that Mesh creates itself.</summary>
     public static Func<IServiceProvider, IMeshFilter> CreateFactory<TFilter>()
@@ -53,6 +54,16 @@ internal sealed class CallRegistrations
 
         SharedScopeCheck.Run(typeof(TFilter), $"In a filter, resolve the service from {scope}.", provider);
         return ActivatorUtilities.GetServiceOrCreateInstance<TFilter>(provider);
+    }
+
+    public void AddAuthorization(Action<MeshAuthorizationOptions> configure)
+    {
+        if (!Authorizes)
+        {
+            (Authorizes, Authorization) = (true, new());
+        }
+
+        configure(Authorization);
     }
 
     /// <exception cref="ArgumentException">The name is invalid, or the type or the name is already in use.</exception>
@@ -89,17 +100,9 @@ internal sealed class CallRegistrations
         from error in new JsonTypeCheck(json, context.Type.Assembly).FaultsOf(context.Type, "the value")
         select $"The context type {TypeNames.Of(context.Type)} is invalid: {error}";
 
-    /// <summary>Returns each given setting of <c>mesh.authorization</c> that has no effect, with the reason and the remedy.</summary>
-    public IEnumerable<(string Setting, string Why)> FindIgnoredSettings(SettingsReader settings) =>
-        from option in AuthorizationSettings.GetValues(Authorization)
-        where settings.IsGiven(option.Key) && settings.Flag(option.Key) != option.IsOn
-        select (option.Key, Authorizes
-            ? "the options of AddAuthorization set another value in code. Remove one of the two."
-            : "the application does not call AddAuthorization. Call that method, or remove the setting.");
-
     public ContextTypes CreateContextTypes(JsonSerializerOptions json) => new([.. _contexts.Select(context => context.CreateType(json))]);
 
-    public void AddTo(IServiceCollection services, JsonSerializerOptions json, AuthorizationSettings settings)
+    public void AddTo(IServiceCollection services, JsonSerializerOptions json)
     {
         var types = new ContextTypes([.. _contexts.Select(context => context.AddTo(services, json))]);
         ImmutableArray<Func<IServiceProvider, IMeshFilter>> incoming = Authorizes ? [CreateFactory<AuthorizationFilter>(), .. Incoming] : [.. Incoming];
@@ -114,7 +117,6 @@ internal sealed class CallRegistrations
             return;
         }
 
-        Authorization.Settings = settings;
         services.AddSingleton(Authorization);
 
         // A web application adds the authorization middleware by itself, which needs more services. Those need routing.

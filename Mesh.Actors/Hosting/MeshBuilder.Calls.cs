@@ -61,12 +61,11 @@ public sealed partial class MeshBuilder
     public MeshBuilder AddAuthorization() => AddAuthorization(static _ => { });
 
     /// <inheritdoc cref="AddAuthorization()"/>
-    /// <param name="configure">Sets whether the calls of workflows and of operators are checked.</param>
+    /// <param name="configure">Sets whether the calls of operators, and sends without a user, are checked.</param>
     public MeshBuilder AddAuthorization(Action<MeshAuthorizationOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(configure);
-        configure(Calls.Authorization);
-        Calls.Authorizes = true;
+        Calls.AddAuthorization(configure);
         return this;
     }
 }

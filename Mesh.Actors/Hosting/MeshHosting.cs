@@ -209,7 +209,7 @@ public static class MeshHosting
         services.AddActorSystem(builder, ReplicaHosting.IsReplicaApplication(options, builder.HasSeedsOfTest));
         builder.Extensions.ForEach(extension => extension.AddTo(services, deployment, options));
         services.AddServices(options);
-        builder.Calls.AddTo(services, options.Json, options.Authorization);
+        builder.Calls.AddTo(services, options.Json);
         services.AddTypedServices(builder.Typed, options, builder.Features);
         services.AddStatefulKeys(builder.Postgres);
         services.AddNodeSending(builder);

@@ -51,7 +51,7 @@ public static class MeshOutboxHosting
 
         var hocon = ProgramConfig.Load(mesh, builder).Hocon;
         services.AddSingleton(new ServiceRegistrations(services)).AddSingleton(mesh.Features).AddSingleton(new TypedServiceSet([]));
-        mesh.Calls.AddTo(services, mesh.Json, Read(hocon, AuthorizationSettings.Read));
+        mesh.Calls.AddTo(services, mesh.Json);
         services.AddSingleton<SenderStore>(provider => new DatabaseSenderStore(() => CreateStoreProvider(mesh, hocon, provider)));
         services.AddOutbox(
             mesh,

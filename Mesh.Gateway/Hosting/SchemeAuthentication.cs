@@ -65,7 +65,7 @@ internal sealed class SchemeAuthentication(string[] claimTypes)
         RequestContext? extended;
         try
         {
-            extended = schemes.Length == 0 ? null : CreateContext(http, new(SchemeUsers.HashCurrentUser(), users, schemes));
+            extended = schemes.Length == 0 ? null : CreateContext(http, new(SchemeUsers.HashCurrentUser(), users));
         }
         catch (ArgumentException tooLarge) // without the results, the user's scheme would be unknown
         {

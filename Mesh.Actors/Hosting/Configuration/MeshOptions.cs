@@ -111,9 +111,6 @@ public sealed record MeshOptions(
     /// <summary>The value of <c>mesh.cluster.compact-roles</c>.</summary>
     internal bool HasCompactRoles { get; init; }
 
-    /// <summary>The section <c>mesh.authorization</c>.</summary>
-    internal AuthorizationSettings Authorization { get; init; }
-
     /// <summary>Whether the application calls <c>ConfigureAkka</c>.</summary>
     internal bool HasApplicationActors { get; init; }
 

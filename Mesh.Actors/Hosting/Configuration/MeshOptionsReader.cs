@@ -70,7 +70,6 @@ public static class MeshOptionsReader
             Dedup = new DedupOptions(
                 settings.Duration("mesh.requests.dedup-window", Millisecond, TimeSpan.FromHours(1)),
                 settings.Bytes("mesh.requests.dedup-memory", KiB, GiB)),
-            Authorization = AuthorizationSettings.Read(settings),
             Decisions = settings.Number("mesh.decisions", 0, 1_048_576),
             Audit = new AuditOptions(settings.Text("mesh.audit.file")),
             Log = new LogOptions(settings.Number("mesh.log.kept", 0, 100_000), IsJson(settings, environment))

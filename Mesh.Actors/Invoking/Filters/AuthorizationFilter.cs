@@ -1,10 +1,8 @@
-using System.Collections.Concurrent;
 using System.Security.Claims;
 using Mesh.Contracts;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace Mesh.Invoking;
 
@@ -17,9 +15,6 @@ internal sealed class AuthorizationFilter(
     MeshAuthorizationOptions options)
     : IMeshFilter
 {
-    /// <summary>The services and topics for which an unknown scheme has been logged.</summary>
-    private readonly ConcurrentDictionary<string, bool> _reported = new();
-
     public ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next) =>
         AttributePolicy.IsRequired(call.Attributes) && !IsExempt(call) ? AuthorizeAsync(call, next) : next(call);
 
@@ -48,7 +43,7 @@ internal sealed class AuthorizationFilter(
     };
 
     private bool IsCheckedMessage(MeshCall call) => call is SendCall
-        || (call.IsWorkflowCall && options.CheckWorkflowCalls)
+        || call.IsWorkflowCall
         || (call.NeedsAuthorization && options.ChecksSend(AmbientContext.Current))
         || DeliveryCheck.IsRequested(call);
 
@@ -85,10 +80,8 @@ internal sealed class AuthorizationFilter(
         }
 
         var identities = new List<ClaimsIdentity>();
-        var wasTried = false;
         if (schemeUsers.TryGetValue(out var results) && results.UserHash == SchemeUsers.HashCurrentUser())
         {
-            wasTried = schemes.Any(scheme => results.Tried.Contains(scheme));
             identities.AddRange(
                 from scheme in schemes.Reverse() // in ASP.NET Core, the last scheme supplies the primary identity
                 join result in results.Users on scheme equals result.Scheme
@@ -105,28 +98,6 @@ internal sealed class AuthorizationFilter(
         var provider = call.Services.GetService<IAuthenticationSchemeProvider>();
         var registered = provider is null ? [] : await provider.GetAllSchemesAsync().ConfigureAwait(false);
         var type = principal.Identities.First().AuthenticationType;
-        var matches = SchemeMatch.Decide(type, schemes, [.. registered]) ?? (!wasTried && AdmitUnknownScheme(call, type, schemes));
-        return matches ? principal : new(new ClaimsIdentity());
-    }
-
-    /// <summary>
-    /// Decides whether to accept a user whose scheme is unknown. Release 1.3 ignored the schemes of policies, so its gateways and stored
-    /// contexts have valid users of that kind. That release did not start with schemes in an attribute, so those are always enforced.
-    /// </summary>
-    private bool AdmitUnknownScheme(MeshCall call, string? authenticationType, IReadOnlyList<string> schemes)
-    {
-        if (options.RequireKnownScheme
-            || call.Attributes.OfType<IAuthorizeData>().Any(attribute => !string.IsNullOrWhiteSpace(attribute.AuthenticationSchemes)))
-        {
-            return false;
-        }
-
-        if (_reported.TryAdd(call.Service, true))
-        {
-            var (log, required) = (call.Services.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh"), string.Join(" or ", schemes));
-            log.SchemeNotChecked(call.Service, required, authenticationType);
-        }
-
-        return true;
+        return SchemeMatch.Matches(type, schemes, [.. registered]) ? principal : new(new ClaimsIdentity());
     }
 }

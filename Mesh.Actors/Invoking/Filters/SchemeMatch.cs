@@ -8,29 +8,11 @@ internal static class SchemeMatch
     /// <summary>The authentication type that the JWT libraries give an identity by default, whatever the name of its scheme is.</summary>
     private const string TokenType = "AuthenticationTypes.Federation";
 
-    /// <summary>Returns whether the user belongs to one of a policy's schemes; null if the authentication type does not tell.</summary>
+    /// <summary>Returns whether the authentication type shows that the user belongs to one of a policy's schemes.</summary>
     /// <param name="type">The authentication type; null or empty for an anonymous user.</param>
     /// <param name="required">The schemes of the policy.</param>
     /// <param name="registered">The schemes of this node. A node without a gateway often has none.</param>
-    public static bool? Decide(string? type, IReadOnlyList<string> required, IReadOnlyList<AuthenticationScheme> registered)
-    {
-        if (string.IsNullOrEmpty(type))
-        {
-            return false;
-        }
-
-        if (required.Contains(type))
-        {
-            return true;
-        }
-
-        if (type == TokenType)
-        {
-            return registered is [var only] ? required.Contains(only.Name) : null;
-        }
-
-        var mayForward = registered.Any(scheme => required.Contains(scheme.Name) && scheme.HandlerType == typeof(PolicySchemeHandler));
-        var namesAScheme = registered.Count == 0 || registered.Any(scheme => scheme.Name == type);
-        return namesAScheme && !mayForward ? false : null;
-    }
+    public static bool Matches(string? type, IReadOnlyList<string> required, IReadOnlyList<AuthenticationScheme> registered) =>
+        !string.IsNullOrEmpty(type)
+        && (required.Contains(type) || (type == TokenType && registered is [var only] && required.Contains(only.Name)));
 }

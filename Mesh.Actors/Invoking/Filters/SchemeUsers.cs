@@ -10,8 +10,7 @@ namespace Mesh.Invoking;
 /// <remarks>A wire format and a stored format. The value does not identify the caller, so nodes that do not know it pass it on.</remarks>
 /// <param name="UserHash">Ties the results to the call's <see cref="MeshUser"/>, so that they end when code replaces it.</param>
 /// <param name="Users">One entry for each scheme that has authenticated the request.</param>
-/// <param name="Tried">The schemes that have examined the request, with or without success.</param>
-internal sealed record SchemeUsers(string UserHash, IReadOnlyList<SchemeUser> Users, IReadOnlyList<string> Tried)
+internal sealed record SchemeUsers(string UserHash, IReadOnlyList<SchemeUser> Users)
 {
     /// <summary>The name of the value in a request context.</summary>
     public const string ContextName = "mesh-schemes";

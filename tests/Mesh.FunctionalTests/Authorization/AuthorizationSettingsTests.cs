@@ -49,21 +49,17 @@ public sealed class AuthorizationSettingsTests : IAsyncLifetime, IDisposable
         Assert.True(Mentions.Has(topic, "'salary-changed'", "/mesh", "mesh.AddAuthorization"), topic);
     }
 
-    [Theory]
-    [InlineData(false, null, 1)]
-    [InlineData(true, "unauthenticated", 0)]
-    public async Task PolicyWithScheme_TokenUserOfUnknownScheme_IsRefusedOnlyOnRequest(bool requiresKnown, string? code, int warnings)
+    [Fact]
+    public async Task PolicyWithScheme_TokenUserOfUnknownScheme_IsRefused()
     {
         var node = await StartAsync(mesh => mesh
-            .AddAuthorization(options => options.RequireKnownScheme = requiresKnown)
+            .AddAuthorization()
             .AddService<IPolicies, PoliciesService>());
         var service = node.WithContext(MeshUser.From(SecuredApp.CreateUser("role=clerk"))).Get<IPolicies>("a");
 
-        var refusal = await Record.ExceptionAsync(() => service.SchemeOfPolicy().AsTask());
-        await Assert.ThrowsAsync<MeshException>(() => service.TwoSchemes().AsTask()); // the policy's role is still required
+        var refusal = await Assert.ThrowsAsync<MeshException>(() => service.SchemeOfPolicy().AsTask());
 
-        Assert.Equal(code, refusal is null ? null : Assert.IsType<MeshException>(refusal).Code);
-        Assert.Equal(warnings, FindWarnings("Authentication scheme not checked").Length);
+        Assert.Equal("unauthenticated", refusal.Code);
         Assert.Empty(FindWarnings("[Authorize]"));
     }
 

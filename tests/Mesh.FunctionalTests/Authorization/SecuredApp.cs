@@ -53,7 +53,7 @@ public sealed class SecuredApp : IAsyncLifetime, IDisposable
             .ForTest()
             .Set("petabridge.cmd.port", $"{_pbmPort}")
             .Set("mesh.state.directory", _directory)
-            .AddAuthorization(options => (options.CheckWorkflowCalls, options.AllowOperators) = (true, true))
+            .AddAuthorization(options => options.AllowOperators = true)
             .AddFilter<ProbeFilter>()
             .AddTransientTopic<Typing>()
             .AddService<IPolicies, PoliciesService>()

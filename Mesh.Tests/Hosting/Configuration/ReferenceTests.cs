@@ -109,6 +109,9 @@ public sealed class ReferenceTests
                 MailboxLimit = 1_024,
                 PassivateAfter = TimeSpan.FromMinutes(2),
                 DeactivateTimeout = TimeSpan.FromSeconds(5),
+                MaxQueueWait = TimeSpan.FromSeconds(1),
+                RowReads = RowReads.Auto,
+                JobsNeedKnownArguments = true,
             },
             service);
     }

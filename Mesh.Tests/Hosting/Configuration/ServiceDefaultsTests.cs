@@ -35,5 +35,7 @@ public sealed class ServiceDefaultsTests
 
     [Fact]
     public void Read_RemovedSetting_FailsAndLinksToTheUpgradeGuide() => Mentions.All(
-        Assert.Single(TestDeployment.Faults("mesh.service-defaults.strict-deletion = on")), "strict-deletion", "docs/releases/2.0.0.md");
+        Assert.Single(TestDeployment.Faults("mesh.service-defaults.strict-deletion = on")),
+        "mesh.service-defaults.strict-deletion",
+        "docs/releases/2.0.0.md");
 }

@@ -57,10 +57,10 @@ internal sealed class SignalWatch(Execution execution)
         return signal;
     }
 
-    /// <summary>Notes a signal after which the method has done nothing. It is reported if a later receive wants such a signal.</summary>
+    /// <summary>Notes a signal after which the method has done nothing. It is reported if another receive wants such a signal.</summary>
     public void OnNoReaction(NotedSignal signal, Operation receive)
     {
-        if (execution.Open.Values.Any(open => open.Kind == receive.Kind && open.Target == receive.Target && open.Run > receive.Run))
+        if (execution.Open.Values.Any(open => open.Kind == receive.Kind && open.Target == receive.Target && open.Run >= receive.Run))
         {
             Report([signal]);
         }

@@ -35,6 +35,24 @@ public sealed class UnhandledSignalTests(ITestOutputHelper output) : WorkflowTes
     }
 
     [Fact]
+    public async Task Loser_OfARaceThatWasAlreadyDecided_IsReportedWhileTheNextReceiveWaits()
+    {
+        await StartAsync(async run =>
+        {
+            var deadline = run.Context.SleepAsync("deadline", Day);
+            await run.Context.SleepAsync("work", 2 * Day);
+            await Task.WhenAny(run.Context.ReceiveAsync<Payment>("deposit"), deadline);
+            return (await run.Context.ReceiveAsync<Payment>("payment")).Note;
+        });
+        await Cluster.RunFor(Job, 3 * Day);
+
+        await Job.Pay(new(1));
+
+        var status = await SettleAsync();
+        Assert.Equal((WorkflowPhase.Running, "deposit"), (status.Phase, Assert.Single(status.UnhandledSignals).Receive));
+    }
+
+    [Fact]
     public async Task Signal_ThatIsNeverRead_IsReportedAtTheEnd()
     {
         await StartAsync(async run =>

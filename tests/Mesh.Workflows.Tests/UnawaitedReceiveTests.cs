@@ -383,6 +383,27 @@ public sealed class UnawaitedReceiveTests(ITestOutputHelper output) : CaseTest(o
             await LoseAsync(context, (Task)items[0]);
             return items[0] is Task { IsCompleted: true };
         },
+        ["losing helper opens a gate"] = async context =>
+        {
+            var gate = new TaskCompletionSource<bool>();
+            await LoseAsync(context, ListenAsync());
+            return await gate.Task;
+
+            async Task ListenAsync() => gate.SetResult(await Receive(context) is not null);
+        },
+        ["work with a deadline has a receive with a timeout"] = async context =>
+        {
+            var booking = BookAsync();
+            await LoseAsync(context, booking);
+            return await booking;
+
+            async Task<bool> BookAsync()
+            {
+                var isPaid = await context.ReceiveAsync<Payment>("payment", 2 * Day) is not null;
+                await context.StepAsync(isPaid ? "confirm" : "release", _ => { });
+                return isPaid;
+            }
+        },
     };
 
     [Fact]
@@ -398,6 +419,36 @@ public sealed class UnawaitedReceiveTests(ITestOutputHelper output) : CaseTest(o
         {
             Assert.Equal($"{name}: True", (await Cluster.RunToEnd(Cluster.Get<ICase>(name))).Result);
         }
+    }
+
+    /// <summary>
+    /// The method never waits for the first receive, so only its remaining code shows that the receive must leave the signal queued. This
+    /// is the counterexample to the rule without IL in decision 46.
+    /// </summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task EarlyReceive_WhenTheMethodTakesAnotherPath_LeavesTheSignalToTheNextReceive(bool replacesNode)
+    {
+        static async Task<string> OrderAsync(Run run)
+        {
+            var deposit = run.Context.ReceiveAsync<Payment>("deposit");
+            await Busy(run.Context);
+            var isInStock = await run.Context.StepAsync("check stock", _ => false);
+            var payment = isInStock ? await deposit : await Receive(run.Context);
+            return payment.Note;
+        }
+
+        await StartCaseAsync(OrderAsync);
+        if (replacesNode)
+        {
+            await DeployAsync(OrderAsync);
+        }
+
+        await Case.Pay(new(1, "paid"));
+
+        var status = await Cluster.RunToEnd(Case);
+        Assert.Equal(("paid", 0), (status.Result, status.UnhandledSignals.Count));
     }
 
     [Fact]

@@ -22,8 +22,8 @@ internal sealed record LimitState
     public RawJson? Settings { get; init; }
 
     /// <summary>
-    /// The workflows that have asked since the queue was last empty, separated by spaces. Null if they are unknown, because releases
-    /// before 1.7 drop them.
+    /// The workflows that have asked since the queue was last empty, separated by spaces. Null if they are unknown, because a
+    /// release before 1.7 has stored the state.
     /// </summary>
     [JsonPropertyName("workflows")]
     public string? Workflows { get; init; }

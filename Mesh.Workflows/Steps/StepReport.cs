@@ -29,7 +29,7 @@ internal sealed record StepReport(string Attempt, StepEnding Ending)
 
     public TimeSpan RetryAfter { get; init; }
 
-    /// <summary>Whether a retry follows without counting a failure. An owner of release 1.6 waits as long, but counts the failure.</summary>
+    /// <summary>Whether a retry follows without counting a failure.</summary>
     public bool IsPostponed { get; init; }
 
     /// <summary>Whether the attempt was interrupted before its code began, so that it does not count as a run.</summary>
@@ -51,7 +51,7 @@ internal sealed record StepReports(IReadOnlyList<StepReport> Ended, IReadOnlyLis
 /// <param name="IsPostponed">Whether the instance had no room for the ended attempts. Their leases were renewed instead.</param>
 internal sealed record StepReportAnswer(IReadOnlyList<string> Stop, bool IsPostponed)
 {
-    /// <summary>The attempts of <see cref="Stop"/> for whose end the instance does not wait; null for none, and up to release 1.6.</summary>
+    /// <summary>The attempts of <see cref="Stop"/> for whose end the instance does not wait; null for none.</summary>
     public IReadOnlyList<string>? Obsolete { get; init; }
 }
 

@@ -4,7 +4,7 @@ namespace Mesh.Workflows;
 
 /// <summary>Identifies the operation of a parent that waits for a child. A stored format.</summary>
 /// <remarks>
-/// These members are added to the JSON of the parent's <see cref="ReplyAddress"/>. Release 1.3 neither sends nor reads them.
+/// These members are added to the JSON of the parent's <see cref="ReplyAddress"/>. A start that release 1.3 has stored lacks them.
 /// </remarks>
 /// <param name="ParentId">The parent's <see cref="Instance.Id"/>.</param>
 /// <param name="Operation">The name of the operation.</param>

@@ -50,7 +50,7 @@ internal sealed record HistoryEntry(string Name, WorkflowOperationKind Kind, Dat
     /// <summary>For the start, the W3C traceparent of the caller's span.</summary>
     public string? Trace { get; init; }
 
-    /// <summary>For the start, the mark of a retry. Releases up to 1.5 ignore the mark, but unlike in the state, they keep it.</summary>
+    /// <summary>For the start, the mark of a retry.</summary>
     public GatedRetry? Retry { get; init; }
 
     /// <summary>Unique within a history. The names of operations never start with a dollar sign.</summary>

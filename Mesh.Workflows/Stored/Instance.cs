@@ -9,13 +9,13 @@ namespace Mesh.Workflows;
 /// <remarks>A stored format. Every commit writes all of it, so nothing in it may grow with the age of the instance.</remarks>
 internal sealed record Instance
 {
-    /// <summary>The only format that releases 1.3 and 1.4 load. They postpone every call to an instance of a later format.</summary>
+    /// <summary>The format without an envelope. A node postpones every call to an instance of a format that it does not know.</summary>
     public const int FirstFormat = 1;
 
     /// <summary>The format of a run that has used a view, a request, a restart, a timeout, a checkpoint or a limit.</summary>
     public const int ExtendedFormat = 2;
 
-    /// <summary>The format of the envelope while an instance has <see cref="Waiters"/>, which releases before 1.7 would drop.</summary>
+    /// <summary>The format of the envelope while an instance has <see cref="Waiters"/>.</summary>
     public const int AwaitedFormat = 3;
 
     public static Instance None { get; } = new();
@@ -50,7 +50,7 @@ internal sealed record Instance
 
     /// <summary>
     /// The latest failures of steps with different summaries; null for none. Only this list has their stack traces, so that those count
-    /// against no limit of the history or of the open operations. Releases before 1.7 drop the list.
+    /// against no limit of the history or of the open operations.
     /// </summary>
     public ImmutableList<StoredFailure>? Failures { get; init; }
 
@@ -72,13 +72,13 @@ internal sealed record Instance
     /// <summary>The signals that the method has not received, oldest first.</summary>
     public ImmutableList<WaitingSignal> Signals { get; init; } = [];
 
-    /// <summary>The latest signals that the method may not have handled; null for none. Releases before 1.7 drop the list.</summary>
+    /// <summary>The latest signals that the method may not have handled; null for none.</summary>
     public ImmutableList<NotedSignal>? Unhandled { get; init; }
 
-    /// <summary>The signals that become <see cref="Unhandled"/> if the run ends without a turn. Releases before 1.7 drop them.</summary>
+    /// <summary>The signals that become <see cref="Unhandled"/> if the run ends without a turn.</summary>
     public ImmutableList<NotedSignal>? Unread { get; init; }
 
-    /// <summary>How the waiting signals would start the next run; null if no signal would. Releases up to 1.5 drop the list.</summary>
+    /// <summary>How the waiting signals would start the next run; null if no signal would.</summary>
     public ImmutableList<RunStart>? Starts { get; init; }
 
     /// <summary>The workflows that await the result.</summary>
@@ -93,14 +93,14 @@ internal sealed record Instance
     /// <summary>The number of earlier runs under this key, since it was last deleted.</summary>
     public long Restarts { get; init; }
 
-    /// <summary>The sent starts that must not run; null for none. The record outlives runs. Releases before 1.6 drop it.</summary>
+    /// <summary>The sent starts that must not run; null for none. The record outlives runs.</summary>
     public StoppedStarts? Stopped { get; init; }
 
     /// <summary>Whether the run only shows that waiting starts were stopped. Any start replaces it. Only 1.6 to 1.9 set it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPlaceholder { get; init; }
 
-    /// <summary>The latest failure of an earlier run; null if there is none. Releases before 1.6 drop it.</summary>
+    /// <summary>The latest failure of an earlier run; null if there is none.</summary>
     public ReplacedFailure? ReplacedFailure { get; init; }
 
     /// <summary>The time that the run has, after its start and after each retry.</summary>
@@ -121,7 +121,7 @@ internal sealed record Instance
     [JsonIgnore]
     public RawJson? View { get; init; }
 
-    /// <summary>Whether the instance has anything that a node of the <see cref="FirstFormat"/> would drop or ignore.</summary>
+    /// <summary>Whether the instance has anything that the <see cref="FirstFormat"/> lacks.</summary>
     public bool NeedsExtendedFormat => View is not null || Restarts > 0 || Timeout is not null || Requests is not null
         || Open.Exists(static open => open.Slot is not null || open.Checkpoint is not null);
 

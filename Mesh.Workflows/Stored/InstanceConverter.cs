@@ -5,9 +5,9 @@ namespace Mesh.Workflows;
 
 /// <summary>Stores an instance with Mesh's own options. A stored format.</summary>
 /// <remarks>
-/// A node of release 1.3 or 1.4 does not run an instance of a later format, but it writes the state again when it stores a failed
-/// reminder. It then drops all members of the instance that it does not know. Such an instance is therefore stored as the
-/// <see cref="Instance.Result"/> of an envelope, because those releases keep that member as it is. Later formats must do the same.
+/// A node does not run an instance of an unknown format, but it writes the state again when it stores a failed reminder. It would then
+/// drop all members of the instance that it does not know. Each format after the first is therefore stored as the
+/// <see cref="Instance.Result"/> of an envelope, because a node keeps that member as it is.
 /// </remarks>
 internal sealed class InstanceConverter : JsonConverter<Instance>
 {

@@ -15,7 +15,7 @@ internal sealed record OpenOperation(string Name, WorkflowOperationKind Kind, Da
     /// <summary>When the attempt began. Its lease grows with its age.</summary>
     public DateTimeOffset? AttemptAt { get; init; }
 
-    /// <summary>Since when the step has waited for a worker. Releases up to 1.5 drop the time, and begin the step when it is due.</summary>
+    /// <summary>Since when the step has waited for a worker.</summary>
     public DateTimeOffset? QueuedAt { get; init; }
 
     /// <summary>Whether the attempt is a suspect that began while no other suspect ran. See <see cref="SuspectSteps"/>.</summary>
@@ -23,7 +23,7 @@ internal sealed record OpenOperation(string Name, WorkflowOperationKind Kind, Da
 
     public int Failures { get; init; }
 
-    /// <summary>The number of attempts that have begun. Release 1.3 does not count them, and drops the number.</summary>
+    /// <summary>The number of attempts that have begun. Release 1.3 did not store the number.</summary>
     public int Runs { get; init; }
 
     /// <inheritdoc cref="HistoryEntry.IsVoid"/>
@@ -40,13 +40,13 @@ internal sealed record OpenOperation(string Name, WorkflowOperationKind Kind, Da
     /// <summary>Whether the running step or the child is to be told that its token was cancelled.</summary>
     public bool IsCancelling { get; init; }
 
-    /// <summary>See <see cref="WorkflowOperation.DelaysRace"/>. Releases up to 1.7 drop it, and each turn sets it again.</summary>
+    /// <summary>See <see cref="WorkflowOperation.DelaysRace"/>. Each turn sets it again.</summary>
     public bool DelaysRace { get; init; }
 
     /// <summary>Whether the child has confirmed its start, so that the next answer is its result.</summary>
     public bool IsChildStarted { get; init; }
 
-    /// <summary>The start of a child for which <c>$withdraw</c> was sent. Releases up to 1.7 drop it.</summary>
+    /// <summary>The start of a child for which <c>$withdraw</c> was sent.</summary>
     public string? WithdrawnAttempt { get; init; }
 
     /// <summary>For an operation that is being caught up, the number of the entry after which it belongs.</summary>

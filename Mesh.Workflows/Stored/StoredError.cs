@@ -21,7 +21,7 @@ internal sealed record StoredError(string Code, string Message)
     /// <summary>The message of an exception. Only operators see it, because it may contain what callers must not see.</summary>
     public string? Cause { get; init; }
 
-    /// <summary>The exception, for operators. See <see cref="Instance.Failures"/>. Releases up to 1.6 drop it.</summary>
+    /// <summary>The exception, for operators. See <see cref="Instance.Failures"/>.</summary>
     public StoredFailure? Failure { get; init; }
 
     public int Bytes =>

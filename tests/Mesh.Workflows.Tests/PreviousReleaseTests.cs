@@ -183,6 +183,16 @@ public sealed class PreviousReleaseTests(ITestOutputHelper output) : WorkflowTes
         Assert.Equal(RawJson.FromRecord(instance), RawJson.FromRecord(state.Deserialize<WorkflowState>(ContractJson.Options)!.Load()));
     }
 
+    [Theory]
+    [InlineData(""","isPlaceholder":true""", true)]
+    [InlineData("", false)]
+    public void CanceledInstance_WithoutRestart_StartsOnlyIfRelease19HasStoredAPlaceholder(string members, bool starts)
+    {
+        var instance = new RawJson($$"""{"format":1,"id":"0dca","phase":"Cancelled","startedAt":"{{At}}"{{members}}}""").ToRecord<Instance>();
+
+        Assert.Equal(starts, InstanceEvents.MayStart(instance, WorkflowRestart.Never));
+    }
+
     private async Task<TurnResult> ContinueAsync(Script script, string open, params string[] entries)
     {
         await StartClusterAsync(script);

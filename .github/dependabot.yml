@@ -5,7 +5,7 @@ updates:
     schedule:
       interval: weekly
     exclude-paths:
-      - tests/Compatibility/** # these programs never change
+      - tests/StoredData/1.9.0/** # the garage changes only by the steps of the upgrade guide
     groups:
       akka:
         patterns: ['Akka*']

@@ -28,7 +28,7 @@ jobs:
         steps:
           - format secrets words recipes manual version github fast
           - slow
-          - compat oldest faults
+          - stored faults
           - packages previous
           - docs image containers
     steps:
@@ -44,7 +44,7 @@ jobs:
         if: failure()
         with:
           name: logs-${{ strategy.job-index }}
-          path: artifacts/compat
+          path: artifacts/stored-data
           if-no-files-found: ignore
 
   development-systems:

@@ -8,17 +8,9 @@ public readonly record struct SendOptions
     /// stores its messages, also in a retry.
     /// </summary>
     /// <remarks>
-    /// <para>
     /// A key that has received messages under this ID within <c>mesh.state.inbox-retention</c> (seven days by default) receives no further
     /// messages under this ID. Mesh compares only the ID and the receiver, and not the method or the arguments. <c>RetryLater</c> in a
     /// message to a stateless service extends the retention of its IDs, except those of an attempt that has crashed or was abandoned.
-    /// </para>
-    /// <para>
-    /// Without <c>repeated-sends = deliver</c>, which <c>UseDefaults</c> sets, a retried message to a stateless service drops a send without
-    /// an ID that equals an earlier send. Mesh remembers such a send for one hour plus the sum of the service's retry delays, which counts
-    /// as at most one day. A long timeout and each repeated send extend that time. <c>RetryLater</c> extends it by the delay plus one day, but
-    /// only for the sends of the try that asks.
-    /// </para>
     /// </remarks>
     public string? MessageId { get; init; }
 
@@ -30,7 +22,6 @@ public readonly record struct SendOptions
     /// <summary>
     /// Called with the service and the key of each receiver that already had messages under <see cref="MessageId"/>, before the send
     /// completes. It is also called if Mesh itself has repeated the send, because a connection was lost after the commit.
-    /// Without <c>repeated-sends = deliver</c>, it is also called for a send without an ID that Mesh has dropped as a repetition.
     /// </summary>
     public Action<string, string>? OnDuplicate { get; init; }
 }

@@ -33,24 +33,6 @@ internal sealed class CallChain(string service, string key, CallChain? caller)
 
     public CallChain? Caller => caller;
 
-    /// <summary>Whether the call is running a message or a reminder that has had an earlier attempt.</summary>
-    public bool IsRetry { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
-
-    /// <summary>Whether this call, or a call that waits for it, is a retry.</summary>
-    public bool BelongsToRetry
-    {
-        get
-        {
-            var call = this;
-            while (call is { IsRetry: false })
-            {
-                call = call.Caller;
-            }
-
-            return call is not null;
-        }
-    }
-
     /// <summary>Identifies the call on every node.</summary>
     public ulong Id
     {

@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace Mesh.Contracts;
 
 /// <summary>The sends of one attempt of a message to a stateless service. Thread-safe.</summary>
-internal class MessageSends
+internal sealed class MessageSends
 {
     /// <summary>Bounds the memory of an attempt.</summary>
     private const int MaxSends = 1_000;

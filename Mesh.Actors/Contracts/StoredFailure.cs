@@ -31,7 +31,7 @@ internal sealed record StoredFailure(string Summary)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? PostponedSince { get; init; }
 
-    /// <summary>The inbox IDs that the failed attempts of a message have sent with, under <c>repeated-sends = deliver</c>; null for none.</summary>
+    /// <summary>The inbox IDs that the failed attempts of a message have sent with; null for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Guid>? SentIds { get; init; }
 

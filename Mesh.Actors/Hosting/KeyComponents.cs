@@ -41,7 +41,6 @@ internal static class KeyComponents
         services.AddSingleton<MessageReceivers>();
         services.AddSingleton(provider => CreateBudget(provider, bindView(provider)));
         services.AddSingleton<SharedConnections>();
-        services.AddSingleton(provider => new RollbackRules(provider.GetRequiredService<MeshRuntime>().Options.Services));
         services.AddSingleton<KeyRowParser>();
         services.AddSingleton<WorkingCopySupport>();
         services.AddSingleton<StoredKeySupport>();
@@ -109,7 +108,6 @@ internal static class KeyComponents
             EventTypes = provider.GetRequiredService<EventTypeCheck>(),
             IsTransient = provider.GetRequiredService<TransientPublisher>().Topics.IsDeclared,
             Clock = GetNode(provider).RequestClock,
-            RefusesUncommittedScopes = settings.RefusesStaleSends,
         };
     }
 }

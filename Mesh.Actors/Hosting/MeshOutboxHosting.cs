@@ -29,7 +29,7 @@ public static class MeshOutboxHosting
     /// the method that configures your nodes: its services do not run in this process, and only supply their <c>[Authorize]</c> attributes
     /// and event types. The nodes run the send filters that this process lacks on delivery, and always evaluate authorization.
     /// </param>
-    /// <exception cref="MeshConfigurationException">The configuration is invalid.</exception>
+    /// <exception cref="MeshConfigurationException">The configuration is invalid, or has a key that a node would not accept.</exception>
     /// <exception cref="InvalidOperationException">The host already has a node or an outbox.</exception>
     public static TBuilder AddMeshOutbox<TBuilder>(this TBuilder builder, Action<MeshBuilder>? configure = null)
         where TBuilder : IHostApplicationBuilder
@@ -50,15 +50,11 @@ public static class MeshOutboxHosting
         }
 
         var hocon = ProgramConfig.Load(mesh, builder).Hocon;
+        var maxPayloadBytes = ValidateAndReadMaxPayload(hocon);
         services.AddSingleton(new ServiceRegistrations(services)).AddSingleton(mesh.Features).AddSingleton(new TypedServiceSet([]));
         mesh.Calls.AddTo(services, mesh.Json);
         services.AddSingleton<SenderStore>(provider => new DatabaseSenderStore(() => CreateStoreProvider(mesh, hocon, provider)));
-        services.AddOutbox(
-            mesh,
-            provider => CreateSettings(mesh, hocon, provider),
-            static _ => TimeProvider.System,
-            _ => Read(hocon, reader => ServiceDefinitionReader.ReadOnRollback(reader)),
-            _ => Read(hocon, reader => reader.Flag("mesh.state.refuse-stale-sends")));
+        services.AddOutbox(mesh, provider => CreateSettings(mesh, maxPayloadBytes, provider), static _ => TimeProvider.System);
         return builder;
     }
 
@@ -81,33 +77,22 @@ public static class MeshOutboxHosting
         return (mesh.Postgres ?? new()).ApplyTo(state, provider).Provider!;
     }
 
-    private static T Read<T>(Config hocon, Func<SettingsReader, T> read)
+    /// <summary>Checks the keys as a node does, so that this process can share its configuration with the nodes.</summary>
+    private static int ValidateAndReadMaxPayload(Config hocon)
     {
-        var reader = new SettingsReader(hocon, MeshConfig.Reference(static _ => null));
-        var value = read(reader);
-        return reader.Faults.IsEmpty ? value : throw new MeshConfigurationException(reader.Faults);
-    }
-
-    /// <summary>A node refuses an unknown key. This process only warns, because release 1.8.1 starts with such a key.</summary>
-    private static void LogUnknownKeys(ILogger log, Config hocon)
-    {
-        var reader = new SettingsReader(hocon, MeshConfig.Reference(static _ => null));
+        var reader = new SettingsReader(hocon, MeshConfig.Reference(Environment.GetEnvironmentVariable));
         foreach (var fault in ConfigKeyChecker.Faults(reader))
         {
             reader.Fault(fault); // the reader removes passwords
         }
 
-        foreach (var fault in reader.Faults)
-        {
-            log.SettingHasNoEffect("a key in the configuration of AddMeshOutbox", fault);
-        }
+        var maxPayloadBytes = MeshOptionsReader.ReadMaxPayload(reader);
+        return reader.Faults.IsEmpty ? maxPayloadBytes : throw new MeshConfigurationException(reader.Faults);
     }
 
-    private static OutboxSettings CreateSettings(MeshBuilder mesh, Config hocon, IServiceProvider provider)
+    private static OutboxSettings CreateSettings(MeshBuilder mesh, int maxPayloadBytes, IServiceProvider provider)
     {
         var log = provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh");
-        LogUnknownKeys(log, hocon);
-        var maxPayloadBytes = Read(hocon, MeshOptionsReader.ReadMaxPayload);
         var pipeline = provider.GetRequiredService<CallPipeline>();
         return new(maxPayloadBytes, static _ => null, mesh.Json, pipeline.GetSendFilters, new ThrottledLog(log, TimeProvider.System))
         {

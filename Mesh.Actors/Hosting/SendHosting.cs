@@ -1,5 +1,4 @@
 using Mesh.Capabilities;
-using Mesh.Configuration;
 using Mesh.Invoking;
 using Mesh.MailDelivery;
 using Mesh.Telemetry;
@@ -18,9 +17,7 @@ internal static class SendHosting
         services.AddOutbox(
             mesh,
             provider => provider.GetRequiredService<OutboxSettings>(),
-            provider => provider.GetRequiredService<NodeContext>().RequestClock,
-            provider => provider.GetRequiredService<MeshRuntime>().Options.ServiceDefaults.OnRollback,
-            provider => provider.GetRequiredService<MeshRuntime>().Options.RefusesStaleSends);
+            provider => provider.GetRequiredService<NodeContext>().RequestClock);
         services.AddSingleton(provider => new InboxSender(
             provider.GetRequiredService<ExternalMessages>(),
             new(
@@ -28,7 +25,6 @@ internal static class SendHosting
                 provider.GetService<NpgsqlDataSource>,
                 provider.GetRequiredService<NodeContext>().RequestClock),
             provider.GetRequiredService<MeshRuntime>().Options.InboxRetention,
-            service => RepeatedSendRule.Get(provider.GetRequiredService<MeshRuntime>().Options.DefinitionOf(service)),
             provider.GetRequiredService<SendCounts>(),
             provider.GetRequiredService<NodeContext>().RequestClock));
     }
@@ -36,8 +32,7 @@ internal static class SendHosting
     /// <summary>Adds what a node and a process without a node share. The container must have a <see cref="SenderStore"/>.</summary>
     internal static void AddOutbox(
         this IServiceCollection services, MeshBuilder mesh, Func<IServiceProvider, OutboxSettings> getSettings,
-        Func<IServiceProvider, TimeProvider> getClock, Func<IServiceProvider, OnRollback> getOnRollback,
-        Func<IServiceProvider, bool> refusesStaleSends)
+        Func<IServiceProvider, TimeProvider> getClock)
     {
         var (classes, authorization) = (mesh.Typed, mesh.Calls.Authorization);
         services.AddSingleton(provider =>
@@ -50,11 +45,7 @@ internal static class SendHosting
                 new(pipeline, authorization, classes, isNode: store is NodeSenderStore),
                 getClock(provider));
         });
-        services.AddSingleton(provider => new MeshOutbox(provider.GetRequiredService<ExternalMessages>(), getClock(provider))
-        {
-            OnRollback = getOnRollback(provider),
-            RefusesStaleSends = refusesStaleSends(provider),
-        });
+        services.AddSingleton(provider => new MeshOutbox(provider.GetRequiredService<ExternalMessages>(), getClock(provider)));
         services.AddSingleton<IMeshOutbox>(provider => provider.GetRequiredService<MeshOutbox>());
     }
 }

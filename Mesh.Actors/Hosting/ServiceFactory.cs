@@ -74,7 +74,7 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
         }
     }
 
-    /// <summary>The default is not reported, because it also applies to code outside a key.</summary>
+    /// <summary>The default is not reported, because it is meant only for the services that take <c>IMeshDb</c>.</summary>
     private void WarnIfNothingRollsBack(ServiceDefinition service)
     {
         var typed = provider.GetRequiredService<TypedServiceSet>().Find(service.Name);

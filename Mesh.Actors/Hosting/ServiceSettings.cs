@@ -85,9 +85,6 @@ public sealed class ServiceSettings
     /// <summary>Whether a failed message or event blocks later messages and events for the same key.</summary>
     public MessageOrder? MessageOrder { get; set; }
 
-    /// <summary>What happens when a retry repeats a send that has no <see cref="SendOptions.MessageId"/>.</summary>
-    public RepeatedSends? RepeatedSends { get; set; }
-
     /// <summary>How often a message or an event can fail before it is parked: 1 to 99, or <see cref="UnlimitedAttempts"/>.</summary>
     public int? MessageAttempts { get; set; }
 
@@ -144,7 +141,6 @@ public sealed class ServiceSettings
         ("background-limit", BackgroundLimit?.ToString(CultureInfo.InvariantCulture)),
         ("job-records", Text(JobRecords)),
         ("message-order", MessageOrder?.ToString()),
-        ("repeated-sends", RepeatedSends?.ToString()),
         ("message-attempts", FormatAttempts(MessageAttempts)),
         ("reminder-attempts", FormatAttempts(ReminderAttempts)),
         ("max-retry-delay", Text(MaxRetryDelay)),

@@ -132,7 +132,7 @@ internal static class StateHosting
         Json = options.Json,
         HoldsReminders = options.HoldsReminders,
         UsesDatabaseClock = options.UsesDatabaseClock,
-        RefusesStaleSends = options.RefusesStaleSends,
+        KeepStateServices = [.. options.Services.Where(service => service.OnRollback == OnRollback.KeepState).Select(service => service.Name)],
         StoresExceptions = options.StoresExceptions,
         InboxRetention = options.InboxRetention,
         TrustsLease = !options.ComparesReads || !safeguards.IsOn(Safeguard.CompareWithStore),

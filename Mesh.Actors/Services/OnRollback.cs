@@ -6,19 +6,9 @@ namespace Mesh.Configuration;
 /// </summary>
 public enum OnRollback
 {
-    /// <summary>
-    /// A rollback restores the state, and Mesh logs a warning. Mesh fails a call that seems to undo the same change by hand, although such
-    /// a call can be correct.
-    /// </summary>
-    Unspecified,
-
-    /// <summary>
-    /// A rollback restores the state. The method must not undo its changes by hand, and must clear its context before it saves or sends again.
-    /// </summary>
+    /// <summary>A rollback restores the state. The method must not undo its changes by hand. This is the default.</summary>
     RestoreState,
 
-    /// <summary>
-    /// A rollback keeps the changes of the state. Unsaved messages of <c>db.Messages()</c> stay in the context as long as their rows do.
-    /// </summary>
+    /// <summary>A rollback keeps the changes of the state, such as a count of wrong codes.</summary>
     KeepState,
 }

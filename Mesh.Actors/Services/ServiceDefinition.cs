@@ -139,9 +139,6 @@ public sealed record ServiceDefinition
     /// </summary>
     internal TimeSpan? AbandonAfter { get; init; }
 
-    /// <summary>What happens when a retry repeats a send that has no message ID.</summary>
-    internal RepeatedSends RepeatedSends { get; init; }
-
     /// <summary>Whether the end of each job is recorded.</summary>
     internal bool RecordsJobs { get; init; } = true;
 

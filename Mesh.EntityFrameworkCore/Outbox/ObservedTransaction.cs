@@ -15,9 +15,6 @@ internal sealed class ObservedTransaction(object identity) : IEnlistmentNotifica
     /// <summary>Known only for a <see cref="TransactionScope"/>. EF Core does not report the disposal of a transaction.</summary>
     public bool HasEnded { get; private set; }
 
-    /// <summary>Whether the context has accepted changes in the transaction. A later save would not store those again.</summary>
-    public bool HasAcceptedChanges { get; set; }
-
     /// <summary>Null until the first send in a <see cref="TransactionScope"/>.</summary>
     public Func<bool>? HasUnsavedMessages { get; private set; }
 

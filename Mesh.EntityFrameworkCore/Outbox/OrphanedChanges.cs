@@ -6,32 +6,34 @@ using Microsoft.EntityFrameworkCore.ChangeTracking;
 
 namespace Mesh.EntityFrameworkCore.Outbox;
 
-/// <summary>The rule of <c>restore-state</c>: a rollback discards its messages, and no save may store the changes that they belong to.</summary>
+/// <summary>The unsaved changes whose messages a rollback has discarded. No save may store those changes.</summary>
 /// <remarks>A later send does not lift the refusal, because Mesh cannot know which change that send belongs to.</remarks>
-internal sealed class OrphanedChanges(TrackedMessages tracked) : RolledBackMessages
+internal sealed class OrphanedChanges
 {
     private readonly Dictionary<object, OutgoingMessage> _lostByEntity = new(ReferenceEqualityComparer.Instance);
+    private object[] _latestSave = []; // the changed entities of the latest save whose messages can be rolled back
 
-    public override void OnRolledBack(DbContext context, List<TrackedMessage> messages, Predicate<TrackedMessage> hasLostAcceptedChanges)
+    /// <summary>Records the changes that a save stores together with its messages.</summary>
+    public void OnSaving(DbContext context) => _latestSave = [.. EntitySnapshot.GetChanges(context).Select(entry => entry.Entity)];
+
+    /// <summary>Records the changes that the discarded messages may belong to.</summary>
+    /// <param name="context">The context.</param>
+    /// <param name="last">The latest of the unsaved messages that the rollback discards.</param>
+    public void OnRolledBack(DbContext context, TrackedMessage last)
     {
-        if (messages is not [.., var last])
-        {
-            return;
-        }
-
         // A message that a save has seen belongs to the changes of that save. Any change may belong to another message.
         var changed = EntitySnapshot.GetChanges(context).Select(entry => entry.Entity);
-        foreach (var entity in last.WasSeen ? changed.Where(tracked.LatestSave!.ContainsKey) : changed)
+        foreach (var entity in last.WasSeen ? changed.Intersect<object>(_latestSave, ReferenceEqualityComparer.Instance) : changed)
         {
             _lostByEntity[entity] = last.Message;
         }
 
-        messages.ForEach(tracked.DiscardRolledBack);
         context.ChangeTracker.Tracked -= OnTracked;
         context.ChangeTracker.Tracked += OnTracked; // EF Core removes the handler when a context returns to its pool
     }
 
-    public override void BeginSave(DbContext context)
+    /// <summary>Called before each save, even if the context has no messages.</summary>
+    public void ThrowIfInSave(DbContext context)
     {
         if (_lostByEntity.Count > 0 && EntitySnapshot.GetChanges(context).Find(change => _lostByEntity.ContainsKey(change.Entity)) is { } entry)
         {
@@ -41,6 +43,12 @@ internal sealed class OrphanedChanges(TrackedMessages tracked) : RolledBackMessa
                 + $"to '{lost.To.Service}', which may belong to its change. Call ChangeTracker.Clear() after the rollback, and then load, "
                 + "change and send again.");
         }
+    }
+
+    public void Clear()
+    {
+        _lostByEntity.Clear();
+        _latestSave = [];
     }
 
     /// <summary>An entity that the application attaches again begins a new attempt.</summary>

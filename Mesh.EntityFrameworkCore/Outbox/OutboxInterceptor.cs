@@ -30,21 +30,11 @@ internal sealed class OutboxInterceptor
     private bool _isInKey; // Mesh saves such a context, unless its method has failed
     private bool _hasCheckedKeys; // since the last save
 
-    public bool HasLostMessagesOfState => _tracked.Rule is { HasLostMessagesOfState: true };
-
     public bool HasLostCommittedMessages => _tracked.Committed.HasUnwritten;
 
     public bool HasUnsavedMessages => _tracked.Unseen.Exists(message => message.IsPending);
 
-    public Action<bool> Mark(DbContext context, bool isNamed, TablePart? call)
-    {
-        if (call is not null)
-        {
-            _tracked.UseRule(call.RollbackRule.Setting);
-        }
-
-        return _tracked.Mark(context, isNamed, call);
-    }
+    public Action Mark(DbContext context, bool isNamed) => _tracked.Mark(context, isNamed);
 
     public void OnSavepointCommitted() => _tracked.Committed.Add(_tracked.Unseen.Where(message => message.IsPending));
 
@@ -106,14 +96,7 @@ internal sealed class OutboxInterceptor
     public int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
         (_isSaveUnfinished, _hasCheckedKeys) = (false, false);
-        if (_tracked.All.Any(message => message.HasLostKeyChanges))
-        {
-            throw FindCommit(eventData.Context!)!.Refuse(
-                "Cannot repeat the save of a rolled-back message, because the rollback has also undone changes of the key. Call "
-                + "ChangeTracker.Clear() after the rollback, and repeat the changes and the send before you call SaveChanges.");
-        }
-
-        if (_tracked.TakeSaved(eventData.Context!, hasWritten: result > 0) is { Count: > 0 } saved)
+        if (_tracked.TakeSaved(eventData.Context!) is { Count: > 0 } saved)
         {
             NotifyAfterCommit(eventData.Context!, saved);
         }
@@ -265,7 +248,6 @@ internal sealed class OutboxInterceptor
         pending = _outbox.AddId(pending);
         FindCommit(context)?.OnSent(pending.Message, pending.Call);
         var row = OutboxModel.CreateRow(pending.Message);
-        _tracked.UseRule(MeshExecutionStrategy.Find(context)?.Session?.Part.RollbackRule.Setting ?? _outbox.OnRollback);
         _tracked.Add(context, row, pending);
         context.SaveChangesFailed -= OnSaveFailed;
         context.SaveChangesFailed += OnSaveFailed; // EF Core removes the handler when a context returns to its pool
@@ -281,7 +263,7 @@ internal sealed class OutboxInterceptor
         }
     }
 
-    /// <summary>Records the save with the values that the application's interceptors have set, which a repetition has too.</summary>
+    /// <summary>Records the save again, because the application's interceptors may have changed further entities.</summary>
     private void OnSaveUnfinished(DbContext context)
     {
         if (_tracked.All.Count > 0)
@@ -324,7 +306,7 @@ internal sealed class OutboxInterceptor
 
         if (_tracked.All.Count == 0)
         {
-            _tracked.Rule?.BeginSave(context);
+            _tracked.Orphaned.ThrowIfInSave(context);
             return;
         }
 
@@ -357,22 +339,12 @@ internal sealed class OutboxInterceptor
         PendingMessage[] pending = FindCommit(context) is null ? [.. messages.Select(message => message.Pending)] : [];
         if (pending is [{ Message: var first }, ..] && _tracked.Stale.FindTracked(context)?.Metadata.DisplayName() is { } entity)
         {
-            ReportStale(first, entity);
-        }
-
-        _address = await _outbox.PrepareAsync(pending, cancellationToken).ConfigureAwait(false);
-    }
-
-    private void ReportStale(OutgoingMessage message, string entity)
-    {
-        if (_outbox.RefusesStaleSends)
-        {
             throw new InvalidOperationException(
-                $"Cannot store the message '{GetMethod(message)}' to '{message.To.Service}', because its context still shows a rolled-back "
+                $"Cannot store the message '{GetMethod(first)}' to '{first.To.Service}', because its context still shows a rolled-back "
                 + $"change of {entity} as stored. Call ChangeTracker.Clear() after the rollback, and then load, change and send again.");
         }
 
-        _outbox.Messages.GetLog(message).SentFromStaleContext(GetMethod(message), message.To.Service, entity);
+        _address = await _outbox.PrepareAsync(pending, cancellationToken).ConfigureAwait(false);
     }
 
     private void NotifyAfterCommit(DbContext context, List<OutgoingMessage> saved)

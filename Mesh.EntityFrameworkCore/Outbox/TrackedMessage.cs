@@ -30,18 +30,4 @@ internal sealed class TrackedMessage(DbSet<Dictionary<string, object>> rows, Dic
 
     /// <summary>Whether a save has written the message, and the context has accepted that.</summary>
     public bool WasSaved { get; set; }
-
-    /// <summary>Whether the message was rolled back, so that only a repeated save can store it.</summary>
-    public bool IsRolledBack { get; set; }
-
-    /// <summary>Whether that rollback was <c>RollbackToSavepoint</c>.</summary>
-    public bool IsRolledBackToName { get; set; }
-
-    /// <summary>Whether that rollback has also undone changes of the key, which no save repeats.</summary>
-    public bool HasLostKeyChanges { get; set; }
-
-    /// <summary>Compares the receivers and the methods. The keys of two jobs do not count, because a repeated job has a new key.</summary>
-    public bool HasSameTarget(TrackedMessage other) => Message.Method == other.Message.Method
-        && pending.Call.Method == other.Pending.Call.Method // a delayed message is stored under its name
-        && (pending.IsJob && other.Pending.IsJob ? Message.To.Service == other.Message.To.Service : Message.To == other.Message.To);
 }

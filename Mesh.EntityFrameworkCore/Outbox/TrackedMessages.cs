@@ -1,12 +1,10 @@
 using System.Transactions;
 using Mesh.Capabilities;
-using Mesh.Configuration;
 using Mesh.EntityFrameworkCore.Tables;
 using Mesh.MailDelivery;
 using Mesh.Persistence;
 using Mesh.Storage;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Update;
 using Microsoft.Extensions.Logging;
@@ -14,13 +12,10 @@ using Microsoft.Extensions.Logging;
 namespace Mesh.EntityFrameworkCore.Outbox;
 
 /// <summary>The unsaved messages of one context. A message ends with the transaction or savepoint in which it was sent.</summary>
-/// <remarks>A <see cref="RolledBackMessages"/> decides what a rollback means for the messages that the context still has.</remarks>
 internal sealed class TrackedMessages
 {
     private readonly List<TrackedMessage> _messages = [];
     private ObservedTransaction? _latest;
-    private OnRollback? _onRollback;
-    private int _acceptedSaves;
 
     public IReadOnlyList<TrackedMessage> All => _messages;
 
@@ -32,25 +27,12 @@ internal sealed class TrackedMessages
 
     public CommittedMessages Committed { get; } = new();
 
+    public OrphanedChanges Orphaned { get; } = new();
+
     public StaleEntities Stale { get; private set; } = new();
 
     /// <summary>The transaction at the last call of <see cref="FollowTransaction"/>; null for none, and in a key's method.</summary>
     public ObservedTransaction? Latest => _latest;
-
-    /// <summary>Null until <see cref="UseRule"/> is called, which is before the first message is added.</summary>
-    public RolledBackMessages? Rule { get; private set; }
-
-    /// <summary>The changes of the latest save whose messages can be rolled back; null if there was no such save.</summary>
-    public Dictionary<object, EntitySnapshot>? LatestSave { get; private set; }
-
-    /// <summary>Selects the rule of the code that uses the context now. A pooled context serves different services.</summary>
-    public void UseRule(OnRollback onRollback)
-    {
-        if (_onRollback != onRollback)
-        {
-            (_onRollback, Rule) = (onRollback, RolledBackMessages.Create(onRollback, this));
-        }
-    }
 
     public void Add(DbContext context, Dictionary<string, object> row, PendingMessage pending)
     {
@@ -65,29 +47,22 @@ internal sealed class TrackedMessages
         var rows = context.Set<Dictionary<string, object>>(OutboxModel.EntityName);
         rows.Add(row);
         var canBeRolledBack = _latest is not null || MeshExecutionStrategy.Find(context)?.Session is { Transactions.HasSavepoints: true };
-        var added = new TrackedMessage(rows, row, pending) { SentIn = _latest, CanBeRolledBack = canBeRolledBack };
-        _messages.Add(added);
-        Rule!.OnAdded(added);
+        _messages.Add(new(rows, row, pending) { SentIn = _latest, CanBeRolledBack = canBeRolledBack });
     }
 
     /// <inheritdoc cref="IContextOutbox.Mark"/>
-    public Action<bool> Mark(DbContext context, bool isNamed, TablePart? call)
+    public Action Mark(DbContext context, bool isNamed)
     {
         FollowTransaction(context);
-        var (earlier, acceptedSaves, onLost) = (_messages.ToArray(), _acceptedSaves, Rule?.Mark(call));
-        var unsaved = _messages.FindAll(message => message is { IsRolledBack: false, IsPending: true });
+        var (earlier, unsaved) = (_messages.ToArray(), _messages.FindAll(message => message.IsPending));
         var (undoCommitted, undoSaves) = (Committed.Mark(), Stale.Mark());
-        return hasUndoneKeyChanges =>
+        return () =>
         {
             undoCommitted();
             undoSaves();
-            var later = isNamed && Rule is { OutlastNamedSavepoints: true } ? [] : _messages.Except(earlier).ToList();
-            later.ForEach(message => message.IsRolledBackToName = isNamed);
-            later.ForEach(message => message.HasLostKeyChanges |= hasUndoneKeyChanges);
-            RollBack(context, later, _ => _acceptedSaves != acceptedSaves);
+            RollBack(context, _messages.Except(earlier), isNamed ? TableLog.SavepointDiscardedMessage : SendLog.MessageRolledBack);
             var lost = unsaved.FindAll(message => message.WasSaved || message.Row.State == EntityState.Unchanged);
             lost.ForEach(message => Log(message, TableLog.EarlierChangeRolledBack));
-            onLost?.Invoke(lost);
         };
     }
 
@@ -95,7 +70,7 @@ internal sealed class TrackedMessages
     public void BeginSave(DbContext context)
     {
         RollBackEnded(context);
-        Rule!.BeginSave(context);
+        Orphaned.ThrowIfInSave(context);
         MarkSeen(context, hasDetectedChanges: false);
         Committed.OnSaving();
     }
@@ -130,8 +105,7 @@ internal sealed class TrackedMessages
         tracker.AutoDetectChangesEnabled = detectsChanges && !hasDetectedChanges;
         try
         {
-            LatestSave = EntitySnapshot.GetChanges(context).ToDictionary<EntityEntry, object, EntitySnapshot>(
-                entry => entry.Entity, entry => new(entry), ReferenceEqualityComparer.Instance);
+            Orphaned.OnSaving(context);
         }
         finally
         {
@@ -140,10 +114,9 @@ internal sealed class TrackedMessages
     }
 
     /// <summary>Returns the messages of a successful save, and stops tracking those whose changes the context has accepted.</summary>
-    public List<OutgoingMessage> TakeSaved(DbContext context, bool hasWritten)
+    public List<OutgoingMessage> TakeSaved(DbContext context)
     {
         var saved = _messages.ConvertAll(message => message.Message);
-        Rule?.EndSave();
         Committed.OnSaved();
         Stale.OnSaved();
 
@@ -154,14 +127,9 @@ internal sealed class TrackedMessages
         }
 
         _messages.RemoveAll(message => message.WasSaved);
-        if (hasWritten && _messages.Count == 0)
+        if (_messages is [.., { WasSeen: true }])
         {
-            _acceptedSaves++;
-            _latest?.HasAcceptedChanges = true;
-        }
-        else if (_messages is [.., { WasSeen: true }])
-        {
-            MarkSeen(context, hasDetectedChanges: true); // the save has generated values
+            MarkSeen(context, hasDetectedChanges: true); // the application's interceptors may have changed further entities
         }
 
         return saved;
@@ -176,35 +144,35 @@ internal sealed class TrackedMessages
         _latest?.OnContextDisposed();
         _messages.Clear();
         Committed.Clear();
+        Orphaned.Clear();
         Stale = new();
-        (_latest, LatestSave, _onRollback, Rule) = (null, null, null, null);
+        _latest = null;
     }
 
-    public void DiscardRolledBack(TrackedMessage message) =>
-        Discard(message, message.IsRolledBackToName ? TableLog.SavepointDiscardedMessage : SendLog.MessageRolledBack);
-
-    public void Discard(TrackedMessage message, Action<ILogger, string, string> log)
-    {
-        message.Row.State = EntityState.Detached;
-        _messages.Remove(message);
-        Log(message, log);
-    }
-
-    public void Log(TrackedMessage tracked, Action<ILogger, string, string> log) =>
+    private void Log(TrackedMessage tracked, Action<ILogger, string, string> log) =>
         log(Outbox.Messages.GetLog(tracked.Message), MessageCodec.ReadSentMethod(tracked.Message), tracked.Message.To.Service);
 
     private void RollBackEnded(DbContext context) => RollBack(
         context,
         _messages.Where(message => message.SentIn is { IsCommitted: false } sentIn
             && (sentIn.Identity is Transaction ? sentIn.HasEnded : sentIn != _latest)),
-        message => message.SentIn!.HasAcceptedChanges);
+        SendLog.MessageRolledBack);
 
-    /// <summary>Passes the unsaved messages of a rollback to the rule. Also forgets the rows that the application has detached.</summary>
-    private void RollBack(DbContext context, IEnumerable<TrackedMessage> messages, Predicate<TrackedMessage> hasLostAcceptedChanges)
+    /// <summary>Discards the unsaved messages of a rollback. Also forgets the rows that the application has detached.</summary>
+    private void RollBack(DbContext context, IEnumerable<TrackedMessage> messages, Action<ILogger, string, string> log)
     {
         var pending = messages.Where(message => message.IsPending).ToList();
-        pending.ForEach(message => message.IsRolledBack = true);
-        Rule?.OnRolledBack(context, pending, hasLostAcceptedChanges);
+        if (pending is [.., var last])
+        {
+            Orphaned.OnRolledBack(context, last);
+        }
+
+        foreach (var message in pending)
+        {
+            message.Row.State = EntityState.Detached;
+            Log(message, log);
+        }
+
         _messages.RemoveAll(message => message.Row.State == EntityState.Detached);
     }
 }

@@ -23,11 +23,8 @@ internal sealed class EntitySnapshot(EntityEntry entry)
     public static List<EntityEntry> GetChanges(DbContext context) =>
         [.. GetEntries(context).Where(entry => entry.State != EntityState.Unchanged)];
 
-    public bool Matches(EntityEntry later) => HasSameStateAndElements(later) && !GetDifferences(later).Any();
-
-    /// <summary>Like <see cref="Matches"/>, but allows what each save can renew: a timestamp, a version and a concurrency stamp.</summary>
-    public bool IsRepeatedBy(EntityEntry later) => HasSameStateAndElements(later)
-        && GetDifferences(later).All(property => IsRenewed(property, _values[property], later.CurrentValues[property]));
+    public bool Matches(EntityEntry later) => HasSameStateAndElements(later)
+        && _values.All(value => value.Key.GetValueComparer().Equals(later.CurrentValues[value.Key], value.Value));
 
     private static Dictionary<IProperty, object?> Copy(PropertyValues values) =>
         values.Properties.ToDictionary(property => property, property => property.GetValueComparer().Snapshot(values[property]));
@@ -44,21 +41,8 @@ internal sealed class EntitySnapshot(EntityEntry entry)
                 .Concat(complex.ComplexType.GetComplexProperties().SelectMany(
                     inner => CopyComplex(inner, inner.GetGetter().GetClrValue(one)))));
 
-    private static bool IsRenewed(IProperty property, object? earlier, object? later) => earlier switch
-    {
-        Guid => property.IsConcurrencyToken,
-        string text => property.IsConcurrencyToken && Guid.TryParse(text, out _),
-        IComparable value => value.CompareTo(later) < 0 && (value is int or long or uint
-            ? property.IsConcurrencyToken
-            : property.GetRelationalTypeMapping().StoreType.StartsWith("timestamp", StringComparison.Ordinal)),
-        _ => false,
-    };
-
     private bool HasSameStateAndElements(EntityEntry later) => later.State == _state
         && CopyElements(later.CurrentValues) is var elements && elements.Length == _elements.Length
         && _elements.Zip(elements).All(pair => pair.First.Property == pair.Second.Property
             && pair.First.Property.GetValueComparer().Equals(pair.First.Value, pair.Second.Value));
-
-    private IEnumerable<IProperty> GetDifferences(EntityEntry later) =>
-        _values.Keys.Where(property => !property.GetValueComparer().Equals(later.CurrentValues[property], _values[property]));
 }

@@ -1,4 +1,3 @@
-using Mesh.Persistence;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -9,9 +8,6 @@ namespace Mesh.EntityFrameworkCore.Tables;
 /// <summary>What the transactions of a context need from its outbox.</summary>
 internal interface IContextOutbox
 {
-    /// <summary>Whether a rollback has taken a message from before its savepoint, and has kept a change of the state from then.</summary>
-    bool HasLostMessagesOfState { get; }
-
     /// <summary>Whether a message of a transaction that the key's method has committed is not in the database.</summary>
     bool HasLostCommittedMessages { get; }
 
@@ -21,11 +17,10 @@ internal interface IContextOutbox
     /// <summary>Returns null for a context without <c>UseMeshOutbox</c>.</summary>
     static IContextOutbox? Find(DbContext context) => context.GetInfrastructure().GetService<IContextOutbox>();
 
-    /// <summary>Returns the action for a rollback to a new savepoint. Its argument is whether changes of the key are undone too.</summary>
+    /// <summary>Returns the action for a rollback to a new savepoint.</summary>
     /// <param name="context">The context.</param>
     /// <param name="isNamed">Whether <c>CreateSavepoint</c> has created the savepoint.</param>
-    /// <param name="call">The method of a key that has created the savepoint; null outside a key.</param>
-    Action<bool> Mark(DbContext context, bool isNamed, TablePart? call);
+    Action Mark(DbContext context, bool isNamed);
 
     /// <summary>Called when a key's method has committed its own transaction.</summary>
     void OnSavepointCommitted();

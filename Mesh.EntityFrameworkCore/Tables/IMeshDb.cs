@@ -25,8 +25,8 @@ namespace Mesh;
 /// </para>
 /// <para>
 /// After a rollback, Mesh's final save ignores the entities that the context tracked then. After <c>RollbackToSavepoint</c>, unsaved
-/// rows stay in the context, and Mesh's final save stores them. To continue after a constraint error, remove the failed entities from
-/// the change tracker.
+/// rows stay in the context, and Mesh's final save stores them. If the rollback has discarded an unsaved message, that save fails
+/// instead. To continue after a constraint error, remove the failed entities from the change tracker.
 /// </para>
 /// <para>
 /// To continue after a raw SQL statement has failed, roll back to a savepoint first.

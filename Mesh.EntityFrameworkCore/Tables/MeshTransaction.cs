@@ -75,13 +75,13 @@ internal sealed class MeshTransaction(
         var context = Connection.Context;
         var session = MeshExecutionStrategy.Find(context)?.Session is { Part.CanWrite: true } writing ? writing : null;
         var undoCall = session?.Transactions.Mark();
-        var undoSends = IContextOutbox.Find(context)?.Mark(context, isNamed: name != SavepointTransaction.Name, session?.Part);
+        var undoSends = IContextOutbox.Find(context)?.Mark(context, isNamed: name != SavepointTransaction.Name);
         _savepoints.Add((name, Undo));
 
         void Undo()
         {
-            var hasUndoneKeyChanges = undoCall?.Invoke() ?? false;
-            undoSends?.Invoke(hasUndoneKeyChanges);
+            undoCall?.Invoke();
+            undoSends?.Invoke();
         }
     }
 

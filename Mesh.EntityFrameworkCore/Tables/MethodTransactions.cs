@@ -55,9 +55,8 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
                 part.OnEarlierRowRolledBack(saved.Metadata.DisplayName());
             }
 
-            var hasChanged = undo();
+            undo();
             _sentAtRollback = Math.Min(_sentAtRollback, part.SentCount);
-            return hasChanged;
         };
     }
 
@@ -139,7 +138,7 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
         }
 
         var hasSentSinceRollback = part.SentCount > _sentAtRollback || IContextOutbox.Find(context) is { HasUnsavedMessages: true };
-        if (part.RollbackRule.RefusesSendsAfterLostChange && hasSentSinceRollback)
+        if (hasSentSinceRollback)
         {
             throw part.Refuse(
                 $"Cannot store the method's messages, because its context still has a rolled-back change of {notStored.Metadata.DisplayName()}, "
@@ -152,13 +151,6 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
     /// <summary>Called after Mesh's final save. Returns whether an interceptor has sent messages, which need another save.</summary>
     public async Task<bool> OnCommittingAsync(CancellationToken cancellationToken)
     {
-        if (_ofKey is not null && IContextOutbox.Find(context) is { HasLostMessagesOfState: true })
-        {
-            throw part.Refuse(
-                "Cannot store the state, because a rollback has undone a message from before its transaction or savepoint. To keep the "
-                + "message, call SaveChanges before BeginTransaction or CreateSavepoint. Otherwise, send it inside the transaction.");
-        }
-
         if (_ofKey is not null && IContextOutbox.Find(context) is { HasLostCommittedMessages: true })
         {
             throw part.Refuse(

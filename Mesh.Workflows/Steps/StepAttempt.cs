@@ -52,7 +52,6 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
     {
         StepFlow.Current = this;
         BackgroundFlow.Enter();
-        RetriedStep.Current = Run > 1 ? new(definition.Service, Origin.Key) : null;
         control.Connections?.Lease.Enter();
         var context = AmbientContext.Begin(Origin.Context);
         using var logScope = node.Log.BeginScope(new RequestLogScope(definition.Service, Origin.Key, Name));

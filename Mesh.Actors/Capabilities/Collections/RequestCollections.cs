@@ -58,7 +58,7 @@ internal sealed class RequestCollections(RequestAccess access, ICommittedEntries
     public Undo Mark()
     {
         var marked = _changes;
-        return () => !ReferenceEquals(Interlocked.Exchange(ref _changes, marked), marked);
+        return () => Interlocked.Exchange(ref _changes, marked);
     }
 
     /// <summary>Returns the value of an entry; null if there is none.</summary>

@@ -61,9 +61,7 @@ internal sealed class RequestSubscriptions(RequestMessages messages, DurableKey 
         {
             lock (_lock)
             {
-                var hasChanged = (_current, _exceedsLimit) != marked;
                 (_current, _exceedsLimit) = marked;
-                return hasChanged;
             }
         };
     }
@@ -77,7 +75,6 @@ internal sealed class RequestSubscriptions(RequestMessages messages, DurableKey 
             lock (_lock)
             {
                 _sent[count..].ForEach(message => messages.Add(message, Operation));
-                return false;
             }
         };
     }

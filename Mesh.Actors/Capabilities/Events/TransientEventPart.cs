@@ -36,7 +36,6 @@ internal sealed class TransientEventPart(UnitOfWork work, TransientPublisher pub
             {
                 _bytes = bytes;
                 _events.RemoveRange(count, _events.Count - count);
-                return false;
             }
         };
     }

@@ -74,10 +74,6 @@ internal sealed record Deferral(
     [JsonIgnore]
     public bool IsCancellation => Due is null;
 
-    /// <summary>What the sender has asked for. A sender that runs again asks for the same delay, but computes another due time.</summary>
-    [JsonIgnore]
-    public string Identity => FormattableString.Invariant($"\0{Name}\0{Delay?.Ticks}\0{(Delay is null ? Due?.UtcTicks : null)}");
-
     /// <exception cref="JsonException">The JSON is invalid.</exception>
     public static Deferral? Parse(byte[] json) => JsonSerializer.Deserialize<Deferral>(json) is { Method: not null } read ? read : null;
 

@@ -63,7 +63,4 @@ internal sealed record OutboxSettings(
 
     /// <summary>The types that <c>WithContext</c> accepts.</summary>
     public ContextTypes ContextTypes { get; init; } = ContextTypes.None;
-
-    /// <summary>Whether a key's method fails if it has sent in a <c>TransactionScope</c> that was not committed.</summary>
-    public bool RefusesUncommittedScopes { get; init; }
 }

@@ -5,12 +5,6 @@ namespace Mesh.Capabilities;
 /// <summary>Log events about the IDs and the cancellations of jobs: 2964 to 2969 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class JobIdLog
 {
-    [LoggerMessage(
-        2964, LogLevel.Warning,
-        "Message of an uncommitted scope is stored: a method of {Service} has sent in a TransactionScope that was not committed. The "
-        + "method's commit does not follow that scope. Send outside the scope. To roll back, throw an exception.")]
-    public static partial void SentInUncommittedScope(this ILogger log, string service);
-
     [LoggerMessage(2965, LogLevel.Information, "Job canceled: no further attempt of the job {Key} of {Service} begins, and no failure handler runs.")]
     public static partial void BegunJobCanceled(this ILogger log, string key, string service);
 
@@ -30,10 +24,4 @@ internal static partial class JobIdLog
         + "tenant that chooses the same ID can find, block or cancel the job. Return the tenant from IMeshSendFilter.GetJobKeyPrefix, or an "
         + "empty string if the callers may share IDs.")]
     public static partial void JobIdLacksPrefix(this ILogger log, string service);
-
-    [LoggerMessage(
-        2969, LogLevel.Warning,
-        "Message may be stored without its rows: '{Method}' to '{Service}' is saved by a DbContext that still shows a rolled-back change of "
-        + "{Entity} as stored. Call ChangeTracker.Clear() after the rollback, and then load, change and send again.")]
-    public static partial void SentFromStaleContext(this ILogger log, string method, string service, string entity);
 }

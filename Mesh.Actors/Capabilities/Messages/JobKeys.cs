@@ -65,7 +65,7 @@ internal static class JobKeys
     }
 
     /// <summary>Hashes everything that distinguishes two calls to one receiver.</summary>
-    public static byte[] HashCall(string method, byte[] arguments, RequestContext? context)
+    private static byte[] HashCall(string method, byte[] arguments, RequestContext? context)
     {
         using var content = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         content.AppendData(Encoding.UTF8.GetBytes($"\0{method}\0{context?.Identity ?? Guid.Empty:N}"));
@@ -74,6 +74,6 @@ internal static class JobKeys
     }
 
     /// <summary>Returns the key that a name always leads to.</summary>
-    public static string Derive(string name) =>
+    private static string Derive(string name) =>
         Prefix + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)).AsSpan(0, IdBytes));
 }

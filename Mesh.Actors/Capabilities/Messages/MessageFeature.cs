@@ -22,12 +22,10 @@ internal sealed class MessageFeature : IKeyFeature
 /// <summary>The messages and events of one call. They enter the key's outbox only if the call's changes are accepted.</summary>
 internal sealed class MessagePart : WorkPart
 {
-    private readonly string _service;
     private (int Position, OutgoingMessage[] Cancellations, List<Guid> SentLater)? _deletion;
 
     private MessagePart(UnitOfWork work)
     {
-        _service = work.Contract.Name;
         Outbox = (IKeyOutbox)work.Target;
         Messages = new(work.Access, Outbox.Settings)
         {
@@ -61,13 +59,13 @@ internal sealed class MessagePart : WorkPart
         return () =>
         {
             _deletion = marked;
-            return undoSends();
+            undoSends();
         };
     }
 
     public override Undo MarkSends() => Messages.Mark();
 
-    public override void Validate() => Messages.Validate(_service);
+    public override void Validate() => Messages.Validate();
 
     public override void Apply()
     {

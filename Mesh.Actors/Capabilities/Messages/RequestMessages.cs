@@ -81,23 +81,16 @@ internal sealed class RequestMessages(RequestAccess access, OutboxSettings setti
         }
     }
 
-    /// <summary>Fails the request, or logs a warning, if it has sent in a scope that was not committed.</summary>
-    public void Validate(string service)
+    /// <summary>Fails the request if it has sent in a scope that was not committed.</summary>
+    public void Validate()
     {
-        if (_scoped is not { HasUncommitted: true })
-        {
-            return;
-        }
-
-        if (settings.RefusesUncommittedScopes)
+        if (_scoped is { HasUncommitted: true })
         {
             throw new InvalidOperationException(
                 "Cannot store the method's changes, because it has sent a message in a TransactionScope that was not committed. Remove the "
                 + "scope: the method already runs in one transaction. To roll back, throw an exception, or use BeginTransaction on the "
                 + "context of IMeshDb.");
         }
-
-        settings.Log.Of($"{service} scope").SentInUncommittedScope(service);
     }
 
     /// <inheritdoc cref="UnitOfWork.Mark"/>
@@ -110,7 +103,6 @@ internal sealed class RequestMessages(RequestAccess access, OutboxSettings setti
             {
                 _bytes = bytes;
                 _sent.RemoveRange(count, _sent.Count - count);
-                return false;
             }
         };
     }

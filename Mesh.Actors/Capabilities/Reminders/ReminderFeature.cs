@@ -53,10 +53,8 @@ internal sealed class ReminderPart(IKeyReminders key, RequestAccess access) : Wo
         var marked = Current;
         return () =>
         {
-            var hasChanged = Current != marked;
             _before = marked;
             _reminders?.Restore(marked);
-            return hasChanged;
         };
     }
 }

@@ -5,8 +5,7 @@ namespace Mesh.Capabilities;
 /// <summary>What the rollbacks of one call have done to the state. Finds later changes that Mesh must refuse.</summary>
 /// <param name="codec">Serializes the state.</param>
 /// <param name="writeState">Returns the JSON of the call's current state.</param>
-/// <param name="check">The check of the service's <see cref="RollbackRule"/>; null for none.</param>
-internal sealed class RestoredState<T>(ValueJson<T> codec, Func<byte[]> writeState, IRestoredStateCheck? check)
+internal sealed class RestoredState<T>(ValueJson<T> codec, Func<byte[]> writeState)
     where T : class
 {
     private Dictionary<T, byte[]> _replaced = []; // mutable objects that the method may still hold, with their JSON at the rollback
@@ -25,23 +24,12 @@ internal sealed class RestoredState<T>(ValueJson<T> codec, Func<byte[]> writeSta
         return chosen;
     }
 
-    /// <summary>Records a rollback. Returns whether it has changed the state.</summary>
-    public bool OnRolledBack(byte[] undone, byte[] restored)
-    {
-        _restored = restored;
-        if (AreEqual(undone, restored))
-        {
-            return false;
-        }
-
-        check?.OnUndone(undone);
-        return true;
-    }
+    /// <summary>Records the JSON of the state after a rollback.</summary>
+    public void OnRolledBack(byte[] restored) => _restored = restored;
 
     /// <summary>Checks the changes since the latest rollback, at a savepoint or the call's end. Returns <see cref="Refusal"/>.</summary>
     public string? Check()
     {
-        Refusal = check?.FindRefusal(_restored, writeState) ?? Refusal;
         if (_replaced.Count == 0)
         {
             return Refusal;

@@ -68,9 +68,6 @@ internal sealed partial class StateInMemory<T> : KeyState
         private bool _isCleared;
         private bool _hasEnded;
 
-        public override bool HasChanges =>
-            _change != Change.None || (_value is not null && !IsImmutable && !WriteValue().AsSpan().SequenceEqual(_originalJson));
-
         public T Value
         {
             get
@@ -100,22 +97,21 @@ internal sealed partial class StateInMemory<T> : KeyState
             work?.OnKeyDeleted();
         }
 
-        public override Undo Mark(RollbackRule rule)
+        public override Undo Mark()
         {
-            var restored = _restored ??= new(key._json, WriteValue, rule.CreateCheck());
+            var restored = _restored ??= new(key._json, WriteValue);
             var refusal = restored.Check();
             var marked = (Value: _value, _originalJson, Change: _change, _isCleared);
             var markedJson = _value is null || IsImmutable ? null : WriteValue();
             return () =>
             {
-                var (latest, latestChange) = (_value, _change);
-                if (latest is null && marked.Value is null && latestChange == marked.Change)
+                var latest = _value;
+                if (latest is null && marked.Value is null && _change == marked.Change)
                 {
                     restored.Refusal = refusal;
-                    return false; // the method has not used the state
+                    return; // the method has not used the state
                 }
 
-                var undoneJson = WriteValue();
                 (_value, _originalJson, _change, _isCleared) = marked;
                 var json = markedJson ?? WriteValue();
                 if (!IsImmutable)
@@ -125,7 +121,7 @@ internal sealed partial class StateInMemory<T> : KeyState
                 }
 
                 restored.Refusal = refusal;
-                return restored.OnRolledBack(undoneJson, json) || latestChange != marked.Change;
+                restored.OnRolledBack(json);
             };
         }
 

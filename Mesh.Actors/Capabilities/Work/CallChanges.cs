@@ -28,11 +28,8 @@ internal abstract class RequestState : CallChanges
     /// <inheritdoc/>
     public sealed override RequestState State => this;
 
-    /// <summary>Whether the call has assigned, cleared or changed the state so far.</summary>
-    public abstract bool HasChanges { get; }
-
     /// <summary>Creates a savepoint. Returns a function that restores the state.</summary>
-    public abstract Undo Mark(RollbackRule rule);
+    public abstract Undo Mark();
 
     /// <inheritdoc cref="CallChanges.EndAsync"/>
     public abstract void End();

@@ -1,5 +1,4 @@
 namespace Mesh.Capabilities;
 
 /// <summary>Undoes the changes of a call since a savepoint. It can run several times.</summary>
-/// <returns>Whether it has undone more than messages and events.</returns>
-internal delegate bool Undo();
+internal delegate void Undo();

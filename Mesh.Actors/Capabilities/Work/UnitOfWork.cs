@@ -96,14 +96,14 @@ internal sealed class UnitOfWork : CallChanges
     }
 
     /// <summary>Creates a savepoint. Returns a function that undoes what the call changes and sends from now on.</summary>
-    /// <remarks>If the rule keeps the state, the function discards only messages and events.</remarks>
-    public Undo Mark(RollbackRule rule)
+    /// <param name="keepsState">Whether the function discards only messages and events.</param>
+    public Undo Mark(bool keepsState)
     {
         var marks = new Dictionary<WorkPart, Undo>();
         lock (Access)
         {
             _initialMarks ??= [];
-            _keepsState = rule.KeepsState;
+            _keepsState = keepsState;
         }
 
         for (var part = _firstPart; part is not null; part = part.Next)
@@ -111,16 +111,14 @@ internal sealed class UnitOfWork : CallChanges
             marks[part] = MarkPart(part);
         }
 
-        var undoState = _keepsState ? null : State.Mark(rule);
+        var undoState = _keepsState ? null : State.Mark();
         return () =>
         {
-            var hasChanged = undoState?.Invoke() ?? false;
+            undoState?.Invoke();
             for (var part = _firstPart; part is not null; part = part.Next)
             {
-                hasChanged |= (marks.GetValueOrDefault(part) ?? _initialMarks[part])();
+                (marks.GetValueOrDefault(part) ?? _initialMarks[part])();
             }
-
-            return hasChanged;
         };
     }
 

@@ -10,7 +10,7 @@ internal abstract class WorkPart
     public virtual Undo Mark() => MarkSends();
 
     /// <summary>Like <see cref="Mark"/>, but the function discards only messages and events.</summary>
-    public virtual Undo MarkSends() => static () => false;
+    public virtual Undo MarkSends() => static () => { };
 
     /// <summary>Returns the failure that counts instead of an exception of the method or a filter; null if the part knows none.</summary>
     public virtual Exception? FindCause(Exception exception) => null;

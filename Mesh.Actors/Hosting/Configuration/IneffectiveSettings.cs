@@ -26,8 +26,6 @@ internal static class IneffectiveSettings
         new("expire-after", (service, isGiven) => service.ExpireAfter > TimeSpan.Zero && !service.IsDurable && !isGiven("forget-after"),
             "it applies only to stored state, and this node stores none for the service. For state in memory, set forget-after."),
         new("message-order", (service, _) => service.MessageOrder == MessageOrder.Strict && !service.ReceivesMessages, OnlyStored),
-        new("repeated-sends", (service, _) => service.RepeatedSends == RepeatedSends.Deliver && !service.ReceivesMessages,
-            "it applies only to services whose messages are in a store. Configure a store, or remove the setting.", ChecksDefault: false),
         new("max-queue-wait", (service, _) => service is { MaxQueueWait: not null, ShedsLoad: false },
             "it applies only with load-shedding = on. Remove one of the two settings."),
         new("max-staleness", (service, _) => service.StaleReads == StaleReads.Never,
@@ -90,8 +88,7 @@ internal static class IneffectiveSettings
             }
 
             // A default is usually meant for some of the services only.
-            if (rule.ChecksDefault && IsGiven($"{Defaults}.{rule.Key}") && offered.Length > 0
-                && offered.All(service => HasNoEffect(rule, service)))
+            if (IsGiven($"{Defaults}.{rule.Key}") && offered.Length > 0 && offered.All(service => HasNoEffect(rule, service)))
             {
                 yield return ($"{Defaults}.{rule.Key}", rule.Why);
             }
@@ -113,6 +110,5 @@ internal static class IneffectiveSettings
     /// <param name="Key">The last part of the setting's path.</param>
     /// <param name="HasNoEffect">Takes a service, and a function that says whether another setting is given for it.</param>
     /// <param name="Why">The reason and the remedy.</param>
-    /// <param name="ChecksDefault">False for a default that every application should state, even before one of its services needs it.</param>
-    private sealed record Rule(string Key, Func<ServiceDefinition, Func<string, bool>, bool> HasNoEffect, string Why, bool ChecksDefault = true);
+    private sealed record Rule(string Key, Func<ServiceDefinition, Func<string, bool>, bool> HasNoEffect, string Why);
 }

@@ -135,9 +135,6 @@ public sealed record MeshOptions(
     /// <summary>How long the inbox keeps the ID of a durable send.</summary>
     internal TimeSpan InboxRetention { get; init; }
 
-    /// <summary>Whether a context cannot save messages while it shows a rolled-back change as stored.</summary>
-    internal bool RefusesStaleSends { get; init; }
-
     /// <summary>Whether the leases of jobs follow the clock of the database.</summary>
     internal bool UsesDatabaseClock { get; init; }
 

@@ -104,7 +104,6 @@ public static class MeshOptionsReader
             BackgroundConnections = settings.NumberOr("auto", "mesh.state.background-connections", 1, 10_000),
             ConcurrentStarts = settings.Number("mesh.workflows.concurrent-starts", 1, 1_024),
             AlwaysOpensStore = settings.Flag("mesh.state.always-open"),
-            RefusesStaleSends = settings.Flag("mesh.state.refuse-stale-sends"),
             UsesDatabaseClock = settings.Choice("mesh.state.lease-clock", ["node", "database"]) == "database",
             InboxRetention = settings.Duration("mesh.state.inbox-retention", Minute, TimeSpan.FromDays(365)),
             Upstreams = UpstreamReader.Read(settings),

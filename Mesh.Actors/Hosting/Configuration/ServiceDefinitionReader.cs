@@ -36,15 +36,6 @@ internal static class ServiceDefinitionReader
     internal static ServiceDefinition ReadDefaults(SettingsReader settings, RequestLimits requests) =>
         Definition(settings, requests, Defaults, string.Empty, null);
 
-    /// <summary>Reads <c>on-rollback</c>, which a process without a node needs too.</summary>
-    internal static OnRollback ReadOnRollback(SettingsReader settings, string section = Defaults) =>
-        settings.Choice($"{section}.on-rollback", ["unspecified", "restore-state", "keep-state"], $"{Defaults}.on-rollback") switch
-        {
-            "restore-state" => OnRollback.RestoreState,
-            "keep-state" => OnRollback.KeepState,
-            _ => OnRollback.Unspecified,
-        };
-
     /// <summary>Rejects a service added in code whose name or class is invalid.</summary>
     internal static void Check(string name, Type type)
     {
@@ -138,9 +129,6 @@ internal static class ServiceDefinitionReader
         MessageOrder = settings.Choice($"{section}.message-order", ["relaxed", "strict"], $"{Defaults}.message-order") == "strict"
             ? MessageOrder.Strict
             : MessageOrder.Relaxed,
-        RepeatedSends = settings.Choice($"{section}.repeated-sends", ["unspecified", "deliver"], $"{Defaults}.repeated-sends") == "deliver"
-            ? RepeatedSends.Deliver
-            : RepeatedSends.Unspecified,
         MessageAttempts = settings.NumberOr("unlimited", $"{section}.message-attempts", 1, MaxAttempts, $"{Defaults}.message-attempts"),
         ReminderAttempts = settings.NumberOr("unlimited", $"{section}.reminder-attempts", 1, MaxAttempts, $"{Defaults}.reminder-attempts"),
         MaxRetryDelay = settings.Duration(
@@ -165,7 +153,9 @@ internal static class ServiceDefinitionReader
             "off" => SharedCommits.Off,
             _ => SharedCommits.Auto,
         },
-        OnRollback = ReadOnRollback(settings, section),
+        OnRollback = settings.Choice($"{section}.on-rollback", ["restore-state", "keep-state"], $"{Defaults}.on-rollback") == "keep-state"
+            ? OnRollback.KeepState
+            : OnRollback.RestoreState,
         DeactivateTimeout = settings.Duration(
             $"{section}.deactivate-timeout",
             TimeSpan.FromMilliseconds(10),

@@ -54,9 +54,8 @@ internal sealed class LivePart : WorkPart, IKeyActivation
         var (marked, undoTimers) = ((_keepsActive, _isKeyDeleted), Timers.Mark());
         return () =>
         {
-            var hasChanged = undoTimers() || (_keepsActive, _isKeyDeleted) != marked;
+            undoTimers();
             (_keepsActive, _isKeyDeleted) = marked;
-            return hasChanged;
         };
     }
 

@@ -71,19 +71,16 @@ internal sealed class TimerChanges(RequestAccess access, Func<IEnumerable<string
         }
     }
 
-    private bool Restore(KeyValuePair<string, TimerSetting?>[] settings, bool stopsAll)
+    private void Restore(KeyValuePair<string, TimerSetting?>[] settings, bool stopsAll)
     {
         lock (_settings)
         {
-            var hasChanged = _stopsAll != stopsAll || !_settings.SequenceEqual(settings);
             _stopsAll = stopsAll;
             _settings.Clear();
             foreach (var (name, setting) in settings)
             {
                 _settings[name] = setting;
             }
-
-            return hasChanged;
         }
     }
 

@@ -82,7 +82,7 @@ internal sealed class JobDelivery(
             delays.Add(key.Service, DelayOutcome.Due);
         }
 
-        var result = await calls.RunAsync(context, job, changes, turn, isRetry, attempt.Final, isJob: true).ConfigureAwait(false);
+        var result = await calls.RunAsync(context, job, changes, turn, attempt.Final, isJob: true).ConfigureAwait(false);
         if (result.End == AttemptEnd.Succeeded)
         {
             JobOutcome outcome = attempt.Final is { } final

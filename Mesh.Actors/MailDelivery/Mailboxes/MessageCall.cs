@@ -14,14 +14,14 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
 {
     /// <summary>Calls a message's method, or the failure handler if the message has a final failure.</summary>
     public async Task<AttemptResult> RunAsync<TState>(
-        DurableKeyContext<TState> context, DecodedMessage message, KeyChanges<TState> changes, RunningTurn turn, bool isRetry,
-        FinalFailure? final, bool isJob = false)
+        DurableKeyContext<TState> context, DecodedMessage message, KeyChanges<TState> changes, RunningTurn turn, FinalFailure? final,
+        bool isJob = false)
         where TState : class, new()
     {
         var hold = message.Call is { Deferral: null, DelayName: { } name }
             ? await DelayedMessages.FindHoldAsync(context, message.Seq, name).ConfigureAwait(false)
             : null;
-        return hold ?? AttemptResult.FromCall(await CallAsync(context, message, changes, turn, isRetry, final, isJob).ConfigureAwait(false));
+        return hold ?? AttemptResult.FromCall(await CallAsync(context, message, changes, turn, final, isJob).ConfigureAwait(false));
     }
 
     /// <summary>Logs a warning for an event that was published before the due time of a reminder that has already run.</summary>
@@ -39,8 +39,8 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
 
     /// <summary>Returns null if the message is done.</summary>
     private async Task<DeliveryFailure?> CallAsync<TState>(
-        DurableKeyContext<TState> context, DecodedMessage message, KeyChanges<TState> changes, RunningTurn turn, bool isRetry,
-        FinalFailure? final, bool isJob)
+        DurableKeyContext<TState> context, DecodedMessage message, KeyChanges<TState> changes, RunningTurn turn, FinalFailure? final,
+        bool isJob)
         where TState : class, new()
     {
         var key = context.Key;
@@ -86,19 +86,15 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         var answer = changes.RunningAnswer = final is null && stored.ReplyTo is { } replyTo ? new(replyTo) : null;
         var outbox = ((IKeyOutbox)changes).Settings;
         var statelessCall = context.Service.Class is { IsStateless: true } ? RunningCall.Own : null;
-        var sendRule = RepeatedSendRule.Get(context.Served.Definition);
-        var sends = statelessCall is null ? null : sendRule.Begin(key, context.Served.Definition, id, options);
+        var sends = statelessCall is null ? null : new MessageSends();
         statelessCall?.Sends = sends;
         changes.RunningChecks = key.Service == TopicKey.Service ? stored.Checks?.WithFilters(outbox.GetSendFilters()) : null;
         changes.RunningSentAt = key.Service == TopicKey.Service ? message.FindQueueTime(context.Clock.GetUtcNow()) : null;
-        var retried = isRetry && final is null ? RunningCall.CurrentChain : null;
-        retried?.IsRetry = true;
         RunningCall.Own?.HoldsJobId = message.IsDeferredJob;
         RunningCall.Own?.Job = JobChains.Describe(message, job);
         var failure = DeliveryFilters.Run(outbox, key, context.Service.Class?.Contract, stored)
             ?? await turn.CallAsync(context.Service, changes, call, context.Settings.MaxPayloadBytes).ConfigureAwait(false);
         statelessCall?.Sends = null;
-        retried?.IsRetry = false;
         RunningCall.Own?.HoldsJobId = false;
         RunningCall.Own?.Job = null;
         changes.RunningChecks = null;
@@ -110,7 +106,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         context.EndBackgroundMethod();
         if (sends is not null && failure is not null)
         {
-            failure = await sendRule.EndFailedAsync(context, message, sends, failure.Value).ConfigureAwait(false);
+            failure = await SendIdRenewal.EndFailedAsync(context, message, sends, failure.Value).ConfigureAwait(false);
         }
 
         if (failure is null && final is not null)

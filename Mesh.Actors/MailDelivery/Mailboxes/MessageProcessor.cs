@@ -415,7 +415,7 @@ internal sealed class MessageProcessor<TState>(
         _running = new(message, tries, attempt.IsJob);
         var result = attempt.IsJob
             ? await jobs.RunAsync(context, new(message, message.AddCrashes(tries), attempt.Final, _jobRows), changes, turn).ConfigureAwait(false)
-            : await calls.RunAsync(context, message, changes, turn, isRetry, attempt.Final).ConfigureAwait(false);
+            : await calls.RunAsync(context, message, changes, turn, attempt.Final).ConfigureAwait(false);
         _running = null;
         return result;
     }

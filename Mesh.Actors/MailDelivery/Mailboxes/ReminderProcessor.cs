@@ -226,10 +226,7 @@ internal sealed class ReminderProcessor<TState>(
         var options = context.Service.Class?.FindOptions(call.Method);
         context.BeginBackgroundMethod(RequestKind.Reminder, name, options);
         var occurrence = new BackgroundCall(RequestKind.Reminder, requestId, call, reminder.Due) { Options = options };
-        var retried = reminder.Tries > 0 || reminder.UnknownEnds > 0 || reminder.Error is not null ? RunningCall.CurrentChain : null;
-        retried?.IsRetry = true;
         var failure = await turn.CallAsync(context.Service, changes, occurrence, context.Settings.MaxPayloadBytes).ConfigureAwait(false);
-        retried?.IsRetry = false;
         context.EndBackgroundMethod();
         return failure;
     }

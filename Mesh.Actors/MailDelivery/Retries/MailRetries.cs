@@ -12,27 +12,9 @@ internal readonly record struct MailRetries(int? MaxAttempts, TimeSpan MaxDelay)
     public const int PersistentFailures = 10;
 
     private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan MaxWindow = TimeSpan.FromDays(1);
 
     /// <summary>The rules for the messages and events of a service that does not change them.</summary>
     public static MailRetries Default { get; } = new(ServiceDefinition.DefaultMessageAttempts, ServiceDefinition.DefaultMaxRetryDelay);
-
-    /// <summary>The sum of all delays before the retries end, or one day if that is shorter. No single delay is longer.</summary>
-    public TimeSpan Window
-    {
-        get
-        {
-            var (retries, window) = ((MaxAttempts ?? int.MaxValue) - 1, TimeSpan.Zero);
-            var failures = 0;
-            for (; failures < retries && GetDelay(failures) < MaxDelay && window < MaxWindow; failures++)
-            {
-                window += GetDelay(failures);
-            }
-
-            var seconds = window.TotalSeconds + ((retries - failures) * MaxDelay.TotalSeconds);
-            return TimeSpan.FromSeconds(Math.Min(seconds, MaxWindow.TotalSeconds));
-        }
-    }
 
     public static MailRetries ForMessages(ServiceDefinition service) => new(service.MessageAttempts, service.MaxRetryDelay);
 

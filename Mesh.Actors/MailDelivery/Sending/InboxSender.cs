@@ -10,12 +10,10 @@ namespace Mesh.MailDelivery;
 /// <param name="external">Records the messages.</param>
 /// <param name="scopes">Stores the messages of a send in a <see cref="TransactionScope"/>.</param>
 /// <param name="retention">How long the inbox keeps a message ID.</param>
-/// <param name="getRule">Returns the rule of a service.</param>
 /// <param name="counts">Counts the outcomes.</param>
 /// <param name="clock">The clock of deadlines.</param>
 internal sealed class InboxSender(
-    ExternalMessages external, ScopeSender scopes, TimeSpan retention, Func<string, RepeatedSendRule> getRule, SendCounts counts,
-    TimeProvider clock)
+    ExternalMessages external, ScopeSender scopes, TimeSpan retention, SendCounts counts, TimeProvider clock)
 {
     private const int MaxIdLength = 1_024;
 
@@ -39,9 +37,7 @@ internal sealed class InboxSender(
             scopes.ThrowIfCannotJoin(transaction);
         }
 
-        var ids = RunningCall.Own is { Sends: { } attempt } own
-            ? getRule(own.Service).CreateIds(attempt, options.MessageId, retention, isInScope: transaction is not null)
-            : new(options.MessageId, retention, attempt: null);
+        var ids = new SendIds(options.MessageId, retention, RunningCall.Own?.Sends);
         var recorded = external.Record(write, context, sender: null, ids.CreateJobKeys());
         if (recorded.Count == 0)
         {
@@ -52,16 +48,14 @@ internal sealed class InboxSender(
             ? await CommitAsync(recorded, options, ids, cancellationToken).ConfigureAwait(false)
             : scopes.IsStoreInMemory ? await HoldAsync(transaction, recorded, options, ids, cancellationToken).ConfigureAwait(false)
             : await JoinAsync(transaction, recorded, options, ids, cancellationToken).ConfigureAwait(false);
-        if (options.MessageId is null && FindRetriedWork() is { } retried)
-        {
-            getRule(retried.Service).OnSentInRetry(external, retried, result);
-        }
 
-        var duplicates = items.ExceptBy(result.Stored.Select(stored => stored.Id), item => item.Id).DistinctBy(item => item.Receiver);
-        foreach (var message in ids.CanBeDuplicate ? duplicates.Select(item => item.Messages[0]) : [])
+        // Without a message ID, an ID that the inbox already has belongs to a retry of this same send.
+        if (options is { MessageId: not null, OnDuplicate: { } onDuplicate })
         {
-            ids.OnDuplicate(external, message);
-            options.OnDuplicate?.Invoke(message.To.Service, message.To.Key);
+            foreach (var duplicate in items.ExceptBy(result.Stored.Select(stored => stored.Id), item => item.Id))
+            {
+                onDuplicate(duplicate.Receiver.Service, duplicate.Receiver.Key);
+            }
         }
     }
 
@@ -156,17 +150,6 @@ internal sealed class InboxSender(
             external.Store.Notify(recorded.ConvertAll(pending => pending.Message));
         };
         return (items, new(CommitOutcome.Committed) { Stored = items });
-    }
-
-    /// <summary>Returns the key whose message, reminder or step is being retried by the current code; null outside a retry.</summary>
-    private static DurableKey? FindRetriedWork()
-    {
-        if (RunningCall.CurrentChain is { BelongsToRetry: true } chain)
-        {
-            return new(chain.Service, chain.Key);
-        }
-
-        return RetriedStep.Current is { } step ? new(step.Service, step.Key) : null;
     }
 
     private static void Validate(SendOptions options)

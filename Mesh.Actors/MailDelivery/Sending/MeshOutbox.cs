@@ -1,5 +1,4 @@
 using System.Data;
-using Mesh.Configuration;
 using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
@@ -15,12 +14,6 @@ internal sealed class MeshOutbox(ExternalMessages external, TimeProvider clock) 
     private readonly AscendingIds _ids = new(clock);
 
     public ExternalMessages Messages => external;
-
-    /// <summary>The choice for code outside a key. That code has no state, so the choice affects only its unsaved messages.</summary>
-    public OnRollback OnRollback { get; init; }
-
-    /// <summary>The value of <c>mesh.state.refuse-stale-sends</c>.</summary>
-    public bool RefusesStaleSends { get; init; }
 
     /// <exception cref="InvalidOperationException">The store is not PostgreSQL.</exception>
     public void ThrowIfUnsupported()

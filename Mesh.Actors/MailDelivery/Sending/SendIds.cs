@@ -8,7 +8,7 @@ namespace Mesh.MailDelivery;
 /// <param name="messageId">The send's <see cref="SendOptions.MessageId"/>; null for none.</param>
 /// <param name="retention">How long the inbox keeps a message ID.</param>
 /// <param name="attempt">Collects the IDs that the next attempt of a running message needs; null if there is no such message.</param>
-internal class SendIds(string? messageId, TimeSpan retention, MessageSends? attempt)
+internal sealed class SendIds(string? messageId, TimeSpan retention, MessageSends? attempt)
 {
     /// <summary>
     /// How long the inbox keeps a random ID. A send without a message ID gets a random ID, which must outlast only the retries before its
@@ -16,12 +16,9 @@ internal class SendIds(string? messageId, TimeSpan retention, MessageSends? atte
     /// </summary>
     private static readonly TimeSpan RandomIdRetention = TimeSpan.FromHours(1);
 
-    /// <summary>Whether an ID that the inbox already has belongs to an earlier send. A random ID belongs to a retry of this send.</summary>
-    public virtual bool CanBeDuplicate => messageId is not null;
+    public ChooseJobKey CreateJobKeys() => messageId is null ? JobKeys.Unique : JobKeys.FromMessageId(messageId);
 
-    public virtual ChooseJobKey CreateJobKeys() => messageId is null ? JobKeys.Unique : JobKeys.FromMessageId(messageId);
-
-    public virtual InboxItem[] CreateItems(List<PendingMessage> recorded)
+    public InboxItem[] CreateItems(List<PendingMessage> recorded)
     {
         // No later send can repeat only some of the jobs under a random ID, so those jobs share one row of the inbox.
         var receivers = recorded.GroupBy(
@@ -38,10 +35,5 @@ internal class SendIds(string? messageId, TimeSpan retention, MessageSends? atte
         }
 
         return items;
-    }
-
-    /// <summary>Called with the first message to each receiver for which the inbox has dropped this send.</summary>
-    public virtual void OnDuplicate(ExternalMessages external, OutgoingMessage message)
-    {
     }
 }

@@ -27,8 +27,4 @@ internal static partial class SendLog
     [LoggerMessage(2764, LogLevel.Information, "Message discarded: '{Method}' to '{Service}' was sent in a transaction that was not "
         + "committed")]
     public static partial void MessageRolledBack(this ILogger log, string method, string service);
-
-    [LoggerMessage(2765, LogLevel.Warning, "Message kept after a rollback: '{Method}' to '{Service}' is stored with a later save of "
-        + "{Entity}, whose values may have changed. If that save is not a retry, call ChangeTracker.Clear() after the rollback")]
-    public static partial void MessageKept(this ILogger log, string method, string service, string entity);
 }

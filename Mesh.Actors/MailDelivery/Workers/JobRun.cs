@@ -123,7 +123,7 @@ internal sealed class JobRun : IKeyHandler, IReplySink
 
         return JobDelivery.GetKind(_context, _job).IsJob()
             ? await _support.Delivery.RunAsync(_context, new(_job, tries, final, Rows: []), changes, turn).ConfigureAwait(false)
-            : await _support.Calls.RunAsync(_context, _job, changes, turn, isRetry: _job.Error is not null, final).ConfigureAwait(false);
+            : await _support.Calls.RunAsync(_context, _job, changes, turn, final).ConfigureAwait(false);
     }
 
     private JobDecline? TryDecline(AttemptResult result) =>

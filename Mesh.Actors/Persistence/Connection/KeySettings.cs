@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Text.Json;
 using Mesh.TypedServices;
 
@@ -16,8 +17,8 @@ internal sealed record KeySettings(int MaxPayloadBytes)
     /// <summary>Whether <c>mesh.state.lease-clock</c> is <c>database</c>.</summary>
     public bool UsesDatabaseClock { get; init; }
 
-    /// <summary>The value of <c>mesh.state.refuse-stale-sends</c>.</summary>
-    public bool RefusesStaleSends { get; init; }
+    /// <summary>The names of the services that have <c>on-rollback = keep-state</c>.</summary>
+    public FrozenSet<string> KeepStateServices { get; init; } = [];
 
     /// <summary>The value of <c>mesh.state.store-exceptions</c>.</summary>
     public bool StoresExceptions { get; init; } = true;

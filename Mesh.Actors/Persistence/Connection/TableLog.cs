@@ -7,8 +7,8 @@ internal static partial class TableLog
 {
     [LoggerMessage(2775, LogLevel.Warning, "A rolled-back change of an entity is not stored: a method of '{Service}' changed {Entity} in "
         + "a transaction or savepoint that was rolled back, and the context still tracks that entity. Assigning the same values again has "
-        + "no effect, but the method's other changes, messages and jobs are committed. Call ChangeTracker.Clear() after the rollback, and "
-        + "load the entity again to repeat the change")]
+        + "no effect, but the method's other changes are committed. Call ChangeTracker.Clear() after the rollback, and load the entity "
+        + "again to repeat the change")]
     public static partial void RolledBackChangeNotStored(this ILogger log, string entity, string service);
 
     [LoggerMessage(2780, LogLevel.Warning, "Table changes were rolled back, so a method of '{Service}' must run again. {Reason}")]
@@ -17,17 +17,6 @@ internal static partial class TableLog
     [LoggerMessage(2781, LogLevel.Warning, "Failed to dispose of the scope of a call to '{Service}', or to run its transaction "
         + "interceptors. The call's outcome is not affected")]
     public static partial void ScopeDisposalFailed(this ILogger log, Exception exception, string service);
-
-    [LoggerMessage(2784, LogLevel.Warning, "A rollback has undone changes of a key: a method of '{Service}' changed its state, "
-        + "collections, reminders, timers or subscriptions in a transaction or savepoint that was rolled back. If that is intended, and no "
-        + "code undoes those changes too, set on-rollback = restore-state for the service or in mesh.service-defaults. To keep such "
-        + "changes, set on-rollback = keep-state")]
-    public static partial void KeyChangesRolledBack(this ILogger log, string service);
-
-    [LoggerMessage(2785, LogLevel.Warning, "Message discarded although its rows are saved: '{Method}' to '{Service}' was sent in a "
-        + "transaction that was rolled back, and a later save does not count as a repetition. If the message still applies, "
-        + "send it again. Otherwise, call ChangeTracker.Clear() after the rollback")]
-    public static partial void SaveNotRepeated(this ILogger log, string method, string service);
 
     [LoggerMessage(2786, LogLevel.Warning, "Earlier row or message was rolled back: '{Name}' of '{Service}' was added before a "
         + "transaction or savepoint, but saved inside it. To keep it, call SaveChanges first. Otherwise, add it inside the transaction")]

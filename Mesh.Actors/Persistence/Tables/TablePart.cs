@@ -36,7 +36,6 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     private Exception? _failure; // fails the call even if the method catches it
     private volatile bool _hasEnded;
     private bool _isEnlisted;
-    private bool _hasUndoneChanges; // reported only if the call succeeds, because a failure undoes everything anyway
 
     private TablePart(UnitOfWork work, MeshCallKind kind)
     {
@@ -59,11 +58,6 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// one transaction.
     /// </summary>
     public bool CanWrite => !_work.Access.IsReadOnly && _kind != MeshCallKind.Hook;
-
-    /// <inheritdoc cref="RequestState.HasChanges"/>
-    public bool HasChangedState => _work.State.HasChanges;
-
-    public RollbackRule RollbackRule => field ??= Services.GetRequiredService<RollbackRules>().Get(_work.Contract.Name);
 
     /// <summary>The number of messages that the call has sent with <see cref="IMessages"/>, or has saved with its context.</summary>
     public int SentCount => (_work.FindPart<MessagePart>()?.Messages.Count ?? 0) + _inserted.Count;
@@ -139,17 +133,8 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// <summary>Records messages that an outbox has inserted in the transaction.</summary>
     public void OnInserted(IEnumerable<OutgoingMessage> messages) => _inserted.AddRange(messages);
 
-    /// <inheritdoc cref="UnitOfWork.Mark"/>
-    public Undo MarkCall()
-    {
-        var undo = _work.Mark(RollbackRule);
-        return () =>
-        {
-            var hasChanged = undo();
-            _hasUndoneChanges |= hasChanged;
-            return hasChanged;
-        };
-    }
+    /// <summary>Creates a savepoint of the call. The service's <c>on-rollback</c> decides whether the savepoint covers the key's state.</summary>
+    public Undo MarkCall() => _work.Mark(keepsState: Services.GetRequiredService<KeySettings>().KeepStateServices.Contains(_work.Contract.Name));
 
     /// <summary>Reports that a rollback has undone a row that was unsaved when the savepoint was created.</summary>
     public void OnEarlierRowRolledBack(string entity) =>
@@ -163,11 +148,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     public override Undo MarkSends()
     {
         var count = _inserted.Count;
-        return () =>
-        {
-            _inserted.RemoveRange(count, _inserted.Count - count);
-            return false;
-        };
+        return () => _inserted.RemoveRange(count, _inserted.Count - count);
     }
 
     /// <summary>Returns the exception for a misuse. The call then stores nothing, even if the method catches the exception.</summary>
@@ -286,11 +267,6 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// <inheritdoc/>
     public override void Apply()
     {
-        if (_hasUndoneChanges)
-        {
-            RollbackRule.OnChangesUndone(_node, _work.Contract.Name);
-        }
-
         if (_transaction is not null)
         {
             _work.Target.Enlist(this);

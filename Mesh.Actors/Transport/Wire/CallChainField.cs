@@ -9,30 +9,18 @@ internal static class CallChainField
     private const int MaxServiceBytes = 63;
     private const int MaxKeyChars = 64; // shown in messages only; calls are compared by id
 
-    /// <summary>The service of an extra entry, which says that the chain belongs to a retry. Older nodes pass it on like a call.</summary>
-    private const string RetryMark = "$retry";
-
     /// <summary>Upper bound of the field's length.</summary>
-    public static int SizeOf(CallChain chain) =>
-        1 + (LengthOf(chain) * (8 + 2 + MaxServiceBytes + 2 + (MaxKeyChars * 3))) + 8 + 2 + RetryMark.Length + 2;
+    public static int SizeOf(CallChain chain) => 1 + (LengthOf(chain) * (8 + 2 + MaxServiceBytes + 2 + (MaxKeyChars * 3)));
 
     public static void Write(ref EntryWriter writer, CallChain chain)
     {
-        var marks = chain.BelongsToRetry ? 1 : 0;
-        var length = Math.Min(LengthOf(chain), CallChain.MaxLength - marks);
-        writer.WriteByte((byte)(length + marks));
+        var length = LengthOf(chain);
+        writer.WriteByte((byte)length);
         for (var call = chain; length > 0; length--, call = call.Caller!)
         {
             writer.WriteUInt64(call.Id);
             writer.WriteText(call.Service);
             writer.WriteText(call.Key.AsSpan(0, Math.Min(call.Key.Length, MaxKeyChars)));
-        }
-
-        if (marks > 0)
-        {
-            writer.WriteUInt64(0);
-            writer.WriteText(RetryMark);
-            writer.WriteText("");
         }
     }
 
@@ -51,10 +39,7 @@ internal static class CallChainField
             calls[i] = (entry.ReadUInt64(), entry.ReadPlainText(MaxServiceBytes), entry.ReadText());
         }
 
-        var chain = calls.Where(call => call.Service != RetryMark).Reverse().Aggregate(
-            (CallChain?)null, (caller, call) => new CallChain(call.Service, call.Key, caller, call.Id));
-        chain?.IsRetry = Array.Exists(calls, call => call.Service == RetryMark);
-        return chain;
+        return Enumerable.Reverse(calls).Aggregate((CallChain?)null, (caller, call) => new CallChain(call.Service, call.Key, caller, call.Id));
     }
 
     private static int LengthOf(CallChain chain)

@@ -35,20 +35,6 @@ public sealed class CallChainFieldTests
         Assert.Equal(Enumerable.Range(84, 16).Reverse().Select(number => $"{number}"), keys);
     }
 
-    [Theory]
-    [InlineData(1, false)]
-    [InlineData(1, true)]
-    [InlineData(100, true)]
-    public void Read_FirstCallMayBeARetry_KnowsThatAndKeepsTheNearestCall(int calls, bool isRetry)
-    {
-        var first = new CallChain("cart", "a", null) { IsRetry = isRetry };
-        var chain = Enumerable.Range(1, calls - 1).Aggregate(first, (caller, number) => new CallChain("s", $"{number}", caller));
-
-        var read = Read(Write(chain, Wire.MaxVersion)).Chain!;
-
-        Assert.Equal((isRetry, chain.Id, calls == 1), (read.BelongsToRetry, read.Id, read.Caller is null));
-    }
-
     [Fact]
     public void APeerOfAnEarlierVersionIsNotToldOfThem()
     {

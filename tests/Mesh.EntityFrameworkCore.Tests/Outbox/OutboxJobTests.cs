@@ -30,50 +30,23 @@ public sealed class OutboxJobTests(SharedPostgres postgres) : IClassFixture<Shar
     }
 
     [PostgresFact]
-    public async Task Enqueue_AnotherJobAfterARollback_KeepsBothJobs()
+    public async Task Enqueue_RepeatedAfterARollback_StoresOnlyTheJobOfTheLastAttempt()
     {
-        await using var app = await ShopApp.StartWithoutLevelAsync(await postgres.CreateDatabaseAsync());
+        await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
         var db = app.CreateContext();
-        db.Orders.Add(new() { Id = 1, CustomerName = "anna" });
-        string first;
         await using (await db.Database.BeginTransactionAsync())
         {
-            first = db.Messages().Enqueue<IJournal>(journal => journal.Add("customer"));
-            await db.SaveChangesAsync(acceptAllChangesOnSuccess: false);
-        }
-
-        var second = db.Messages().Enqueue<IJournal>(journal => journal.Add("admin"));
-        await db.SaveChangesAsync();
-
-        await app.ExpectAsync(first, "customer");
-        await app.ExpectAsync(second, "admin");
-    }
-
-    [PostgresTheory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Enqueue_SaveIsRepeatedAfterARollback_StoresEachJobOnce(bool enqueuesAgain)
-    {
-        await using var app = await ShopApp.StartWithoutLevelAsync(await postgres.CreateDatabaseAsync());
-        var db = app.CreateContext();
-        db.Orders.Add(new() { Id = 1, CustomerName = "anna" });
-        string[] ids;
-        await using (await db.Database.BeginTransactionAsync())
-        {
-            ids = [Enqueue("1"), Enqueue("2")];
+            db.Messages().Enqueue<IJournal>(journal => journal.Add("first"));
             await db.SaveChangesAsync(acceptAllChangesOnSuccess: false);
         }
 
         await using var transaction = await db.Database.BeginTransactionAsync();
-        ids[1] = enqueuesAgain ? Enqueue("2") : ids[1];
+        var id = db.Messages().Enqueue<IJournal>(journal => journal.Add("second"));
         await db.SaveChangesAsync();
         var stored = await db.Database.SqlQuery<string>($"select key as \"Value\" from mesh_message").ToListAsync();
         await transaction.CommitAsync();
 
-        Assert.Equal(ids.Order(), stored.Order());
-        await app.ExpectAsync(ids[0], "1");
-        await app.ExpectAsync(ids[1], "2");
-
-        string Enqueue(string line) => db.Messages().Enqueue<IJournal>(journal => journal.Add(line));
+        Assert.Equal([id], stored);
+        await app.ExpectAsync(id, "second");
     }
 }

@@ -59,10 +59,6 @@ internal sealed class ShopApp : IAsyncDisposable
         return app;
     }
 
-    /// <summary>Like <see cref="StartWithTablesAsync"/>, for a test of the values that apply without a level of defaults.</summary>
-    public static Task<ShopApp> StartWithoutLevelAsync(string connectionString, Action<IServiceCollection>? register = null) =>
-        StartWithTablesAsync(connectionString, register, $"{InPostgres(connectionString)}\n{CurrentMesh.WithoutLevel}");
-
     public static string InPostgres(string connectionString) => $"mesh.state.postgres = \"\"\"{connectionString}\"\"\"";
 
     public static DbTransaction Unwrap(IDbContextTransaction transaction) => transaction.GetDbTransaction();

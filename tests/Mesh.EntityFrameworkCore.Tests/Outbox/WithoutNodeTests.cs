@@ -1,5 +1,6 @@
 using Mesh.EntityFrameworkCore.Tests.Support;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -61,6 +62,36 @@ public sealed class WithoutNodeTests(SharedPostgres postgres) : IClassFixture<Sh
     {
         Assert.Throws<InvalidOperationException>(() => CreateBuilder("Host=db").AddMeshOutbox().AddMesh());
         Assert.Throws<InvalidOperationException>(() => CreateBuilder("Host=db").AddMesh().AddMeshOutbox());
+    }
+
+    [Fact]
+    public void AddMeshOutbox_UnknownKeys_ThrowsAndListsOnlyThoseKeys()
+    {
+        var builder = CreateBuilder("Host=127.0.0.1");
+        builder.Configuration.AddCommandLine(["Mesh:Requests:MaxPaylod=1MB", "Mesh:State:RefuseStaleSends=off", "Mesh:Node:Zone=a"]);
+
+        var exception = Assert.Throws<MeshConfigurationException>(() => builder.AddMeshOutbox());
+
+        Assert.Equal(2, exception.Faults.Length);
+        Mentions.All(exception.Message, "Mesh:Requests:MaxPaylod", "Mesh:State:RefuseStaleSends");
+    }
+
+    [Fact]
+    public void AddMeshOutbox_SettingsOfTheNodes_AreAccepted()
+    {
+        var builder = CreateBuilder("Host=127.0.0.1");
+        builder.Configuration.AddCommandLine(
+        [
+            "Mesh:Node:Roles:0=worker", "Mesh:ServiceDefaults:OnRollback=keep-state", "Mesh:Services:cart:QueueLimit=5",
+            "Mesh:Upstreams:orders:Hosts:0=orders.example", "Mesh:Access:Tokens:ci:Scopes:0=read", "Mesh:Gateway:Port=8080",
+            "Petabridge:Cmd:Port=9110",
+        ]);
+
+        using var host = builder
+            .AddMeshOutbox(mesh => mesh.UsePostgresCluster("Host=127.0.0.1").ConfigureService("cart", cart => cart.Concurrency = 2))
+            .Build();
+
+        Assert.NotNull(host.Services.GetService<IMeshOutbox>());
     }
 
     private static HostApplicationBuilder CreateBuilder(string connection)

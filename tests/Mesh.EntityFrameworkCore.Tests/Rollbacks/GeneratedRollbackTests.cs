@@ -13,21 +13,16 @@ public sealed class GeneratedRollbackTests(RollbackChoiceTests.Clusters clusters
 {
     private static readonly int Seeds = int.TryParse(Environment.GetEnvironmentVariable("MESH_ROLLBACK_SEEDS"), out var seeds) ? seeds : 75;
 
-    private static readonly string[] Refusals =
-        ["Cannot save the context", "Cannot store the state", "Cannot repeat the save", "Cannot store the method's messages", "Cannot save Line"];
+    private static readonly string[] Refusals = ["Cannot save the context", "Cannot store the method's messages", "Cannot save Line"];
 
     private StockCluster Stock { get; set; } = null!;
 
-    [PostgresTheory]
-    [InlineData("restore-state", OnRollback.RestoreState)]
-    [InlineData("keep-state", OnRollback.KeepState)]
-    [InlineData("unspecified", OnRollback.Unspecified)]
-    public Task Script_OutsideAKey_StoresWhatTheModelStores(string setting, OnRollback rule) => RunAllAsync(setting, rule, isInKey: false);
+    [PostgresFact]
+    public Task Script_OutsideAKey_StoresWhatTheModelStores() => RunAllAsync("restore-state", OnRollback.RestoreState, isInKey: false);
 
     [PostgresTheory]
     [InlineData("restore-state", OnRollback.RestoreState)]
     [InlineData("keep-state", OnRollback.KeepState)]
-    [InlineData("unspecified", OnRollback.Unspecified)]
     public Task Script_InAKey_StoresWhatTheModelStoresOrIsRefused(string setting, OnRollback rule) => RunAllAsync(setting, rule, isInKey: true);
 
     /// <summary>Returns what the model stores after a script has ended with an error or without, or a text that no script stores.</summary>
@@ -41,7 +36,7 @@ public sealed class GeneratedRollbackTests(RollbackChoiceTests.Clusters clusters
 
         if (error is null)
         {
-            return model.MustBeRefused ? "a refusal" : modeled;
+            return modeled;
         }
 
         if (model.Refusals.TryGetValue(script.CompletedSteps, out var save) && error.Message.Contains("Cannot save Line", StringComparison.Ordinal))
@@ -55,8 +50,7 @@ public sealed class GeneratedRollbackTests(RollbackChoiceTests.Clusters clusters
             return committed;
         }
 
-        var isRefused = isInKey && (model.MayBeRefused || model.MustBeRefused)
-            && Refusals.Any(refusal => error.Message.Contains(refusal, StringComparison.Ordinal));
+        var isRefused = isInKey && model.MayBeRefused && Refusals.Any(refusal => error.Message.Contains(refusal, StringComparison.Ordinal));
         return isRefused ? "" : "no error";
     }
 

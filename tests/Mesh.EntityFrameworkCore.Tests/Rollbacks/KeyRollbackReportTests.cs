@@ -4,7 +4,7 @@ using Mesh.EntityFrameworkCore.Tests.Tables;
 namespace Mesh.EntityFrameworkCore.Tests.Rollbacks;
 
 /// <summary>What Mesh refuses, reports and accepts after a rollback in a key's method.</summary>
-public sealed class KeyRollbackReportTests(StockFixtureWithoutLevel fixture) : IClassFixture<StockFixtureWithoutLevel>
+public sealed class KeyRollbackReportTests(StockFixture fixture) : IClassFixture<StockFixture>
 {
     private StockCluster Stock => fixture.Stock;
 
@@ -26,35 +26,7 @@ public sealed class KeyRollbackReportTests(StockFixtureWithoutLevel fixture) : I
     }
 
     [PostgresFact]
-    public async Task Rollback_UndoesAnEarlierMessage_IsRefusedOnlyIfTheStateWouldBeStoredWithoutIt()
-    {
-        var key = Stock.Scripts.Add(async run =>
-        {
-            Send(run);
-            await using (await run.Db.Database.BeginTransactionAsync())
-            {
-                await run.SaveLineAsync();
-            }
-
-            if (run.Attempt == 3)
-            {
-                Send(run);
-            }
-        });
-
-        var failure = await Assert.ThrowsAsync<MeshException>(async () => await Stock.Get(key).Change());
-        await Stock.Get(key).ChangeOnlyTables();
-        Assert.Equal(0, await CountMessagesAsync(key));
-        await Stock.Get(key).Change();
-
-        Mentions.All(failure.Message, "from before its transaction", "SaveChanges before BeginTransaction");
-        Mentions.Any(Stock.Log, "Earlier row or message was rolled back", "jornal");
-        await Stock.AssertStoredAsync(key, count: 1, rows: 0);
-        Assert.Equal(1, await CountMessagesAsync(key));
-    }
-
-    [PostgresFact]
-    public async Task Save_RepeatsAMessageWhoseStateIsUndone_IsRefusedUnlessTheMethodRepeatsEverything()
+    public async Task Save_RepeatsARolledBackSave_IsRefusedUnlessTheMethodClearsAndRepeatsEverything()
     {
         var key = Stock.Scripts.Add(async run =>
         {
@@ -69,7 +41,9 @@ public sealed class KeyRollbackReportTests(StockFixtureWithoutLevel fixture) : I
             await using var retry = await run.Db.Database.BeginTransactionAsync();
             if (run.Attempt == 2)
             {
+                run.Db.ChangeTracker.Clear();
                 AddToCount(run, 1);
+                run.AddLine();
                 Send(run);
             }
 
@@ -80,46 +54,31 @@ public sealed class KeyRollbackReportTests(StockFixtureWithoutLevel fixture) : I
         var failure = await Assert.ThrowsAsync<MeshException>(async () => await Stock.Get(key).ChangeOnlyTables());
         await Stock.Get(key).ChangeOnlyTables();
 
-        Mentions.All(failure.Message, "Cannot repeat the save", "ChangeTracker.Clear()");
+        Mentions.All(failure.Message, "Cannot save Line", "ChangeTracker.Clear()");
         await Stock.AssertStoredAsync(key, count: 1, rows: 1);
         Assert.Equal(1, await CountMessagesAsync(key));
     }
 
     [PostgresFact]
-    public async Task Rollback_StateIsUndoneByHand_IsNeverUndoneTwice()
-    {
-        var key = Stock.Scripts.Add(async run =>
-        {
-            var before = run.State.Value;
-            await using (await run.Db.Database.BeginTransactionAsync())
-            {
-                AddToCount(run, 10);
-            }
-
-            run.State.Value = run.Attempt == 1 ? new() { Count = run.State.Value.Count - 10 } : before;
-        });
-
-        var failure = await Assert.ThrowsAsync<MeshException>(async () => await Stock.Get(key).Change());
-        await Stock.Get(key).Change();
-
-        Mentions.All(failure.Message, "undo a change twice", "Remove code");
-        await Stock.AssertStoredAsync(key, count: 1, rows: 0);
-    }
-
-    [PostgresFact]
-    public async Task RollbackToSavepoint_RowAndMessageAreUnsaved_KeepsTheRowAndWarnsOfTheMessage()
+    public async Task RollbackToSavepoint_RowIsUnsaved_KeepsTheRowUnlessItHasAMessage()
     {
         var key = Stock.Scripts.Add(async run =>
         {
             await run.SaveLineAsync();
             await run.Db.Database.CurrentTransaction!.CreateSavepointAsync("item");
             run.AddLine();
-            Send(run);
+            if (run.Attempt == 1)
+            {
+                Send(run);
+            }
+
             await run.Db.Database.CurrentTransaction!.RollbackToSavepointAsync("item");
         });
 
+        var failure = await Assert.ThrowsAsync<MeshException>(async () => await Stock.Get(key).Change());
         await Stock.Get(key).Change();
 
+        Mentions.All(failure.Message, "Cannot save Line", "jornal");
         await Stock.AssertStoredAsync(key, count: 1, rows: 2);
         Assert.Equal(0, await CountMessagesAsync(key));
         Mentions.Any(Stock.Log, "RollbackToSavepoint has discarded an unsaved message", "jornal");

@@ -24,7 +24,7 @@ public sealed class KeyRollbackTests(SharedPostgres postgres) : IClassFixture<Sh
 
         ValueTask UndoByHand();
 
-        ValueTask UndoInList(bool changesElement, bool clearsState);
+        ValueTask ChangeRestoredList(bool clearsState);
 
         ValueTask ListenAroundRollback();
 
@@ -40,7 +40,7 @@ public sealed class KeyRollbackTests(SharedPostgres postgres) : IClassFixture<Sh
     [PostgresFact]
     public async Task Rollback_KeyIsChangedOrDeleted_KeepsOnlyTheChangesBeforeAndAfter()
     {
-        await using var stock = await StartAsync(OnRollback.Unspecified);
+        await using var stock = await StartAsync();
 
         foreach (var deletesKey in new[] { false, true })
         {
@@ -49,8 +49,6 @@ public sealed class KeyRollbackTests(SharedPostgres postgres) : IClassFixture<Sh
 
             Assert.Equal("before after, before, before, False", await wallet.Show());
         }
-
-        Mentions.Any(stock.Log, "A rollback has undone changes of a key", "wallet", "on-rollback = restore-state", "keep-state");
     }
 
     [PostgresFact]
@@ -70,18 +68,15 @@ public sealed class KeyRollbackTests(SharedPostgres postgres) : IClassFixture<Sh
     }
 
     [PostgresFact]
-    public async Task Rollback_ServiceRestoresState_AcceptsAnyLaterChangeExceptOfAReplacedObject()
+    public async Task Rollback_RestoredStateIsChangedAgain_StoresThatChange()
     {
-        await using var stock = await StartAsync(OnRollback.RestoreState);
-        var wallet = stock.Cluster.Get<IWallet>("a");
+        await using var stock = await StartAsync();
+        var (changed, cleared) = (stock.Cluster.Get<IWallet>("changed"), stock.Cluster.Get<IWallet>("cleared"));
 
-        await wallet.ChangeAroundRollback(deletesKey: false);
-        await wallet.UndoInList(changesElement: false, clearsState: false);
-        var failure = await Assert.ThrowsAsync<MeshException>(async () => await wallet.ChangeReplacedObject());
+        await changed.ChangeRestoredList(clearsState: false);
+        await cleared.ChangeRestoredList(clearsState: true);
 
-        Assert.Equal("before after, before, before, False", await wallet.Show());
-        Mentions.All(failure.Message, "Read IState.Value again");
-        Assert.DoesNotContain(stock.Log, line => line.Contains("on-rollback", StringComparison.Ordinal));
+        Assert.Equal(("first, , , False", ", , , False"), (await changed.Show(), await cleared.Show()));
     }
 
     [PostgresFact]
@@ -108,22 +103,6 @@ public sealed class KeyRollbackTests(SharedPostgres postgres) : IClassFixture<Sh
         await WaitForAsync(stock, wallet, "event");
 
         Assert.Equal("timer event, , , False", await wallet.Show());
-    }
-
-    [PostgresFact]
-    public async Task Rollback_ListIsUndoneByHand_IsRefusedUnlessTheStateIsCleared()
-    {
-        await using var stock = await StartAsync(OnRollback.Unspecified);
-        var wallet = stock.Cluster.Get<IWallet>("a");
-
-        foreach (var changesElement in new[] { false, true })
-        {
-            var failure = await Assert.ThrowsAsync<MeshException>(async () => await wallet.UndoInList(changesElement, clearsState: false));
-            Mentions.All(failure.Message, "undo a change twice");
-        }
-
-        await wallet.UndoInList(changesElement: false, clearsState: true);
-        Assert.Equal(", , , False", await wallet.Show());
     }
 
     [PostgresFact]
@@ -174,8 +153,6 @@ public sealed class KeyRollbackTests(SharedPostgres postgres) : IClassFixture<Sh
     public sealed class Wallet
     {
         public List<string> Notes { get; init; } = [];
-
-        public List<int> Amounts { get; init; } = [];
     }
 
     private sealed class WalletService(
@@ -234,29 +211,17 @@ public sealed class KeyRollbackTests(SharedPostgres postgres) : IClassFixture<Sh
             wallet.Notes.RemoveAt(wallet.Notes.Count - 1);
         }
 
-        public async ValueTask UndoInList(bool changesElement, bool clearsState)
+        public async ValueTask ChangeRestoredList(bool clearsState)
         {
-            state.Value.Notes.Add("before");
-            state.Value.Amounts.Add(5);
+            state.Value.Notes.AddRange(["first", "second"]);
             await using (await db.Context.Database.BeginTransactionAsync())
             {
-                if (changesElement)
-                {
-                    state.Value.Amounts[0] -= 2;
-                }
-                else
-                {
-                    state.Value.Notes.Add("inside");
-                }
+                state.Value.Notes.Add("inside");
             }
 
             if (clearsState)
             {
                 state.Clear();
-            }
-            else if (changesElement)
-            {
-                state.Value.Amounts[0] += 2;
             }
             else
             {

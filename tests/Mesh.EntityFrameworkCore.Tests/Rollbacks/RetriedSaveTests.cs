@@ -12,18 +12,17 @@ public sealed class RetriedSaveTests(SharedPostgres postgres) : IClassFixture<Sh
     [PostgresTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Save_RepeatedAfterAConflictOrCancellationWithAnAuditInterceptor_KeepsTheMessage(bool isCanceled)
+    public async Task Save_RepeatedAfterAConflictOrCancellation_RefusesTheChangeThatAnInterceptorHasMade(bool isCanceled)
     {
         using var cancellation = new CancellationTokenSource();
         var (connection, audit) = (await postgres.CreateDatabaseAsync(), new Audit(isCanceled ? cancellation : null));
-        await using var app = await ShopApp.StartWithoutLevelAsync(
+        await using var app = await ShopApp.StartWithTablesAsync(
             connection,
             services => services.AddDbContext<ShopDb, BillDb>(
                 options => options.UseNpgsql(connection).AddInterceptors(audit).UseMeshOutbox()));
         await app.QueryAsync("""insert into shop."Bill" ("Id", "IsPaid", "Version") values (1, false, 1)""");
         var db = app.CreateContext();
         var bill = await db.Set<Bill>().SingleAsync();
-        bill.IsPaid = true;
         await app.QueryAsync("""update shop."Bill" set "Version" = 2""");
 
         await using (await db.Database.BeginTransactionAsync())
@@ -34,10 +33,10 @@ public sealed class RetriedSaveTests(SharedPostgres postgres) : IClassFixture<Sh
         }
 
         db.Entry(bill).OriginalValues.SetValues((await db.Entry(bill).GetDatabaseValuesAsync())!);
-        await db.SaveChangesAsync();
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => db.SaveChangesAsync());
 
-        Assert.True(await db.Set<Bill>().AnyAsync(row => row.IsPaid));
-        await app.ExpectAsync("a", "paid");
+        Mentions.All(refusal.Message, "Cannot save Bill", "journal");
+        await app.ExpectUntouchedAsync("a");
     }
 
     [PostgresFact]
@@ -67,7 +66,7 @@ public sealed class RetriedSaveTests(SharedPostgres postgres) : IClassFixture<Sh
         }
     }
 
-    /// <summary>Changes a value after the outbox has seen the start of the save.</summary>
+    /// <summary>Changes an entity after the outbox has seen the start of the save.</summary>
     private sealed class Audit(CancellationTokenSource? toCancel) : SaveChangesInterceptor
     {
         public override async ValueTask<InterceptionResult<int>> SavingChangesAsync(

@@ -44,38 +44,28 @@ internal sealed class RollbackModel(OnRollback rule)
     private readonly Dictionary<int, int> _rows = []; // the versions of the unsaved rows
     private readonly List<int> _messages = []; // unsaved
     private readonly HashSet<int> _tried = []; // the messages that a save has tried to store
-    private readonly HashSet<int> _accepted = []; // the messages that a save has stored at the first attempt
-    private readonly HashSet<int> _rolledBackMessages = [];
-    private readonly HashSet<int> _messagesWithoutState = [];
     private readonly HashSet<int> _rolledBackRows = [];
     private readonly HashSet<int> _rowsWithoutMessages = [];
     private readonly List<Frame> _frames = [];
     private readonly Dictionary<int, SaveRefusal> _refusals = [];
-    private Dictionary<int, int> _attempt = [];
+    private int[] _attempt = []; // the rows of the latest save
     private int _steps;
-    private int _saves;
     private bool _hasDiscardedMessages; // since the context was cleared
     private bool _tracksUndoneRows; // since the context was cleared
     private bool _hasRolledBackTransaction;
-    private bool _isStateRestored; // since the latest savepoint was created
-    private bool _hasSavedWithoutState;
-    private bool _isStateInDoubt; // it has lost an earlier message, or was changed again after a rollback
 
     public int Depth => _frames.Count;
 
     public IReadOnlyDictionary<int, int> UnsavedRows => _rows;
 
-    /// <summary>The saves that <c>restore-state</c> refuses, by the index of their step.</summary>
+    /// <summary>The saves that Mesh refuses for a discarded message, by the index of their step.</summary>
     public IReadOnlyDictionary<int, SaveRefusal> Refusals => _refusals;
 
-    /// <summary>The saves that <c>refuse-stale-sends</c> may refuse outside a key, by the index of their step, with what is stored then.</summary>
+    /// <summary>The saves that Mesh may refuse for a stale row outside a key, by the index of their step, with what is stored then.</summary>
     public Dictionary<int, string> StaleSaves { get; } = [];
 
     /// <summary>Whether a key's method has left changes that Mesh cannot tell from those of a rollback.</summary>
     public bool MayBeRefused { get; private set; }
-
-    /// <summary>Whether a key's method must fail, because Mesh would otherwise store its state without a message, or the reverse.</summary>
-    public bool MustBeRefused => rule == OnRollback.Unspecified && (_hasSavedWithoutState || _isStateInDoubt);
 
     public void Apply(Step step)
     {
@@ -85,16 +75,11 @@ internal sealed class RollbackModel(OnRollback rule)
                 _rows[step.Id] = step.Version;
                 break;
             case Operation.Send:
-                _messages.Remove(step.Id); // a retry sends the same message again
-                _rolledBackMessages.Remove(step.Id);
-                _tried.Remove(step.Id);
-                _messagesWithoutState.Remove(step.Id);
-                _frames.ForEach(frame => frame.Messages.Remove(step.Id));
+                _tried.Remove(step.Id); // a retry sends the same message again
                 _messages.Add(step.Id);
                 break;
             case Operation.SendFromKey or Operation.ChangeState:
                 _written.Add(step.Operation == Operation.ChangeState ? "state" : $"message{step.Id}");
-                _isStateInDoubt |= step.Operation == Operation.ChangeState && _isStateRestored;
                 break;
             case Operation.Save or Operation.SaveWithoutAccepting:
                 var committed = Format(Depth > 0 ? _written[.._frames[0].Written] : _written);
@@ -116,8 +101,7 @@ internal sealed class RollbackModel(OnRollback rule)
                 (_hasDiscardedMessages, _tracksUndoneRows) = (false, false);
                 break;
             case Operation.Begin or Operation.CreateSavepoint:
-                _frames.Add(new(_written.Count, _saves, [.. _rows.Keys], [.. _messages], _isStateInDoubt));
-                _isStateRestored = false;
+                _frames.Add(new(_written.Count, [.. _rows.Keys], [.. _messages]));
                 break;
             case Operation.Commit or Operation.ReleaseSavepoint:
                 _frames.RemoveRange(step.Id, Depth - step.Id);
@@ -135,8 +119,7 @@ internal sealed class RollbackModel(OnRollback rule)
     /// <summary>Applies Mesh's final save, which ignores the rows of a rolled-back transaction, and returns what is stored.</summary>
     public string Finish()
     {
-        MayBeRefused = (_hasRolledBackTransaction && _rows.Count > 0)
-            || (rule == OnRollback.RestoreState && (_tracksUndoneRows || (_hasDiscardedMessages && _rows.Count > 0)));
+        MayBeRefused = _tracksUndoneRows || ((_hasRolledBackTransaction || _hasDiscardedMessages) && _rows.Count > 0);
         _rolledBackRows.ToList().ForEach(row => _rows.Remove(row));
         var isOrphanSaved = _rowsWithoutMessages.Overlaps(_rows.Keys);
         Save(accepts: true);
@@ -147,26 +130,16 @@ internal sealed class RollbackModel(OnRollback rule)
 
     private void Save(bool accepts)
     {
-        // The exception "repeated save": a rolled-back message is stored only together with the same rows.
-        var isRepeated = rule == OnRollback.KeepState ? _attempt.Keys.All(_rows.ContainsKey) : !_attempt.Except(_rows).Any();
-        if (_attempt.Count == 0 || !isRepeated)
-        {
-            _messages.RemoveAll(_rolledBackMessages.Contains);
-        }
-
         _tried.UnionWith(_messages);
-        _attempt = new(_rows);
+        _attempt = [.. _rows.Keys];
         if (_rows.ContainsValue(Invalid) || _rows.Count + _messages.Count == 0)
         {
             return;
         }
 
-        _hasSavedWithoutState |= _messages.Exists(_messagesWithoutState.Contains);
         _written.AddRange([.. _rows.Select(row => $"row{row.Key}v{row.Value}"), .. _messages.Select(message => $"message{message}")]);
         if (accepts)
         {
-            _saves++;
-            _accepted.UnionWith(_messages.Except(_rolledBackMessages));
             _rows.Clear();
             _messages.Clear();
         }
@@ -183,28 +156,17 @@ internal sealed class RollbackModel(OnRollback rule)
             _written.AddRange(undone.Where(name => name == "state"));
         }
 
-        var hasLostMessage = frame.Messages.Any(_accepted.Contains);
-        _isStateInDoubt = frame.WasStateInDoubt || (hasLostMessage && _written.Contains("state"));
-
-        var later = rule == OnRollback.KeepState && !isTransaction ? [] : _messages.Except(frame.Messages).ToList();
-        if (rule == OnRollback.RestoreState && later.Count > 0)
+        var later = _messages.Except(frame.Messages).ToList();
+        if (later.Count > 0)
         {
             _hasDiscardedMessages = true;
-            _rowsWithoutMessages.UnionWith(later.TrueForAll(_tried.Contains) ? _rows.Keys.Intersect(_attempt.Keys) : _rows.Keys);
+            _rowsWithoutMessages.UnionWith(later.TrueForAll(_tried.Contains) ? _rows.Keys.Intersect(_attempt) : _rows.Keys);
             _messages.RemoveAll(later.Contains);
-        }
-
-        if (undone.Contains("state"))
-        {
-            _isStateRestored = true;
-            _messagesWithoutState.UnionWith(later);
         }
 
         _hasRolledBackTransaction |= isTransaction;
         _rolledBackRows.UnionWith(isTransaction ? _rows.Keys.Except(frame.Rows) : []);
-        _rolledBackMessages.UnionWith(later);
-        _messages.RemoveAll(message => later.Contains(message) && (frame.Saves != _saves || !_tried.Contains(message)));
     }
 
-    private sealed record Frame(int Written, int Saves, HashSet<int> Rows, HashSet<int> Messages, bool WasStateInDoubt);
+    private sealed record Frame(int Written, HashSet<int> Rows, HashSet<int> Messages);
 }

@@ -2,14 +2,13 @@ using System.Transactions;
 using Mesh.EntityFrameworkCore.Tests.Outbox;
 using Mesh.EntityFrameworkCore.Tests.Support;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.EntityFrameworkCore.Tests.Rollbacks;
 
 /// <summary>Retries outside a key whose first attempt has saved a change before its rollback.</summary>
 public sealed class StaleContextTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
-    private const string Warning = "Message may be stored without its rows";
-
     [PostgresFact]
     public async Task Save_ContextShowsARolledBackChange_ThrowsUntilTheContextIsCleared()
     {
@@ -32,16 +31,26 @@ public sealed class StaleContextTests(SharedPostgres postgres) : IClassFixture<S
     }
 
     [PostgresFact]
-    public async Task Save_WithoutTheLevel_StoresTheMessageAndWarns()
+    public async Task Save_StrategyRetriesWithoutClearingTheContext_StoresNoJobWithoutItsRow()
     {
-        await using var app = await ShopApp.StartWithoutLevelAsync(await postgres.CreateDatabaseAsync());
+        var (connection, failure) = (await postgres.CreateDatabaseAsync(), new TransientFailure(FailingStep.Commit));
+        await using var app = await ShopApp.StartWithTablesAsync(
+            connection, services => services.AddDbContext<ShopDb>(options => failure.Configure(options, connection)));
         var (db, id) = await AddOrderAsync(app);
-        await PayAndRollBackAsync(db, id, "transaction");
+        failure.Arm();
 
-        await PayAsync(db, id, "transaction");
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            await using var transaction = await db.Database.BeginTransactionAsync();
+            (await db.Orders.SingleAsync(order => order.Id == id)).CustomerName = "paid";
+            db.Messages().Enqueue<IReceipts>(receipts => receipts.Send(id, default));
+            await db.SaveChangesAsync();
+            await transaction.CommitAsync();
+        }));
 
-        await app.ExpectAsync("transaction", "paid");
-        Mentions.Any(app.Log, Warning, "Order", "ChangeTracker.Clear()");
+        Mentions.All(refusal.Message, "rolled-back change of Order", "ChangeTracker.Clear()");
+        Assert.Equal("new", (await app.CreateContext().Orders.SingleAsync()).CustomerName);
+        Assert.Equal(0, await app.QueryAsync("select count(*) from mesh_message"));
     }
 
     [PostgresFact]

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Mesh.Configuration;
 using Mesh.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
@@ -66,34 +65,6 @@ public sealed class JobTests
 
             string Enqueue(IMessages messages) => messages.Enqueue<IChores>(chores => chores.Run(number));
         }
-    }
-
-    [Theory]
-    [InlineData("2 2|2 2", "2 2")]
-    [InlineData("2 3|3 4 2 2", "2 2 3 4")]
-    public async Task EnqueueAsync_InAJobThatIsRetried_EnqueuesEachJobOnce(string jobsOfAttempts, string expected)
-    {
-        var attempts = new Queue<string>(jobsOfAttempts.Split('|'));
-        _run = async (number, mesh) =>
-        {
-            if (number == 1)
-            {
-                foreach (var next in attempts.Dequeue().Split(' ').Select(int.Parse))
-                {
-                    await mesh.EnqueueAsync<IChores>(chores => chores.Run(next));
-                }
-
-                Assert.Empty(attempts); // fails the first attempt
-            }
-        };
-        await using var cluster = await StartAsync(chores => chores.RepeatedSends = RepeatedSends.Unspecified);
-
-        await GetMesh(cluster).EnqueueAsync<IChores>(chores => chores.Run(1));
-        await cluster.WaitUntilIdleAsync();
-        _clock.Advance(TimeSpan.FromMinutes(1));
-        await cluster.WaitUntilIdleAsync();
-
-        Assert.Equal($"1 1 {expected}", string.Join(' ', _runs.Select(run => run.Number).Order()));
     }
 
     [Fact]

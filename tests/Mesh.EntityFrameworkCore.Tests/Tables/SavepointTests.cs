@@ -8,14 +8,13 @@ namespace Mesh.EntityFrameworkCore.Tests.Tables;
 
 /// <summary>The usual code for transactions and for the outbox, in a key's method.</summary>
 [Collection(StockTests.Name)]
-public sealed class SavepointTests(StockFixture fixture, StockFixtureWithoutLevel withoutLevel) : IClassFixture<StockFixtureWithoutLevel>
+public sealed class SavepointTests(StockFixture fixture)
 {
-    private StockCluster Stock { get; set; } = fixture.Stock;
+    private StockCluster Stock => fixture.Stock;
 
     [PostgresFact]
     public async Task Transactions_CommittedRolledBackDisposedAndLeftOpen_StoreOnlyTheCommittedRowsAndMessages()
     {
-        Stock = withoutLevel.Stock; // the level refuses a send after a rollback, until the context is cleared
         var receiver = Stock.Scripts.Add(run => run.SaveLineAsync());
         var key = Stock.Scripts.Add(async run =>
         {
@@ -30,6 +29,7 @@ public sealed class SavepointTests(StockFixture fixture, StockFixtureWithoutLeve
             {
                 await database.CreateExecutionStrategy().ExecuteAsync(async () => await end(await BeginAndWriteAsync(run, receiver)));
                 Assert.Null(database.CurrentTransaction);
+                run.Db.ChangeTracker.Clear();
             }
 
             await BeginAndWriteAsync(run, receiver);
@@ -58,15 +58,14 @@ public sealed class SavepointTests(StockFixture fixture, StockFixtureWithoutLeve
     }
 
     [PostgresFact]
-    public async Task Rollback_WithUnsavedChanges_FinalSaveSeesOnlyTheMessagesBeforeAndAfter()
+    public async Task Rollback_WithUnsavedChanges_FinalSaveStoresOnlyTheEarlierMessage()
     {
-        Stock = withoutLevel.Stock; // the level refuses a send after a rollback, until the context is cleared
-        var (receiver, seen) = (Stock.Scripts.Add(run => run.SaveLineAsync()), -1);
+        var receiver = Stock.Scripts.Add(run => run.SaveLineAsync());
         var key = Stock.Scripts.Add(async run =>
         {
             await run.SaveLineAsync();
             await run.SaveLineAsync();
-            Send(run.Db.Messages(), receiver);
+            Send(run.Messages, receiver);
             await using (await run.Db.Database.BeginTransactionAsync())
             {
                 run.Db.ChangeTracker.Entries<Line>().First().Property(line => line.Key).CurrentValue = "changed";
@@ -74,15 +73,12 @@ public sealed class SavepointTests(StockFixture fixture, StockFixtureWithoutLeve
                 Send(run.Db.Messages(), receiver);
                 await Assert.ThrowsAnyAsync<Exception>(() => run.Db.Database.ExecuteSqlRawAsync("select 1 / 0"));
             }
-
-            Send(run.Db.Messages(), receiver);
-            run.Db.SavingChanges += (_, _) => seen = run.Db.Lines.Local.Count;
         });
 
         await Stock.Get(key).Change();
 
-        Assert.Equal((0, 2), (seen, await Stock.CountRowsAsync(key)));
-        await AssertReceivedAsync(receiver, 2);
+        Assert.Equal(2, await Stock.CountRowsAsync(key));
+        await AssertReceivedAsync(receiver, 1);
     }
 
     [PostgresFact]
@@ -162,7 +158,6 @@ public sealed class SavepointTests(StockFixture fixture, StockFixtureWithoutLeve
     [PostgresFact]
     public async Task RollbackToSavepoint_NameIsReusedInEitherKindOfTransaction_DiscardsRowsAndMessagesTogether()
     {
-        Stock = withoutLevel.Stock; // the level refuses a send after a rollback, until the context is cleared
         var receiver = Stock.Scripts.Add(run => run.SaveLineAsync());
         var key = Stock.Scripts.Add(async run =>
         {
@@ -182,6 +177,7 @@ public sealed class SavepointTests(StockFixture fixture, StockFixtureWithoutLeve
 
                 await run.Db.Database.CurrentTransaction!.ReleaseSavepointAsync("item");
                 await run.Db.Database.CurrentTransaction!.RollbackToSavepointAsync("item");
+                run.Db.ChangeTracker.Clear();
             }
         });
 

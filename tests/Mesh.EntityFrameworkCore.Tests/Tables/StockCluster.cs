@@ -94,7 +94,7 @@ public sealed class StockCluster : IAsyncDisposable
 }
 
 /// <summary>One cluster for the tests of a class. Each test uses its own keys.</summary>
-public class StockFixture : IAsyncLifetime
+public sealed class StockFixture : IAsyncLifetime
 {
     private readonly SharedPostgres _postgres = new();
 
@@ -105,7 +105,7 @@ public class StockFixture : IAsyncLifetime
         if (PostgresServer.Missing is null)
         {
             await _postgres.InitializeAsync();
-            Stock = await StockCluster.StartAsync(await _postgres.CreateDatabaseAsync(), configure: Configure);
+            Stock = await StockCluster.StartAsync(await _postgres.CreateDatabaseAsync());
         }
     }
 
@@ -118,16 +118,6 @@ public class StockFixture : IAsyncLifetime
 
         await _postgres.DisposeAsync();
     }
-
-    protected virtual void Configure(MeshBuilder mesh)
-    {
-    }
-}
-
-/// <summary>A cluster for tests of the values that apply without a level of defaults.</summary>
-public sealed class StockFixtureWithoutLevel : StockFixture
-{
-    protected override void Configure(MeshBuilder mesh) => mesh.Set("mesh.defaults", "none");
 }
 
 /// <summary>The tests that share a <see cref="StockFixture"/>.</summary>

@@ -15,15 +15,15 @@ public sealed class ScopedSendTests(ITestOutputHelper output) : ClusterTest(outp
     }
 
     [Fact]
-    public async Task Send_WithoutTheLevel_IsStoredWithAWarning()
+    public async Task Send_ScopeIsNotCompleted_FailsTheCall()
     {
-        await using var cluster = await StartAsync(mesh => mesh.AddService<IAudits, Audits>(), CurrentMesh.WithoutLevel);
+        await using var cluster = await StartAsync(mesh => mesh.AddService<IAudits, Audits>());
 
-        await cluster.Get<IAudits>("1").Check();
+        var failure = await Assert.ThrowsAsync<MeshException>(cluster.Get<IAudits>("1").Check);
         await cluster.WaitUntilIdleAsync();
 
-        Assert.Equal(["report"], Work.Started);
-        Assert.True(IsLogged("Message of an uncommitted scope is stored", "audits"));
+        Assert.Contains("TransactionScope that was not committed", failure.Message, StringComparison.Ordinal);
+        Assert.Empty(Work.Started);
     }
 
     private sealed class Audits(JobWork work, IMessages messages) : IAudits

@@ -93,18 +93,6 @@ public sealed class MessageOptionsTests(ITestOutputHelper output) : ParcelTest(o
     }
 
     [Fact]
-    public async Task TimeoutSeconds_OfSixHours_KeepsTheIdsOfSendsForTwoAttempts()
-    {
-        await StartAsync<Parcels>(hocon: CurrentMesh.WithoutLevel);
-        Depot.Run = run => run.Mesh.SendAsync(messages => messages.To<ICarrier>("c").Send(carrier => carrier.Count())).AsTask();
-
-        await SendAsync("p1");
-        await Cluster.WaitUntilIdleAsync();
-
-        Assert.InRange(Cluster.Database.Tables.Inbox.Values.Max(row => row.Expires) - Clock.GetUtcNow(), 12.9 * Hour, 13.1 * Hour);
-    }
-
-    [Fact]
     public async Task Startup_InvalidAttributes_FailsWithEachRemedy()
     {
         var error = await Assert.ThrowsAsync<MeshConfigurationException>(

@@ -121,25 +121,6 @@ public sealed class RetryLaterTests(ITestOutputHelper output) : ParcelTest(outpu
     }
 
     [Theory]
-    [InlineData(0.1)]
-    [InlineData(100)]
-    public async Task StatelessMessage_IsPostponed_KeepsTheIdsOfItsSendsForADayLonger(double hours)
-    {
-        await StartAsync<Parcels>(hocon: CurrentMesh.WithoutLevel);
-        Depot.Run = async run =>
-        {
-            await run.Mesh.SendAsync(messages => messages.To<ICarrier>("c").Send(carrier => carrier.Count()));
-            throw MeshException.RetryLater(hours * Hour, "Busy.");
-        };
-
-        await SendAsync("p1");
-        await Cluster.WaitUntilIdleAsync();
-
-        Assert.True(Cluster.Database.Tables.Inbox.Values.Max(row => row.Expires) > Clock.GetUtcNow() + ((24 + hours) * Hour));
-        Assert.Equal(2, await Cluster.Get<ICarrier>("c").Count());
-    }
-
-    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task EventInMemory_AsksForALaterTry_OutlastsItsOnlyAttempt(bool isNested)

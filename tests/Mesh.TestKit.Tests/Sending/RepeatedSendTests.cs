@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Mesh.Configuration;
 using Mesh.Persistence;
 using Mesh.TestKit.Tests.Background;
 using Microsoft.Extensions.DependencyInjection;
@@ -7,24 +6,17 @@ using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Sending;
 
-/// <summary>The setting <c>repeated-sends</c>. A job named "import" sends, and every other job is a receiver.</summary>
+/// <summary>Only a message ID removes a repeated send. A job named "import" sends, and every other job is a receiver.</summary>
 public sealed class RepeatedSendTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    private const string Deliver = "mesh.service-defaults.repeated-sends = deliver";
-
     private readonly ConcurrentQueue<string> _received = new();
     private int _attempts;
 
-    [Theory]
-    [InlineData("", false, 2)]
-    [InlineData(Deliver, false, 3)]
-    [InlineData("mesh.services.errands.repeated-sends = deliver", false, 3)]
-    [InlineData("", true, 3)]
-    [InlineData("mesh.services.errands.repeated-sends = unspecified", true, 2)]
-    public async Task Retry_SendsAnEqualMessageForALaterPage_IsDeliveredOnlyWithTheChoice(string hocon, bool choosesInCode, int recounts)
+    [Fact]
+    public async Task Retry_SendsAnEqualMessageForALaterPage_DeliversIt()
     {
         var page = 1;
-        await using var cluster = await ImportAsync(hocon, choosesInCode, async (mesh, attempt) =>
+        await using var cluster = await ImportAsync(async (mesh, attempt) =>
         {
             for (; page <= 3; page++)
             {
@@ -35,16 +27,13 @@ public sealed class RepeatedSendTests(ITestOutputHelper output) : ClusterTest(ou
 
         await PassAsync(cluster, TimeSpan.FromMinutes(1));
 
-        Assert.Equal(recounts, _received.Count);
-        Assert.Equal(recounts == 2, IsLogged("Send dropped as a repetition", "repeated-sends = deliver"));
+        Assert.Equal(3, _received.Count);
     }
 
-    [Theory]
-    [InlineData("", 1)]
-    [InlineData(Deliver, 2)]
-    public async Task Retry_EnqueuesAnEqualJobForAnotherRow_IsDeliveredOnlyWithTheChoice(string hocon, int mails)
+    [Fact]
+    public async Task Retry_EnqueuesAnEqualJobForAnotherRow_DeliversIt()
     {
-        await using var cluster = await ImportAsync(hocon, choosesInCode: false, async (mesh, attempt) =>
+        await using var cluster = await ImportAsync(async (mesh, attempt) =>
         {
             await mesh.EnqueueAsync<IErrands>(errands => errands.Run("5 euros received"));
             FailIf(attempt == 1);
@@ -52,24 +41,7 @@ public sealed class RepeatedSendTests(ITestOutputHelper output) : ClusterTest(ou
 
         await PassAsync(cluster, TimeSpan.FromMinutes(1));
 
-        Assert.Equal(mails, _received.Count);
-    }
-
-    [Theory]
-    [InlineData("", true)]
-    [InlineData(Deliver, false)]
-    public async Task Retry_SendsAnotherMessage_WarnsOnlyWithoutTheChoice(string hocon, bool warns)
-    {
-        await using var cluster = await ImportAsync(hocon, choosesInCode: false, async (mesh, attempt) =>
-        {
-            await mesh.EnqueueAsync<IErrands>(errands => errands.Run($"mail {attempt}"));
-            FailIf(attempt == 1);
-        });
-
-        await PassAsync(cluster, TimeSpan.FromMinutes(1));
-
-        Assert.Equal(["mail 1", "mail 2"], _received);
-        Assert.Equal(warns, IsLogged("Send may be a repetition", "repeated-sends = deliver"));
+        Assert.Equal(2, _received.Count);
     }
 
     [Theory]
@@ -78,7 +50,7 @@ public sealed class RepeatedSendTests(ITestOutputHelper output) : ClusterTest(ou
     [InlineData(30 * 24, 2)]
     public async Task Job_HasAnIdAndLaterTriesAskToWaitBeforeTheSend_RunsOnce(int hours, int waits)
     {
-        await using var cluster = await ImportAsync(Deliver, choosesInCode: false, async (mesh, attempt) =>
+        await using var cluster = await ImportAsync(async (mesh, attempt) =>
         {
             if (attempt > 1 && attempt <= 1 + waits)
             {
@@ -104,7 +76,7 @@ public sealed class RepeatedSendTests(ITestOutputHelper output) : ClusterTest(ou
     [Fact]
     public async Task Attempt_FailsAfterMoreIdsThanAreStored_Warns()
     {
-        await using var cluster = await ImportAsync(Deliver, choosesInCode: false, async (mesh, _) =>
+        await using var cluster = await ImportAsync(async (mesh, _) =>
         {
             await mesh.SendAsync(
                 messages => Enumerable.Range(0, 1_001).ToList().ForEach(row => messages.Enqueue<IErrands>(errands => errands.Run($"{row}"))),
@@ -113,16 +85,6 @@ public sealed class RepeatedSendTests(ITestOutputHelper output) : ClusterTest(ou
         });
 
         Assert.True(IsLogged("Send IDs may expire", "mesh.state.inbox-retention"));
-    }
-
-    [Theory]
-    [InlineData(Deliver, false)]
-    [InlineData("mesh.services.errands.repeated-sends = deliver", true)]
-    public async Task Setting_NodeHasNoStore_IsReportedUnlessItIsTheDefault(string hocon, bool isReported)
-    {
-        await using var cluster = await StartAsync(mesh => mesh.AddService<IErrands, ErrandsService>(), $"{hocon}\nmesh.state.store = memory");
-
-        Assert.Equal(isReported, IsLogged("Setting has no effect"));
     }
 
     private static void FailIf(bool fails)
@@ -134,11 +96,9 @@ public sealed class RepeatedSendTests(ITestOutputHelper output) : ClusterTest(ou
     }
 
     /// <summary>Starts a cluster, and runs the first attempt of the import.</summary>
-    private async Task<MeshTestCluster> ImportAsync(string hocon, bool choosesInCode, Func<IMesh, int, Task> import)
+    private async Task<MeshTestCluster> ImportAsync(Func<IMesh, int, Task> import)
     {
-        var cluster = await StartAsync(
-            mesh => mesh.AddService<IErrands, ErrandsService>(errands => errands.RepeatedSends = choosesInCode ? RepeatedSends.Deliver : null),
-            $"{CurrentMesh.WithoutLevel}\n{hocon}");
+        var cluster = await StartAsync(mesh => mesh.AddService<IErrands, ErrandsService>());
         Work.Run = (job, _) =>
         {
             if (job == "import")

@@ -87,78 +87,11 @@ public sealed class StatelessReceiverTests
     }
 
     [Theory]
-    [InlineData("2|2|2", "2")]
-    [InlineData("2 2|2 2|2 2", "2 2")] // equal sends of one attempt are different messages
-    [InlineData("2|3|3 2 4", "2 3 4")] // a later attempt can send something else
-    public async Task SendAsync_InAMessageThatIsRetried_SendsEachMessageOnce(string sendsOfAttempts, string expected)
-    {
-        await using var cluster = await StartAsync(1, _ => { }, RemoveLevel);
-        var mesh = cluster.Nodes[0].Services.GetRequiredService<IMesh>(); // a singleton would have this object
-        var attempts = new Queue<string>();
-        _handle = async number =>
-        {
-            if (number == 1)
-            {
-                foreach (var sent in attempts.Dequeue().Split(' ').Select(int.Parse))
-                {
-                    await mesh.SendAsync(messages => Write(messages, ["b"], [sent]));
-                }
-
-                Assert.Empty(attempts); // fails each attempt but the last
-            }
-        };
-
-        for (var message = 0; message < 2; message++)
-        {
-            attempts = new(sendsOfAttempts.Split('|'));
-            await SendAsync(cluster, ["a"], 1);
-            await cluster.Settle();
-            for (var retry = 0; retry < 2; retry++)
-            {
-                _clock.Advance(TimeSpan.FromMinutes(1));
-                await cluster.Settle();
-            }
-        }
-
-        Assert.Equal($"{expected} {expected}", string.Join(' ', GetReceived("b")));
-        Assert.Empty(cluster.Database.Tables.AllMail);
-    }
-
-    [Theory]
-    [InlineData("2|2 2", "2 2", true, true)] // the first send of the retry may be a new, equal row
-    [InlineData("2 3|2 3 4", "2 3 4", true, true)]
-    [InlineData("2 3|3", "2 3", true, false)]
-    [InlineData("2|3", "2 3", false, true)]
-    [InlineData("2", "2", false, false)]
-    public async Task SendAsync_BatchInAMessageThatIsRetried_ReportsWhatItDid(string batches, string expected, bool drops, bool mayRepeat)
-    {
-        await using var cluster = await StartAsync(1, _ => { }, RemoveLevel);
-        var mesh = cluster.Nodes[0].Services.GetRequiredService<IMesh>();
-        var duplicates = new List<string>();
-        var attempts = new Queue<string>(batches.Split('|'));
-        _handle = async number =>
-        {
-            if (number == 1)
-            {
-                int[] batch = [.. attempts.Dequeue().Split(' ').Select(int.Parse)];
-                await mesh.SendAsync(messages => Write(messages, ["b"], batch), new() { OnDuplicate = (_, key) => duplicates.Add(key) });
-                Assert.Empty(attempts); // fails each attempt but the last
-            }
-        };
-
-        await SendAndRetryAsync(cluster);
-
-        Assert.Equal(expected, string.Join(' ', GetReceived("b")));
-        Assert.Equal(drops ? "b" : "", string.Join(' ', duplicates));
-        Assert.Equal((drops, mayRepeat), (HasWarned("Send dropped as a repetition"), HasWarned("Send may be a repetition")));
-    }
-
-    [Theory]
     [InlineData(null, 2)]
     [InlineData("m1", 1)]
-    public async Task SendAsync_InAServiceThatARetriedMessageCalls_WarnsUnlessItHasAnId(string? messageId, int received)
+    public async Task SendAsync_InAServiceThatARetriedMessageCalls_RepeatsUnlessItHasAnId(string? messageId, int received)
     {
-        await using var cluster = await StartAsync(1, _ => { }, RemoveLevel);
+        await using var cluster = await StartAsync(1, _ => { });
         var mesh = cluster.Nodes[0].Services.GetRequiredService<IMesh>();
         _handle = async number =>
         {
@@ -176,25 +109,6 @@ public sealed class StatelessReceiverTests
         await SendAndRetryAsync(cluster);
 
         Assert.Equal(received, GetReceived("b").Count());
-        Assert.Equal((false, messageId is null), (HasWarned("Send dropped as a repetition"), HasWarned("Send may be a repetition")));
-    }
-
-    [Theory]
-    [InlineData(1, 0)]
-    [InlineData(10, 511)]
-    [InlineData(15, 4_095 + 7_200)]
-    [InlineData(ServiceSettings.UnlimitedAttempts, 86_400)]
-    public async Task SendAsync_InAMessage_IsRememberedForItsRetriesAndAnHour(int attempts, int secondsOfRetries)
-    {
-        await using var cluster = await StartAsync(1, mailer => mailer.MessageAttempts = attempts, RemoveLevel);
-        var mesh = cluster.Nodes[0].Services.GetRequiredService<IMesh>();
-        _handle = number => number == 1 ? mesh.SendAsync(messages => Write(messages, ["b"], [2])).AsTask() : Task.CompletedTask;
-
-        await SendAsync(cluster, ["a"], 1);
-        await cluster.Settle();
-
-        var kept = cluster.Database.Tables.Inbox.Values.Max(row => row.Expires) - _clock.GetUtcNow();
-        Assert.Equal(3_600 + secondsOfRetries, kept.TotalSeconds, tolerance: 30);
     }
 
     [Fact]
@@ -246,11 +160,6 @@ public sealed class StatelessReceiverTests
         _clock.Advance(TimeSpan.FromMinutes(1));
         await cluster.Settle();
     }
-
-    private static void RemoveLevel(MeshBuilder mesh) => mesh.Set("mesh.defaults", "none");
-
-    private bool HasWarned(string text) =>
-        _log.Any(line => new[] { text, "mailer/a", "mailer/b", "MessageId" }.All(part => line.Contains(part, StringComparison.Ordinal)));
 
     private IEnumerable<int> GetReceived(string key) => _received.Where(one => one.Key == key).Select(one => one.Number);
 

@@ -5,6 +5,7 @@ using Mesh.Contracts;
 using Mesh.Persistence;
 using Mesh.Storage;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 
@@ -44,6 +45,11 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
     /// <inheritdoc cref="UnitOfWork.Mark"/>
     public Undo Mark()
     {
+        if (FindRolledBackChange() is null)
+        {
+            _sentAtRollback = int.MaxValue; // the sends so far cannot belong to a change that a later rollback undoes
+        }
+
         var (undo, unsaved, undoRows) = (part.MarkCall(), EntitySnapshot.GetChanges(context), _undoneRows.Mark());
         return () =>
         {
@@ -124,7 +130,7 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
     /// <remarks>Mesh cannot see an assignment of the same value, so it reports or refuses each change that is not stored.</remarks>
     public void DiscardRolledBackChanges()
     {
-        var notStored = RolledBack.FindUnsaved() ?? _undoneRows.FindTracked();
+        var notStored = FindRolledBackChange();
         if (!RolledBack.TryDiscard())
         {
             throw part.Refuse(
@@ -182,6 +188,8 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
             await (outcome == CommitOutcome.Committed ? events.OnCommittedAsync() : events.OnRolledBackAsync()).ConfigureAwait(false);
         }
     }
+
+    private EntityEntry? FindRolledBackChange() => RolledBack.FindUnsaved() ?? _undoneRows.FindTracked();
 
     /// <summary>A read-only method or a hook has no transaction of its key, so it gets a real transaction that cannot write.</summary>
     private async Task<IDbContextTransaction> BeginReadOnlyAsync(IsolationLevel level, bool isAsync, CancellationToken cancellationToken)

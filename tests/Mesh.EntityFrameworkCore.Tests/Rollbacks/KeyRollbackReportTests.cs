@@ -85,6 +85,36 @@ public sealed class KeyRollbackReportTests(StockFixture fixture) : IClassFixture
     }
 
     [PostgresFact]
+    public async Task Send_BetweenTwoRollbacks_IsRefusedUnlessTheContextWasCleared()
+    {
+        var key = Stock.Scripts.Add(async run =>
+        {
+            await RollBackARowAsync(run);
+            if (run.Attempt == 2)
+            {
+                run.Db.ChangeTracker.Clear();
+            }
+
+            Send(run);
+            await run.Db.SaveChangesAsync();
+            await RollBackARowAsync(run);
+        });
+
+        var failure = await Assert.ThrowsAsync<MeshException>(async () => await Stock.Get(key).Change());
+        await Stock.Get(key).Change();
+
+        Mentions.All(failure.Message, "Cannot store the method's messages", "ChangeTracker.Clear()");
+        await Stock.AssertStoredAsync(key, count: 1, rows: 0);
+        Assert.Equal(1, await CountMessagesAsync(key));
+
+        static async Task RollBackARowAsync(Run run)
+        {
+            await using var transaction = await run.Db.Database.BeginTransactionAsync();
+            await run.SaveLineAsync();
+        }
+    }
+
+    [PostgresFact]
     public async Task Save_NoTransactionIsOpen_ReadsEntitiesNoMoreOftenForAMessage()
     {
         var scans = new List<int>();

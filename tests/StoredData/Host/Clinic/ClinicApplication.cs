@@ -1,6 +1,5 @@
 using System.Security.Claims;
 using Mesh;
-using Mesh.Configuration;
 using Mesh.Workflows;
 
 namespace StoredData.Clinic;

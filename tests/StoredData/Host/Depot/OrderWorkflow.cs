@@ -16,13 +16,13 @@ public sealed class OrderWorkflow(Partners partners) : IWorkflowDefinition<Order
         {
             if (context.IsChanged("confirmation"))
             {
-                await context.StepAsync("confirm", step => partners.CallAsync("confirm", key, step));
+                await context.StepAsync("confirm", step => partners.CallAsync("confirm", key, step), CancellationToken.None);
             }
 
             var isInsured = context.IsChanged(name: "insurance");
             if (isInsured)
             {
-                await context.StepAsync(name: "insure", body: step => partners.CallAsync("insure", key, step));
+                await context.StepAsync("insure", step => partners.CallAsync("insure", key, step), CancellationToken.None);
             }
 
             var payment = await WaitForPaymentAsync(context, order, cancellationToken);

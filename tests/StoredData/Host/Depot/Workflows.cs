@@ -18,10 +18,9 @@ public sealed class ShipmentWorkflow(Partners partners) : IWorkflowDefinition<Co
         }
 
         using var race = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-#pragma warning disable MESH231 // The stored histories come from this code, which is older than RaceAsync.
+        // The stored histories come from this code, which is older than RaceAsync.
         var signature = context.ReceiveAsync<Signature>("signature", race.Token);
         var winner = await Task.WhenAny(signature, context.SleepUntilAsync("deadline", signBy, race.Token));
-#pragma warning restore MESH231
         race.Cancel();
         await winner; // throws if the instance was cancelled
         return winner == signature ? new(labelledAt, collectedAt, (await signature).Name) : throw MeshException.Refused("lost", "Nobody has signed.");

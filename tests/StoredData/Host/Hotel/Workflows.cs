@@ -38,10 +38,9 @@ public sealed class StayWorkflow : IWorkflowDefinition<Booking, int>
             context.To<IRoom>(booking.Room).Send("note", room => room.Note(wish.Text));
         }
 
-#pragma warning disable MESH231 // The stored histories come from this code, which does not cancel the loser of the race.
+        // The stored histories come from this code, which does not cancel the loser of the race.
         var deposit = context.ReceiveAsync<Payment>("deposit", cancellationToken);
         var winner = await Task.WhenAny(deposit, context.SleepAsync("deadline", TimeSpan.FromMilliseconds(100), cancellationToken));
-#pragma warning restore MESH231
         await winner;
         if (winner == deposit)
         {

@@ -6,5 +6,5 @@ namespace Mesh.Configuration;
 /// <param name="MaxPayloadBytes">The maximum size of the payload of a request or a reply.</param>
 /// <param name="MaxInFlight">The maximum number of requests that callers on this node may have in flight.</param>
 /// <param name="Retry">The settings for retries of failed requests.</param>
-public sealed record RequestLimits(
+internal sealed record RequestLimits(
     TimeSpan DefaultDeadline, TimeSpan MaxDeadline, int MaxPayloadBytes, int MaxInFlight, RetryOptions Retry);

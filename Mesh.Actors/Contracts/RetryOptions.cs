@@ -6,5 +6,5 @@ namespace Mesh.Configuration;
 /// <param name="MaxAttempts">The maximum number of times that a failing request runs. The value 1 disables retries.</param>
 /// <param name="MinBackoff">The minimum delay before a retry.</param>
 /// <param name="MaxBackoff">The maximum delay before a retry.</param>
-public sealed record RetryOptions(
+internal sealed record RetryOptions(
     double Budget, int MinBudget, int MaxAttempts, TimeSpan MinBackoff, TimeSpan MaxBackoff);

@@ -13,7 +13,7 @@ namespace Mesh.Configuration;
 /// <param name="MaxDoubt">
 /// The maximum factor by which a node extends its timeouts while it is starved of processor time. A value of 1 disables the extension.
 /// </param>
-public sealed record DetectionOptions(
+internal sealed record DetectionOptions(
     TimeSpan PingInterval,
     TimeSpan BusyPingInterval,
     TimeSpan MinPingTimeout,

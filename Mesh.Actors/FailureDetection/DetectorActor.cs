@@ -159,4 +159,4 @@ internal sealed class DetectorActor : ReceiveActor
 /// <summary>The event that a node publishes on the Akka.NET event stream when its assessment of a peer's health changes.</summary>
 /// <param name="Node">The peer's name.</param>
 /// <param name="Suspicion">The new assessment.</param>
-public sealed record SuspicionChanged(string Node, Suspicion Suspicion);
+internal sealed record SuspicionChanged(string Node, Suspicion Suspicion);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Mesh.Configuration;
 
 namespace Mesh.FailureDetection;
@@ -16,8 +15,7 @@ namespace Mesh.FailureDetection;
 /// is not thread-safe. Call it about once per <see cref="DetectionOptions.Tick"/>, and for every event on the connection.
 /// </para>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PeerMonitor
+internal sealed class PeerMonitor
 {
     private readonly DetectionOptions _options;
     private readonly PhiAccrual _phi;

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Mesh.FailureDetection;
 
 /// <summary>
@@ -20,8 +18,7 @@ namespace Mesh.FailureDetection;
 /// it.
 /// </para>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PhiAccrual
+internal sealed class PhiAccrual
 {
     private readonly PhiAccrualOptions _options;
     private readonly IntervalHistory _history;

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Mesh.FailureDetection;
 
 /// <summary>The options of a <see cref="PhiAccrual"/> failure detector.</summary>
@@ -19,8 +17,7 @@ namespace Mesh.FailureDetection;
 /// The interval at which heartbeats arrive when the peer sends nothing else. With zero, every interval is recorded unchanged. See the
 /// remarks of <see cref="PhiAccrual"/>.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PhiAccrualOptions(
+internal sealed record PhiAccrualOptions(
     double Threshold,
     int MaxSamples,
     TimeSpan MinDeviation,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Mesh.Administration;
 using Mesh.Configuration;
 using Mesh.Hosting;
@@ -11,8 +10,7 @@ using Microsoft.Extensions.Options;
 namespace Mesh.Inspection;
 
 /// <summary>Registers the services that a node needs to answer <c>pbm</c> commands.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class InspectionServices
+internal static class InspectionServices
 {
     /// <summary>
     /// Adds the built-in palettes (groups of <c>pbm</c> commands), their registry and the connection handler. The caller must bind the

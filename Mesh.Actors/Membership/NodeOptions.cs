@@ -14,7 +14,7 @@ namespace Mesh.Configuration;
 /// </param>
 /// <param name="Roles">Additional Akka.NET roles that the operator defines.</param>
 /// <param name="Weight">The node's share of each hash ring relative to other nodes, from 1 to 100.</param>
-public sealed record NodeOptions(
+internal sealed record NodeOptions(
     string Name,
     string Hostname,
     string BindHostname,

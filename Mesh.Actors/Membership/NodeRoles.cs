@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Mesh.Membership;
 
 namespace Mesh.Configuration;
@@ -8,8 +7,7 @@ namespace Mesh.Configuration;
 /// The Akka.NET roles that a node uses to announce its services and settings. Because these values are roles, membership and hash rings
 /// come from the same gossip.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class NodeRoles
+internal static class NodeRoles
 {
     /// <summary>The role of a voter. A majority of the voters is the cluster's quorum.</summary>
     public const string Voter = "voter";

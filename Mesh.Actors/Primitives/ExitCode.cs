@@ -3,7 +3,7 @@ using Akka.Actor;
 namespace Mesh;
 
 /// <summary>The exit codes of a node's process. A supervisor should restart the process only after <see cref="Removed"/>.</summary>
-public static class ExitCode
+internal static class ExitCode
 {
     /// <summary>The node was asked to stop or to leave the cluster.</summary>
     public const int Stopped = 0;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Akka.Actor;
 
 namespace Mesh;
@@ -8,8 +7,7 @@ namespace Mesh;
 /// </summary>
 /// <param name="exitCode">One of the constants of <see cref="Mesh.ExitCode"/>.</param>
 /// <param name="why">A one-line explanation of the cause.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MeshEnd(int exitCode, string why) : CoordinatedShutdown.Reason
+internal sealed class MeshEnd(int exitCode, string why) : CoordinatedShutdown.Reason
 {
     /// <inheritdoc/>
     public override int ExitCode { get; } = exitCode;

@@ -5,4 +5,4 @@ namespace Mesh.Configuration;
 /// </summary>
 /// <param name="Window">How long a node remembers the reply to a request that has an ID.</param>
 /// <param name="MemoryBytes">The maximum memory for all remembered replies, in bytes.</param>
-public sealed record DedupOptions(TimeSpan Window, int MemoryBytes);
+internal sealed record DedupOptions(TimeSpan Window, int MemoryBytes);

@@ -7,7 +7,7 @@ namespace Mesh.Identity;
 /// <summary>
 /// Generates and hashes access tokens. A token is a secret that identifies a caller. The configuration contains only its hash.
 /// </summary>
-public static class AccessToken
+internal static class AccessToken
 {
     /// <summary>The prefix of every generated token, which lets secret scanners find leaked tokens.</summary>
     public const string Prefix = "mesh_";

@@ -8,7 +8,7 @@ namespace Mesh.Identity;
 /// <summary>
 /// Creates a private certificate authority and the certificates that it signs. They use ECDSA with P-256 and SHA-256 (RFC 5280, RFC 5480).
 /// </summary>
-public static class CertificateMaker
+internal static class CertificateMaker
 {
     // Certificates are valid from earlier on, because the clocks of two machines differ; by an hour as with Let's Encrypt.
     private static readonly TimeSpan ClockSkew = TimeSpan.FromHours(1);

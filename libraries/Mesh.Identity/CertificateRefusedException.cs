@@ -8,7 +8,7 @@ namespace Mesh.Identity;
 /// The certificate's validity period, if this machine's clock is outside that period. Null if the certificate was rejected for another
 /// reason.
 /// </param>
-public sealed class CertificateRefusedException(string message, ValidityPeriod? period) : AuthenticationException(message)
+internal sealed class CertificateRefusedException(string message, ValidityPeriod? period) : AuthenticationException(message)
 {
     /// <summary>Gets the certificate's validity period if that period caused the rejection, or null otherwise.</summary>
     public ValidityPeriod? Period { get; } = period;

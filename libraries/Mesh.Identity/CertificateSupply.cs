@@ -14,7 +14,7 @@ namespace Mesh.Identity;
 /// <param name="Keep">
 /// The minimum remaining validity for which an existing certificate is kept. Null issues a new certificate every time.
 /// </param>
-public sealed record CertificateSupply(CertificateFolder From, string To, TimeSpan? Keep)
+internal sealed record CertificateSupply(CertificateFolder From, string To, TimeSpan? Keep)
 {
     /// <summary>Ensures that the target directory contains a valid certificate and the current authorities.</summary>
     /// <returns>The certificate's files, its expiration time, and whether this call issued it.</returns>

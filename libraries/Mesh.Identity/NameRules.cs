@@ -1,7 +1,7 @@
 namespace Mesh.Identity;
 
 /// <summary>Validates names that several nodes share, such as service names.</summary>
-public static class NameRules
+internal static class NameRules
 {
     private const int Longest = 63;
 

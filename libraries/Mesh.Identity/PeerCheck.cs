@@ -5,7 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Mesh.Identity;
 
 /// <summary>Validates the certificates of peers. The methods have no side effects.</summary>
-public static class PeerCheck
+internal static class PeerCheck
 {
     private const int MaxShownChars = 128;
 

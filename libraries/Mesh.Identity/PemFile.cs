@@ -8,7 +8,7 @@ namespace Mesh.Identity;
 /// Reads certificates and keys from PEM files. The blocks can be in any order, in one file or two, surrounded by other text, and in any
 /// encoding. Every error is a <see cref="CryptographicException"/> that names the file and the cause.
 /// </summary>
-public static class PemFile
+internal static class PemFile
 {
     private const string Key = "PRIVATE KEY";
     private const string EncryptedKey = "ENCRYPTED PRIVATE KEY";

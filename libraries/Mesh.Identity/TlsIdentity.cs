@@ -15,7 +15,7 @@ public sealed class TlsIdentity
     /// The TLS versions that a node accepts from users. TLS 1.2 is included because macOS and Windows 10 do not support TLS 1.3 with client
     /// certificates. Connections between nodes use only TLS 1.3.
     /// </summary>
-    public const SslProtocols UserProtocols = SslProtocols.Tls12 | SslProtocols.Tls13;
+    internal const SslProtocols UserProtocols = SslProtocols.Tls12 | SslProtocols.Tls13;
 
     private readonly TimeProvider _clock;
     private TlsMaterial _current;
@@ -51,7 +51,7 @@ public sealed class TlsIdentity
         new(new TlsFiles("", "", ""), TlsMaterial.CreateEphemeral(subject, clock.GetUtcNow()), clock) { IsPinned = isPinned };
 
     /// <summary>Replaces the certificate, the authorities, or both.</summary>
-    public void Take(TlsMaterial material) => Volatile.Write(ref _current, material);
+    internal void Take(TlsMaterial material) => Volatile.Write(ref _current, material);
 
     /// <summary>Performs the TLS handshake for an inbound connection. Both sides present a certificate.</summary>
     /// <param name="inner">The connection. The returned stream takes ownership of it.</param>
@@ -60,7 +60,7 @@ public sealed class TlsIdentity
     /// <returns>The encrypted stream, and the subject of the peer's certificate.</returns>
     /// <exception cref="AuthenticationException">The peer is not trusted. The message gives the reason.</exception>
     /// <exception cref="IOException">The connection was lost.</exception>
-    public Task<(SslStream Stream, CertificateSubject Peer)> AcceptAsync(
+    internal Task<(SslStream Stream, CertificateSubject Peer)> AcceptAsync(
         Stream inner, IReadOnlyList<string> roles, CancellationToken cancellation) =>
         AcceptAsync(inner, roles, SslProtocols.Tls13, cancellation);
 
@@ -69,7 +69,7 @@ public sealed class TlsIdentity
     /// <param name="roles">The accepted roles. The peer must have at least one of them.</param>
     /// <param name="protocols">The accepted TLS versions. For connections from users, pass <see cref="UserProtocols"/>.</param>
     /// <param name="cancellation">A token that cancels the handshake.</param>
-    public Task<(SslStream Stream, CertificateSubject Peer)> AcceptAsync(
+    internal Task<(SslStream Stream, CertificateSubject Peer)> AcceptAsync(
         Stream inner, IReadOnlyList<string> roles, SslProtocols protocols, CancellationToken cancellation)
     {
         var check = new Check(this, roles, name: null);
@@ -95,7 +95,7 @@ public sealed class TlsIdentity
     /// <param name="roles">The accepted roles. The peer must have at least one of them.</param>
     /// <param name="name">The name that the peer's certificate must allow, or null to accept any name.</param>
     /// <param name="cancellation">A token that cancels the handshake.</param>
-    public Task<(SslStream Stream, CertificateSubject Peer)> DialAsync(
+    internal Task<(SslStream Stream, CertificateSubject Peer)> DialAsync(
         Stream inner, IReadOnlyList<string> roles, string? name, CancellationToken cancellation) =>
         DialAsync(inner, roles, name, SslProtocols.Tls13, cancellation);
 
@@ -105,7 +105,7 @@ public sealed class TlsIdentity
     /// <param name="name">The name that the peer's certificate must allow, or null to accept any name.</param>
     /// <param name="protocols">The accepted TLS versions. For connections of users, pass <see cref="UserProtocols"/>.</param>
     /// <param name="cancellation">A token that cancels the handshake.</param>
-    public Task<(SslStream Stream, CertificateSubject Peer)> DialAsync(
+    internal Task<(SslStream Stream, CertificateSubject Peer)> DialAsync(
         Stream inner, IReadOnlyList<string> roles, string? name, SslProtocols protocols, CancellationToken cancellation)
     {
         var check = new Check(this, roles, name);

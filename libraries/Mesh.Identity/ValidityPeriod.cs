@@ -5,7 +5,7 @@ namespace Mesh.Identity;
 /// <summary>Represents the period in which a certificate is valid.</summary>
 /// <param name="From">The start of the period, inclusive.</param>
 /// <param name="Until">The end of the period, inclusive.</param>
-public readonly record struct ValidityPeriod(DateTimeOffset From, DateTimeOffset Until)
+internal readonly record struct ValidityPeriod(DateTimeOffset From, DateTimeOffset Until)
 {
     /// <summary>Returns the validity period of a certificate.</summary>
     public static ValidityPeriod Of(X509Certificate2 certificate)

@@ -1,11 +1,9 @@
 using System.Collections.Frozen;
-using System.ComponentModel;
 
 namespace Mesh.Inspection;
 
 /// <summary>Defines the words and switches that are reserved for <c>pbm</c> itself. A palette cannot use them.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ClientWords
+internal static class ClientWords
 {
     /// <summary>The command that shows help.</summary>
     public const string Help = "help";

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text.RegularExpressions;
 
 namespace Mesh.Inspection;
@@ -7,8 +6,7 @@ namespace Mesh.Inspection;
 /// <remarks>
 /// A node validates its palettes at startup. A client also validates the palettes that it downloads, because it does not trust the node.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static partial class PaletteRules
+internal static partial class PaletteRules
 {
     /// <summary>Returns all errors in the palettes. Each error names the palette, the invalid value and the expected value.</summary>
     public static IEnumerable<string> Faults(IReadOnlyCollection<PaletteDescription> palettes)

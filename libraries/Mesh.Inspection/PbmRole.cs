@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace Mesh.Inspection;
@@ -18,8 +17,7 @@ public enum PbmRole
 }
 
 /// <summary>Provides the display names of <see cref="PbmRole"/> values.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PbmRoleWords
+internal static class PbmRoleWords
 {
     /// <summary>Returns the display name of a role.</summary>
     public static string Word(this PbmRole role) => role switch

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 
 namespace Mesh.Inspection;
 
 /// <summary>Makes text safe to print by escaping characters that could control a terminal or reorder what it shows.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TerminalText
+internal static class TerminalText
 {
     private const char Tab = '\t';
 

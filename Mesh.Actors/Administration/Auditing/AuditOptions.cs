@@ -2,4 +2,4 @@ namespace Mesh.Configuration;
 
 /// <summary>Holds the settings of the <c>mesh.audit</c> configuration section.</summary>
 /// <param name="File">The path of the audit file, or an empty string if the node writes no audit file.</param>
-public sealed record AuditOptions(string File);
+internal sealed record AuditOptions(string File);

@@ -1,13 +1,11 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Mesh.Inspection.Protocol;
 
 namespace Mesh.Inspection;
 
 /// <summary>Holds all palettes of this node, which are validated once. This class is immutable.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PaletteRegistry
+internal sealed class PaletteRegistry
 {
     private readonly FrozenDictionary<string, Palette> _palettes;
 

@@ -6,7 +6,7 @@ namespace Mesh.Configuration;
 /// <param name="Host">The address to listen on.</param>
 /// <param name="Port">The port to listen on. With 0, the operating system chooses a port.</param>
 /// <param name="LogPalettesOnStartup">Whether the node logs its palettes at startup.</param>
-public sealed record PbmOptions(string Host, int Port, bool LogPalettesOnStartup)
+internal sealed record PbmOptions(string Host, int Port, bool LogPalettesOnStartup)
 {
     /// <summary>Whether other machines can reach pbm's port.</summary>
     internal bool IsExposed => !(IPAddress.TryParse(Host, out var address) && IPAddress.IsLoopback(address));

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 using Mesh.Administration;
@@ -20,8 +19,7 @@ namespace Mesh.Inspection;
 /// One instance serves all endpoints of a node, so the endpoints share the session limit. If other machines can connect, the handler
 /// accepts only TLS, and performs the TLS handshake itself. This class is thread-safe.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PbmConnectionHandler : ConnectionHandler, IRefusingPort
+internal sealed class PbmConnectionHandler : ConnectionHandler, IRefusingPort
 {
     private readonly PbmLimits _limits = PbmLimits.Default;
     private readonly ConnectionLimiter _limiter;

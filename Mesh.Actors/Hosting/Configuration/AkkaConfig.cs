@@ -70,7 +70,7 @@ public static class AkkaConfig
     /// the provider, addresses, seeds, roles, serializers, untrusted mode and process termination. The node publishes
     /// <c>akka.cluster.app-version</c> with the node's name appended.
     /// </param>
-    public static Config Build(MeshOptions options, IEnumerable<string> services, int dataPort, Config? deployment = null)
+    internal static Config Build(MeshOptions options, IEnumerable<string> services, int dataPort, Config? deployment = null)
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(services);

@@ -29,7 +29,7 @@ namespace Mesh.Configuration;
 /// <param name="Pbm">The address and port on which the node accepts <c>pbm</c> connections.</param>
 /// <param name="ServiceDefaults">The default settings of services. The name of this definition is empty.</param>
 /// <param name="Services">The services that have a configuration section, sorted by name.</param>
-public sealed record MeshOptions(
+internal sealed record MeshOptions(
     NodeOptions Node,
     FormationOptions Formation,
     RingOptions Ring,

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Net;
 using Akka.Configuration;
 using Mesh.Administration;
@@ -14,8 +13,7 @@ using Microsoft.Extensions.Logging;
 namespace Mesh.Configuration;
 
 /// <summary>Reads and validates <see cref="MeshOptions"/>, and reports all configuration errors at once.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class MeshOptionsReader
+internal static class MeshOptionsReader
 {
     private const int KiB = 1 << 10;
     private const int MiB = 1 << 20;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.Serialization;
 
 namespace Mesh.Serialization;
@@ -7,8 +6,7 @@ namespace Mesh.Serialization;
 /// A harmless type that records whether it was instantiated. At startup, Mesh uses this type to detect serializers that create any type
 /// that a message names.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Canary
+internal sealed class Canary
 {
     [ThreadStatic]
     private static bool _built;

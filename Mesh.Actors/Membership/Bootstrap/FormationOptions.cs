@@ -6,4 +6,4 @@ namespace Mesh.Configuration;
 /// <param name="GiveUpAfter">
 /// How long a node can take to become Up after it joins or forms a cluster. After this time, the node exits.
 /// </param>
-public sealed record FormationOptions(bool Alone, TimeSpan SoleSeedWait, TimeSpan GiveUpAfter);
+internal sealed record FormationOptions(bool Alone, TimeSpan SoleSeedWait, TimeSpan GiveUpAfter);

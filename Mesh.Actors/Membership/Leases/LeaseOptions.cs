@@ -5,7 +5,7 @@ namespace Mesh.Configuration;
 /// </summary>
 /// <param name="Duration">How long a voter's grant lasts, measured from the time that the node sent its ping.</param>
 /// <param name="ExitAfter">How long a node that has lost its lease waits for a new lease before its process exits.</param>
-public sealed record LeaseOptions(TimeSpan Duration, TimeSpan ExitAfter)
+internal sealed record LeaseOptions(TimeSpan Duration, TimeSpan ExitAfter)
 {
     /// <summary>The duration of the read lease, from when the ping was sent that a majority of voters answered.</summary>
     internal TimeSpan ReadDuration { get; init; } = TimeSpan.FromSeconds(1.5);

@@ -13,4 +13,4 @@ namespace Mesh.Membership;
 /// <param name="HasEnded">
 /// Whether this disagreement has ended. If the nodes still disagree in another way, a separate event reports that.
 /// </param>
-public sealed record RingDisagreement(string Service, ImmutableArray<string> Nodes, bool HasEnded);
+internal sealed record RingDisagreement(string Service, ImmutableArray<string> Nodes, bool HasEnded);

@@ -2,4 +2,4 @@ namespace Mesh.Configuration;
 
 /// <summary>The hash ring settings (<c>mesh.ring</c>).</summary>
 /// <param name="PointsPerWeight">The number of points (virtual nodes) for each unit of weight, from 1 to 4,096.</param>
-public sealed record RingOptions(int PointsPerWeight);
+internal sealed record RingOptions(int PointsPerWeight);

@@ -12,7 +12,7 @@ namespace Mesh.Configuration;
 /// <param name="LeastGood">The success rate below which a node is ejected, from 0 to 1.</param>
 /// <param name="First">The duration of the first ejection. Each further ejection lasts twice as long as the previous ejection.</param>
 /// <param name="Longest">The maximum duration of an ejection, before jitter is added.</param>
-public sealed record EjectionOptions(
+internal sealed record EjectionOptions(
     bool Enabled,
     int FailuresInARow,
     int LeastRequests,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.IO.Compression;
 using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
@@ -13,8 +12,7 @@ namespace Mesh.Serialization;
 /// members. Without compression, Akka.NET would discard the gossip of about 1,000 or more members, and the cluster would stop converging.
 /// </summary>
 /// <remarks>Messages that fit into a frame are not compressed, so that nodes of version 0.1.0 can read them.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ClusterSerializer : GuardedSerializer
+internal sealed class ClusterSerializer : GuardedSerializer
 {
     /// <summary>The largest message that is read, decompressed: the gossip of more members than a cluster can have.</summary>
     internal const int MaxBytes = 8 << 20;

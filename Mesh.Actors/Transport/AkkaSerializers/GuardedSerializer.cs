@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using System.ComponentModel;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Configuration;
@@ -13,8 +12,7 @@ namespace Mesh.Serialization;
 /// One frame can hold about 10,000 levels of nested messages. Each level uses stack space, and copies all inner levels. Without a depth
 /// limit, one frame from an unknown peer could keep a thread busy for seconds.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public class GuardedSerializer : SerializerWithStringManifest
+internal class GuardedSerializer : SerializerWithStringManifest
 {
     /// <summary>The maximum nesting depth of messages. The messages of Akka.NET and Mesh have at most five levels.</summary>
     public const int MaxDepth = 16;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Akka.Actor;
 using Akka.Configuration;
 using Mesh.Transport;
@@ -9,8 +8,7 @@ namespace Mesh.Serialization;
 /// Wraps the Akka.NET serializer for miscellaneous messages, and reads a <see cref="Status.Failure"/> safely. The original serializer would
 /// create any exception type that a message names.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MiscSerializer : GuardedSerializer
+internal sealed class MiscSerializer : GuardedSerializer
 {
     private const string FailureManifest = "STF";
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Configuration;
@@ -15,8 +14,7 @@ namespace Mesh.Serialization;
 /// messages. This serializer uses string manifests. For other serializers, Akka.NET would look up the type that the manifest names before
 /// it calls the serializer.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RefusingSerializer : SerializerWithStringManifest
+internal sealed class RefusingSerializer : SerializerWithStringManifest
 {
     private readonly string _refused;
     private readonly string? _original; // the replaced serializer, if an application can allow it

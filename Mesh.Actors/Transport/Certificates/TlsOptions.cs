@@ -6,4 +6,4 @@ namespace Mesh.Configuration;
 /// <param name="Files">The certificate files, or null if TLS is disabled.</param>
 /// <param name="Reload">How often the node checks the files for changes.</param>
 /// <param name="WarnBefore">How long before a certificate expires the node starts to log warnings.</param>
-public sealed record TlsOptions(TlsFiles? Files, TimeSpan Reload, TimeSpan WarnBefore);
+internal sealed record TlsOptions(TlsFiles? Files, TimeSpan Reload, TimeSpan WarnBefore);

@@ -6,7 +6,7 @@ namespace Mesh.Configuration;
 /// <param name="ReconnectMin">The initial delay before a reconnect.</param>
 /// <param name="ReconnectMax">The maximum delay before a reconnect.</param>
 /// <param name="MaxConnections">The maximum number of data plane connections that this node accepts.</param>
-public sealed record LinkOptions(
+internal sealed record LinkOptions(
     int MaxOutboxBytes,
     TimeSpan HelloTimeout,
     TimeSpan ReconnectMin,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
@@ -24,8 +23,7 @@ namespace Mesh.Remoting;
 /// (<c>TcpHandlers.UserEventTriggered</c> runs the coordinated shutdown), and no setting prevents that. This transport reads its settings
 /// from <c>akka.remote.dot-netty.tcp</c>.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MeshTransport : Akka.Remote.Transport.Transport, IAsyncDisposable
+internal sealed class MeshTransport : Akka.Remote.Transport.Transport, IAsyncDisposable
 {
     private const int DefaultLimit = 1_024;
 

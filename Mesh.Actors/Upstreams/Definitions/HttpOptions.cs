@@ -11,5 +11,5 @@ namespace Mesh.Configuration;
 /// <param name="DnsServers">
 /// The DNS servers that resolve the names of upstreams. With an empty list, the system's DNS servers are used.
 /// </param>
-public sealed record HttpOptions(
+internal sealed record HttpOptions(
     TimeSpan ConnectTimeout, string Forwarded, int MaxProbes, string Store, ImmutableArray<IPEndPoint> DnsServers);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Configuration;
@@ -14,8 +13,7 @@ namespace Mesh.Upstreams;
 /// Saves the replicated upstream registrations as files in the directory <c>mesh.http.store</c>. The Akka.NET replicator uses this actor
 /// through the protocol of <c>Akka.DistributedData.Durable</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BucketStore : ReceiveActor
+internal sealed class BucketStore : ReceiveActor
 {
     private readonly BucketFiles _files;
     private readonly AkkaSerialization _serialization = Context.System.Serialization;

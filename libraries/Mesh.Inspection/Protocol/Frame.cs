@@ -9,7 +9,7 @@ namespace Mesh.Inspection.Protocol;
 /// Reads and writes frames of the <c>pbm</c> protocol. A frame is an unsigned 32-bit little-endian length, followed by that many bytes of
 /// UTF-8 JSON.
 /// </summary>
-public static class Frame
+internal static class Frame
 {
     /// <summary>The maximum size of a frame's JSON, in bytes (64 KiB).</summary>
     public const int MaxBytes = 64 * 1024;

@@ -4,7 +4,7 @@ namespace Mesh.Inspection.Protocol;
 
 /// <summary>Reads messages from a connection, in order. This class is not thread-safe.</summary>
 /// <remarks>The reader buffers at most one frame. It rejects a length above the limit before the frame's data arrives.</remarks>
-public sealed class FrameReader(PipeReader input)
+internal sealed class FrameReader(PipeReader input)
 {
     /// <summary>Reads the next message. Returns null if the other side closed the connection between two frames.</summary>
     /// <exception cref="ProtocolException">The data is not a valid frame, or the connection closed in the middle of a frame.</exception>

@@ -3,7 +3,7 @@ using System.IO.Pipelines;
 namespace Mesh.Inspection.Protocol;
 
 /// <summary>Writes messages to a connection. This class is not thread-safe.</summary>
-public sealed class FrameWriter(PipeWriter output)
+internal sealed class FrameWriter(PipeWriter output)
 {
     /// <summary>
     /// Writes a message, and waits until the connection can accept more data. The wait limits the amount of buffered data.

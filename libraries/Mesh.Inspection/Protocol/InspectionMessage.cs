@@ -9,7 +9,7 @@ namespace Mesh.Inspection.Protocol;
 /// client can then send any number of requests, one at a time. The node answers a command with zero or more <see cref="CommandResponse"/>
 /// messages that are not final, followed by a final response or by <see cref="CommandFailed"/>.
 /// </remarks>
-public abstract record InspectionMessage
+internal abstract record InspectionMessage
 {
     private protected InspectionMessage()
     {
@@ -24,7 +24,7 @@ public abstract record InspectionMessage
 /// <param name="MaxVersion">The highest protocol version that the client supports.</param>
 /// <param name="Client">The client's name and version, for the node's log.</param>
 /// <param name="Token">The user's token, or null. <c>ToString</c> omits the token.</param>
-public sealed record Hello(int MinVersion, int MaxVersion, string Client, string? Token = null) : InspectionMessage
+internal sealed record Hello(int MinVersion, int MaxVersion, string Client, string? Token = null) : InspectionMessage
 {
     /// <inheritdoc/>
     protected override bool PrintMembers(StringBuilder builder)
@@ -39,14 +39,14 @@ public sealed record Hello(int MinVersion, int MaxVersion, string Client, string
 /// <summary>Indicates that the node accepts the session.</summary>
 /// <param name="Version">The protocol version of the session.</param>
 /// <param name="NodeName">The name of the node.</param>
-public sealed record HelloAccepted(int Version, string NodeName) : InspectionMessage;
+internal sealed record HelloAccepted(int Version, string NodeName) : InspectionMessage;
 
 /// <summary>Indicates that the node rejects the session and closes the connection.</summary>
 /// <param name="Reason">The reason to show to the user.</param>
-public sealed record HelloRefused(string Reason) : InspectionMessage;
+internal sealed record HelloRefused(string Reason) : InspectionMessage;
 
 /// <summary>Requests the node's palettes.</summary>
-public sealed record PalettesRequest : InspectionMessage
+internal sealed record PalettesRequest : InspectionMessage
 {
     /// <summary>
     /// Gets the name of the only palette that the client needs, or null for all palettes. A node sends all palettes if it has no palette
@@ -58,7 +58,7 @@ public sealed record PalettesRequest : InspectionMessage
 /// <summary>Contains some or all of the node's palettes.</summary>
 /// <param name="Items">The palettes in this frame.</param>
 /// <param name="Final">Whether this is the last message with palettes.</param>
-public sealed record Palettes(ImmutableArray<PaletteDescription> Items, bool Final) : InspectionMessage
+internal sealed record Palettes(ImmutableArray<PaletteDescription> Items, bool Final) : InspectionMessage
 {
     internal override bool HasNullElement => Items.Any(palette => palette is null
         || palette.Commands.Any(command => command is null
@@ -71,7 +71,7 @@ public sealed record Palettes(ImmutableArray<PaletteDescription> Items, bool Fin
 /// <param name="Command">The name of the command.</param>
 /// <param name="Arguments">The values that the user entered. The node adds the defaults.</param>
 /// <param name="Json">Whether the node returns JSON output.</param>
-public sealed record CommandRequest(
+internal sealed record CommandRequest(
     string Palette, string Command, ImmutableArray<ArgumentValue> Arguments, bool Json) : InspectionMessage
 {
     internal override bool HasNullElement => Arguments.Any(argument => argument is null);
@@ -83,7 +83,7 @@ public sealed record CommandRequest(
 /// </summary>
 /// <param name="Argument">The name of the argument whose value is the file name.</param>
 /// <param name="Text">The next piece of the file's text.</param>
-public sealed record FileText(string Argument, string Text) : InspectionMessage
+internal sealed record FileText(string Argument, string Text) : InspectionMessage
 {
     /// <summary>The maximum total length of a command's files, in characters (16,777,216).</summary>
     public const int MaxChars = 16 << 20;
@@ -97,14 +97,14 @@ public sealed record FileText(string Argument, string Text) : InspectionMessage
 /// <summary>Contains some or all of a command's output.</summary>
 /// <param name="Parts">The output, in order. If the client requested JSON, the parts contain only JSON documents.</param>
 /// <param name="Final">Whether the command has finished.</param>
-public sealed record CommandResponse(ImmutableArray<OutputPart> Parts, bool Final) : InspectionMessage
+internal sealed record CommandResponse(ImmutableArray<OutputPart> Parts, bool Final) : InspectionMessage
 {
     internal override bool HasNullElement => Parts.Any(part => part is null or { HasNullElement: true });
 }
 
 /// <summary>Indicates that the command failed. This is the command's final message.</summary>
 /// <param name="Text">The error message to show to the user.</param>
-public sealed record CommandFailed(string Text) : InspectionMessage;
+internal sealed record CommandFailed(string Text) : InspectionMessage;
 
 /// <summary>
 /// Requests the possible values of an argument for tab completion. The client sends this message between commands, and only if the node has
@@ -112,7 +112,7 @@ public sealed record CommandFailed(string Text) : InspectionMessage;
 /// </summary>
 /// <param name="Kind">The kind that the argument is marked with.</param>
 /// <param name="Prefix">The prefix that the returned values must have.</param>
-public sealed record ValuesRequest(string Kind, string Prefix) : InspectionMessage
+internal sealed record ValuesRequest(string Kind, string Prefix) : InspectionMessage
 {
     /// <summary>Gets the service that appears earlier on the command line, or null if there is none.</summary>
     public string? Service { get; init; }
@@ -120,7 +120,7 @@ public sealed record ValuesRequest(string Kind, string Prefix) : InspectionMessa
 
 /// <summary>Contains a limited number of values of the requested kind.</summary>
 /// <param name="Items">The sorted values, which all start with the prefix.</param>
-public sealed record Values(ImmutableArray<string> Items) : InspectionMessage
+internal sealed record Values(ImmutableArray<string> Items) : InspectionMessage
 {
     internal override bool HasNullElement => Items.Any(item => item is null);
 }
@@ -128,4 +128,4 @@ public sealed record Values(ImmutableArray<string> Items) : InspectionMessage
 /// <summary>
 /// Cancels the running command. The command still sends its own final message. This message has no effect if no command is running.
 /// </summary>
-public sealed record Cancel : InspectionMessage;
+internal sealed record Cancel : InspectionMessage;

@@ -1,7 +1,7 @@
 namespace Mesh.Inspection.Protocol;
 
 /// <summary>Defines the supported versions of the <c>pbm</c> protocol, and negotiates a common version.</summary>
-public static class ProtocolVersion
+internal static class ProtocolVersion
 {
     /// <summary>The lowest supported version.</summary>
     public const int Min = 1;

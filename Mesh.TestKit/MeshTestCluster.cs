@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
@@ -213,8 +212,8 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// A test can therefore publish first and listen afterward. The enumeration waits for further events until you cancel it.
     /// </remarks>
     /// <inheritdoc cref="IMesh.Listen{T}(string, CancellationToken)"/>
-    public IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellation = default)
-        where T : notnull => ClientMesh.ListenAfter<T>(key, after: 0, cancellation);
+    public IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellationToken = default)
+        where T : notnull => ClientMesh.ListenAfter<T>(key, after: 0, cancellationToken);
 
     /// <summary>Returns the node that owns a key.</summary>
     /// <typeparam name="T">The service's contract.</typeparam>
@@ -312,11 +311,6 @@ public sealed class MeshTestCluster : IAsyncDisposable
 
         return Pass(PartitionDetectionTime);
     }
-
-    /// <inheritdoc cref="Reconnect"/>
-    [Obsolete("Use Reconnect. This method repairs the network, and does not add a node.", DiagnosticId = FormerNames.DiagnosticId)]
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task Join(string name, string? other = null) => Reconnect(name, other);
 
     /// <summary>
     /// Starts one run of a schedule, like <see cref="IMeshBackground.TriggerAsync"/>. Returns the key of the run, without waiting for the run.

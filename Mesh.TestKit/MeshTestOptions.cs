@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Mesh.TestKit;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -68,9 +67,4 @@ public sealed class MeshTestOptions
 
     /// <summary>The clock that measures <see cref="Timeout"/> while a node starts. Only the test kit's own tests replace it.</summary>
     internal TimeProvider StartClock { get; init; } = TimeProvider.System;
-
-    /// <inheritdoc cref="Timeout"/>
-    [Obsolete("Use Timeout.", DiagnosticId = FormerNames.DiagnosticId)]
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public TimeSpan Patience { get => Timeout; init => Timeout = value; }
 }

@@ -23,8 +23,8 @@ public sealed class TemplateSettingsTests
 
     private static (ServiceDefinition Counter, ServiceDefinition Defaults, bool Checks) Read(IServiceProvider node)
     {
-        var (options, checks) = (node.GetRequiredService<MeshOptions>(), node.GetRequiredService<MeshAuthorizationOptions>());
-        return (options.DefinitionOf("counter"), options.ServiceDefaults,
-            checks.CheckSendsWithoutUser);
+        var state = node.GetRequiredService<IMeshState>();
+        var checks = node.GetRequiredService<MeshAuthorizationOptions>().CheckSendsWithoutUser;
+        return (state.DefinitionOf("counter"), state.DefinitionOf("unconfigured"), checks);
     }
 }

@@ -44,23 +44,21 @@ public interface IMesh
     /// its retries.
     /// </param>
     T Get<T>(string key, RequestOptions options)
-        where T : class => throw new NotSupportedException($"{GetType()} does not implement Get with RequestOptions.");
+        where T : class;
 
     /// <summary>Returns a proxy for the key that a reference names. Use this overload to call a named implementation of a contract.</summary>
     /// <inheritdoc cref="Get{T}(string)" path="/*[not(self::param) and not(self::summary)]"/>
     /// <param name="reference">The service and the key.</param>
     [OverloadResolutionPriority(-1)]
     T Get<T>(MeshRef<T> reference)
-        where T : class => reference?.Service == MeshRef<T>.DefaultService
-            ? Get<T>(reference!.Key)
-            : throw new NotSupportedException($"{GetType()} does not implement Get for named services.");
+        where T : class;
 
     /// <inheritdoc cref="Get{T}(MeshRef{T})" path="/*[not(self::param)]"/>
     /// <param name="reference">The service and the key.</param>
     /// <param name="options">The settings for all calls through the proxy.</param>
     [OverloadResolutionPriority(-1)]
     T Get<T>(MeshRef<T> reference, RequestOptions options)
-        where T : class => throw new NotSupportedException($"{GetType()} does not implement Get with a reference and RequestOptions.");
+        where T : class;
 
     /// <summary>
     /// Returns an <see cref="IMesh"/> whose calls carry a value in their request context, in addition to the values of the current call.
@@ -74,7 +72,7 @@ public interface IMesh
     /// <exception cref="ArgumentException">The context would exceed 4 KiB after compression.</exception>
     /// <exception cref="NotSupportedException">This is a client outside the cluster. The gateway sets the context of a client.</exception>
     IMesh WithContext<T>(T value)
-        where T : class => throw new NotSupportedException($"{GetType()} does not implement WithContext.");
+        where T : class;
 
     /// <summary>
     /// Sends durable one-way messages and events from code outside a stateful service, such as an endpoint or a broker's consumer. The task
@@ -100,8 +98,7 @@ public interface IMesh
     /// The node has no store, the caller is a method of a stateful service, or the send cannot join the <c>TransactionScope</c>.
     /// </exception>
     /// <exception cref="NotSupportedException">This is a client outside the cluster.</exception>
-    ValueTask SendAsync(Action<IOutgoingMessages> write, SendOptions options = default, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType()} does not implement SendAsync.");
+    ValueTask SendAsync(Action<IOutgoingMessages> write, SendOptions options = default, CancellationToken cancellationToken = default);
 
     /// <summary>Returns a query for the keys of a service that has stored state. Creating the query sends no request.</summary>
     /// <typeparam name="TContract">The contract of the service.</typeparam>
@@ -109,14 +106,14 @@ public interface IMesh
     /// <exception cref="ArgumentException">The interface is not a valid contract.</exception>
     MeshQuery<TState> Query<TContract, TState>()
         where TContract : class
-        where TState : class => throw new NotSupportedException($"{GetType()} does not implement Query.");
+        where TState : class;
 
     /// <summary>Returns a query for the keys of a named implementation of a contract.</summary>
     /// <inheritdoc cref="Query{TContract, TState}()" path="/*[not(self::summary)]"/>
     /// <param name="service">The service's name.</param>
     MeshQuery<TState> Query<TContract, TState>(string service)
         where TContract : class
-        where TState : class => throw new NotSupportedException($"{GetType()} does not implement Query.");
+        where TState : class;
 
     /// <summary>
     /// Publishes an event of a transient topic, which the application has declared with <c>AddTransientTopic</c>. The event is not stored,
@@ -149,7 +146,7 @@ public interface IMesh
     /// <exception cref="MeshException">A filter has refused the event, or this node has left its cluster.</exception>
     /// <exception cref="NotSupportedException">This is a client outside the cluster.</exception>
     ValueTask PublishAsync<T>(string key, T value, CancellationToken cancellationToken = default)
-        where T : notnull => throw new NotSupportedException($"{GetType()} does not implement PublishAsync.");
+        where T : notnull;
 
     /// <summary>
     /// Listens to new events of a topic key (publish/subscribe). The enumeration continues until you cancel it or the application stops.
@@ -170,11 +167,11 @@ public interface IMesh
     /// </remarks>
     /// <typeparam name="T">The event type.</typeparam>
     /// <param name="key">The topic key: 1 to 900 bytes of UTF-8.</param>
-    /// <param name="cancellation">A token that ends the enumeration.</param>
+    /// <param name="cancellationToken">A token that ends the enumeration.</param>
     /// <exception cref="ArgumentException">The type is not a valid event type, or the key is invalid.</exception>
-    [SuppressMessage("ApiDesign", "RS0027", Justification = "It was released before the overload with options.")]
-    IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellation = default)
-        where T : notnull => throw new NotSupportedException($"{GetType()} does not implement Listen.");
+    [SuppressMessage("ApiDesign", "RS0027", Justification = "The longer overload differs in a required parameter.")]
+    IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellationToken = default)
+        where T : notnull;
 
     /// <summary>
     /// Listens to the events of a topic key that follow a given event number. The enumeration first returns the events that the key's node
@@ -183,15 +180,15 @@ public interface IMesh
     /// <inheritdoc cref="Listen{T}(string, CancellationToken)" path="/*[not(self::param)]"/>
     /// <param name="key">The topic key: 1 to 900 bytes of UTF-8.</param>
     /// <param name="after">The number of the last event that the listener has received, or 0 if it has received none.</param>
-    /// <param name="cancellation">A token that ends the enumeration.</param>
-    IAsyncEnumerable<MeshEvent<T>> ListenAfter<T>(string key, long after, CancellationToken cancellation = default)
-        where T : notnull => throw new NotSupportedException($"{GetType()} does not implement ListenAfter.");
+    /// <param name="cancellationToken">A token that ends the enumeration.</param>
+    IAsyncEnumerable<MeshEvent<T>> ListenAfter<T>(string key, long after, CancellationToken cancellationToken = default)
+        where T : notnull;
 
     /// <summary>Listens to the events of a topic key, and reports missed events to a callback.</summary>
     /// <inheritdoc cref="Listen{T}(string, CancellationToken)" path="/*[not(self::param)]"/>
     /// <param name="key">The topic key: 1 to 900 bytes of UTF-8.</param>
     /// <param name="options">The starting position, and the callbacks.</param>
-    /// <param name="cancellation">A token that ends the enumeration.</param>
-    IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, TopicListenOptions options, CancellationToken cancellation)
-        where T : notnull => throw new NotSupportedException($"{GetType()} does not implement Listen with TopicListenOptions.");
+    /// <param name="cancellationToken">A token that ends the enumeration.</param>
+    IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, TopicListenOptions options, CancellationToken cancellationToken)
+        where T : notnull;
 }

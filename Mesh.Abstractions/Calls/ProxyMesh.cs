@@ -63,24 +63,24 @@ internal abstract class ProxyMesh : IMesh, ICallSender, IJobSource
             ? new(CreateQuerySender(typeof(TContract), typeof(TState), service), new())
             : throw new ArgumentException($"The service name \"{service}\" is invalid. It must be {NameSyntax.Description}.", nameof(service));
 
-    public IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellation = default)
-        where T : notnull => Listen<T>(key, new TopicListenOptions(), cancellation);
+    public IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellationToken = default)
+        where T : notnull => Listen<T>(key, new TopicListenOptions(), cancellationToken);
 
-    public IAsyncEnumerable<MeshEvent<T>> ListenAfter<T>(string key, long after, CancellationToken cancellation = default)
+    public IAsyncEnumerable<MeshEvent<T>> ListenAfter<T>(string key, long after, CancellationToken cancellationToken = default)
         where T : notnull
     {
         ArgumentOutOfRangeException.ThrowIfNegative(after);
-        return Listen<T>(key, new() { After = after }, cancellation);
+        return Listen<T>(key, new() { After = after }, cancellationToken);
     }
 
     /// <summary>Validates the arguments immediately, and not when the enumeration begins.</summary>
-    public IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, TopicListenOptions options, CancellationToken cancellation)
+    public IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, TopicListenOptions options, CancellationToken cancellationToken)
         where T : notnull
     {
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(options);
         ArgumentOutOfRangeException.ThrowIfNegative(options.After ?? 0, nameof(options));
-        return ListenTo(Topic.Taken<T>(Json), key, options, cancellation);
+        return ListenTo(Topic.Taken<T>(Json), key, options, cancellationToken);
     }
 
     public ValueTask PublishAsync<T>(string key, T value, CancellationToken cancellationToken = default)

@@ -36,9 +36,7 @@ public interface IMessages
     /// <exception cref="ArgumentException">The interface is not a valid contract.</exception>
     [OverloadResolutionPriority(-1)]
     IMailbox<T> To<T>(MeshRef<T> reference)
-        where T : class => reference?.Service == MeshRef<T>.DefaultService
-            ? To<T>(reference!.Key)
-            : throw new NotSupportedException($"{GetType()} does not implement To for named services.");
+        where T : class;
 
     /// <summary>Enqueues a background job: a message under a new key. Jobs do not wait for each other, and have no order.</summary>
     /// <remarks>
@@ -62,7 +60,7 @@ public interface IMessages
     /// </exception>
     [OverloadResolutionPriority(1)] // an async lambda fits Func<T, Task>, too
     string Enqueue<T>(Func<T, ValueTask> call)
-        where T : class => throw new NotSupportedException($"{GetType()} does not implement Enqueue.");
+        where T : class;
 
     /// <inheritdoc cref="Enqueue{T}(Func{T, ValueTask})"/>
     string Enqueue<T>(Func<T, Task> call)
@@ -80,7 +78,7 @@ public interface IMessages
     /// </exception>
     [OverloadResolutionPriority(1)]
     string EnqueueAfter<T>(TimeSpan delay, Func<T, ValueTask> call)
-        where T : class => throw new NotSupportedException($"{GetType()} does not implement EnqueueAfter.");
+        where T : class;
 
     /// <inheritdoc cref="EnqueueAfter{T}(TimeSpan, Func{T, ValueTask})"/>
     string EnqueueAfter<T>(TimeSpan delay, Func<T, Task> call)
@@ -98,7 +96,7 @@ public interface IMessages
     /// </exception>
     [OverloadResolutionPriority(1)]
     string EnqueueAt<T>(DateTimeOffset dueTime, Func<T, ValueTask> call)
-        where T : class => throw new NotSupportedException($"{GetType()} does not implement EnqueueAt.");
+        where T : class;
 
     /// <inheritdoc cref="EnqueueAt{T}(DateTimeOffset, Func{T, ValueTask})"/>
     string EnqueueAt<T>(DateTimeOffset dueTime, Func<T, Task> call)
@@ -112,7 +110,7 @@ public interface IMessages
     /// </param>
     /// <exception cref="ArgumentException">The contract or the ID is invalid.</exception>
     IMeshJobHandle<T> Job<T>(string id)
-        where T : class => throw new NotSupportedException($"{GetType()} does not implement Job.");
+        where T : class;
 
     /// <summary>Cancels a job that is scheduled, queued, retrying or failed. Does nothing if the job has ended.</summary>
     /// <remarks>
@@ -126,13 +124,13 @@ public interface IMessages
     /// The request has ended, its method is read-only, it sends too many messages, or the receiving service has no store.
     /// </exception>
     void CancelJob<T>(string jobId)
-        where T : class => throw new NotSupportedException($"{GetType()} does not implement CancelJob.");
+        where T : class;
 }
 
 /// <summary>Sends messages to one key.</summary>
 /// <typeparam name="T">The contract of the receiving service.</typeparam>
 [SuppressMessage("Naming", "CA1716", Justification = "Call is a keyword of Visual Basic only at the start of a statement.")]
-[SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter, and are released together.")]
+[SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter.")]
 public interface IMailbox<out T>
     where T : class
 {
@@ -180,8 +178,7 @@ public interface IMailbox<out T>
     /// The request has ended, its method is read-only, it sends too many messages, or the receiving service has no store.
     /// </exception>
     [OverloadResolutionPriority(1)]
-    void SendAfter(TimeSpan delay, Func<T, ValueTask> call, string? name = null) =>
-        throw new NotSupportedException($"{GetType()} does not implement SendAfter.");
+    void SendAfter(TimeSpan delay, Func<T, ValueTask> call, string? name = null);
 
     /// <inheritdoc cref="SendAfter(TimeSpan, Func{T, ValueTask}, string)"/>
     void SendAfter(TimeSpan delay, Func<T, Task> call, string? name = null) =>
@@ -202,8 +199,7 @@ public interface IMailbox<out T>
     /// The request has ended, its method is read-only, it sends too many messages, or the receiving service has no store.
     /// </exception>
     [OverloadResolutionPriority(1)]
-    void SendAt(DateTimeOffset dueTime, Func<T, ValueTask> call, string? name = null) =>
-        throw new NotSupportedException($"{GetType()} does not implement SendAt.");
+    void SendAt(DateTimeOffset dueTime, Func<T, ValueTask> call, string? name = null);
 
     /// <inheritdoc cref="SendAt(DateTimeOffset, Func{T, ValueTask}, string)"/>
     void SendAt(DateTimeOffset dueTime, Func<T, Task> call, string? name = null) =>
@@ -231,5 +227,5 @@ public interface IMailbox<out T>
     /// <exception cref="InvalidOperationException">
     /// The request has ended, its method is read-only, it sends too many messages, or the receiving service has no store.
     /// </exception>
-    void CancelMessage(string name) => throw new NotSupportedException($"{GetType()} does not implement CancelMessage.");
+    void CancelMessage(string name);
 }

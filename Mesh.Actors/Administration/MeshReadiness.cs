@@ -12,13 +12,13 @@ public static class MeshReadiness
     /// <see cref="Outcome.Unreachable"/>.
     /// </summary>
     /// <param name="state">The state of the node.</param>
-    /// <param name="cancellation">A token that cancels the wait. A node that finds no cluster never becomes ready.</param>
+    /// <param name="cancellationToken">A token that cancels the wait. A node that finds no cluster never becomes ready.</param>
     /// <exception cref="OperationCanceledException">
     /// The wait was canceled, or the node is leaving or has exited. If this exception terminates your application, the process exits with
     /// the node's exit code.
     /// </exception>
-    public static Task WaitUntilReadyAsync(this IMeshState state, CancellationToken cancellation = default) =>
-        state.WaitUntilReadyAsync(TimeProvider.System, cancellation);
+    public static Task WaitUntilReadyAsync(this IMeshState state, CancellationToken cancellationToken = default) =>
+        state.WaitUntilReadyAsync(TimeProvider.System, cancellationToken);
 
     internal static async Task WaitUntilReadyAsync(this IMeshState state, TimeProvider clock, CancellationToken cancellation)
     {

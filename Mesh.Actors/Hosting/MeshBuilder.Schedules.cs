@@ -8,7 +8,7 @@ namespace Mesh;
 
 public sealed partial class MeshBuilder
 {
-    private const string OverloadsDiffer = "The overloads differ in a required parameter, and are released together.";
+    private const string OverloadsDiffer = "The overloads differ in a required parameter.";
 
     internal List<AddedSchedule> Schedules { get; } = [];
 

@@ -27,6 +27,9 @@ internal sealed class ActorState<T> : IState<T>, IActorState
     public void Clear() => Current.Clear();
 
     /// <inheritdoc/>
+    public void DeleteKey() => Current.DeleteKey();
+
+    /// <inheritdoc/>
     public void Use(object? state) => _current = (IState<T>?)state;
 
     /// <inheritdoc/>

@@ -58,16 +58,16 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     };
 
     /// <inheritdoc/>
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         _context.IsRunningMethod = false; // still set if the previous method threw
         var turn = request.Kind switch
         {
             RequestKind.MailboxTurn when request.Payload.Span.SequenceEqual(KeyCalls.HandOverJobs.Span) =>
-                _mailbox.HandOverJobsAsync(request, cancellation),
-            RequestKind.MailboxTurn => _mailbox.RunTurnAsync(request, cancellation),
+                _mailbox.HandOverJobsAsync(request, cancellationToken),
+            RequestKind.MailboxTurn => _mailbox.RunTurnAsync(request, cancellationToken),
             RequestKind.ReminderChange => new ReminderChangeProcessor<TState>(_context, _mailbox).ChangeAsync(request),
-            _ => _requests.WriteAsync(request, cancellation),
+            _ => _requests.WriteAsync(request, cancellationToken),
         };
         return _context.Participants is { } participants ? participants.AbandonAfterAsync(turn) : turn;
     }

@@ -46,15 +46,16 @@ internal sealed class LiveKeyHandler(ActiveKey key, IKeyHandler inner, ServedKey
 
     public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => inner.ReadAsync(request, cancellation);
 
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         if (request.Kind != RequestKind.TimerTurn)
         {
-            return inner.HandleAsync(request, cancellation);
+            return inner.HandleAsync(request, cancellationToken);
         }
 
         return key.Timers.TakeDue() is { } tick
-            ? inner.HandleAsync(request with { Kind = RequestKind.Timer, Payload = tick.Payload, Metadata = tick.Metadata }, cancellation)
+            ? inner.HandleAsync(
+                request with { Kind = RequestKind.Timer, Payload = tick.Payload, Metadata = tick.Metadata }, cancellationToken)
             : new(Reply.Empty);
     }
 

@@ -26,14 +26,14 @@ internal sealed class MemoryKeyHandler<TState>(IKeyRequests service, StateInMemo
         service.HandleAsync(request, outbox ?? (KeyState)state, cancellation);
 
     /// <inheritdoc/>
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         if (outbox is null)
         {
-            return service.HandleAsync(request, state, cancellation);
+            return service.HandleAsync(request, state, cancellationToken);
         }
 
-        return outbox.RejectIfFull(request) is { } rejection ? new(rejection) : service.HandleAsync(request, outbox, cancellation);
+        return outbox.RejectIfFull(request) is { } rejection ? new(rejection) : service.HandleAsync(request, outbox, cancellationToken);
     }
 
     /// <inheritdoc/>

@@ -34,7 +34,7 @@ public sealed class MeshClient
     /// </param>
     /// <param name="payload">The bytes to send. Do not modify the bytes until the request has completed.</param>
     /// <param name="options">Optional settings of the request.</param>
-    /// <param name="cancellation">
+    /// <param name="cancellationToken">
     /// Cancels the request. The outcome is <see cref="Outcome.Unknown"/> if the request may have run, and <see cref="Outcome.Rejected"/>
     /// otherwise.
     /// </param>
@@ -43,7 +43,7 @@ public sealed class MeshClient
         string? key,
         ReadOnlyMemory<byte> payload,
         RequestOptions options = default,
-        CancellationToken cancellation = default)
+        CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(service);
         if (_router.Start.ExitDescription is { } exit)
@@ -52,38 +52,38 @@ public sealed class MeshClient
         }
 
         return RunningCall.SeesUncommittedState
-            ? new(SendAfterCommitAsync(service, key, payload, options, cancellation))
-            : SendOrWaitForStartAsync(service, key, payload, options, cancellation);
+            ? new(SendAfterCommitAsync(service, key, payload, options, cancellationToken))
+            : SendOrWaitForStartAsync(service, key, payload, options, cancellationToken);
     }
 
     /// <summary>Like <see cref="SendAsync"/>, but fails at once while the node starts: external callers can ask another node.</summary>
     internal ValueTask<RequestResult> SendAtOnceAsync(
-        string service, string? key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellation) =>
-        _router.SendAsync(service, key, payload, options, cancellation, chain: RunningCall.CurrentChain);
+        string service, string? key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken) =>
+        _router.SendAsync(service, key, payload, options, cancellationToken, chain: RunningCall.CurrentChain);
 
     private ValueTask<RequestResult> SendOrWaitForStartAsync(
-        string service, string? key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellation) =>
+        string service, string? key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken) =>
         _router.Start.IsOpen
-            ? SendAtOnceAsync(service, key, payload, options, cancellation)
-            : new(SendWhenStartedAsync(service, key, payload, options, cancellation));
+            ? SendAtOnceAsync(service, key, payload, options, cancellationToken)
+            : new(SendWhenStartedAsync(service, key, payload, options, cancellationToken));
 
     /// <summary>The sender has seen changes that are not committed, and its request may be based on them.</summary>
     private async Task<RequestResult> SendAfterCommitAsync(
-        string service, string? key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellation)
+        string service, string? key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken)
     {
         await RunningCall.BeforeLeavingAsync().ConfigureAwait(false);
-        return await SendOrWaitForStartAsync(service, key, payload, options, cancellation).ConfigureAwait(false);
+        return await SendOrWaitForStartAsync(service, key, payload, options, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task<RequestResult> SendWhenStartedAsync(
-        string service, string? key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellation)
+        string service, string? key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken)
     {
-        (var end, options) = await _router.Start.WaitAsync(options, cancellation).ConfigureAwait(false);
+        (var end, options) = await _router.Start.WaitAsync(options, cancellationToken).ConfigureAwait(false);
         if (_router.Start.ExitDescription is { } exit)
         {
             return await _router.RefuseAfterExit(service, options, exit).ConfigureAwait(false);
         }
 
-        return end ?? await SendAtOnceAsync(service, key, payload, options, cancellation).ConfigureAwait(false);
+        return end ?? await SendAtOnceAsync(service, key, payload, options, cancellationToken).ConfigureAwait(false);
     }
 }

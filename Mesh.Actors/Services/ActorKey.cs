@@ -24,7 +24,8 @@ internal sealed class ActorKey(IActorRef actor, Activation activation) : IKeyHan
     public CancellationToken Stopping => activation.Work;
 
     /// <inheritdoc/>
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => AskAsync(request, state: null, cancellation);
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
+        AskAsync(request, state: null, cancellationToken);
 
     /// <summary>Lets the actor handle a request.</summary>
     /// <param name="request">The request.</param>

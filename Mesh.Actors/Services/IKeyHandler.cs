@@ -63,7 +63,7 @@ internal interface IKeyHandler
         throw new NotSupportedException("Each request may change the key.");
 
     /// <summary>Handles a request that may change something. The next one begins when this has completed.</summary>
-    ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation);
+    ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken);
 
     /// <summary>
     /// Called after the key's last request. Under strict affinity no other node serves the key before this has completed. Doesn't throw.

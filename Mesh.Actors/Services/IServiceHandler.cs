@@ -10,10 +10,10 @@ public interface IServiceHandler
     /// An exception completes the request with <see cref="Outcome.HandlerFailed"/>, and does not affect other requests.
     /// </remarks>
     /// <param name="request">The request.</param>
-    /// <param name="cancellation">
+    /// <param name="cancellationToken">
     /// Canceled when the deadline passes, when the caller cancels, or when the node stops. The token can be canceled only after the handler
     /// has returned an incomplete task, and only until that task completes. If the handler is still running 250 ms after the cancellation,
     /// Mesh abandons the handler and discards its reply.
     /// </param>
-    ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation);
+    ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken);
 }

@@ -56,12 +56,12 @@ public abstract partial class KeyedActor : UntypedActor
     /// If this method throws, the waiting requests complete with <see cref="Outcome.HandlerFailed"/>. The next request creates a new actor.
     /// </remarks>
     /// <param name="context">The service and key of the actor.</param>
-    /// <param name="cancellation">
+    /// <param name="cancellationToken">
     /// Canceled when the actor must stop: the key has moved to another node, the node is draining or stopping, or the node has lost its
     /// lease. Waiting requests are then sent to another node. An activation that ignores the token delays the move of its key. The token is
     /// not canceled at a caller's deadline, because the next caller can use the loaded state.
     /// </param>
-    protected virtual ValueTask OnActivate(ActivationContext context, CancellationToken cancellation) => default;
+    protected virtual ValueTask OnActivate(ActivationContext context, CancellationToken cancellationToken) => default;
 
     /// <summary>
     /// Saves the key's state after the last request has completed. With strict affinity, no other node serves the key until this method has
@@ -72,10 +72,10 @@ public abstract partial class KeyedActor : UntypedActor
     /// not canceled.
     /// </remarks>
     /// <param name="reason">Why the actor stops.</param>
-    /// <param name="cancellation">
+    /// <param name="cancellationToken">
     /// Canceled after the service's <c>deactivate-timeout</c>. After that time, Mesh stops waiting for this method.
     /// </param>
-    protected virtual ValueTask OnDeactivate(DeactivationReason reason, CancellationToken cancellation) => default;
+    protected virtual ValueTask OnDeactivate(DeactivationReason reason, CancellationToken cancellationToken) => default;
 
     /// <summary>Handles one request. The next request starts after this method has completed.</summary>
     /// <remarks>
@@ -85,12 +85,12 @@ public abstract partial class KeyedActor : UntypedActor
     /// that moment.
     /// </remarks>
     /// <param name="request">The request. Its key is this actor's key.</param>
-    /// <param name="cancellation">
+    /// <param name="cancellationToken">
     /// Canceled when no caller is waiting for the reply, when the node stops, or, with strict affinity, when the node loses its lease. See
     /// <see cref="IServiceHandler.HandleAsync"/>. A handler that ignores the token blocks its key, because Mesh never runs two requests for
     /// one key at the same time.
     /// </param>
-    protected abstract ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation);
+    protected abstract ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken);
 
     /// <summary>
     /// Handles a message that is not a request, such as a message from one of the actor's timers. These messages do not prevent an idle

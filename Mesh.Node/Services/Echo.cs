@@ -4,6 +4,6 @@ namespace Mesh.Node.Services;
 internal sealed class Echo : IServiceHandler
 {
     /// <inheritdoc/>
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) =>
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
         new(Reply.With(request.Payload));
 }

@@ -16,7 +16,7 @@ namespace Mesh.Node.Services;
 internal sealed class Sessions(IState<SessionsState> state) : KeyedActor
 {
     /// <inheritdoc/>
-    protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         // Requests to a service with keyed actors always have a key.
         var before = state.Value.Totals;

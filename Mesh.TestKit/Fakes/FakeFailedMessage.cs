@@ -8,7 +8,7 @@ using Mesh.TypedServices;
 namespace Mesh;
 
 /// <summary>Creates the argument of an <see cref="IFailedMessageHandler"/> for unit tests that create a service with <c>new</c>.</summary>
-[SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter, and are released together.")]
+[SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter.")]
 public static class FakeFailedMessage
 {
     /// <summary>Creates the failed message of a call, such as <c>jobs => jobs.SendWelcome(id)</c>.</summary>

@@ -87,8 +87,38 @@ public sealed class FakeMesh : IMesh, IJobSource
     }
 
     /// <inheritdoc/>
-    T IMesh.Get<T>(string key) => throw new NotSupportedException(
-        "Cannot call a service through FakeMesh, which only records sends. Use MeshTestCluster, and replace the service with AddFake.");
+    T IMesh.Get<T>(string key) => throw CreateCallError();
+
+    /// <inheritdoc/>
+    T IMesh.Get<T>(string key, RequestOptions options) => throw CreateCallError();
+
+    /// <inheritdoc/>
+    T IMesh.Get<T>(MeshRef<T> reference) => throw CreateCallError();
+
+    /// <inheritdoc/>
+    T IMesh.Get<T>(MeshRef<T> reference, RequestOptions options) => throw CreateCallError();
+
+    /// <inheritdoc/>
+    MeshQuery<TState> IMesh.Query<TContract, TState>() => throw CreateClusterError("query a service");
+
+    /// <inheritdoc/>
+    MeshQuery<TState> IMesh.Query<TContract, TState>(string service) => throw CreateClusterError("query a service");
+
+    /// <inheritdoc/>
+    ValueTask IMesh.PublishAsync<T>(string key, T value, CancellationToken cancellationToken) =>
+        throw CreateClusterError("publish to a transient topic");
+
+    /// <inheritdoc/>
+    IAsyncEnumerable<MeshEvent<T>> IMesh.Listen<T>(string key, CancellationToken cancellationToken) =>
+        throw CreateClusterError("listen to events");
+
+    /// <inheritdoc/>
+    IAsyncEnumerable<MeshEvent<T>> IMesh.Listen<T>(string key, TopicListenOptions options, CancellationToken cancellationToken) =>
+        throw CreateClusterError("listen to events");
+
+    /// <inheritdoc/>
+    IAsyncEnumerable<MeshEvent<T>> IMesh.ListenAfter<T>(string key, long after, CancellationToken cancellationToken) =>
+        throw CreateClusterError("listen to events");
 
     /// <inheritdoc/>
     IMesh IMesh.WithContext<T>(T value) => this;
@@ -113,6 +143,12 @@ public sealed class FakeMesh : IMesh, IJobSource
 
     /// <summary>Returns the sent messages, one on each line, for example <c>account/ben deposit {"cents":100}</c>.</summary>
     public override string ToString() => string.Join('\n', Sent);
+
+    private static NotSupportedException CreateCallError() =>
+        new("Cannot call a service through FakeMesh, which only records sends. Use MeshTestCluster, and replace the service with AddFake.");
+
+    private static NotSupportedException CreateClusterError(string operation) =>
+        new($"Cannot {operation} through FakeMesh, which only records sends. Use MeshTestCluster.");
 
     private sealed class Outgoing(IMessages messages, FakeEvents events) : IOutgoingMessages
     {

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using Mesh.TypedServices;
 
@@ -19,28 +18,13 @@ public sealed class FakeState<T> : IState<T>
 
     /// <summary>Creates a fake with an optional initial state.</summary>
     /// <param name="value">The initial state, or null for a key without state.</param>
+    /// <param name="configureJson">The delegate that your application passes to <see cref="MeshBuilder.ConfigureJson"/>, if any.</param>
     /// <exception cref="ArgumentException">
     /// <typeparamref name="T"/> does not survive a round trip through JSON, so a node would refuse the service.
     /// </exception>
-    [SuppressMessage("ApiDesign", "RS0027", Justification = "It was released like this, before the one below.")]
-    public FakeState(T? value = null)
-        : this(value, ContractJson.Options)
+    public FakeState(T? value = null, Action<JsonSerializerOptions>? configureJson = null)
     {
-    }
-
-    /// <summary>Creates a fake for a state type that needs custom JSON options.</summary>
-    /// <param name="value">The initial state, or null for a key without state.</param>
-    /// <param name="configureJson">The delegate that your application passes to <see cref="MeshBuilder.ConfigureJson"/>.</param>
-    /// <exception cref="ArgumentException">
-    /// <typeparamref name="T"/> does not survive a round trip through JSON, so a node would refuse the service.
-    /// </exception>
-    public FakeState(T? value, Action<JsonSerializerOptions> configureJson)
-        : this(value, ContractJson.With(configureJson))
-    {
-    }
-
-    private FakeState(T? value, JsonSerializerOptions json)
-    {
+        var json = configureJson is null ? ContractJson.Options : ContractJson.With(configureJson);
         if (new JsonTypeCheck(json).FaultsOf(typeof(T), "the state").ToArray() is { Length: > 0 } faults)
         {
             throw new ArgumentException(string.Join(Environment.NewLine, faults));

@@ -35,9 +35,10 @@ internal sealed class MemoryAssociation : AssociationHandle, IBreakable
 
     public override bool Write(ByteString payload) => !Volatile.Read(ref _isClosed) && _peer!.TryReceive(new InboundPayload(payload));
 
+#pragma warning disable CS0672 // Akka.NET has deprecated this abstract method, but a transport must implement it.
     /// <inheritdoc/>
-    [Obsolete("Akka's own is, too.")]
     public override void Disassociate() => Break();
+#pragma warning restore CS0672
 
     public void Break()
     {

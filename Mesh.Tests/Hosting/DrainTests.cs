@@ -149,9 +149,9 @@ public sealed class DrainTests
 
     private sealed class Waiting(Task release) : IServiceHandler
     {
-        public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+        public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
         {
-            await release.WaitAsync(cancellation);
+            await release.WaitAsync(cancellationToken);
             return Reply.Empty;
         }
     }

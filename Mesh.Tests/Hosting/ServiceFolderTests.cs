@@ -98,5 +98,5 @@ public sealed class AddedStartup : IMeshStartup
 
 public sealed class AddedHandler : IServiceHandler
 {
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => new(Reply.Empty);
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) => new(Reply.Empty);
 }

@@ -10,7 +10,7 @@ public sealed class RingArcsTests
     public void ACellGoesToWhoeverOwnsMostOfIt()
     {
         // b owns the positions from just after the middle of the first quarter to the end of the second, and a owns the rest.
-        var ring = Ring.OfPoints(
+        var ring = RingSamples.FromPoints(
             [new("a", 1), new("b", 1)], [("a", (Quarter / 2) - 1), ("b", (2 * Quarter) - 1), ("a", ulong.MaxValue)]);
 
         Assert.Equal([0, 1, 0, 0], RingArcs.OwnersByCell(ring, 2).AsEnumerable());
@@ -20,7 +20,7 @@ public sealed class RingArcsTests
     [Fact]
     public void WhatLiesBehindTheLastPointIsTheFirstPoints()
     {
-        var ring = Ring.OfPoints([new("a", 1), new("b", 1)], [("b", 0), ("a", Quarter - 1)]);
+        var ring = RingSamples.FromPoints([new("a", 1), new("b", 1)], [("b", 0), ("a", Quarter - 1)]);
 
         Assert.Equal([0, 1, 1, 1], RingArcs.OwnersByCell(ring, 2).AsEnumerable());
     }

@@ -9,6 +9,14 @@ internal static class RingSamples
 
     public static Ring RingOf(params string[] names) => Ring.Build(MembersOf(names), PointsPerWeight);
 
+    /// <summary>Creates a ring from given points, for cases that hashes practically never produce, such as two equal points.</summary>
+    public static Ring FromPoints(IEnumerable<RingMember> members, IEnumerable<(string Name, ulong Position)> points)
+    {
+        var sorted = RingMember.Sorted(members);
+        RingPoint[] given = [.. points.Select(p => new RingPoint(p.Position, Array.FindIndex(sorted, m => m.Name == p.Name)))];
+        return new Ring(sorted, RingHash.DigestOf(sorted, 1), new RingPoints(given));
+    }
+
     public static RingMember[] MembersOf(params string[] names) =>
         Array.ConvertAll(names, name => new RingMember(name, 1));
 

@@ -79,7 +79,7 @@ public sealed class RingTests
     [Fact]
     public void APointOwnsItsOwnPositionAndTheOnesBeforeItAndAfterTheLastComesTheFirst()
     {
-        var ring = Ring.OfPoints(RingSamples.MembersOf("a", "b"), [("a", 100), ("b", ulong.MaxValue - 100)]);
+        var ring = RingSamples.FromPoints(RingSamples.MembersOf("a", "b"), [("a", 100), ("b", ulong.MaxValue - 100)]);
 
         Assert.Equal("a", ring.NameAt(0));
         Assert.Equal("a", ring.NameAt(100));
@@ -92,7 +92,7 @@ public sealed class RingTests
     [Fact]
     public void PointsAtBothEndsOfTheRingOwnTheirArcs()
     {
-        var ring = Ring.OfPoints(RingSamples.MembersOf("a", "b"), [("a", 0), ("b", ulong.MaxValue)]);
+        var ring = RingSamples.FromPoints(RingSamples.MembersOf("a", "b"), [("a", 0), ("b", ulong.MaxValue)]);
 
         Assert.Equal("a", ring.NameAt(0));
         Assert.Equal("b", ring.NameAt(1));
@@ -110,7 +110,7 @@ public sealed class RingTests
         {
             var shuffled = points.ToArray();
             new Random(seed).Shuffle(shuffled);
-            var ring = Ring.OfPoints(members, shuffled);
+            var ring = RingSamples.FromPoints(members, shuffled);
 
             Assert.Equal(points.Length, ring.PointCount);
             Assert.Equal(["a", "b", "c", "d"], ring.PreferenceListNames(5, 4));
@@ -123,7 +123,7 @@ public sealed class RingTests
     [Fact]
     public void ARingWhosePointsAllCollideStillHasOneOwnerOfEverything()
     {
-        var ring = Ring.OfPoints(RingSamples.MembersOf("a", "b"), [("b", 7), ("a", 7)]);
+        var ring = RingSamples.FromPoints(RingSamples.MembersOf("a", "b"), [("b", 7), ("a", 7)]);
 
         Assert.Equal(["a", "a", "a"], new ulong[] { 0, 7, ulong.MaxValue }.Select(ring.NameAt));
         Assert.Equal([1, 0], [ring.ShareOf(0), ring.ShareOf(1)]);

@@ -97,7 +97,7 @@ public sealed class LocalPeerTests
     {
         public int Began { get; private set; }
 
-        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
         {
             Began++;
             return new(Reply.With(request.Payload));

@@ -226,7 +226,7 @@ public sealed class ActivationTests
     {
         public CallChain? Chain { get; private set; }
 
-        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
         {
             Chain = RunningCall.CurrentChain;
             return new(new TaskCompletionSource<Reply>().Task);

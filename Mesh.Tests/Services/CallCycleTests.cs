@@ -139,11 +139,11 @@ public sealed class CallCycleTests : KeyedActorTest
 
     private sealed class Key(CallCycleTests test) : KeyedActor
     {
-        protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => test.HandleAsync(request);
+        protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) => test.HandleAsync(request);
     }
 
     private sealed class Handler(CallCycleTests test) : IServiceHandler
     {
-        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => test.HandleAsync(request);
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) => test.HandleAsync(request);
     }
 }

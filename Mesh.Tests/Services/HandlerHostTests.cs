@@ -231,6 +231,6 @@ public sealed class HandlerHostTests
 
     private sealed class Handler(Func<Request, ValueTask<Reply>> handle) : IServiceHandler
     {
-        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => handle(request);
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) => handle(request);
     }
 }

@@ -70,14 +70,14 @@ public abstract class HandlerTest
 
         public void Release() => _release.TrySetResult();
 
-        public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+        public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
         {
             Interlocked.Increment(ref _began);
             OnBegin?.Invoke();
             switch (Encoding.UTF8.GetString(request.Payload.Span))
             {
                 case "obey":
-                    await _release.Task.WaitAsync(cancellation);
+                    await _release.Task.WaitAsync(cancellationToken);
                     break;
                 case "ignore":
                     await _release.Task;

@@ -209,20 +209,20 @@ public sealed class KeyedCancellationTests : KeyedActorTest
             return isHandled;
         }
 
-        protected override async ValueTask OnActivate(ActivationContext context, CancellationToken cancellation)
+        protected override async ValueTask OnActivate(ActivationContext context, CancellationToken cancellationToken)
         {
             if (gate.ActivationWaits)
             {
-                await WaitAsync("and throw another", cancellation);
+                await WaitAsync("and throw another", cancellationToken);
             }
         }
 
-        protected override async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+        protected override async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
         {
             var what = Encoding.UTF8.GetString(request.Payload.Span);
             if (what != "count")
             {
-                await WaitAsync(what, cancellation);
+                await WaitAsync(what, cancellationToken);
             }
 
             return Reply.With(new[] { ++_count });

@@ -49,13 +49,13 @@ public sealed class KeyedTimerTests : KeyedActorTest
 
         public ITimerScheduler Timers { get; set; } = null!;
 
-        protected override ValueTask OnActivate(ActivationContext context, CancellationToken cancellation)
+        protected override ValueTask OnActivate(ActivationContext context, CancellationToken cancellationToken)
         {
             _key = context.Key;
             return default;
         }
 
-        protected override ValueTask OnDeactivate(DeactivationReason reason, CancellationToken cancellation)
+        protected override ValueTask OnDeactivate(DeactivationReason reason, CancellationToken cancellationToken)
         {
             if (_key == "cancel")
             {
@@ -65,7 +65,7 @@ public sealed class KeyedTimerTests : KeyedActorTest
             return default;
         }
 
-        protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+        protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
         {
             Timers.StartSingleTimer("due", "due", TimeSpan.FromHours(1));
             return new(Reply.Empty);

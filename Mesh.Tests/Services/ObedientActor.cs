@@ -17,7 +17,7 @@ internal sealed class ObedientActor : KeyedActor
         }
     }
 
-    protected override async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    protected override async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         switch (System.Text.Encoding.UTF8.GetString(request.Payload.Span))
         {
@@ -36,10 +36,10 @@ internal sealed class ObedientActor : KeyedActor
                 break;
             case "stop and wait":
                 Context.Stop(Self);
-                await Task.Delay(Timeout.Infinite, cancellation);
+                await Task.Delay(Timeout.Infinite, cancellationToken);
                 break;
             case "wait for the clock":
-                var delay = Task.Delay(TimeSpan.FromSeconds(1), _clock, cancellation);
+                var delay = Task.Delay(TimeSpan.FromSeconds(1), _clock, cancellationToken);
                 _waits.TrySetResult();
                 await delay;
                 break;

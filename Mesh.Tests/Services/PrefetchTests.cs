@@ -67,6 +67,6 @@ public sealed class PrefetchTests : HandlerTest
     {
         public void Prefetch() => prefetched();
 
-        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => new(Reply.Empty);
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) => new(Reply.Empty);
     }
 }

@@ -100,7 +100,7 @@ public sealed class StoredKeyMemoryTests : KeyedActorTest
 
         public bool HasWaitingWork => name == "waiting";
 
-        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => new(Reply.Empty);
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) => new(Reply.Empty);
 
         public void Execute()
         {

@@ -160,14 +160,14 @@ internal sealed class StrictRig
             return isHandled;
         }
 
-        protected override async ValueTask OnActivate(ActivationContext context, CancellationToken cancellation)
+        protected override async ValueTask OnActivate(ActivationContext context, CancellationToken cancellationToken)
         {
             await Task.Yield();
             rig.Did.Enqueue($"activate {context.Service}");
             await rig.Loaded;
             if (rig.ActivationHangs)
             {
-                await Task.Delay(Timeout.Infinite, cancellation);
+                await Task.Delay(Timeout.Infinite, cancellationToken);
             }
 
             if (rig.ActivationFails)
@@ -176,7 +176,7 @@ internal sealed class StrictRig
             }
         }
 
-        protected override async ValueTask OnDeactivate(DeactivationReason reason, CancellationToken cancellation)
+        protected override async ValueTask OnDeactivate(DeactivationReason reason, CancellationToken cancellationToken)
         {
             rig.Did.Enqueue($"deactivate {reason}");
             await Task.Yield();
@@ -186,14 +186,14 @@ internal sealed class StrictRig
             }
         }
 
-        protected override async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+        protected override async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
         {
             var what = Encoding.UTF8.GetString(request.Payload.Span);
             rig.Did.Enqueue(what);
             switch (what)
             {
                 case "wait":
-                    await rig.Gate.Task.WaitAsync(cancellation);
+                    await rig.Gate.Task.WaitAsync(cancellationToken);
                     break;
                 case "hang":
                     await rig.Gate.Task;

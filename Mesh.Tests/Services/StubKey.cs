@@ -22,7 +22,8 @@ internal sealed class StubKey(IKeyHandler actor, StubState state) : IKeyHandler
 
     public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => state.Read(request);
 
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => actor.HandleAsync(request, cancellation);
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
+        actor.HandleAsync(request, cancellationToken);
 
     public Task StopAsync(Deactivate order) => actor.StopAsync(order);
 }

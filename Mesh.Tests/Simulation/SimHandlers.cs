@@ -45,6 +45,6 @@ internal sealed class SimHandlers(World world, SimProcess process) : IServicePro
 /// <summary>The service that each simulated node offers.</summary>
 internal sealed class SimHandler(SimHandlers handlers) : IServiceHandler
 {
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) =>
-        handlers.RunAsync(request, cancellation);
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
+        handlers.RunAsync(request, cancellationToken);
 }

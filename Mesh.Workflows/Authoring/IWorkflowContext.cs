@@ -12,7 +12,7 @@ namespace Mesh.Workflows;
 /// <see cref="RaceAsync"/>.
 /// </remarks>
 [SuppressMessage("Naming", "CA1716", Justification = "To is a keyword of Visual Basic only inside of statements.")]
-[SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter, and are released together.")]
+[SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter.")]
 public interface IWorkflowContext
 {
     /// <summary>The key of the instance.</summary>
@@ -22,7 +22,7 @@ public interface IWorkflowContext
     DateTimeOffset Now { get; }
 
     /// <summary>The time for which a schedule has started this instance, even if it started late; null if no schedule has started it.</summary>
-    DateTimeOffset? DueTime => null;
+    DateTimeOffset? DueTime { get; }
 
     /// <summary>Runs code with side effects, retries it if it throws, and records its result.</summary>
     /// <remarks>
@@ -185,7 +185,7 @@ public interface IWorkflowContext
     /// <param name="cancellationToken">Ends the wait.</param>
     Task<IWorkflowRequest<TRequest, TResult>?> ReceiveRequestAsync<TRequest, TResult>(
         string name, TimeSpan timeout, CancellationToken cancellationToken = default)
-        where TRequest : class => throw new NotSupportedException($"{GetType()} does not implement ReceiveRequestAsync.");
+        where TRequest : class;
 
     /// <summary>Runs several contenders until the first one ends, and then ends the others. A losing receive takes no signal.</summary>
     /// <remarks>
@@ -206,8 +206,7 @@ public interface IWorkflowContext
     /// </remarks>
     /// <param name="contenders">The contenders. Each begins its operations itself, and passes its token to them.</param>
     /// <param name="cancellationToken">Ends the contenders in the same way as a winner does.</param>
-    Task<RaceWinner> RaceAsync(IEnumerable<Func<CancellationToken, Task>> contenders, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType()} does not implement RaceAsync.");
+    Task<RaceWinner> RaceAsync(IEnumerable<Func<CancellationToken, Task>> contenders, CancellationToken cancellationToken = default);
 
     /// <summary>Sets the view of the instance. The next commit stores a copy of it, without an entry in the history.</summary>
     /// <remarks>
@@ -222,7 +221,7 @@ public interface IWorkflowContext
     /// <typeparam name="TView">The type argument of the contract's <see cref="IWorkflowView{TView}"/>.</typeparam>
     /// <param name="view">The view, of at most 32 KiB as JSON.</param>
     void SetView<TView>(TView view)
-        where TView : class => throw new NotSupportedException($"{GetType()} does not implement SetView.");
+        where TView : class;
 
     /// <summary>Returns a key of a service or of another workflow, to call it or to send it a message.</summary>
     /// <typeparam name="T">The contract of the service, which must use a store.</typeparam>
@@ -248,7 +247,7 @@ public interface IWorkflowContext
     /// </remarks>
     /// <typeparam name="T">The contract of the workflow.</typeparam>
     IWorkflowTarget<T> NewChild<T>()
-        where T : class => To<T>($"{Key}/child");
+        where T : class;
 
     /// <summary>Publishes an event once.</summary>
     /// <typeparam name="T">The event type.</typeparam>

@@ -9,7 +9,7 @@ using Mesh.Telemetry;
 namespace Mesh.Workflows;
 
 /// <summary>Checks new workflow code against the instances of a running system, before the code is deployed.</summary>
-[SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter, and are released together.")]
+[SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter.")]
 public static class WorkflowCheck
 {
     /// <summary>Replays the running and blocked instances of an export. No step runs, and nothing is sent or stored.</summary>

@@ -108,11 +108,13 @@ public sealed class CallersContextTests(ITestOutputHelper output)
 
     internal sealed class Handler : IServiceHandler
     {
-        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => new(Reply.With(Encoding.UTF8.GetBytes(Look())));
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
+            new(Reply.With(Encoding.UTF8.GetBytes(Look())));
     }
 
     internal sealed class Actor : KeyedActor
     {
-        protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => new(Reply.With(Encoding.UTF8.GetBytes(Look())));
+        protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
+            new(Reply.With(Encoding.UTF8.GetBytes(Look())));
     }
 }

@@ -116,18 +116,18 @@ public sealed class CallersTransactionTests(ITestOutputHelper output) : ClusterT
 
     internal sealed class Handler(JobWork work) : IServiceHandler
     {
-        public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+        public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
         {
-            await work.Run("handler", cancellation);
+            await work.Run("handler", cancellationToken);
             return Reply.Empty;
         }
     }
 
     internal sealed class Actor(JobWork work) : KeyedActor
     {
-        protected override async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+        protected override async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
         {
-            await work.Run("actor", cancellation);
+            await work.Run("actor", cancellationToken);
             return Reply.Empty;
         }
     }

@@ -11,7 +11,7 @@ internal sealed class Counter : KeyedActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         if (request.Payload.Span.SequenceEqual("later"u8))
         {

@@ -153,6 +153,6 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output)
             }
         }
 
-        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => new(Reply.With(request.Payload));
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) => new(Reply.With(request.Payload));
     }
 }

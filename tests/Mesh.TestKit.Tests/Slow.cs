@@ -3,9 +3,9 @@ namespace Mesh.TestKit.Tests;
 /// <summary>Answers after 20 s.</summary>
 internal sealed class Slow(TimeProvider clock) : IServiceHandler
 {
-    public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
-        await Task.Delay(TimeSpan.FromSeconds(20), clock, cancellation);
+        await Task.Delay(TimeSpan.FromSeconds(20), clock, cancellationToken);
         return Reply.With(request.Payload);
     }
 }

@@ -35,12 +35,6 @@ public sealed class TypedServiceTests(ITestOutputHelper output)
         Assert.Single((await cluster.Get<ICart>("anna").Show()).Lines);
     }
 
-#pragma warning disable MESH001 // as every program does that was written when it was the only name
-    [Fact]
-    public void TheFormerNameOfTheTimeoutSetsIt() =>
-        Assert.Equal(TimeSpan.FromMinutes(2), new MeshTestOptions { Patience = TimeSpan.FromMinutes(2) }.Timeout);
-#pragma warning restore MESH001
-
     [Fact]
     public async Task AFailingCallShowsTheExceptionOfTheServiceThatThrewIt()
     {

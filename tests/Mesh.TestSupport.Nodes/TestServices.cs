@@ -6,14 +6,14 @@ namespace Mesh.Tests.Support;
 /// <summary>Returns the payload immediately.</summary>
 internal sealed class EchoHandler : IServiceHandler
 {
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) =>
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
         ValueTask.FromResult(Reply.With(request.Payload));
 }
 
 /// <summary>Does what the payload asks for.</summary>
 internal sealed class MoodyHandler : IServiceHandler
 {
-    public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         switch (Encoding.UTF8.GetString(request.Payload.Span))
         {
@@ -27,7 +27,7 @@ internal sealed class MoodyHandler : IServiceHandler
             case "unprocessable":
                 return Reply.Unprocessable("the moody handler can't do 'unprocessable'");
             case "never":
-                await Task.Delay(Timeout.Infinite, cancellation);
+                await Task.Delay(Timeout.Infinite, cancellationToken);
                 return Reply.Empty;
             case "huge":
                 return Reply.With(new byte[2 << 20]);
@@ -43,7 +43,7 @@ internal sealed class CounterActor : KeyedActor
 {
     private int _count;
 
-    protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         if (request.Payload.Length == 1)
         {
@@ -61,7 +61,7 @@ internal sealed class CounterActor : KeyedActor
 /// </summary>
 internal sealed class CallingActor(MeshClient mesh) : KeyedActor
 {
-    protected override async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    protected override async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         var keys = Encoding.UTF8.GetString(request.Payload.Span).Split(' ', 2, StringSplitOptions.RemoveEmptyEntries);
         if (keys.Length == 0)
@@ -69,7 +69,8 @@ internal sealed class CallingActor(MeshClient mesh) : KeyedActor
             return Reply.With("end"u8.ToArray());
         }
 
-        var result = await mesh.SendAsync(request.Service, keys[0], Encoding.UTF8.GetBytes(keys.Length > 1 ? keys[1] : ""), default, cancellation);
+        var result = await mesh.SendAsync(
+            request.Service, keys[0], Encoding.UTF8.GetBytes(keys.Length > 1 ? keys[1] : ""), default, cancellationToken);
         return Reply.With(result.IsReplied ? result.Payload : Encoding.UTF8.GetBytes($"{result.Outcome} {result.Reason}"));
     }
 }

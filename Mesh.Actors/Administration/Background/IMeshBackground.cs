@@ -55,8 +55,7 @@ public interface IMeshBackground
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The job, or null if it is unknown. An unknown job may have run: its record may have expired, or was never written.</returns>
     /// <exception cref="MeshException">The store is unavailable.</exception>
-    Task<MeshJob?> FindJobAsync(string service, string id, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType()} does not implement FindJobAsync.");
+    Task<MeshJob?> FindJobAsync(string service, string id, CancellationToken cancellationToken = default);
 
     /// <summary>Ends a job in any state, and signals the token of its running attempt. The job is not retried.</summary>
     /// <remarks>
@@ -68,8 +67,7 @@ public interface IMeshBackground
     /// <param name="cancellationToken">Cancels the wait. The job may still be canceled.</param>
     /// <returns>False if the job is unknown, or has already ended.</returns>
     /// <exception cref="MeshException">The store is unavailable.</exception>
-    Task<bool> CancelJobAsync(string service, string id, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType()} does not implement CancelJobAsync.");
+    Task<bool> CancelJobAsync(string service, string id, CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Stops work from beginning. Running work ends normally, new work is stored, and no attempt is used. The pause survives restarts.
@@ -146,13 +144,11 @@ public interface IMeshBackground
     /// <exception cref="MeshException">
     /// The expression or the time zone is invalid (the code <c>bad-arguments</c>), no node has the schedule, or the store is unavailable.
     /// </exception>
-    Task ChangeScheduleAsync(string schedule, string expression, string timeZone, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType()} does not implement ChangeScheduleAsync.");
+    Task ChangeScheduleAsync(string schedule, string expression, string timeZone, CancellationToken cancellationToken = default);
 
     /// <summary>Gives a schedule the expression and the time zone of <c>AddSchedule</c> again.</summary>
     /// <param name="schedule">The name in <c>AddSchedule</c>.</param>
     /// <param name="cancellationToken">Cancels the wait. The schedule may still be reset.</param>
     /// <exception cref="MeshException">No node has the schedule, or the store is unavailable.</exception>
-    Task ResetScheduleAsync(string schedule, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType()} does not implement ResetScheduleAsync.");
+    Task ResetScheduleAsync(string schedule, CancellationToken cancellationToken = default);
 }

@@ -21,7 +21,7 @@ internal sealed class TransientTopicService(TransientFeeds feeds, TopicCounts co
         $"this node already holds {TransientFeeds.MaxFeeds} keys of transient topics, which is the maximum. Retry later, or add nodes.");
 
     /// <inheritdoc/>
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         // Checked here and not in the gateway, because the gateways of earlier releases do not know this service.
         if (request.IsExternal || request.Key is not { } key || TopicKey.Parse(key) is not { } topicKey)
@@ -40,7 +40,7 @@ internal sealed class TransientTopicService(TransientFeeds feeds, TopicCounts co
         if ((waits || request.Payload.Span.StartsWith(Replay))
             && TopicMessage.Read(request.Payload[(waits ? Listen : Replay).Length..]) is { } message)
         {
-            return ReadAsync(key, message, waits ? request.TimeLeft / 2 : TimeSpan.Zero, cancellation);
+            return ReadAsync(key, message, waits ? request.TimeLeft / 2 : TimeSpan.Zero, cancellationToken);
         }
 
         return new(Malformed);

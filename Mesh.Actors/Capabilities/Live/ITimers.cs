@@ -51,8 +51,7 @@ public interface ITimers<out T>
     /// <exception cref="ArgumentException">The name, the period, the delay or the lambda is invalid.</exception>
     /// <exception cref="InvalidOperationException">The request has ended or is read-only, or the key has too many timers.</exception>
     [OverloadResolutionPriority(1)]
-    void Every(string name, TimeSpan period, TimeSpan firstDelay, Func<T, ValueTask> call) =>
-        throw new NotSupportedException($"{GetType()} does not implement Every with a first delay.");
+    void Every(string name, TimeSpan period, TimeSpan firstDelay, Func<T, ValueTask> call);
 
     /// <inheritdoc cref="Every(string, TimeSpan, TimeSpan, Func{T, ValueTask})"/>
     void Every(string name, TimeSpan period, TimeSpan firstDelay, Func<T, Task> call) =>

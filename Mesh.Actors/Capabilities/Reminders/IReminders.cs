@@ -78,7 +78,7 @@ public interface IReminders<out T>
     /// <exception cref="ArgumentException">The name, the period or the lambda is invalid.</exception>
     /// <exception cref="InvalidOperationException">The request has ended, or its method is read-only.</exception>
     [OverloadResolutionPriority(1)]
-    void Every(string name, TimeSpan period, Func<T, ValueTask> call) => throw new NotSupportedException($"{GetType()} does not implement Every.");
+    void Every(string name, TimeSpan period, Func<T, ValueTask> call);
 
     /// <inheritdoc cref="Every(string, TimeSpan, Func{T, ValueTask})"/>
     void Every(string name, TimeSpan period, Func<T, Task> call) =>
@@ -101,8 +101,7 @@ public interface IReminders<out T>
     /// <exception cref="ArgumentException">The name, the expression, the time zone or the lambda is invalid.</exception>
     /// <exception cref="InvalidOperationException">The request has ended, or its method is read-only.</exception>
     [OverloadResolutionPriority(1)]
-    void Cron(string name, string expression, string timeZone, Func<T, ValueTask> call) =>
-        throw new NotSupportedException($"{GetType()} does not implement Cron.");
+    void Cron(string name, string expression, string timeZone, Func<T, ValueTask> call);
 
     /// <inheritdoc cref="Cron(string, string, string, Func{T, ValueTask})"/>
     void Cron(string name, string expression, string timeZone, Func<T, Task> call) =>

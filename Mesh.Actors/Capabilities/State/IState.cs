@@ -63,5 +63,5 @@ public interface IState<T>
     /// </para>
     /// </remarks>
     /// <exception cref="InvalidOperationException">The request has ended, or its method is read-only.</exception>
-    void DeleteKey() => Clear();
+    void DeleteKey();
 }

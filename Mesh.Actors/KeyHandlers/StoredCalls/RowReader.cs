@@ -54,7 +54,7 @@ internal sealed class RowReader<TState>(
             ? RequestKind.ReadOnlyCall
             : RequestKind.Call;
 
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => new(AskOwner);
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) => new(AskOwner);
 
     public async ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation)
     {

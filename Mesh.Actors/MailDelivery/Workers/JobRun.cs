@@ -75,9 +75,9 @@ internal sealed class JobRun : IKeyHandler, IReplySink
         return ReportOutageAsync(Lease.UnmarkAsync());
     }
 
-    public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
-        var turn = new RunningTurn(request, _context.Served.Definition, _context.Clock, _context.Stopping, cancellation);
+        var turn = new RunningTurn(request, _context.Served.Definition, _context.Clock, _context.Stopping, cancellationToken);
         var mayBegin = !turn.IsStopping && !_context.IsPaused && !Lease.IsLost;
         await (mayBegin ? ReportOutageAsync(RunAsync(turn)) : HandBackAsync()).ConfigureAwait(false);
         return Reply.Empty;

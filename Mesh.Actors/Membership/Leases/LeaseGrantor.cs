@@ -75,14 +75,10 @@ internal sealed class LeaseGrantor
         }
     }
 
-    /// <summary>Handles a ping, and returns whether its sender is granted a lease.</summary>
+    /// <summary>Handles a ping, and returns what to answer.</summary>
     /// <param name="node">The sender.</param>
     /// <param name="now">The current monotonic time.</param>
     /// <param name="list">The number of the voter list that the sender uses.</param>
-    public bool TryGrant(NodeIdentity node, TimeSpan now, long list = 0) => Answer(node, now, list).Series > 0;
-
-    /// <summary>Handles a ping, and returns what to answer.</summary>
-    /// <inheritdoc cref="TryGrant"/>
     public GrantAnswer Answer(NodeIdentity node, TimeSpan now, long list)
     {
         lock (_gate)

@@ -16,7 +16,7 @@ public sealed class Ring
     private readonly RingPoints? _points;
     private readonly double[] _shares;
 
-    private Ring(RingMember[] members, ulong digest, RingPoints? points)
+    internal Ring(RingMember[] members, ulong digest, RingPoints? points)
     {
         Members = ImmutableArray.Create(members);
         Digest = digest;
@@ -111,19 +111,6 @@ public sealed class Ring
         ArgumentOutOfRangeException.ThrowIfNegative(member);
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(member, _shares.Length);
         return _shares[member];
-    }
-
-    /// <summary>
-    /// Creates a ring from given points, for cases that hashes practically never produce, such as two points at one position.
-    /// </summary>
-    /// <param name="members">The nodes, in any order.</param>
-    /// <param name="points">At least one for each member: its name and its position.</param>
-    internal static Ring OfPoints(IEnumerable<RingMember> members, IEnumerable<(string Name, ulong Position)> points)
-    {
-        var sorted = RingMember.Sorted(members);
-        RingPoint[] given =
-            [.. points.Select(p => new RingPoint(p.Position, Array.FindIndex(sorted, m => m.Name == p.Name)))];
-        return new Ring(sorted, RingHash.DigestOf(sorted, 1), new RingPoints(given));
     }
 
     private static InvalidOperationException EmptyRingFault() =>

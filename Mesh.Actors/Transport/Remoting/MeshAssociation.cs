@@ -70,9 +70,10 @@ internal sealed class MeshAssociation : AssociationHandle
         }
     }
 
+#pragma warning disable CS0672 // Akka.NET has deprecated this abstract method, but a transport must implement it.
     /// <inheritdoc/>
-    [Obsolete("Akka's own is, too.")]
     public override void Disassociate() => Close();
+#pragma warning restore CS0672
 
     /// <summary>Closes the connection once the peer has received everything. Safe to call more than once.</summary>
     public void Close()

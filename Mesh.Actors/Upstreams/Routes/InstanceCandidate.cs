@@ -53,9 +53,6 @@ internal sealed class InstanceCandidate : ICandidate, IDisposable
         }
     }
 
-    /// <summary>Whether a majority of the nodes that probe it finds it suspect.</summary>
-    public bool IsSuspectByVote => Volatile.Read(ref _isDoubted);
-
     /// <summary>Whether nothing is known of its health yet.</summary>
     public bool IsUntried
     {
@@ -177,7 +174,7 @@ internal sealed class InstanceCandidate : ICandidate, IDisposable
             }
 
             _monitor.Doubt = doubt;
-            Volatile.Write(ref _isDoubted, isDoubted);
+            _isDoubted = isDoubted;
             var own = OwnSuspicionAt(now);
             Publish(own);
             var isProbeDue = _monitor.ProbeDue(now, requestsOut: InFlight > Volatile.Read(ref _responding));

@@ -73,9 +73,6 @@ internal sealed class InstanceMonitor
         }
     }
 
-    /// <summary>When the last probe was sent; null before the first.</summary>
-    public TimeSpan? ProbedAt => _probedAt;
-
     /// <summary>What the last probe found, in words; null before the first.</summary>
     public string? LastFound { get; private set; }
 

@@ -9,7 +9,7 @@ namespace Mesh.Tests.Administration;
 
 public sealed class FrameTests
 {
-    public static TheoryData<InspectionMessage> EveryMessage() =>
+    public static TheoryData<object> EveryMessage() =>
     [
         new Hello(1, 3, "pbm 0.1.0"),
         new Hello(1, 1, "pbm 0.1.0", "mesh_token"),
@@ -39,11 +39,11 @@ public sealed class FrameTests
 
     [Theory]
     [MemberData(nameof(EveryMessage))]
-    public async Task AMessageThatArrivesByteByByteIsReadOnce(InspectionMessage message)
+    public async Task AMessageThatArrivesByteByByteIsReadOnce(object message)
     {
         var pipe = new Pipe();
         var read = new FrameReader(pipe.Reader).ReadAsync(default);
-        foreach (var one in Written(message))
+        foreach (var one in Written((InspectionMessage)message))
         {
             Assert.False(read.IsCompleted);
             await pipe.Writer.WriteAsync(new[] { one });

@@ -233,5 +233,5 @@ public sealed class ReferenceTests
 
 public sealed class Answering : IServiceHandler
 {
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => new(Reply.Empty);
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) => new(Reply.Empty);
 }

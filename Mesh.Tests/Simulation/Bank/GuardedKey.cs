@@ -23,8 +23,8 @@ internal sealed class GuardedKey(IKeyHandler key, Func<bool> serves) : IKeyHandl
 
     public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => key.ReadAsync(request, cancellation);
 
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) =>
-        serves() ? key.HandleAsync(request, cancellation) : new(Reply.Rejected(Reason.Moved, "another node serves it."));
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
+        serves() ? key.HandleAsync(request, cancellationToken) : new(Reply.Rejected(Reason.Moved, "another node serves it."));
 
     public Task StopAsync(Deactivate order) => key.StopAsync(order);
 }

@@ -122,7 +122,7 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
 
     public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => HandleAsync(request, cancellation);
 
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         var number = BitConverter.ToInt32(request.Payload.Span);
         var call = _calls[number];
@@ -138,7 +138,7 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
         var missesCommit = _kind == QueueKind.StoredKey && request.TimeLeft - time < TimeSpan.FromMilliseconds(100);
         var registration = IgnoresToken
             ? default
-            : cancellation.Register(() => reply.TrySetResult(Reply.Rejected(Reason.Cancelled, "cut off")));
+            : cancellationToken.Register(() => reply.TrySetResult(Reply.Rejected(Reason.Cancelled, "cut off")));
         _world.After(time, () =>
         {
             registration.Dispose();

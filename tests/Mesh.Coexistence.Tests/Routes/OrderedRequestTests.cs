@@ -138,7 +138,7 @@ public sealed class OrderedRequestTests
 
     public sealed class Numbers(IState<Entries> state, Gate gate) : KeyedActor
     {
-        protected override async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+        protected override async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
         {
             var (number, earlier) = (BitConverter.ToInt32(request.Payload.Span), state.Value.All);
             if (number == Hold)

@@ -29,13 +29,13 @@ public sealed class TermTests
     {
         private long _term;
 
-        protected override ValueTask OnActivate(ActivationContext context, CancellationToken cancellation)
+        protected override ValueTask OnActivate(ActivationContext context, CancellationToken cancellationToken)
         {
             _term = context.Key == "activation" ? context.Term : 0;
             return default;
         }
 
-        protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) =>
+        protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
             new(Reply.With(BitConverter.GetBytes(request.Key == "request" ? request.Term : _term)));
     }
 }

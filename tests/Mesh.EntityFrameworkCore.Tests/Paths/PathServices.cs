@@ -174,9 +174,9 @@ internal sealed class ByteHandler : IServiceHandler
 {
     public static byte[] ToPayload(Trial trial) => Encoding.UTF8.GetBytes(trial.Text);
 
-    public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
-        await Trial.Get(request.Key!).ArriveAsync(cancellation);
+        await Trial.Get(request.Key!).ArriveAsync(cancellationToken);
         return Reply.Empty;
     }
 }

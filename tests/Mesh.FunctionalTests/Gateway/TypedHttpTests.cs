@@ -221,6 +221,6 @@ public sealed class TypedHttpTests(TypedGateway gateway) : IClassFixture<TypedGa
 
     internal sealed class Bytes : IServiceHandler
     {
-        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => new(Reply.Empty);
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) => new(Reply.Empty);
     }
 }

@@ -104,7 +104,7 @@ public sealed class HostedServiceTests
             await state.WaitUntilReadyAsync(stoppingToken);
             Assert.Equal("router", (await router.GetAsync(stoppingToken)).Path.Name);
             Assert.Equal("mesh", system.Name);
-            Assert.Equal(Outcome.Rejected, (await client.SendAsync("unknown", "anna", default, cancellation: stoppingToken)).Outcome);
+            Assert.Equal(Outcome.Rejected, (await client.SendAsync("unknown", "anna", default, cancellationToken: stoppingToken)).Outcome);
             _greeting.SetResult(await mesh.Get<IGreeter>("anna").Greet());
         }
     }

@@ -179,7 +179,7 @@ public sealed class OwnProgramTests : IAsyncLifetime, IDisposable
 
     private sealed class Greeter : IServiceHandler
     {
-        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) =>
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
             new(Reply.With(Encoding.UTF8.GetBytes($"{Encoding.UTF8.GetString(request.Payload.Span)} {request.Key}")));
     }
 }

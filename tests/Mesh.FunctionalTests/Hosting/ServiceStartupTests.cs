@@ -133,12 +133,12 @@ public sealed class ServiceStartupTests
 
     private abstract class Answering : IServiceHandler
     {
-        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => new(Reply.Empty);
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) => new(Reply.Empty);
     }
 
     private abstract class AnsweringActor : KeyedActor
     {
-        protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => new(Reply.Empty);
+        protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) => new(Reply.Empty);
     }
 
     private sealed class Curious : Answering

@@ -164,7 +164,7 @@ public sealed class NodeHostTests
 
         public static ManualResetEventSlim Release { get; } = new();
 
-        protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+        protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
         {
             Entered.SetResult();
             Release.Wait(CancellationToken.None);

@@ -66,7 +66,7 @@ public sealed class ServiceCheckTests : IDisposable
 
     internal abstract class Answering : IServiceHandler
     {
-        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => new(Reply.Empty);
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) => new(Reply.Empty);
     }
 
     /// <summary>Uses the cluster extension in its constructor, as subscribers do.</summary>
@@ -97,6 +97,6 @@ public sealed class ServiceCheckTests : IDisposable
     {
         public LackingActor(IStore store) => throw new InvalidOperationException($"{store}");
 
-        protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => new(Reply.Empty);
+        protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) => new(Reply.Empty);
     }
 }

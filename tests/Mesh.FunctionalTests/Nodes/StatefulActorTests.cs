@@ -59,7 +59,7 @@ internal sealed class ListActor(IState<Words> state) : KeyedActor
 
     private int _handled;
 
-    protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         _handled++;
         var word = Encoding.UTF8.GetString(request.Payload.Span);

@@ -17,7 +17,7 @@ internal sealed class TallyActor : KeyedActor
     /// <summary>How often a key was activated while it was already active.</summary>
     public static int Overlaps => Volatile.Read(ref _overlaps);
 
-    protected override async ValueTask OnActivate(ActivationContext context, CancellationToken cancellation)
+    protected override async ValueTask OnActivate(ActivationContext context, CancellationToken cancellationToken)
     {
         _key = context.Key;
         Interlocked.Increment(ref _activations);
@@ -30,13 +30,13 @@ internal sealed class TallyActor : KeyedActor
         _count = Store.GetValueOrDefault(_key);
     }
 
-    protected override async ValueTask OnDeactivate(DeactivationReason reason, CancellationToken cancellation)
+    protected override async ValueTask OnDeactivate(DeactivationReason reason, CancellationToken cancellationToken)
     {
-        await Task.Delay(TimeSpan.FromMilliseconds(20), cancellation); // a store is slower than a dictionary
+        await Task.Delay(TimeSpan.FromMilliseconds(20), cancellationToken); // a store is slower than a dictionary
         Store[_key] = _count;
         Active.TryRemove(_key, out _);
     }
 
-    protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) =>
+    protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
         ValueTask.FromResult(Reply.With(BitConverter.GetBytes(++_count)));
 }

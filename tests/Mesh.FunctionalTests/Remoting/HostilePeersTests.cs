@@ -173,7 +173,7 @@ public sealed class HostilePeersTests(HostilePeersTests.TwoNodes nodes, ITestOut
 
         public static int Runs(string payload) => Seen.GetValueOrDefault(payload);
 
-        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
         {
             Seen.AddOrUpdate(Encoding.UTF8.GetString(request.Payload.Span), 1, (_, runs) => runs + 1);
             return ValueTask.FromResult(Reply.Empty);

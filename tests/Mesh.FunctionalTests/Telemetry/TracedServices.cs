@@ -9,7 +9,7 @@ internal sealed class FlakyHandler : IServiceHandler
 {
     private static readonly ConcurrentDictionary<string, bool> Seen = new();
 
-    public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         await Task.Yield();
         return Seen.TryAdd(Encoding.UTF8.GetString(request.Payload.Span), true)
@@ -21,10 +21,10 @@ internal sealed class FlakyHandler : IServiceHandler
 /// <summary>Returns the activity that is current while it runs.</summary>
 internal sealed class TracedActor : KeyedActor
 {
-    protected override async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    protected override async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         var before = Activity.Current?.Id;
-        await Task.Delay(1, cancellation);
+        await Task.Delay(1, cancellationToken);
         return Reply.With(Encoding.UTF8.GetBytes(before == Activity.Current?.Id ? before ?? "none" : "another"));
     }
 }

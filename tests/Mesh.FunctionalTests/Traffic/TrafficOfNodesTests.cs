@@ -60,6 +60,7 @@ public sealed class TrafficOfNodesTests
 
     private sealed class FailingHandler : IServiceHandler
     {
-        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => throw new InvalidOperationException("no");
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
+            throw new InvalidOperationException("no");
     }
 }

@@ -204,7 +204,7 @@ public sealed class ContainerRegistrationTests(ITestOutputHelper output) : IAsyn
 
     public sealed class ConfiguredHandler : IServiceHandler
     {
-        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => new(Reply.Empty);
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) => new(Reply.Empty);
     }
 
     internal sealed class RecordingClient(Calls calls) : HttpClient
@@ -225,13 +225,13 @@ public sealed class ContainerRegistrationTests(ITestOutputHelper output) : IAsyn
 
     internal sealed class Handler(HttpClient http) : IServiceHandler
     {
-        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) =>
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
             new(Reply.With(Encoding.UTF8.GetBytes($"{http.BaseAddress}")));
     }
 
     internal sealed class Actor(HttpClient http, IState<Counter> state) : KeyedActor
     {
-        protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) =>
+        protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
             new(Reply.With(Encoding.UTF8.GetBytes($"{http.BaseAddress} {++state.Value.Count}")));
     }
 

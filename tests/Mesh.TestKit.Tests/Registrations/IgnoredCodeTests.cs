@@ -100,6 +100,6 @@ public sealed class IgnoredCodeTests(ITestOutputHelper output) : IAsyncLifetime
 
     internal sealed class Handler : IServiceHandler, IKeyLifecycle
     {
-        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => new(Reply.Empty);
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) => new(Reply.Empty);
     }
 }

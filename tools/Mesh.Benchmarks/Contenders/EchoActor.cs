@@ -4,6 +4,6 @@ namespace Mesh.Benchmarks.Contenders;
 internal sealed class EchoActor : KeyedActor
 {
     /// <inheritdoc/>
-    protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) =>
+    protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
         new(Reply.With(request.Payload));
 }

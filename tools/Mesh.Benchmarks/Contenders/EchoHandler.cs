@@ -4,5 +4,5 @@ namespace Mesh.Benchmarks.Contenders;
 internal sealed class EchoHandler : IServiceHandler
 {
     /// <inheritdoc/>
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => new(Reply.With(request.Payload));
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) => new(Reply.With(request.Payload));
 }

@@ -93,7 +93,7 @@ internal sealed class ScaledNode : IAsyncDisposable
 
     private sealed class EchoService : IServiceHandler
     {
-        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) =>
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
             new(Reply.With(request.Payload));
     }
 }

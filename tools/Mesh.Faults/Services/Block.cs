@@ -13,7 +13,7 @@ internal sealed class Block(Recorder recorder) : IServiceHandler, IDisposable
     private readonly ManualResetEventSlim _never = new();
 
     /// <inheritdoc/>
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         using (recorder.Start(request))
         {

@@ -19,7 +19,7 @@ internal sealed class Churn(Recorder recorder) : IServiceHandler
     private static readonly TimeSpan StandsStill = TimeSpan.FromSeconds(2);
 
     /// <inheritdoc/>
-    public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         using (recorder.Start(request))
         {

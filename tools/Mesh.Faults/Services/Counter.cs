@@ -20,11 +20,11 @@ internal class Counter(Recorder recorder) : KeyedActor
     /// <summary>
     /// Takes a while to save its state, and no other node may have the key until then. Without a lease it saves nothing.
     /// </summary>
-    protected override async ValueTask OnDeactivate(DeactivationReason reason, CancellationToken cancellation)
+    protected override async ValueTask OnDeactivate(DeactivationReason reason, CancellationToken cancellationToken)
     {
         if (_activation > 0 && reason != DeactivationReason.LeaseLost)
         {
-            await SaveAsync(cancellation);
+            await SaveAsync(cancellationToken);
             recorder.Deactivate(_service, _key, _activation);
         }
     }
@@ -33,7 +33,7 @@ internal class Counter(Recorder recorder) : KeyedActor
     protected virtual Task SaveAsync(CancellationToken cancellation) => Task.Delay(Saving, cancellation);
 
     /// <inheritdoc/>
-    protected override async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    protected override async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         if (_activation == 0)
         {

@@ -8,7 +8,7 @@ namespace Mesh.Faults.Services;
 internal sealed class Crash(Recorder recorder) : IServiceHandler
 {
     /// <inheritdoc/>
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         using (recorder.Start(request))
         {

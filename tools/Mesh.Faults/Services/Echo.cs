@@ -6,7 +6,7 @@ namespace Mesh.Faults.Services;
 internal sealed class Echo(Recorder recorder) : IServiceHandler
 {
     /// <inheritdoc/>
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         using (recorder.Start(request))
         {

@@ -8,7 +8,7 @@ internal sealed class Flaky(Recorder recorder) : IServiceHandler
     private int _calls;
 
     /// <inheritdoc/>
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         using (recorder.Start(request))
         {

@@ -9,14 +9,14 @@ internal sealed class Hang(Recorder recorder) : IServiceHandler
     private const int HangsForEver = 20;
 
     /// <inheritdoc/>
-    public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         using (recorder.Start(request))
         {
             var number = Recorder.NumberOf(request);
             if (number % Hangs == 0)
             {
-                var patience = number % HangsForEver == 0 ? CancellationToken.None : cancellation;
+                var patience = number % HangsForEver == 0 ? CancellationToken.None : cancellationToken;
                 await Task.Delay(Timeout.InfiniteTimeSpan, patience).ConfigureAwait(false);
             }
 

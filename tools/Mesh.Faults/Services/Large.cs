@@ -9,7 +9,7 @@ internal sealed class Large(Recorder recorder) : IServiceHandler
     private const int MaxBytes = 64 << 20;
 
     /// <inheritdoc/>
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         using (recorder.Start(request))
         {

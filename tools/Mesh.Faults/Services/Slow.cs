@@ -8,11 +8,11 @@ internal sealed class Slow(Recorder recorder) : IServiceHandler
     private static readonly TimeSpan Takes = TimeSpan.FromMilliseconds(50);
 
     /// <inheritdoc/>
-    public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         using (recorder.Start(request))
         {
-            await Task.Delay(Takes, cancellation).ConfigureAwait(false);
+            await Task.Delay(Takes, cancellationToken).ConfigureAwait(false);
             return Reply.With(request.Payload);
         }
     }

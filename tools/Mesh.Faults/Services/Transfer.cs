@@ -6,11 +6,11 @@ namespace Mesh.Faults.Services;
 internal sealed class Transfer(Recorder recorder, Store store) : IServiceHandler
 {
     /// <inheritdoc/>
-    public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
         using (recorder.Start(request))
         {
-            await store.WaitUntilOpenAsync(cancellation).ConfigureAwait(false);
+            await store.WaitUntilOpenAsync(cancellationToken).ConfigureAwait(false);
             return Reply.With(request.Payload);
         }
     }

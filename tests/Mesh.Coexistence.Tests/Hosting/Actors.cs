@@ -6,7 +6,7 @@ using Mesh.Configuration;
 namespace Mesh.Coexistence.Tests.Hosting;
 
 /// <summary>Answers each text with the name of its node, which it gets from the host's container.</summary>
-public sealed class Locator : ReceiveActor
+internal sealed class Locator : ReceiveActor
 {
     public Locator(MeshOptions options) => Receive<string>(_ => Sender.Tell(options.Node.Name));
 }

@@ -142,7 +142,7 @@ internal static class StateHosting
     private static StoreConnection CreateConnection(IServiceProvider provider, PostgresRegistration postgres)
     {
         var runtime = GetRuntime(provider);
-        var connection = new StoreConnection(postgres.ApplyTo(runtime.Options.State, provider), runtime.Node, BindView(provider))
+        var connection = new StoreConnection(postgres.ApplyTo(runtime.Options.State, provider), runtime.Node)
         {
             Pauses = runtime.Pauses,
             Decorator = provider.GetService<DatabaseDecorator>(),

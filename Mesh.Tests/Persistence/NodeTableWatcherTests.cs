@@ -130,21 +130,6 @@ public sealed class NodeTableWatcherTests
         Assert.Equal("alone, mail", node.Summary);
     }
 
-    [Fact]
-    public async Task Update_NodeOfAnEarlierReleaseRuns_ComparesUntilItsChecksStop()
-    {
-        _table.UnlistedChecks = 10;
-        var node = await StartAsync("a", cluster: 1);
-        Assert.Equal("compares, mail", node.Summary);
-
-        _table.UnlistedChecks += 3;
-        await RunAsync(seconds: 3, node);
-        Assert.Equal("compares, mail, alarm", node.Summary);
-
-        await RunAsync(seconds: 3, node);
-        Assert.Equal("alone, mail", node.Summary);
-    }
-
     private async Task<Node> StartAsync(string name, ulong cluster, string service = "cart")
     {
         var self = Members.Of(name) with { Services = [service], Roles = [$"durable:{service}", "store:postgres"] };

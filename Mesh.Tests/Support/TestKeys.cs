@@ -27,7 +27,7 @@ internal sealed class TestKeys
         var services = new ServiceCollection()
             .AddSingleton(node)
             .AddSingleton(settings)
-            .AddSingleton(new StoreConnection(new(store), node, getView))
+            .AddSingleton(new StoreConnection(new(store), node))
             .AddSingleton(new MailNotices(notify ?? (_ => Task.CompletedTask)))
             .AddSingleton(new SuspectPace(node, default, cluster: null))
             .AddSingleton(CallPipeline.Empty)

@@ -17,7 +17,7 @@ internal sealed class StateStore : IAsyncDisposable
     private static readonly TimeSpan ReplyRemovalInterval = TimeSpan.FromMinutes(1);
 
     /// <summary>The version of the tables that this build knows.</summary>
-    public const int TablesVersion = 3;
+    public const int TablesVersion = 4;
 
     private readonly IStateDatabase _database;
     private readonly StoreOptions _options;
@@ -36,7 +36,6 @@ internal sealed class StateStore : IAsyncDisposable
     private readonly ITimer _removalTimer;
     private Task _removal = Task.CompletedTask;
     private ReplyPeriod? _period;
-    private long _olderSeenAt; // a timestamp of the clock
     private volatile bool _isResetting;
     private volatile bool _hasKeptMessages;
 
@@ -66,7 +65,6 @@ internal sealed class StateStore : IAsyncDisposable
         _comparisons = new GroupRunner(group => CompareEntry.RunAsync(database, group), database.Writers, options.MaxWaiting, options.Clock);
         _rows = new GroupRunner(group => RowEntry.RunAsync(database, group), database.Writers, options.MaxWaiting, options.Clock);
         _releases = new GroupRunner(group => ReleaseEntry.RunAsync(database, group), maxGroups: 1, options.MaxWaiting, options.Clock);
-        _olderSeenAt = options.Clock.GetTimestamp();
         var interval = options.RunsCleanup ? ReplyRemovalInterval : Timeout.InfiniteTimeSpan;
         _removalTimer = options.Clock.CreateTimer(_ => StartRemoval(), null, interval, interval);
     }
@@ -76,9 +74,6 @@ internal sealed class StateStore : IAsyncDisposable
 
     /// <inheritdoc cref="IStateDatabase.Id"/>
     public DatabaseId? Id => _database.Id;
-
-    /// <inheritdoc cref="IStateDatabase.Older"/>
-    public OlderNodes Older => _database.Older;
 
     /// <summary>Whether <see cref="Archive"/> is available.</summary>
     public bool HasArchive => _database.Archive is not null;
@@ -129,7 +124,7 @@ internal sealed class StateStore : IAsyncDisposable
 
     /// <summary>Opens a database, and makes or updates its tables. The store owns it from then on.</summary>
     /// <exception cref="StoreRefusedException">It can't be used: the message says what to do.</exception>
-    /// <exception cref="StoreUnavailableException">It could not be reached in time.</exception>
+    /// <exception cref="StoreUnavailableException">It could not be reached in time, or still belongs to Mesh 1.x.</exception>
     public static async Task<StateStore> OpenAsync(IStateDatabase database, StoreOptions options, CancellationToken cancellationToken)
     {
         try
@@ -210,7 +205,7 @@ internal sealed class StateStore : IAsyncDisposable
             return Task.FromResult(new CommitResult(CommitOutcome.Refused, fault));
         }
 
-        if (commit.Sent.Count > 0 && !Older.AreThere)
+        if (commit.Sent.Count > 0)
         {
             commit = commit with { Sent = [.. commit.Sent.Select(sent => sent with { Id = sent.Id ?? NewMessageId(sent.SentAt) })] };
         }
@@ -260,17 +255,9 @@ internal sealed class StateStore : IAsyncDisposable
         },
         cancellationToken);
 
-    /// <summary>
-    /// Returns a random id for a message or a reminder; null while there are older nodes: they would run it under another name, and its
-    /// calls would take effect twice.
-    /// </summary>
-    public Guid? NewId()
+    /// <summary>Returns a random id for a message or a reminder.</summary>
+    public Guid NewId()
     {
-        if (Older.AreThere)
-        {
-            return null;
-        }
-
         Span<byte> bytes = stackalloc byte[16];
         BitConverter.TryWriteBytes(bytes, _options.NewClaim());
         BitConverter.TryWriteBytes(bytes[8..], _options.NewClaim());
@@ -512,8 +499,7 @@ internal sealed class StateStore : IAsyncDisposable
         }
     }
 
-    private Guid? NewMessageId(DateTimeOffset? sentAt = null) =>
-        NewId() is { } random ? MessageIds.Create(random, sentAt ?? DueClock.GetUtcNow()) : null;
+    private Guid NewMessageId(DateTimeOffset? sentAt = null) => MessageIds.Create(NewId(), sentAt ?? DueClock.GetUtcNow());
 
     private Task<StoredRow?> ReadRowAsync(DurableKey key, Func<DurableKey, Task<StoredRow?>> read, CancellationToken cancellationToken) =>
         key.Validate() is null ? _reads.RunAsync(() => read(key), cancellationToken) : Task.FromResult<StoredRow?>(null);
@@ -550,13 +536,10 @@ internal sealed class StateStore : IAsyncDisposable
     private async Task RemoveOldRepliesAsync()
     {
         var clock = _options.Clock;
-        _olderSeenAt = Older.AreThere ? clock.GetTimestamp() : _olderSeenAt;
         try
         {
             var passed = _period is { } seen && seen.HasPassed(clock) ? seen.Number : (long?)null;
-            var dropsOlder = clock.GetElapsedTime(_olderSeenAt) > ReplyPeriod.Length;
-            var now = await Jobs.RunAsync(StoreJobs.ReplyCleanup, () => _database.RemoveOldRepliesAsync(passed, dropsOlder))
-                .ConfigureAwait(false);
+            var now = await Jobs.RunAsync(StoreJobs.ReplyCleanup, () => _database.RemoveOldRepliesAsync(passed)).ConfigureAwait(false);
             _period = ReplyPeriod.See(_period, now, clock);
         }
         catch (DatabaseException)

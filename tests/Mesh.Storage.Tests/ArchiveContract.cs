@@ -79,9 +79,9 @@ public abstract class ArchiveContract : StoreTest
 
         await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("carl"), Sent = [To("ben", 2)] }, default); // takes a number
         await Archive.ImportAsync(exported.Where(item => item.Key != Key("card")), ImportMode.Add);
-        for (var period = await Database.RemoveOldRepliesAsync(null, dropsOlder: true); period < 4;)
+        for (var period = await Database.RemoveOldRepliesAsync(null); period < 4;)
         {
-            period = await Database.RemoveOldRepliesAsync(period, dropsOlder: true);
+            period = await Database.RemoveOldRepliesAsync(period);
         }
 
         foreach (var call in new[] { charge, rent, fee })

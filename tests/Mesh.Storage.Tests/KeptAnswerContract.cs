@@ -53,8 +53,10 @@ public abstract class KeptAnswerContract : StoreTest
     [StoreFact]
     public async Task Answer_ToACallOfAMessageWithoutAnId_IsKeptByItsNumber()
     {
-        Store.Older.Ask(() => true); // they have sent it
-        var message = await SendAsync();
+        OutgoingMessage withoutId = new(Key("ben"), "charge", Json("1")); // as schema version 2 has stored it
+        await Database.CommitAsync([new KeyCommit { Before = await ClaimAsync("anna"), Sent = [withoutId] }]);
+        var message = (await Store.TakeAsync(Key("ben"), default))[0];
+        Assert.Null(message.Id);
         await AnswerAsync(new CallOrigin(message.Seq, null));
         await PassAsync(periods: 5);
 
@@ -147,10 +149,10 @@ public abstract class KeptAnswerContract : StoreTest
 
     private async Task PassAsync(int periods)
     {
-        var now = await Database.RemoveOldRepliesAsync(null, dropsOlder: false);
+        var now = await Database.RemoveOldRepliesAsync(null);
         for (var last = now + periods; now < last;)
         {
-            now = await Database.RemoveOldRepliesAsync(now, dropsOlder: false);
+            now = await Database.RemoveOldRepliesAsync(now);
         }
     }
 }

@@ -103,19 +103,6 @@ public abstract class MailboxContract : StoreTest
     }
 
     [StoreFact]
-    public async Task WhileOlderNodesAreThereMessagesHaveNoIdSinceThoseGoOnWithThemByTheirNumber()
-    {
-        Store.Older.Ask(() => true);
-
-        await SendAsync("ben", "1");
-
-        var message = (await Store.TakeAsync(Key("ben"), default))[0];
-        Assert.Null(message.Id);
-        var consumed = await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("ben"), Consumed = [message.Name] }, default);
-        Assert.Equal(CommitOutcome.Committed, consumed.Outcome);
-    }
-
-    [StoreFact]
     public async Task TakeAsync_LargeBatchWasReleased_ASmallerBatchHasItsFirstMessages()
     {
         await SendAsync("ben", Bodies(50));

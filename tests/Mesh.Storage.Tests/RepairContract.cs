@@ -40,7 +40,7 @@ public abstract class RepairContract : StoreTest
         await FillIndexAsync();
         await Beside.QueryAsync($"{DropDeleteTrigger}; delete from mesh_state where key = 'anna'");
 
-        await Database.RemoveOldRepliesAsync(null, dropsOlder: false);
+        await Database.RemoveOldRepliesAsync(null);
 
         await AssertIndexIsRebuiltWithoutAnnaAsync();
     }
@@ -51,7 +51,7 @@ public abstract class RepairContract : StoreTest
         await FillIndexAsync();
 
         await ReopenAsync();
-        await Database.RemoveOldRepliesAsync(null, dropsOlder: false);
+        await Database.RemoveOldRepliesAsync(null);
 
         Assert.True(Assert.Single(await Database.Indexes.ListAsync(null)).IsComplete);
         Assert.Equal(StoreFindings.None, Store.Findings);

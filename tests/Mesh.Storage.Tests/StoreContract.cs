@@ -261,12 +261,12 @@ public abstract class StoreContract : StoreTest
     public async Task RepliesAreKeptForAWholePeriodAfterTheirOwn()
     {
         await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("anna"), Reply = new StoredReply(Guid.Empty, 0, []) }, default);
-        var first = await Database.RemoveOldRepliesAsync(passed: null, dropsOlder: true);
-        Assert.Equal(first + 1, await Database.RemoveOldRepliesAsync(passed: first, dropsOlder: true));
-        Assert.Equal(first + 1, await Database.RemoveOldRepliesAsync(passed: first, dropsOlder: true)); // another node has seen it pass, too
+        var first = await Database.RemoveOldRepliesAsync(passed: null);
+        Assert.Equal(first + 1, await Database.RemoveOldRepliesAsync(passed: first));
+        Assert.Equal(first + 1, await Database.RemoveOldRepliesAsync(passed: first)); // another node has seen it pass, too
         Assert.NotNull(await Store.FindReplyAsync(Guid.Empty, default));
 
-        await Database.RemoveOldRepliesAsync(passed: first + 1, dropsOlder: true);
+        await Database.RemoveOldRepliesAsync(passed: first + 1);
 
         Assert.Null(await Store.FindReplyAsync(Guid.Empty, default));
     }

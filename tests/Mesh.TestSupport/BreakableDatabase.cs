@@ -9,8 +9,6 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
 
     public long LostConnections { get; set; }
 
-    public OlderNodes Older => database.Older;
-
     public IStateArchive? Archive => database.Archive;
 
     public IWorkTables? Work => database.Work;
@@ -159,8 +157,8 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
         return await database.FindServicesWithDueWorkAsync(services, from, until);
     }
 
-    public Task<long> RemoveOldRepliesAsync(long? passed, bool dropsOlder) =>
-        CleanupError is { } error ? throw error : database.RemoveOldRepliesAsync(passed, dropsOlder);
+    public Task<long> RemoveOldRepliesAsync(long? passed) =>
+        CleanupError is { } error ? throw error : database.RemoveOldRepliesAsync(passed);
 
     public ValueTask DisposeAsync() => database.DisposeAsync();
 

@@ -100,7 +100,7 @@ public sealed class RequestTests(ITestOutputHelper output) : CaseTest(output)
 
         for (var period = 0; period < 3; period++)
         {
-            await Cluster.Database.RemoveOldRepliesAsync(Cluster.Database.Tables.Period, dropsOlder: true);
+            await Cluster.Database.RemoveOldRepliesAsync(Cluster.Database.Tables.Period);
         }
 
         Assert.Equal(expected, await RepeatAsync());

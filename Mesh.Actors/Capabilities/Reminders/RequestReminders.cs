@@ -38,7 +38,7 @@ internal abstract class RequestReminders
     /// <param name="maxBytes">The maximum size of a reminder's arguments.</param>
     /// <param name="newId">Creates the id of a new reminder; null if reminders get no id.</param>
     public abstract RequestReminders Begin(
-        RequestAccess access, ReminderSet before, long version, TimeProvider clock, int maxBytes, Func<Guid?>? newId = null);
+        RequestAccess access, ReminderSet before, long version, TimeProvider clock, int maxBytes, Func<Guid>? newId = null);
 
     private sealed class Typed<T>(ServiceContract contract, ThrottledLog log) : RequestReminders, IReminders<T>
         where T : class
@@ -48,7 +48,7 @@ internal abstract class RequestReminders
         private TimeProvider _clock = null!;
         private int _maxBytes;
         private long _version;
-        private Func<Guid?>? _newId;
+        private Func<Guid>? _newId;
         private volatile ReminderSet _current = ReminderSet.Empty;
 
         public override ReminderSet Current
@@ -73,7 +73,7 @@ internal abstract class RequestReminders
         }
 
         public override RequestReminders Begin(
-            RequestAccess access, ReminderSet before, long version, TimeProvider clock, int maxBytes, Func<Guid?>? newId) =>
+            RequestAccess access, ReminderSet before, long version, TimeProvider clock, int maxBytes, Func<Guid>? newId) =>
             new Typed<T>(contract, log)
             {
                 _access = access,

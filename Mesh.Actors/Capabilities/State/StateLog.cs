@@ -82,13 +82,6 @@ internal static partial class StateLog
     public static partial void StateInMemory(this ILogger log, string why);
 
     [LoggerMessage(
-        2311,
-        LogLevel.Warning,
-        "State is not stored on all nodes: '{Service}' is also offered by {Node}, which keeps state in memory. Keys that move to that node "
-        + "start with empty state. Upgrade all nodes, and give them the same mesh.state")]
-    public static partial void StateKeptElsewhere(this ILogger log, string service, string node);
-
-    [LoggerMessage(
         2312,
         LogLevel.Error,
         "Failed to load key '{Key}' of '{Service}', so its requests fail, and its messages and reminders do not run. Deploy the version "

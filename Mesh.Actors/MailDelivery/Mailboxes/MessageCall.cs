@@ -81,7 +81,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         changes.IsRunningOneWayMessage = stored.ReplyTo is null;
         changes.RunningMessage = message.Name;
         changes.IsRunningDelayedMessage = stored.DueTime is not null;
-        var id = BackgroundCallIds.CreateForMessage(context.Store, message, isForHandler: final is not null);
+        var id = BackgroundCallIds.CreateForMessage(message, isForHandler: final is not null);
         var call = new BackgroundCall(RequestKind.Message, id, stored, stored.DueTime) { Options = options, Final = final, Job = job };
         var answer = changes.RunningAnswer = final is null && stored.ReplyTo is { } replyTo ? new(replyTo) : null;
         var outbox = ((IKeyOutbox)changes).Settings;

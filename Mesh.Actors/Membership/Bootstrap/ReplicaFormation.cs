@@ -132,10 +132,7 @@ internal sealed record ReplicaFormation(Safeguards Safeguards)
             ]);
         }
 
-        return listing.MayHaveUnlistedNodes && Safeguards.IsOn(Safeguard.WaitForUnlistedNodes)
-            ? new BootstrapDecision.Waits(
-                "nodes of Mesh 1.2.2 or earlier may be using the database, and would answer with stale state. Upgrade or stop those nodes")
-            : new BootstrapDecision.Forms();
+        return new BootstrapDecision.Forms();
     }
 
     /// <summary>Returns whether no other node needs time to see this node's row.</summary>

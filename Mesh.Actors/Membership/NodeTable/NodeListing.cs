@@ -25,9 +25,6 @@ internal sealed record NodeListing(NodeRow Self, IReadOnlyList<NodeRow> Rows)
     /// <summary>Whether the ages of the rows count. After an outage all rows look old, until their nodes have written them again.</summary>
     public bool IsSettled { get; init; }
 
-    /// <summary>Whether nodes of Mesh 1.2.2 or earlier, which have no rows, may be using the store.</summary>
-    public bool MayHaveUnlistedNodes { get; init; }
-
     /// <summary>Whether all rows name this node's cluster and leader, which is the usual case.</summary>
     public bool HasOneSide => Rows.All(row => row.Cluster == Self.Cluster && row.Leader == Self.Leader);
 

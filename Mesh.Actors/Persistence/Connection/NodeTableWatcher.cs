@@ -23,7 +23,6 @@ internal sealed class NodeTableWatcher(
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenSource _stop = new();
-    private readonly UnlistedNodeProbe _unlisted = new(table);
     private Task _running = Task.CompletedTask;
     private NodeRow? _self;
     private NodeRow? _written;
@@ -146,22 +145,16 @@ internal sealed class NodeTableWatcher(
         _listedWithoutGapSince = hasGap ? now : _listedWithoutGapSince;
         _writesEachRound = !isListed || new OtherClusters(self, rows).Rows.Count > 0 || rows.Any(row => IsOnOtherSide(row, self));
 
-        // A replica that is in a cluster has ruled out unlisted nodes before that cluster was formed.
-        var skipsProbe = view.Members.Any(member => member.Node != view.Self?.Node && member.Store is not null)
-            || (self.IsReplica && rows.Any(row => row.Id != self.Id && row.Leader is not null && row.Age < NodeListing.RecentFor));
-        await _unlisted.UpdateAsync(now, skipsProbe).ConfigureAwait(false);
-
         var readableFor = now - _listedWithoutGapSince;
         var listing = new NodeListing(self, rows)
         {
             ReadableFor = readableFor,
             FollowsPrevious = followsPrevious,
             IsSettled = readableFor >= NodeListing.LiveFor || !node.Safeguards.IsOn(Safeguard.WaitUntilSettled),
-            MayHaveUnlistedNodes = _unlisted.MayExist,
         };
         Connections?.OnListed(rows);
         membership.Directory?.Update(listing, now, view);
-        sharing.OnListed(listing, now, view, _unlisted.IsRunning);
+        sharing.OnListed(listing, now, view);
 
         if (listing.IsSettled && rows.Any(row => row.Age >= NodeRow.ExpiresAfter))
         {

@@ -24,7 +24,7 @@ internal sealed class SharedStore
 
     /// <summary>Opens a store, or joins the nodes that have it open.</summary>
     /// <param name="provider">The store.</param>
-    /// <param name="mustExist">Whether to refuse a store that no node has used, instead of creating it.</param>
+    /// <param name="mustExist">Whether to refuse a store that no node of Mesh 2 has used, instead of creating or upgrading it.</param>
     /// <param name="decorator">Replaces the database; null outside of the fault suite.</param>
     /// <param name="dueClock">The clock by which the node sets due times. Nodes that share a store have the same date.</param>
     /// <param name="cancellationToken">Ends the attempts to reach the store.</param>

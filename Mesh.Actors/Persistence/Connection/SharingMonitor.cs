@@ -51,8 +51,7 @@ internal sealed class SharingMonitor(StoreSharing sharing, NodeContext node)
     /// <param name="listing">The table.</param>
     /// <param name="now">When it was read, as monotonic time.</param>
     /// <param name="view">The members of the cluster.</param>
-    /// <param name="hasUnlistedNodes">Whether a cluster of Mesh 1.2.2 or earlier was seen running.</param>
-    public void OnListed(NodeListing listing, TimeSpan now, MeshView view, bool hasUnlistedNodes)
+    public void OnListed(NodeListing listing, TimeSpan now, MeshView view)
     {
         var self = listing.Self;
         if (self.Cluster is null)
@@ -67,7 +66,7 @@ internal sealed class SharingMonitor(StoreSharing sharing, NodeContext node)
         var previous = !_hasStatus || listing.IsSettled || others.Rows.Count == 0 ? SharingStatus.Alone : sharing.Status;
         var status = new SharingStatus
         {
-            MustCompare = others.MayExist || isPartitioned || listing.MayHaveUnlistedNodes || previous.MustCompare,
+            MustCompare = others.MayExist || isPartitioned || previous.MustCompare,
             MustWait = others.MayAnswerFromMemory && now - _announcedAt < NoticeTime,
             StandbyServices = node.Safeguards.IsOn(Safeguard.OneClusterRunsMessages) ? previous.StandbyServices.Union(standby) : [],
         };
@@ -80,15 +79,15 @@ internal sealed class SharingMonitor(StoreSharing sharing, NodeContext node)
 
         // The row that a crashed process has left causes comparisons for a few seconds, but no alarm.
         var running = others.FindRunningNodes(now - _announcedAt).ToLookup(row => self.IsReplica && row.IsReplica);
-        UpdateStoreSharedAlarm(status, running[false], hasUnlistedNodes);
+        UpdateStoreSharedAlarm(status, running[false]);
         UpdateMultipleClustersAlarm(listing, running[true]);
     }
 
     private static ImmutableArray<string> GetNames(IEnumerable<NodeRow> rows) => [.. rows.Take(MaxNames).Select(row => $"{row.Id} at {row.Address}")];
 
-    private void UpdateStoreSharedAlarm(SharingStatus status, IEnumerable<NodeRow> running, bool hasUnlistedNodes)
+    private void UpdateStoreSharedAlarm(SharingStatus status, IEnumerable<NodeRow> running)
     {
-        var names = hasUnlistedNodes ? GetNames(running).Add("a node of Mesh 1.2.2 or earlier") : GetNames(running);
+        var names = GetNames(running);
         if (!names.IsEmpty)
         {
             var nodes = string.Join(", ", names);

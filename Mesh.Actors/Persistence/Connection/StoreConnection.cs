@@ -1,5 +1,4 @@
 using Mesh.Capabilities;
-using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Storage.Groups;
@@ -11,11 +10,13 @@ namespace Mesh.Persistence;
 /// <summary>Opens and closes the store of one node, and lists the node in the store while it runs. Thread-safe.</summary>
 /// <param name="options">The store.</param>
 /// <param name="node">The node's clock and log.</param>
-/// <param name="getView">Returns the members of the cluster.</param>
-internal sealed class StoreConnection(StateOptions options, NodeContext node, Func<MeshView> getView) : IAsyncDisposable, IDisposable
+internal sealed class StoreConnection(StateOptions options, NodeContext node) : IAsyncDisposable, IDisposable
 {
     /// <summary>The timeout of each attempt after the first, and so the interval of the warning that the node is waiting.</summary>
     private static readonly TimeSpan OpenTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>The time between two checks for 1.x nodes. It adds to the pause that callers see during the upgrade.</summary>
+    private static readonly TimeSpan UpgradePollInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _lock = new();
     private readonly TaskCompletionSource _databaseFoundMissing = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -25,7 +26,6 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
     private Task _unlisting = Task.CompletedTask;
     private volatile string? _waitReason;
     private long _openCheckTicks = long.MinValue;
-    private Tuple<MeshView, bool>? _hasOlderNodes; // cached for one view
 
     /// <summary>The configured store; null if state is in memory.</summary>
     public IStoreProvider? Provider => options.Provider;
@@ -108,9 +108,17 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
                 ? failure.Message.TrimEnd('.')
                 : "another node in this process is still opening the store";
             _waitReason = reason;
-            node.Log.StoreAwaited(reason);
             onWaiting(reason);
-            failure = await TryOpenAsync(provider, OpenTimeout, cancellationToken).ConfigureAwait(false);
+            if (failure is UpgradePendingException)
+            {
+                node.Log.StoreUpgradeAwaited(reason);
+                failure = await PollUpgradeAsync(provider, failure.Message, cancellationToken).ConfigureAwait(false);
+            }
+            else
+            {
+                node.Log.StoreAwaited(reason);
+                failure = await TryOpenAsync(provider, OpenTimeout, cancellationToken).ConfigureAwait(false);
+            }
         }
 
         _waitReason = null;
@@ -124,7 +132,7 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
     public void Use(StateStore store, string? id = null)
     {
         _identity = id is null ? _identity : new(id);
-        Attach(SharedStore.CreateExclusive(store));
+        _shared = SharedStore.CreateExclusive(store);
     }
 
     /// <summary>Removes the node from the store's node table. A node that has exited must not keep another cluster on standby.</summary>
@@ -147,7 +155,6 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
         await UnlistAsync().ConfigureAwait(false);
         if (Interlocked.Exchange(ref _shared, null) is { } shared)
         {
-            shared.Store.Older.Forget(HasOlderNodes);
             await shared.LeaveAsync().ConfigureAwait(false);
         }
 
@@ -178,6 +185,22 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
         }
     }
 
+    /// <summary>Repeats <see cref="TryOpenAsync"/> while the same 1.x nodes use the store, until the next warning is due.</summary>
+    private async Task<Exception?> PollUpgradeAsync(IStoreProvider provider, string reason, CancellationToken cancellationToken)
+    {
+        var clock = TimeProvider.System;
+        var startedAt = clock.GetTimestamp();
+        Exception? failure;
+        do
+        {
+            await Task.Delay(UpgradePollInterval, clock, cancellationToken).ConfigureAwait(false);
+            failure = await TryOpenAsync(provider, OpenTimeout, cancellationToken).ConfigureAwait(false);
+        }
+        while (failure?.Message == reason && clock.GetElapsedTime(startedAt) < OpenTimeout);
+
+        return failure;
+    }
+
     /// <summary>Tries to open the store. Returns null on success, and otherwise the reason for the failure.</summary>
     private async Task<Exception?> TryOpenAsync(IStoreProvider provider, TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -185,7 +208,7 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
         attempt.CancelAfter(timeout);
         try
         {
-            Attach(await JoinWritableAsync(provider, attempt.Token).ConfigureAwait(false));
+            _shared = await JoinWritableAsync(provider, attempt.Token).ConfigureAwait(false);
             return null;
         }
         catch (Exception exception) when (exception is StoreUnavailableException or OperationCanceledException)
@@ -198,12 +221,6 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
 
             return exception;
         }
-    }
-
-    private void Attach(SharedStore shared)
-    {
-        _shared = shared;
-        shared.Store.Older.Ask(HasOlderNodes);
     }
 
     /// <summary>
@@ -225,19 +242,5 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
             };
             _nodeTable.Start();
         }
-    }
-
-    /// <summary>Whether some nodes of the cluster have a store, and know only an earlier version of its schema.</summary>
-    private bool HasOlderNodes()
-    {
-        var view = getView();
-        var cached = _hasOlderNodes;
-        if (cached is null || !ReferenceEquals(cached.Item1, view))
-        {
-            var hasOlder = view.Members.Any(member => member.TablesVersion < StateStore.TablesVersion && member.Services.Any(member.StoresStateOf));
-            _hasOlderNodes = cached = new(view, hasOlder);
-        }
-
-        return cached.Item2;
     }
 }

@@ -58,4 +58,8 @@ internal static partial class StoreLog
     [LoggerMessage(2354, LogLevel.Warning, "The test's node may be using a development database: {Database}, because {Why}. The node "
         + "runs the messages and jobs that wait there. {Remedy}")]
     public static partial void TestDatabaseNotOverridden(this ILogger log, string database, string why, string remedy);
+
+    [LoggerMessage(2355, LogLevel.Warning, "Waiting for Mesh 1.x nodes to stop. This node is not ready, has changed nothing, and starts by "
+        + "itself after the last 1.x node has stopped. {Why}")]
+    public static partial void StoreUpgradeAwaited(this ILogger log, string why);
 }

@@ -21,8 +21,7 @@ internal sealed class StorePeers(StoreConnection connection, NodeContext node, F
         }
 
         return $"Cannot send a message to '{service}', because the service does not use a store on all of its nodes. Give them a store "
-            + "with UsePostgresCluster. In seed mode, a node with only stateless services also needs mesh.state.always-open = on. A "
-            + "stateless service needs Mesh 1.6.0 or later on all of its nodes.";
+            + "with UsePostgresCluster. In seed mode, a node with only stateless services also needs mesh.state.always-open = on.";
     }
 
     /// <summary>
@@ -52,19 +51,12 @@ internal sealed class StorePeers(StoreConnection connection, NodeContext node, F
             return null;
         }
 
-        foreach (var member in offered.Members.Where(member => member.Store != connection.Id))
+        var name = offered.Members.FirstOrDefault(member => member.Store != connection.Id)?.Name;
+        if (name is not null)
         {
-            // Mesh 0.6.0 had no default store. Refusing requests would break a rolling upgrade from that release.
-            if (connection.IsDefault && !member.StoresStateOf(service))
-            {
-                node.ThrottledLog.Of(service).StateKeptElsewhere(service, member.Name);
-                continue;
-            }
-
-            node.ThrottledLog.Of(service).StoreNotShared(service, member.Name);
-            return member.Name;
+            node.ThrottledLog.Of(service).StoreNotShared(service, name);
         }
 
-        return null;
+        return name;
     }
 }

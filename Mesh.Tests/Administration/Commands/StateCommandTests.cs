@@ -30,7 +30,7 @@ public sealed class StateCommandTests : IAsyncLifetime
         var options = new StoreOptions { NewClaim = () => ++number, DueClock = new FakeTimeProvider(Due) }; // message IDs contain both
         _store = await StateStore.OpenAsync(new SqliteDatabase(_directory), options, default);
         var node = new NodeContext("node1", TimeProvider.System, NullLogger.Instance);
-        var connection = new StoreConnection(new(new SqliteStoreProvider(_directory)), node, () => MeshView.Empty);
+        var connection = new StoreConnection(new(new SqliteStoreProvider(_directory)), node);
         connection.Use(_store);
         _node = await InspectionNode.StartAsync(
             services => services.AddSingleton(node).AddSingleton(connection).AddSingleton(new MeshClient(_rig.Router))

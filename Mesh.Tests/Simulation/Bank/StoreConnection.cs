@@ -23,8 +23,6 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
 
     public long LostConnections { get; private set; }
 
-    public OlderNodes Older { get; } = new();
-
     public ICollectionTables Collections => new StoreRows(this, server);
 
     /// <summary>The simulated services have no jobs, so the cleanup of records needs no server.</summary>
@@ -111,7 +109,7 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
     public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) =>
         RunAsync(database => database.FindDueAsync(service, from, until));
 
-    public Task<long> RemoveOldRepliesAsync(long? passed, bool dropsOlder) => RunAsync(database => database.RemoveOldRepliesAsync(passed, dropsOlder));
+    public Task<long> RemoveOldRepliesAsync(long? passed) => RunAsync(database => database.RemoveOldRepliesAsync(passed));
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 

@@ -23,8 +23,6 @@ internal sealed class MemoryNodeTable(TimeProvider clock) : INodeTable
     /// <summary>Called during each listing, so that a test can let time pass.</summary>
     public Action? OnList { get; set; }
 
-    public long UnlistedChecks { get; set; }
-
     private MemoryNodeTable Server => IsDown || _server?.IsDown == true
         ? throw new DatabaseException(DatabaseFault.NotReached, "the database is down")
         : _server ?? this;
@@ -65,6 +63,4 @@ internal sealed class MemoryNodeTable(TimeProvider clock) : INodeTable
             Server._rows.Remove(row.Id);
         }
     }
-
-    public Task<long> CountChecksOfUnlistedNodesAsync() => Task.FromResult(Server.UnlistedChecks);
 }

@@ -174,24 +174,6 @@ public sealed class ReplicaRuleTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Start_NodesOfAnEarlierReleaseRun_FormsNoClusterUntilTheyStop(bool hasSafeguard)
-    {
-        var world = CreateWorld(Safeguard.WaitForUnlistedNodes, hasSafeguard);
-        var node = world.Start();
-        for (var second = 0; second < 30; second++)
-        {
-            world.Database.UnlistedChecks++;
-            await world.RunAsync(seconds: 1);
-        }
-
-        Assert.Equal(!hasSafeguard, node.IsUp);
-        await world.RunAsync(seconds: 7);
-        Assert.True(node.IsUp);
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
     public async Task Kill_NewNodesKeepCrashing_DoNotDelayTheRemoval(bool hasSafeguard)
     {
         var safeguards = Safeguards.All.Without(Safeguard.RemoveDeadMembers).Without(Safeguard.PaceJoins);

@@ -8,6 +8,6 @@ internal static class DataTables
     [
         "mesh_state", "mesh_message", "mesh_answer", "mesh_origin", "mesh_inbox", "mesh_job_end",
         "mesh_collection", "mesh_entry", "mesh_cleared", "mesh_index_entry", "mesh_index_backlog",
-        .. Enumerable.Range(0, 6).Select(slot => $"mesh_reply_{slot}"),
+        "mesh_reply_3", "mesh_reply_4", "mesh_reply_5",
     ];
 }

@@ -18,9 +18,6 @@ internal interface INodeTable
 
     /// <summary>Deletes the rows that have not been written for <see cref="NodeRow.ExpiresAfter"/>.</summary>
     Task RemoveExpiredAsync();
-
-    /// <summary>Counts the recent health checks of nodes of Mesh 1.2.2 and earlier, which write no row. It may read many rows.</summary>
-    Task<long> CountChecksOfUnlistedNodesAsync();
 }
 
 /// <summary>A node that uses the store.</summary>
@@ -42,7 +39,7 @@ internal sealed record NodeRow(string Id, string Address, string? Cluster, IRead
     /// <summary>The address of the cluster leader that the node sees; null if the node has seeds, is in no cluster, or is leaving.</summary>
     public string? Leader { get; init; }
 
-    /// <summary>The <c>mesh.cluster.name</c> of a replica; null if it has none, or runs a release up to 1.8.</summary>
+    /// <summary>The <c>mesh.cluster.name</c> of a replica; null if it has none.</summary>
     public string? ClusterName { get; init; }
 
     /// <summary>Whether the node finds its cluster through the table instead of seeds.</summary>

@@ -22,9 +22,6 @@ internal interface IStateDatabase : IAsyncDisposable
     /// </summary>
     DatabaseId? Id => null;
 
-    /// <summary>Tracks whether nodes with an earlier schema version use the database.</summary>
-    OlderNodes Older { get; }
-
     /// <summary>The operations for operators; null if the database does not support them.</summary>
     IStateArchive? Archive => null;
 
@@ -221,10 +218,7 @@ internal interface IStateDatabase : IAsyncDisposable
     /// exists. Returns the number of the current period. The SQL databases also verify their triggers and other objects.
     /// </summary>
     /// <param name="passed">The period to end, because it has lasted long enough; null to keep the current period.</param>
-    /// <param name="dropsOlder">
-    /// Whether to delete the replies of <see cref="Older"/> nodes too, because the last such node left long ago.
-    /// </param>
-    Task<long> RemoveOldRepliesAsync(long? passed, bool dropsOlder);
+    Task<long> RemoveOldRepliesAsync(long? passed);
 }
 
 /// <summary>The identity of a database.</summary>

@@ -37,7 +37,7 @@ internal interface IStoreProvider
     StoreIdentity Identify();
 
     /// <summary>Creates the database, which is not open yet.</summary>
-    /// <param name="mustExist">Whether to refuse a store that no node has used, instead of creating it.</param>
+    /// <param name="mustExist">Whether to refuse a store that no node of Mesh 2 has used, instead of creating or upgrading it.</param>
     /// <exception cref="StoreRefusedException">The settings are invalid, or the store does not exist.</exception>
     IStateDatabase CreateDatabase(bool mustExist);
 }

@@ -164,9 +164,6 @@ internal enum Safeguard
     /// <summary>A node outside the largest cluster restarts when that cluster would admit it.</summary>
     MergeClusters,
 
-    /// <summary>A node forms no cluster while nodes of Mesh 1.2.2 or earlier use the store.</summary>
-    WaitForUnlistedNodes,
-
     /// <summary>The cluster waits longer before it removes unreachable members that are still running.</summary>
     WaitForRunningMembers,
 

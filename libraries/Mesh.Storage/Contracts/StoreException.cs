@@ -9,4 +9,4 @@ internal sealed class StoreRefusedException(string message, Exception? inner = n
 /// The store could not be reached in time, or too many operations are waiting. The operation has changed nothing that other callers depend
 /// on.
 /// </summary>
-internal sealed class StoreUnavailableException(string message, Exception? inner = null) : Exception(message, inner);
+internal class StoreUnavailableException(string message, Exception? inner = null) : Exception(message, inner);

@@ -34,9 +34,6 @@ internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateData
     public long LostConnections => 0;
 
     /// <inheritdoc/>
-    public OlderNodes Older { get; } = new();
-
-    /// <inheritdoc/>
     public IWorkTables Work => new MemoryWorkTables(this);
 
     /// <inheritdoc/>
@@ -154,7 +151,7 @@ internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateData
         tables => [.. services.Where(service => tables.FindDue(service, new(from, ""), until).Keys.Count > 0)]);
 
     /// <inheritdoc/>
-    public Task<long> RemoveOldRepliesAsync(long? passed, bool dropsOlder) => RunAsync(tables =>
+    public Task<long> RemoveOldRepliesAsync(long? passed) => RunAsync(tables =>
     {
         var after = tables.RemoveOldReplies(passed);
         return (after, after.Period);

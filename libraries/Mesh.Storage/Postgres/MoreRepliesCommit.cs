@@ -10,15 +10,14 @@ internal static class MoreRepliesCommit
 
     /// <summary>Returns the condition that none of the further replies of the commit <c>i</c> is stored.</summary>
     /// <param name="first">The number of the first parameter.</param>
-    /// <param name="slotCondition">Limits the search to the tables that count; empty for all.</param>
     /// <remarks>
     /// The array is computed once for the group. In a <c>case</c>, each subquery searches its index, and never joins whole tables.
     /// </remarks>
-    public static string GetCondition(int first, string slotCondition) => $"""
+    public static string GetCondition(int first) => $"""
         and i.n <> all (array(
                select r.n from {GetRows(first)}
                 where case
-                      when exists (select from mesh_reply k where k.id = any (array[r.id]){slotCondition}) then true
+                      when exists (select from mesh_reply k where k.id = any (array[r.id])) then true
                       when r.has_origin then exists (select from mesh_answer a where a.id = any (array[r.id]))
                       else false end))
         """;

@@ -20,8 +20,7 @@ internal static class PostgresAdditions
         """;
 
     /// <summary>Logical replication refuses updates and deletes in a published table that has no primary key and no other identity.</summary>
-    private static readonly string[] TablesWithoutPrimaryKey =
-        ["mesh_schema", "mesh_reply", .. Enumerable.Range(0, 6).Select(slot => $"mesh_reply_{slot}")];
+    private static readonly string[] TablesWithoutPrimaryKey = ["mesh_schema", "mesh_reply", "mesh_reply_3", "mesh_reply_4", "mesh_reply_5"];
 
     /// <summary>All additions. Each one depends only on earlier ones.</summary>
     public static IReadOnlyList<SchemaAddition> All { get; } =

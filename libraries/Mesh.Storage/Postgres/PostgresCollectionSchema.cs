@@ -1,6 +1,6 @@
 namespace Mesh.Storage.Postgres;
 
-/// <summary>The tables of collections and indexes. They do not change the schema version, and earlier releases ignore them.</summary>
+/// <summary>The tables of collections and indexes. They do not change the schema version.</summary>
 internal static class PostgresCollectionSchema
 {
     /// <summary>An SQL condition: whether the tables exist.</summary>

@@ -14,7 +14,7 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     private readonly PostgresMailboxes _mailboxes;
     private readonly PostgresInbox _inbox;
     private readonly PostgresJobs _jobs;
-    private readonly ConcurrentDictionary<(CommitGroup Group, bool HasOlder, string Result), string> _commits = new();
+    private readonly ConcurrentDictionary<(CommitGroup Group, string Result), string> _commits = new();
     private readonly PostgresReplies _replies;
     private readonly PostgresInspector _inspector;
     private readonly PostgresApplicationTables _applicationTables;
@@ -31,12 +31,12 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
         _mailboxes = new PostgresMailboxes(_connections);
         _inbox = new PostgresInbox(_connections);
         _jobs = new PostgresJobs(_connections);
-        _replies = new PostgresReplies(_connections, Older);
+        _replies = new PostgresReplies(_connections);
         _inspector = new PostgresInspector(_connections);
         _applicationTables = new PostgresApplicationTables(this, _connections);
     }
 
-    /// <summary>Whether <see cref="OpenAsync"/> refuses a database without Mesh's tables, instead of creating them.</summary>
+    /// <summary>Whether <see cref="OpenAsync"/> refuses a database without the tables of Mesh 2, instead of creating or upgrading them.</summary>
     public bool MustExist { get; init; }
 
     /// <inheritdoc/>
@@ -48,9 +48,6 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
 
     /// <inheritdoc/>
     public bool IsBusy => _connections.IsBusy;
-
-    /// <inheritdoc/>
-    public OlderNodes Older { get; } = new();
 
     /// <inheritdoc/>
     public DatabaseId? Id { get; private set; }
@@ -104,7 +101,6 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     {
         _connections.Database = Id = await PostgresMigration.RunAsync(_connections, MustExist, cancellation).ConfigureAwait(false);
         await _connections.ReserveAsync(cancellation).ConfigureAwait(false);
-        await _replies.OpenAsync().ConfigureAwait(false);
         if (!MustExist)
         {
             await _inspector.PrepareAsync().ConfigureAwait(false);
@@ -241,20 +237,20 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
         _mailboxes.FindServicesWithDueWorkAsync(services, from, until);
 
     /// <inheritdoc/>
-    public async Task<long> RemoveOldRepliesAsync(long? passed, bool dropsOlder)
+    public async Task<long> RemoveOldRepliesAsync(long? passed)
     {
         await _inspector.InspectAsync().ConfigureAwait(false);
         await _jobs.InspectAsync().ConfigureAwait(false);
         await _applicationTables.ReadLimitAsync().ConfigureAwait(false);
         await FindCollectionTablesAsync().ConfigureAwait(false);
-        return await _replies.RemoveOldAsync(passed, dropsOlder).ConfigureAwait(false);
+        return await _replies.RemoveOldAsync(passed).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _connections.DisposeAsync();
 
     private string GetCommitSql(CommitGroup group, string result = "n") => _commits.GetOrAdd(
-        (group, _replies.HasOlder, result), static kind => PostgresStatements.Commit(kind.Group, kind.HasOlder, kind.Result));
+        (group, result), static kind => PostgresStatements.Commit(kind.Group, kind.Result));
 
     private static void Add(NpgsqlParameterCollection parameters, DurableKey key)
     {

@@ -3,7 +3,7 @@ namespace Mesh.Storage.Postgres;
 /// <summary>The functions and triggers that keep indexes in step with <c>mesh_state</c>, and the SQL that verifies them.</summary>
 /// <remarks>
 /// A dump of single tables omits the functions, so its restore fails to create the triggers. The functions also store the name of their
-/// schema, which renaming the schema does not change. Nodes of 1.3.0 call the same functions, so the signatures must not change.
+/// schema, which renaming the schema does not change. A database can have the functions of any release, so the signatures must not change.
 /// </remarks>
 internal static class PostgresIndexFunctions
 {

@@ -28,9 +28,10 @@ internal static class PostgresMigration
 
     /// <summary>Brings the tables to the version of this build, and returns the id of the database.</summary>
     /// <param name="connections">They lead to the database.</param>
-    /// <param name="mustExist">Whether a database without the tables is refused.</param>
+    /// <param name="mustExist">Whether a database without the tables of Mesh 2 is refused.</param>
     /// <param name="cancellation">Gives up.</param>
     /// <exception cref="StoreRefusedException">The tables can't be used or made.</exception>
+    /// <exception cref="UpgradePendingException">The tables still belong to Mesh 1.x.</exception>
     /// <exception cref="DatabaseException">The database could not be reached, or another session is still changing the tables.</exception>
     public static async Task<DatabaseId?> RunAsync(PostgresConnections connections, bool mustExist, CancellationToken cancellation)
     {
@@ -60,7 +61,18 @@ internal static class PostgresMigration
                     + "and grant the role usage and create on it, or correct the search path of the connection string or of the role.");
             }
 
-            if (version is > 0 && version < PostgresSchema.Version)
+            if (UpgradeGuard.Applies(version))
+            {
+                if (mustExist)
+                {
+                    throw UpgradeGuard.CreateNotUpgraded();
+                }
+
+                await PostgresUpgradeGuard.ThrowIfInUseAsync(connection, cancellation).ConfigureAwait(false);
+            }
+
+            // Building an index needs a session of its own. All other changes are one transaction, which also works through a pooler.
+            if (version > 0 && version < PostgresSchema.Version && PostgresSchema.IndexesSince(version).Any())
             {
                 if (connections.IsPooled)
                 {
@@ -120,8 +132,8 @@ internal static class PostgresMigration
     }
 
     /// <summary>
-    /// Changes the tables in one transaction, which takes no longer for large ones. It waits briefly for its locks, since all others wait
-    /// behind it: a long transaction, such as a backup, lets it fail, and it is tried again.
+    /// Changes the tables in one transaction, which may move rows and so has no time limit. It waits briefly for its locks, since all others
+    /// wait behind it: a long transaction, such as a backup, lets it fail, and it is tried again.
     /// </summary>
     private static async Task UpdateAsync(NpgsqlConnection connection)
     {
@@ -130,9 +142,10 @@ internal static class PostgresMigration
         var version = await ReadVersionAsync(connection).ConfigureAwait(false); // another node may have been faster
         if (version < PostgresSchema.Version)
         {
-            await ExecuteAsync(
-                connection,
-                $"set local lock_timeout = '200ms'; {PostgresSchema.Statements(version, PostgresSchema.Version)}").ConfigureAwait(false);
+            var guard = UpgradeGuard.Applies(version) ? PostgresUpgradeGuard.Sql : "";
+            var steps = PostgresSchema.Statements(version, PostgresSchema.Version);
+            await ExecuteAsync(connection, $"set local lock_timeout = '200ms'; set local statement_timeout = 0; {guard} {steps}", isUnlimited: true)
+                .ConfigureAwait(false);
         }
 
         await transaction.CommitAsync().ConfigureAwait(false);

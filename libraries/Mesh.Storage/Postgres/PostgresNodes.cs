@@ -44,9 +44,6 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
     private const string RemoveExpired =
         $"{Unsynced} delete from mesh_node using unsynced where abs(extract(epoch from clock_timestamp() - seen)) >= $1";
 
-    /// <summary>See <see cref="PostgresStatements.Check"/>.</summary>
-    private const string CountChecks = "select count(*) from mesh_reply where digest = 0 and answer = ''";
-
     /// <summary>Begins the element of <c>services</c> that has the cluster's name. A further column would need the owner of the table.</summary>
     private const string NamePrefix = "$cluster:";
 
@@ -74,10 +71,6 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
 
     /// <inheritdoc/>
     public Task RemoveExpiredAsync() => ExecuteAsync(RemoveExpired, NodeRow.ExpiresAfter.TotalSeconds);
-
-    /// <inheritdoc/>
-    public Task<long> CountChecksOfUnlistedNodesAsync() =>
-        RunAsync(CountChecks, [], async rows => await rows.ReadAsync().ConfigureAwait(false) ? rows.GetInt64(0) : 0);
 
     private static async Task<List<NodeRow>> ReadNodesAsync(NpgsqlDataReader rows, Dictionary<string, NodeRow> known)
     {

@@ -4,7 +4,7 @@ using NpgsqlTypes;
 namespace Mesh.Storage.Postgres;
 
 /// <summary>Stored replies in PostgreSQL, and how long they are kept.</summary>
-internal sealed class PostgresReplies(PostgresConnections connections, OlderNodes older)
+internal sealed class PostgresReplies(PostgresConnections connections)
 {
     /// <summary>Records the key of a reminder. Not synced: the commit of its first call flushes it, too.</summary>
     public const string NoteReminder = """
@@ -58,20 +58,9 @@ internal sealed class PostgresReplies(PostgresConnections connections, OlderNode
 
     private const int DeleteBatchSize = 10_000;
 
-    private static readonly string[] SlotsOfOlderNodes = ["0", "1", "2"];
-
-    private volatile bool _hasOlder;
-
-    /// <summary>Whether replies of older nodes count: they are there, or have left some.</summary>
-    public bool HasOlder => _hasOlder || (_hasOlder = older.AreThere);
-
-    /// <summary>Checks whether there are replies of older nodes.</summary>
-    public async Task OpenAsync() => _hasOlder = await connections.RunAsync(
-        "select from mesh_reply where slot < 3 limit 1", _ => { }, rows => rows.ReadAsync()).ConfigureAwait(false);
-
     /// <inheritdoc cref="IStateDatabase.FindReplyAsync"/>
     public Task<StoredReply?> FindAsync(Guid id) => connections.RunAsync(
-        PostgresStatements.FindReply(HasOlder),
+        PostgresStatements.FindReply,
         parameters => parameters.Add(new NpgsqlParameter<Guid> { TypedValue = id }),
         async rows => await rows.ReadAsync().ConfigureAwait(false)
             ? new StoredReply(id, rows.GetInt64(0), rows.GetFieldValue<byte[]>(1))
@@ -79,7 +68,7 @@ internal sealed class PostgresReplies(PostgresConnections connections, OlderNode
 
     /// <inheritdoc cref="IStateDatabase.FindReplyIdsAsync"/>
     public Task<IReadOnlyList<Guid>> FindIdsAsync(IReadOnlyList<Guid> ids) => connections.RunAsync<IReadOnlyList<Guid>>(
-        PostgresStatements.FindReplyIds(HasOlder),
+        PostgresStatements.FindReplyIds,
         parameters => CommitArrays.Add(parameters, NpgsqlDbType.Uuid, ids, id => id),
         async rows =>
         {
@@ -105,7 +94,7 @@ internal sealed class PostgresReplies(PostgresConnections connections, OlderNode
         _ => Task.FromResult(true));
 
     /// <inheritdoc cref="IStateDatabase.RemoveOldRepliesAsync"/>
-    public async Task<long> RemoveOldAsync(long? passed, bool dropsOlder)
+    public async Task<long> RemoveOldAsync(long? passed)
     {
         if (passed is { } period)
         {
@@ -115,17 +104,7 @@ internal sealed class PostgresReplies(PostgresConnections connections, OlderNode
                 _ => Task.FromResult(true)).ConfigureAwait(false);
         }
 
-        await EmptyAsync(OldSlot).ConfigureAwait(false);
-        if (dropsOlder && HasOlder)
-        {
-            foreach (var slot in SlotsOfOlderNodes)
-            {
-                await EmptyAsync(slot).ConfigureAwait(false);
-            }
-
-            _hasOlder = false;
-        }
-
+        await EmptyOldSlotAsync().ConfigureAwait(false);
         await RunPagesAsync(RemoveAnswers).ConfigureAwait(false);
         await RunPagesAsync(RemoveReminders).ConfigureAwait(false);
         return await connections.RunAsync(
@@ -134,12 +113,11 @@ internal sealed class PostgresReplies(PostgresConnections connections, OlderNode
             async rows => await rows.ReadAsync().ConfigureAwait(false) ? rows.GetInt64(0) : 0).ConfigureAwait(false);
     }
 
-    /// <summary>Empties a table of replies with TRUNCATE, or with DELETE if the role lacks the TRUNCATE privilege.</summary>
-    /// <param name="slot">An SQL expression for the table's number.</param>
-    private async Task EmptyAsync(string slot)
+    /// <summary>Empties the oldest table of replies with TRUNCATE, or with DELETE if the role lacks the TRUNCATE privilege.</summary>
+    private async Task EmptyOldSlotAsync()
     {
         var (number, mayTruncate) = await connections.RunAsync(
-            $"select n::integer, has_table_privilege('mesh_reply_' || n, 'truncate') from (select {slot} as n) as slot",
+            $"select n::integer, has_table_privilege('mesh_reply_' || n, 'truncate') from (select {OldSlot} as n) as slot",
             _ => { },
             async rows =>
             {
@@ -148,14 +126,14 @@ internal sealed class PostgresReplies(PostgresConnections connections, OlderNode
             }).ConfigureAwait(false);
         if (mayTruncate)
         {
-            await RunAsync(Truncate(slot, connections.TableLockTimeout.Setting)).ConfigureAwait(false);
+            await RunAsync(Truncate(connections.TableLockTimeout.Setting)).ConfigureAwait(false);
             return;
         }
 
         // Each batch evaluates the slot again, so it deletes nothing after the period has changed. Other nodes delete at the same time.
         var delete = $"""
             with deleted as (
-              delete from mesh_reply_{number} where {number} = {slot}
+              delete from mesh_reply_{number} where {number} = {OldSlot}
                  and ctid = any (array(select ctid from mesh_reply_{number} limit {DeleteBatchSize} for update skip locked)) returning 1
             )
             select from deleted having count(*) = {DeleteBatchSize}
@@ -166,17 +144,17 @@ internal sealed class PostgresReplies(PostgresConnections connections, OlderNode
         }
     }
 
-    private static string Truncate(string table, string lockTimeout) => $"""
+    private static string Truncate(string lockTimeout) => $"""
         do $$
         declare
-          old integer := {table};
+          old integer := {OldSlot};
           filled boolean;
         begin
           execute format('select exists (select from mesh_reply_%s)', old) into filled;
           if filled then
             set local lock_timeout = '{lockTimeout}'; -- commits wait while this statement waits for the lock
             execute format('lock table mesh_reply_%s in access exclusive mode', old);
-            if old = {table} then
+            if old = {OldSlot} then
               execute format('truncate mesh_reply_%s', old);
             end if;
           end if;

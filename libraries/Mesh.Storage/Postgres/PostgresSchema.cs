@@ -14,7 +14,7 @@ internal static class PostgresSchema
     public static int Version => Steps.Length;
 
     /// <summary>
-    /// Each leads from one version to the next, and only adds. One that earlier builds can't work with sets <c>oldest</c> to its version.
+    /// Each leads from one version to the next. A step that earlier builds can't work with sets <c>oldest</c> to its version.
     /// </summary>
     private static SchemaStep[] Steps { get; } =
     [
@@ -107,15 +107,23 @@ internal static class PostgresSchema
         {PostgresPrivileges.CopyToTables(TablesOfVersion3)}
         end $rights$;
         """),
+        new("""
+        update mesh_schema set oldest = 4;        -- Mesh 1.x refuses to open the tables
+
+        insert into mesh_reply (id, slot, digest, answer) -- the replies that version 2 nodes have stored
+        select id, 3 + (select period from mesh_schema) % 3, digest, answer from mesh_reply where slot < 3;
+        drop table mesh_reply_0, mesh_reply_1, mesh_reply_2;
+        """),
     ];
 
     /// <summary>The SQL for operators whose nodes may not create tables. It upgrades and repairs tables of any version.</summary>
     public static string Script() => $"""
         -- Mesh's tables for stored state, version {Version}. This script creates, upgrades or repairs them in one transaction.
+        -- While nodes of Mesh 1.x use the tables, the script fails and changes nothing. Afterward, Mesh 1.x cannot use them.
         -- The database role of the nodes needs these privileges:
         -- grant select, insert, update, delete, truncate
-        --   on mesh_schema, mesh_state, mesh_message, mesh_reply, mesh_reply_0, mesh_reply_1, mesh_reply_2,
-        --      mesh_reply_3, mesh_reply_4, mesh_reply_5, mesh_answer, mesh_origin, mesh_node, mesh_inbox, mesh_job_end,
+        --   on mesh_schema, mesh_state, mesh_message, mesh_reply, mesh_reply_3, mesh_reply_4, mesh_reply_5,
+        --      mesh_answer, mesh_origin, mesh_node, mesh_inbox, mesh_job_end,
         --      {PostgresCollectionSchema.Tables} to ROLE;
         -- grant execute on function mesh_register_index to ROLE;
         -- A role that sends messages from its own transactions needs usage on the schema, and this privilege:
@@ -129,6 +137,10 @@ internal static class PostgresSchema
         if to_regclass('mesh_schema') is null then
 
         {Statements(0, 1)}
+
+        else
+
+        {PostgresUpgradeGuard.Sql}
 
         end if;
         {string.Join("\n", Enumerable.Range(1, Version - 1).Select(version => $"""

@@ -18,7 +18,11 @@ internal static class PostgresStatements
         ("enable_seqscan", "off"), ("enable_bitmapscan", "off"), ("enable_hashjoin", "off"), ("enable_mergejoin", "off"), ("jit", "off"),
         ("enable_sort", "off"), ("plan_cache_mode", "force_generic_plan"), ("default_transaction_isolation", "read committed"),
         ("lock_timeout", "2s"), ("statement_timeout", "5s"), ("idle_in_transaction_session_timeout", "30s"),
+        (VersionSetting, "2"),
     ];
+
+    /// <summary>The setting by which triggers tell the statements of this release from those of Mesh 1.x.</summary>
+    public const string VersionSetting = "mesh.major_version";
 
     /// <summary>Whether commits wait for a standby.</summary>
     public const string AwaitsStandby =
@@ -94,14 +98,10 @@ internal static class PostgresStatements
         select (select 1::bigint from mesh_state where service = $1 and key = $2 and claim = $3 and version = $4), {FailsOnStandby}
         """;
 
-    /// <summary>Replies are in the last three tables, and those of nodes that know version 2 of the tables in the first three.</summary>
-    private const string OfThisBuild = "slot > 2";
-
     /// <summary>
     /// Writes what requests write, with commits as safe as theirs. What it stores goes with the old replies, so that it leaves no dead
     /// rows; the update finds no row, and fails where those of requests do.
     /// </summary>
-    /// <remarks>The digest is 1. Releases that write no row in <c>mesh_node</c> use 0, so that their checks can be counted.</remarks>
     public const string Check = """
         with stored as (
           insert into mesh_reply (id, slot, digest, answer) values ($1, 3 + (select period from mesh_schema) % 3, 1, '')
@@ -131,16 +131,14 @@ internal static class PostgresStatements
         """;
 
     /// <summary>Finds a reply.</summary>
-    /// <param name="hasOlder">Whether those of older nodes count.</param>
-    public static string FindReply(bool hasOlder) => $"""
-        select digest, answer from mesh_reply where id = $1{(hasOlder ? "" : $" and {OfThisBuild}")}
+    public const string FindReply = """
+        select digest, answer from mesh_reply where id = $1
         union all select digest, answer from mesh_answer where id = $1 limit 1
         """;
 
     /// <summary>Finds which of several replies exist.</summary>
-    /// <param name="hasOlder">Whether those of older nodes count.</param>
-    public static string FindReplyIds(bool hasOlder) => $"""
-        select id from mesh_reply where id = any ($1){(hasOlder ? "" : $" and {OfThisBuild}")}
+    public const string FindReplyIds = """
+        select id from mesh_reply where id = any ($1)
         union all select id from mesh_answer where id = any ($1)
         """;
 
@@ -154,9 +152,8 @@ internal static class PostgresStatements
     /// reads all that was stored since.
     /// </remarks>
     /// <param name="group">The group's contents: the fewer, the less PostgreSQL has to prepare each time.</param>
-    /// <param name="hasOlder">Whether the replies of older nodes count.</param>
     /// <param name="result">The expression to return, in terms of the places <c>n</c>.</param>
-    public static string Commit(CommitGroup group, bool hasOlder, string result = "n")
+    public static string Commit(CommitGroup group, string result = "n")
     {
         if (group.HasFlag(CommitGroup.OnlyConsumes))
         {
@@ -171,11 +168,10 @@ internal static class PostgresStatements
             nextParameter += JobEndCommit.ParameterCount;
         }
 
-        var slotCondition = hasOlder ? "" : $" and k.{OfThisBuild}";
         var moreAreNew = "";
         if (group.HasFlag(CommitGroup.WithMoreReplies))
         {
-            moreAreNew = MoreRepliesCommit.GetCondition(nextParameter, slotCondition);
+            moreAreNew = MoreRepliesCommit.GetCondition(nextParameter);
             rest += MoreRepliesCommit.GetSql(nextParameter);
             nextParameter += MoreRepliesCommit.ParameterCount;
         }
@@ -188,7 +184,7 @@ internal static class PostgresStatements
 
         var hasIndexes = group.HasFlag(CommitGroup.WithIndexes);
         rest += hasIndexes ? IndexCommit.GetSql(nextParameter) : "";
-        var isNew = $"not exists (select from mesh_reply k where k.id = any (array[i.id]){slotCondition})"
+        var isNew = "not exists (select from mesh_reply k where k.id = any (array[i.id]))"
             + (hasMessages ? " and not exists (select from mesh_answer a where a.id = any (array[i.id]))" : "");
         var messagesAreThere = hasMessages ? ConsumeCommit.GetCondition(first: 12) : "";
         var source = group == CommitGroup.One

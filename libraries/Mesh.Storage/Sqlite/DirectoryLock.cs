@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Globalization;
 
 namespace Mesh.Storage.Sqlite;
 
@@ -9,8 +8,7 @@ namespace Mesh.Storage.Sqlite;
 /// </summary>
 /// <remarks>
 /// SQLite coordinates processes by memory that they share, which two machines can't, even if both see the same files. So the lock file
-/// names the machine. A process that finds the file unused writes it; each process that uses the directory blocks writes to it. Mesh 0.6.0
-/// locks the file for one process.
+/// names the machine. A process that finds the file unused writes it; each process that uses the directory blocks writes to it.
 /// </remarks>
 internal sealed class DirectoryLock : IDisposable
 {
@@ -19,7 +17,6 @@ internal sealed class DirectoryLock : IDisposable
     private const int MaxTries = 100;
 
     private const string LockName = "state.lock";
-    private const string HolderName = "state.pid"; // a file of its own: nobody can read one that Mesh 0.6.0 has locked
 
     private readonly FileStream _lock;
 
@@ -45,7 +42,7 @@ internal sealed class DirectoryLock : IDisposable
             }
             catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
             {
-                var why = FileRights.FaultOf(directory, Path.Combine(directory, LockName), Path.Combine(directory, HolderName))
+                var why = FileRights.FaultOf(directory, Path.Combine(directory, LockName))
                     ?? $"{fault.Message} Set mesh.state.directory to another directory.";
                 throw new StoreRefusedException($"Cannot use the directory {directory} for stored state: {why}", fault);
             }
@@ -65,26 +62,11 @@ internal sealed class DirectoryLock : IDisposable
     private static DirectoryLock TakeExisting(string directory)
     {
         var file = Path.Combine(directory, LockName);
-        var holder = Path.Combine(directory, HolderName);
         DirectoryLock? taken = null;
         string? obstacle = null;
         if (!SpinWait.SpinUntil(() => TryTake(file, out taken, out obstacle), LockTimeout))
         {
-            throw new StoreRefusedException(obstacle
-                ?? $"{file} is locked exclusively by process {TextIn(holder)}, which is transferring the state or runs Mesh 0.6.0. Stop "
-                    + "that process first.");
-        }
-
-        try
-        {
-            using var writer = new StreamWriter(OwnerOnly.Open(holder, FileShare.ReadWrite));
-            writer.BaseStream.SetLength(0);
-            writer.Write(Environment.ProcessId.ToString(CultureInfo.InvariantCulture));
-        }
-        catch
-        {
-            taken!.Dispose();
-            throw;
+            throw new StoreRefusedException(obstacle ?? $"{file} is locked exclusively by another process. Stop that process first.");
         }
 
         return taken!;
@@ -138,18 +120,6 @@ internal sealed class DirectoryLock : IDisposable
         catch (IOException) when (File.Exists(file))
         {
             return false;
-        }
-    }
-
-    private static string TextIn(string file)
-    {
-        try
-        {
-            return File.ReadAllText(file);
-        }
-        catch (IOException)
-        {
-            return "(unknown)";
         }
     }
 }

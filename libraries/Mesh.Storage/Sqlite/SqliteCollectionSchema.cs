@@ -1,6 +1,6 @@
 namespace Mesh.Storage.Sqlite;
 
-/// <summary>The tables of collections and indexes. They do not change the schema version, and earlier releases ignore them.</summary>
+/// <summary>The tables of collections and indexes. They do not change the schema version.</summary>
 internal static class SqliteCollectionSchema
 {
     /// <summary>Returns 1 if the tables exist.</summary>

@@ -6,8 +6,6 @@ internal sealed class SqliteDatabase : IStateDatabase
     public const string FileName = "state.db";
 
     private readonly string _directory;
-    private readonly SqliteReplies _replies;
-    private readonly SqliteStatements _statements;
     private readonly SyncRule _sync;
     private DirectoryLock? _lock;
     private SqliteSession? _writer;
@@ -16,15 +14,10 @@ internal sealed class SqliteDatabase : IStateDatabase
 
     /// <param name="directory">The directory; it is made if it is missing.</param>
     /// <param name="syncs">Whether each commit outlives the machine, and not only its process: see <see cref="SyncRule"/>.</param>
-    public SqliteDatabase(string directory, bool syncs = true)
-    {
-        (_directory, _sync) = (directory, new(syncs));
-        _replies = new(Older);
-        _statements = new(_replies);
-    }
+    public SqliteDatabase(string directory, bool syncs = true) => (_directory, _sync) = (directory, new(syncs));
 
-    /// <inheritdoc/>
-    public OlderNodes Older { get; } = new();
+    /// <summary>Whether <see cref="OpenAsync"/> refuses a file of Mesh 1.x, instead of upgrading it.</summary>
+    public bool MustExist { get; init; }
 
     /// <inheritdoc/>
     public int Writers => 1;
@@ -74,13 +67,13 @@ internal sealed class SqliteDatabase : IStateDatabase
     /// <inheritdoc/>
     public Task<IReadOnlyList<bool>> CommitAsync(IReadOnlyList<KeyCommit> commits) => _writer!.WriteAsync<IReadOnlyList<bool>>(
         isDurable: WaitsForDisk(),
-        session => [.. commits.Select(commit => _statements.TryCommit(session, commit))]);
+        session => [.. commits.Select(commit => SqliteStatements.TryCommit(session, commit))]);
 
     /// <inheritdoc/>
     public Task<StoredRow?> ReadAsync(DurableKey key) => _reader!.RunAsync(session => SqliteStatements.Read(session, key));
 
     /// <inheritdoc/>
-    public Task<StoredReply?> FindReplyAsync(Guid id) => _reader!.RunAsync(session => _replies.Find(session, id));
+    public Task<StoredReply?> FindReplyAsync(Guid id) => _reader!.RunAsync(session => SqliteReplies.Find(session, id));
 
     /// <inheritdoc/>
     public IBulkDeletion BulkDeletion => new SqliteBulkDeletion(_writer!, _reader!);
@@ -141,12 +134,12 @@ internal sealed class SqliteDatabase : IStateDatabase
         _reader!.RunAsync(session => SqliteMailboxes.FindServicesWithDueWork(session, services, from, until));
 
     /// <inheritdoc/>
-    public async Task<long> RemoveOldRepliesAsync(long? passed, bool dropsOlder)
+    public async Task<long> RemoveOldRepliesAsync(long? passed)
     {
         var period = await _writer!.WriteAsync(isDurable: false, session =>
         {
             session.Execute(SqliteCollectionSchema.DropUntracked);
-            return _replies.RemoveOld(session, passed, dropsOlder);
+            return SqliteReplies.RemoveOld(session, passed);
         }).ConfigureAwait(false);
         if (_sync.LeavesSome)
         {
@@ -177,6 +170,6 @@ internal sealed class SqliteDatabase : IStateDatabase
     private void Open()
     {
         _lock ??= DirectoryLock.Take(_directory);
-        (_writer, _reader, _queries) = SqliteFile.Open(File);
+        (_writer, _reader, _queries) = SqliteFile.Open(File, MustExist);
     }
 }

@@ -9,9 +9,12 @@ internal static class SqliteFile
     private const int NotADatabase = 26;
 
     /// <summary>Opens the file, which is made if it is missing, once for writing and twice for reading.</summary>
+    /// <param name="file">The path of the file.</param>
+    /// <param name="mustExist">Whether a file of Mesh 1.x is refused instead of upgraded.</param>
     /// <exception cref="StoreRefusedException">It can't be used.</exception>
+    /// <exception cref="UpgradePendingException">The file still belongs to Mesh 1.x.</exception>
     /// <exception cref="DatabaseException">Another process keeps it locked.</exception>
-    public static (SqliteSession Writer, SqliteSession Reader, SqliteSession Queries) Open(string file)
+    public static (SqliteSession Writer, SqliteSession Reader, SqliteSession Queries) Open(string file, bool mustExist = false)
     {
         SqliteConnection? connection = null;
         try
@@ -27,7 +30,7 @@ internal static class SqliteFile
             }
 
             connection = Connect(file);
-            Check(file, connection);
+            Check(file, connection, mustExist);
             var writer = new SqliteSession(connection);
             Update(writer, connection);
             return (writer, new SqliteSession(Connect(file)), new SqliteSession(Connect(file)));
@@ -62,7 +65,7 @@ internal static class SqliteFile
         return connection;
     }
 
-    private static void Check(string file, SqliteConnection connection)
+    private static void Check(string file, SqliteConnection connection, bool mustExist)
     {
         // In this order: another process may be making the tables, and sets the id with them.
         if (Read(connection, "select count(*) from sqlite_schema") > 0
@@ -73,6 +76,11 @@ internal static class SqliteFile
         }
 
         var version = Read(connection, "pragma user_version");
+        if (mustExist && UpgradeGuard.Applies(version))
+        {
+            throw UpgradeGuard.CreateNotUpgraded();
+        }
+
         if (version > SqliteSchema.Version && Read(connection, "select oldest from mesh_schema") is var oldest
             && oldest > SqliteSchema.Version)
         {
@@ -86,19 +94,17 @@ internal static class SqliteFile
     {
         session.ExecuteOnce("pragma fullfsync = on"); // on macOS a plain fsync leaves the data in the drive's cache; no effect elsewhere
         session.ExecuteOnce("pragma journal_mode = wal");
-        while (Read(connection, "pragma user_version") < SqliteSchema.Version)
+        var version = Read(connection, "pragma user_version");
+        if (UpgradeGuard.Applies(version))
+        {
+            SqliteUpgradeGuard.BeginExclusive(session, connection);
+            ApplySteps(session, connection);
+            session.ExecuteOnce("pragma locking_mode = normal; commit");
+        }
+        else if (version < SqliteSchema.Version)
         {
             session.ExecuteOnce("begin immediate");
-            var version = Read(connection, "pragma user_version");
-            if (version < SqliteSchema.Version) // another process may have done it meanwhile
-            {
-                session.ExecuteOnce($"""
-                    {SqliteSchema.Steps[version]}
-                    pragma application_id = {SqliteSchema.ApplicationId};
-                    pragma user_version = {version + 1};
-                    """);
-            }
-
+            ApplySteps(session, connection);
             session.ExecuteOnce("commit");
         }
 
@@ -110,6 +116,19 @@ internal static class SqliteFile
         session.ExecuteOnce(SqliteInbox.CreateIfMissing);
         session.ExecuteOnce(SqliteJobs.CreateIfMissing);
         Repair(session, connection);
+    }
+
+    /// <summary>Runs the missing steps in the caller's transaction. Another process may have run them before that transaction began.</summary>
+    private static void ApplySteps(SqliteSession session, SqliteConnection connection)
+    {
+        for (var version = Read(connection, "pragma user_version"); version < SqliteSchema.Version; version++)
+        {
+            session.ExecuteOnce($"""
+                {SqliteSchema.Steps[version]}
+                pragma application_id = {SqliteSchema.ApplicationId};
+                pragma user_version = {version + 1};
+                """);
+        }
     }
 
     /// <summary>Restores the objects that hold no data of their own. Takes no write lock if nothing is missing.</summary>

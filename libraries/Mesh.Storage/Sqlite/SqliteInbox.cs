@@ -1,6 +1,6 @@
 namespace Mesh.Storage.Sqlite;
 
-/// <summary>The inbox in SQLite. Its table does not change the schema version, and earlier releases ignore it.</summary>
+/// <summary>The inbox in SQLite. Its table does not change the schema version.</summary>
 /// <param name="writer">The session for writes.</param>
 /// <param name="reader">The session for reads.</param>
 /// <param name="waitsForDisk">Decides whether a send waits for the disk, by the same rule as a commit.</param>

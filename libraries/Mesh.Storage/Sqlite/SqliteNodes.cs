@@ -37,7 +37,4 @@ internal sealed class SqliteNodes(SqliteSession writer, SqliteSession reader) : 
     /// <inheritdoc/>
     public Task RemoveExpiredAsync() => writer.WriteAsync(
         isDurable: false, session => session.Execute($"delete from mesh_node where abs({Now} - seen) >= $0", NodeRow.ExpiresAfter.TotalSeconds));
-
-    /// <summary>Returns 0: the checks of SQLite leave nothing to count.</summary>
-    public Task<long> CountChecksOfUnlistedNodesAsync() => Task.FromResult(0L);
 }

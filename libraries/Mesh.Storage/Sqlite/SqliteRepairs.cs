@@ -18,10 +18,11 @@ internal static class SqliteRepairs
         create view mesh_entry_view as {ReportingViews.SelectEntries("json_remove(e.value, '$.context')")};
         """;
 
-    /// <summary>Repeats the statements of the schema that create indexes. Each of those statements must be on a line of its own.</summary>
+    /// <summary>Repeats the statements that create the indexes of the current tables. Each statement must be on a line of its own.</summary>
     public static string CreateMissingIndexes { get; } = string.Join('\n', SqliteSchema.Steps
         .Select(step => step.Replace("create index ", "create index if not exists ", StringComparison.Ordinal))
         .Append(SqliteCollectionSchema.Create)
         .SelectMany(statements => statements.Split('\n'))
-        .Where(line => line.Contains(" index if not exists ", StringComparison.Ordinal)));
+        .Where(line => line.Contains(" index if not exists ", StringComparison.Ordinal))
+        .Where(line => DataTables.All.Append("mesh_index").Any(table => line.Contains($" on {table} ", StringComparison.Ordinal))));
 }

@@ -10,7 +10,7 @@ internal static class SqliteSchema
     public const int ApplicationId = 0x4D455348;
 
     /// <summary>
-    /// Each leads from one version to the next, and only adds. One that earlier builds can't work with sets <c>oldest</c> to its version.
+    /// Each leads from one version to the next. A step that earlier builds can't work with sets <c>oldest</c> to its version.
     /// </summary>
     public static string[] Steps { get; } =
     [
@@ -82,6 +82,18 @@ internal static class SqliteSchema
           mark    text not null                                 -- the text that only this reminder of the key has
         );
         create index mesh_origin_key on mesh_origin (service, key);
+        """,
+        $"""
+        update mesh_schema set oldest = 4;                      -- Mesh 1.x refuses to open the file
+
+        {string.Join('\n', Enumerable.Range(3, 3).Select(slot => $"""
+            insert into mesh_reply_{slot}                       -- the replies that version 2 nodes have stored
+            select * from (select * from mesh_reply_0 union all select * from mesh_reply_1 union all select * from mesh_reply_2)
+             where (select 3 + period % 3 from mesh_schema) = {slot};
+            """))}
+        drop table mesh_reply_0;
+        drop table mesh_reply_1;
+        drop table mesh_reply_2;
         """,
     ];
 }

@@ -3,7 +3,7 @@ using Microsoft.Data.Sqlite;
 namespace Mesh.Storage.Sqlite;
 
 /// <summary>The SQL statements. JSON goes in and out as UTF-8, so that it needs no conversion.</summary>
-internal sealed class SqliteStatements(SqliteReplies replies)
+internal static class SqliteStatements
 {
     private const string IsEmpty = $"state is null and reminders is null and wake is null and not {SqliteCollections.KeyHasAny}";
 
@@ -53,7 +53,7 @@ internal sealed class SqliteStatements(SqliteReplies replies)
     public static bool SyncAll(SqliteSession session) => session.First("pragma wal_checkpoint(passive)", row => row.GetInt64(0) == 0);
 
     /// <summary>Stores a commit with its messages and its reply. Returns false, and stores nothing, if a precondition does not hold.</summary>
-    public bool TryCommit(SqliteSession session, KeyCommit commit)
+    public static bool TryCommit(SqliteSession session, KeyCommit commit)
     {
         if (!TryUpdateState(session, commit))
         {
@@ -81,7 +81,7 @@ internal sealed class SqliteStatements(SqliteReplies replies)
         SqliteIndexTables.Write(session, key, commit.IndexValues);
         foreach (var reply in commit.AllReplies)
         {
-            replies.Add(session, reply);
+            SqliteReplies.Add(session, reply);
         }
 
         return true;
@@ -90,9 +90,9 @@ internal sealed class SqliteStatements(SqliteReplies replies)
     /// <summary>
     /// Stores the state of a commit if its claim and version hold, and its request has no stored reply. Returns whether that was so.
     /// </summary>
-    private bool TryUpdateState(SqliteSession session, KeyCommit commit)
+    private static bool TryUpdateState(SqliteSession session, KeyCommit commit)
     {
-        if (commit.AllReplies.Any(reply => replies.Find(session, reply.Id) is not null))
+        if (commit.AllReplies.Any(reply => SqliteReplies.Find(session, reply.Id) is not null))
         {
             return false;
         }

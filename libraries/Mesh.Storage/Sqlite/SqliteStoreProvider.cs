@@ -42,6 +42,6 @@ internal sealed class SqliteStoreProvider(string directory, bool syncs = true) :
                 $"the directory {directory} does not contain {SqliteDatabase.FileName}. Check mesh.state.directory.");
         }
 
-        return new SqliteDatabase(fullPath, syncs);
+        return new SqliteDatabase(fullPath, syncs) { MustExist = mustExist };
     }
 }

@@ -66,7 +66,7 @@ public sealed class BudgetLimitTests
 
             await server.StopAsync();
             await server.StartAsync();
-            await database.RemoveOldRepliesAsync(passed: null, dropsOlder: false);
+            await database.RemoveOldRepliesAsync(passed: null);
 
             Assert.Equal(42, database.ApplicationTables.ServerConnections);
         }

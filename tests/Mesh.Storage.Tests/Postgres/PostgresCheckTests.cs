@@ -93,9 +93,9 @@ public sealed class PostgresCheckTests : StoreTest
 
         Assert.Equal("0 0 1", await _database.QueryAsync(
             "select (select count(*) from mesh_state) || ' ' || (select count(*) from mesh_message) || ' ' || (select count(*) from mesh_reply)"));
-        var period = await Database.RemoveOldRepliesAsync(null, dropsOlder: false);
-        await Database.RemoveOldRepliesAsync(period, dropsOlder: false);
-        await Database.RemoveOldRepliesAsync(period + 1, dropsOlder: false);
+        var period = await Database.RemoveOldRepliesAsync(null);
+        await Database.RemoveOldRepliesAsync(period);
+        await Database.RemoveOldRepliesAsync(period + 1);
         Assert.Equal(0L, await _database.QueryAsync("select count(*) from mesh_reply"));
     }
 }

@@ -35,7 +35,7 @@ public sealed class PostgresClockTests : StoreTest
         foreach (var minutes in new[] { 5, 10, 15 })
         {
             await _database.QueryAsync($"update clock set ahead = interval '{minutes} minutes'");
-            await database.RemoveOldRepliesAsync(passed: null, dropsOlder: true); // no node has seen time pass
+            await database.RemoveOldRepliesAsync(passed: null); // no node has seen time pass
         }
 
         Assert.Equal(CommitOutcome.ClaimLost, await AddAsync(version: 1));

@@ -62,7 +62,7 @@ public sealed class PostgresCollectionSchemaTests(PostgresServer server) : IAsyn
     [StoreFact]
     public async Task ANodeThatStartedBeforeTheTablesExistedExportsTheirEntries()
     {
-        await CreateEarlierTablesAsync();
+        await _database.QueryAsync(PostgresSchema.Statements(0, PostgresSchema.Version)); // without the additions
         await _database.QueryAsync($"grant all on all tables in schema {Schema} to {_role}");
         await using var early = new PostgresDatabase($"{_database.ConnectionString};Username={_role}");
         await early.OpenAsync(default);

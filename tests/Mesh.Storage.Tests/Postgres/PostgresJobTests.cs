@@ -36,7 +36,7 @@ public sealed class PostgresJobTests(PostgresServer server) : JobContract(new Po
         await AssertEndsWithoutRecordsAsync(restricted);
 
         await Beside.QueryAsync(PostgresSchema.Script());
-        await restricted.RemoveOldRepliesAsync(null, dropsOlder: false);
+        await restricted.RemoveOldRepliesAsync(null);
         await restricted.Jobs.EndAsync([End(await LeaseAsync(3))]);
         Assert.True(restricted.Jobs.HasQueue);
         Assert.Equal(Succeeded, await restricted.Jobs.FindRecordAsync(JobKey(3)));

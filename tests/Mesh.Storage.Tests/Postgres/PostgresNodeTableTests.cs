@@ -33,15 +33,6 @@ public sealed class PostgresNodeTableTests(PostgresServer server) : NodeTableCon
     }
 
     [StoreFact]
-    public async Task CountChecks_NodesOfTwoReleases_CountsOnlyTheEarlierRelease()
-    {
-        await Store.Archive.PingAsync(default);
-        await Beside.QueryAsync("insert into mesh_reply values (md5('check')::uuid, 3, 0, '')");
-
-        Assert.Equal(1, await Table.CountChecksOfUnlistedNodesAsync());
-    }
-
-    [StoreFact]
     public async Task Open_SearchPathAlsoHasAnotherClustersTables_CreatesItsOwnTable()
     {
         var own = $"own_{Guid.NewGuid():N}";

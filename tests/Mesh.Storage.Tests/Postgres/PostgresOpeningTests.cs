@@ -117,8 +117,8 @@ public sealed class PostgresOpeningTests(PostgresServer server) : IAsyncLifetime
             default);
         Assert.Equal(CommitOutcome.Committed, result.Outcome);
         await using var database = new PostgresDatabase(connection.ConnectionString);
-        await database.RemoveOldRepliesAsync(0, dropsOlder: false);
-        await database.RemoveOldRepliesAsync(1, dropsOlder: false);
+        await database.RemoveOldRepliesAsync(0);
+        await database.RemoveOldRepliesAsync(1);
         Assert.Null(await store.FindReplyAsync(Guid.Empty, default));
         await store.Indexes.Tables.RegisterAsync("account", [new("cents", "number")], DateTimeOffset.UnixEpoch);
         Assert.Single(await store.Indexes.Tables.ListAsync("account"));

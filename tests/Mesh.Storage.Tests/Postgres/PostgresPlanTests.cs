@@ -33,7 +33,7 @@ public sealed partial class PostgresPlanTests : StoreTest
             before = rows;
             await Beside.QueryAsync($"""
                 insert into mesh_state (service, key, claim, wake) select 's' || n % 5, n, 0, now() + n * interval '1s' from {added};
-                insert into mesh_reply (id, slot, digest, answer) select md5(random()::text)::uuid, n % 6, 0, '' from {added};
+                insert into mesh_reply (id, slot, digest, answer) select md5(random()::text)::uuid, 3 + n % 3, 0, '' from {added};
                 insert into mesh_message (service, key, method, body, parked, due)
                 select 's' || n % 5, n % 100, '', '1', n % 2 = 0, case when n % 4 = 0 then now() + n * interval '1s' end from {added};
                 analyze mesh_state; analyze mesh_reply; analyze mesh_message
@@ -42,26 +42,26 @@ public sealed partial class PostgresPlanTests : StoreTest
             await AssertAsync("mesh_state_pkey", PostgresStatements.Read, "text, text");
             await AssertAsync("mesh_state_pkey", PostgresRowReads.ReadOne, "text, text");
             await AssertAsync("mesh_state_pkey", PostgresRowReads.ReadMany, "text[], text[]");
-            await AssertAsync($"{Period} {Replies} mesh_state_pkey", PostgresStatements.Commit(CommitGroup.One, hasOlder: false), One);
-            await AssertAsync($"{Period} {Replies} mesh_state_pkey", PostgresStatements.Commit(CommitGroup.States, hasOlder: false), states);
+            await AssertAsync($"{Period} {Replies} mesh_state_pkey", PostgresStatements.Commit(CommitGroup.One), One);
+            await AssertAsync($"{Period} {Replies} mesh_state_pkey", PostgresStatements.Commit(CommitGroup.States), states);
             await AssertAsync(
                 $"{Period} mesh_answer_pkey mesh_message_pkey {Replies} mesh_state_pkey",
-                PostgresStatements.Commit(CommitGroup.WithMessages, hasOlder: false),
+                PostgresStatements.Commit(CommitGroup.WithMessages),
                 $"{states}, bigint[], bigint[], uuid[], bigint[], text[], text[], text[], json[], uuid[], bigint[], bigint[], uuid[], "
                 + "smallint[], timestamptz[]");
             await AssertAsync(
                 $"{Period} {Period} mesh_schema_1 mesh_answer_pkey {Replies} mesh_state_pkey",
-                PostgresStatements.Commit(CommitGroup.States | CommitGroup.WithMoreReplies, hasOlder: false),
+                PostgresStatements.Commit(CommitGroup.States | CommitGroup.WithMoreReplies),
                 $"{states}, bigint[], uuid[], bigint[], bytea[], boolean[], bigint[], uuid[]");
             await AssertAsync(
                 "mesh_message_pkey mesh_state_pkey",
-                PostgresStatements.Commit(CommitGroup.OnlyConsumes, hasOlder: false),
+                PostgresStatements.Commit(CommitGroup.OnlyConsumes),
                 "text, text, bigint, bigint, integer, json, json, timestamptz, bigint, uuid");
             await AssertAsync(
                 "mesh_message_pkey mesh_state_pkey",
-                PostgresStatements.Commit(CommitGroup.OnlyConsumes | CommitGroup.States, hasOlder: false),
+                PostgresStatements.Commit(CommitGroup.OnlyConsumes | CommitGroup.States),
                 "text[], text[], bigint[], bigint[], integer[], json[], json[], timestamptz[], bigint[], bigint[], uuid[]");
-            await AssertAsync($"mesh_answer_pkey {Replies}", PostgresStatements.FindReplyIds(hasOlder: false), "uuid[]");
+            await AssertAsync($"mesh_answer_pkey {Replies}", PostgresStatements.FindReplyIds, "uuid[]");
             await AssertAsync(
                 "mesh_message_key mesh_message_parked mesh_message_pkey",
                 PostgresMailboxes.Take,

@@ -69,11 +69,11 @@ public sealed class PostgresPublicationTests(PostgresServer server)
     [StoreFact]
     public async Task RemoveOldReplies_RoleCannotAddTheReplicaIdentity_NamesTheScript()
     {
-        var owner = await CreateEarlierDatabaseAsync();
-        await QueryAsync(owner, Publish);
+        var owner = await CreateDatabaseAsync(
+            $"{PostgresSchema.Statements(0, PostgresSchema.Version)} alter table mesh_schema replica identity default; {Publish}");
         await using var database = await OpenAsync(await CreateRoleAsync(owner));
 
-        var exception = await Assert.ThrowsAsync<DatabaseException>(() => database.RemoveOldRepliesAsync(0, dropsOlder: false));
+        var exception = await Assert.ThrowsAsync<DatabaseException>(() => database.RemoveOldRepliesAsync(0));
 
         Mentions.All(exception.Message, "replica identity", "--state-schema");
     }
@@ -92,10 +92,10 @@ public sealed class PostgresPublicationTests(PostgresServer server)
     {
         await QueryAsync(owner, "insert into mesh_reply select md5(n::text)::uuid, 3, 0, '' from generate_series(1, 12000) as n");
 
-        await database.RemoveOldRepliesAsync(0, dropsOlder: false);
+        await database.RemoveOldRepliesAsync(0);
         Assert.Equal(12_000L, await QueryAsync(owner, "select count(*) from mesh_reply"));
 
-        await database.RemoveOldRepliesAsync(1, dropsOlder: false);
+        await database.RemoveOldRepliesAsync(1);
         Assert.Equal(0L, await QueryAsync(owner, "select count(*) from mesh_reply"));
     }
 

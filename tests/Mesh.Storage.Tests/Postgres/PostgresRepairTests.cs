@@ -54,7 +54,7 @@ public sealed class PostgresRepairTests(PostgresServer server) : RepairContract(
         Mentions.All(exception.Message, "--state-schema");
 
         await Beside.QueryAsync(PostgresSchema.Script());
-        await restricted.RemoveOldRepliesAsync(null, dropsOlder: false);
+        await restricted.RemoveOldRepliesAsync(null);
         Assert.Equal(StoreFindings.None, restricted.Findings);
         await RegisterAsync(restricted);
         Assert.Equal(1, await BuildAndCountAsync(restricted));

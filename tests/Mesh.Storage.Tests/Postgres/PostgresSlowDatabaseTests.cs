@@ -25,7 +25,7 @@ public sealed class PostgresSlowDatabaseTests(PostgresServer server) : StoreTest
     {
         await Beside.QueryAsync("insert into mesh_reply values (md5('old')::uuid, 4, 0, '')");
 
-        await RunBehindSlowCommitAsync("mesh_reply_4", () => Database.RemoveOldRepliesAsync(null, dropsOlder: false));
+        await RunBehindSlowCommitAsync("mesh_reply_4", () => Database.RemoveOldRepliesAsync(null));
 
         Assert.Equal(0L, await Beside.QueryAsync("select count(*) from mesh_reply_4"));
     }
@@ -62,7 +62,7 @@ public sealed class PostgresSlowDatabaseTests(PostgresServer server) : StoreTest
     {
         for (var time = 0; time < times; time++)
         {
-            await Database.RemoveOldRepliesAsync(null, dropsOlder: false);
+            await Database.RemoveOldRepliesAsync(null);
         }
     }
 

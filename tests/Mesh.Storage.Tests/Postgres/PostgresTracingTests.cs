@@ -42,7 +42,7 @@ public sealed class PostgresTracingTests(PostgresServer server) : StoreTest(new 
 
         await database.Archive!.PingAsync(default);
         await database.Nodes!.ListAsync();
-        await database.RemoveOldRepliesAsync(null, dropsOlder: false);
+        await database.RemoveOldRepliesAsync(null);
         Assert.Empty(spans);
 
         using var request = new Activity("request") { ActivityTraceFlags = ActivityTraceFlags.Recorded };

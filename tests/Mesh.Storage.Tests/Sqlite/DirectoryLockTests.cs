@@ -43,13 +43,11 @@ public sealed class DirectoryLockTests : IDisposable
     }
 
     [LinuxFact(Requires.Programs)]
-    public async Task AProcessThatSharesItWithNobodyIsNamed()
+    public async Task Take_AnotherProcessHasAnExclusiveLock_IsRefused()
     {
-        await using (var former = await LockAsync("--exclusive")) // Mesh 0.6.0
+        await using (await LockAsync("--exclusive"))
         {
-            await System.IO.File.WriteAllTextAsync(Path.Combine(_directory, "state.pid"), "4711");
-
-            Mentions.All(RefusalOf(_directory), File, "locked exclusively by process 4711", "Stop that process");
+            Mentions.All(RefusalOf(_directory), File, "locked exclusively by another process", "Stop that process");
         }
 
         DirectoryLock.Take(_directory).Dispose();

@@ -24,7 +24,7 @@ public sealed class SqliteFileTests : IAsyncLifetime, IAsyncDisposable
 
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, ModeOf(directory));
         var files = Directory.GetFiles(directory);
-        Assert.Equal(["state.db", "state.db-shm", "state.db-wal", "state.lock", "state.pid"], files.Select(Path.GetFileName).Order());
+        Assert.Equal(["state.db", "state.db-shm", "state.db-wal", "state.lock"], files.Select(Path.GetFileName).Order());
         Assert.All(files, file => Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, ModeOf(file)));
     }
 

@@ -19,7 +19,7 @@ public sealed class SubscriberDirectoryTests(ITestOutputHelper output) : Cluster
         var runtime = cluster.Nodes[0].Services.GetRequiredService<MeshRuntime>();
         var database = new BreakableDatabase(new MemoryDatabase());
         await using var store = await StateStore.OpenAsync(database, new(), default);
-        await using var connection = new StoreConnection(runtime.Options.State, runtime.Node, () => runtime.View);
+        await using var connection = new StoreConnection(runtime.Options.State, runtime.Node);
         connection.Use(store);
         var directory = new SubscriberDirectory(connection, new(connection, runtime.Node), Clock, () => runtime.View);
         var (billing, shipping) = (new Subscription("orders", "billing"), new Subscription("orders", "shipping"));

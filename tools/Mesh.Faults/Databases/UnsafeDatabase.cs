@@ -16,8 +16,6 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
 
     public DatabaseId? Id => inner.Id;
 
-    public OlderNodes Older => inner.Older;
-
     public IStateArchive? Archive => inner.Archive;
 
     public IWorkTables? Work => inner.Work;
@@ -113,7 +111,7 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
 
     public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) => inner.FindDueAsync(service, from, until);
 
-    public Task<long> RemoveOldRepliesAsync(long? passed, bool dropsOlder) => inner.RemoveOldRepliesAsync(passed, dropsOlder);
+    public Task<long> RemoveOldRepliesAsync(long? passed) => inner.RemoveOldRepliesAsync(passed);
 
     public ValueTask DisposeAsync() => inner.DisposeAsync();
 

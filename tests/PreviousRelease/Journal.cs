@@ -3,29 +3,24 @@ using Mesh;
 
 namespace PreviousRelease;
 
-/// <summary>Records each call together with the tenant in its context.</summary>
+/// <summary>Records each change as a line, so that a lost or repeated change is visible.</summary>
 [MeshService("journal")]
 public interface IJournal
 {
-    [MeshMethod("write", "note")]
+    /// <summary>Writes four lines: one directly, and one each through a message, an event and a reminder.</summary>
+    ValueTask Post(string id, string otherKey);
+
     ValueTask Write(string text);
 
-    /// <summary>Sends a message and an event to each of the keys.</summary>
-    ValueTask Spread(string[] keys);
-
-    ValueTask Remind(int seconds);
-
-    ValueTask Repeat(int seconds);
-
-    [On<Noted>]
-    ValueTask OnNoted(MeshEvent<Noted> noted);
+    [On<Posted>]
+    ValueTask OnPosted(MeshEvent<Posted> posted);
 
     [ReadOnly]
-    IAsyncEnumerable<string> Lines();
+    ValueTask<string[]> Lines();
 }
 
-[MeshTopic("noted")]
-public sealed record Noted(string Text);
+[MeshTopic("posted")]
+public sealed record Posted(string Id);
 
 public sealed record Caller(string Tenant);
 
@@ -34,52 +29,26 @@ public sealed record Journal
     public ImmutableList<string> Lines { get; init; } = [];
 }
 
-#if HAS_CONTEXT
-public sealed class Author(IMeshContext<Caller> caller)
+public sealed class JournalService(
+    IState<Journal> state, IMessages messages, IReminders<IJournal> reminders, IEvents events, IMeshContext<Caller> caller) : IJournal
 {
-    public string Name => caller.TryGetValue(out var known) ? known.Tenant : "nobody";
-}
-#else
-public sealed class Author
-{
-    public string Name => "nobody";
-}
-#endif
+    public ValueTask Post(string id, string otherKey)
+    {
+        var (message, reminder) = ($"message {id}", $"reminder {id}");
+        messages.To<IJournal>(otherKey).Send(journal => journal.Write(message));
+        events.Publish(otherKey, new Posted(id));
+        reminders.Set(id, TimeSpan.FromSeconds(3), journal => journal.Write(reminder));
+        return Write($"call {id}");
+    }
 
-public sealed class JournalService(IState<Journal> state, IMessages messages, IReminders<IJournal> reminders, IEvents events, Author author) : IJournal
-{
     public ValueTask Write(string text)
     {
-        state.Value = new() { Lines = state.Value.Lines.Add(text.Length > 0 ? $"{text} by {author.Name}" : throw MeshException.Refused("empty", "No text.")) };
+        var tenant = caller.TryGetValue(out var known) ? known.Tenant : "nobody";
+        state.Value = new() { Lines = state.Value.Lines.Add($"{text} by {tenant}") };
         return default;
     }
 
-    public ValueTask Spread(string[] keys)
-    {
-        foreach (var key in keys)
-        {
-            messages.To<IJournal>(key).Send(journal => journal.Write("message"));
-            events.Publish(key, new Noted("event"));
-        }
+    public ValueTask OnPosted(MeshEvent<Posted> posted) => Write($"event {posted.Value.Id}");
 
-        return default;
-    }
-
-    public ValueTask Remind(int seconds)
-    {
-        reminders.Set("once", TimeSpan.FromSeconds(seconds), journal => journal.Write("reminder"));
-        return default;
-    }
-
-    public ValueTask Repeat(int seconds)
-    {
-#if HAS_CONTEXT
-        reminders.Every("periodic", TimeSpan.FromSeconds(seconds), journal => journal.Write("periodic"));
-#endif
-        return default;
-    }
-
-    public ValueTask OnNoted(MeshEvent<Noted> noted) => Write(noted.Value.Text);
-
-    public IAsyncEnumerable<string> Lines() => state.Value.Lines.ToAsyncEnumerable();
+    public ValueTask<string[]> Lines() => new([.. state.Value.Lines]);
 }

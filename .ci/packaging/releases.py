@@ -10,9 +10,6 @@ VERSION_FORMAT = r"\d+\.\d+\.\d+(-dev)?"
 IMAGE_FILES = [f"deploy/kubernetes/{folder}{name}" for folder in ("", "replicas/") for name in ("README.md", "kustomization.yaml")]
 IMAGE_TAG = r'(/mesh:|newTag: ")(\d+\.\d+\.\d+)'
 
-# Several different builds were released as 1.5.0. The last one is built under its own version, so that NuGet does not confuse them.
-LAST_BUILD_OF_1_5 = ("1.5.1-g35dfcca5", "35dfcca55e461b97688015c6df7bdb186292e51b")
-
 
 def git(*arguments):
     return subprocess.run(["git", "-C", ROOT, *arguments], check=True, capture_output=True, text=True).stdout
@@ -49,4 +46,4 @@ def find_previous_release():
     releases = find_releases()
     current = get_numbers(read_version())
     version = max((version for version in releases if get_numbers(version) < current), key=get_numbers)
-    return LAST_BUILD_OF_1_5 if version == "1.5.0" else (version, releases[version])
+    return version, releases[version]

@@ -26,7 +26,7 @@ internal sealed class OutsideSystem : IAsyncDisposable
                 """
                 akka.actor {
                   serializers.mesh = "Mesh.Serialization.MeshSerializer, Mesh.Actors"
-                  serialization-bindings { "Mesh.MeshRequest, Mesh.Actors" = mesh, "Mesh.RequestResult, Mesh.Actors" = mesh }
+                  serialization-bindings { "Mesh.MeshRequest, Mesh.Actors" = mesh, "Mesh.RequestResult, Mesh.Abstractions" = mesh }
                   serialization-identifiers { "Mesh.Serialization.MeshSerializer, Mesh.Actors" = 4053 }
                 }
                 """))

@@ -22,7 +22,7 @@ internal static class DeskEndpoints
         {
             Total = await all.CountAsync(),
             ByAisle = await ListAsync(all.OrderBy(stock => stock.Aisle)),
-            InHallA = await ListAsync(all.Where(stock => stock.Aisle!.StartsWith("A", StringComparison.Ordinal)).OrderByKey(descending: true)),
+            InHallA = await ListAsync(all.Where(stock => stock.Aisle!.StartsWith('A')).OrderByKey(descending: true)),
             Premium = await ListAsync(all.Where(stock => stock.Grade == Grade.Premium)),
             Affordable = await ListAsync(all.Where(stock => stock.Price >= 0.85m && stock.Price < 12m).OrderByDescending(stock => stock.Price)),
             ByDegrees = await ListAsync(all.OrderBy(member: stock => stock.Degrees)),

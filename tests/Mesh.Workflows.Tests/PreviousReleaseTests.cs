@@ -188,7 +188,8 @@ public sealed class PreviousReleaseTests(ITestOutputHelper output) : WorkflowTes
     [InlineData("", false)]
     public void CanceledInstance_WithoutRestart_StartsOnlyIfRelease19HasStoredAPlaceholder(string members, bool starts)
     {
-        var instance = new RawJson($$"""{"format":1,"id":"0dca","phase":"Cancelled","startedAt":"{{At}}"{{members}}}""").ToRecord<Instance>();
+        var instance = new RawJson($$"""{"format":1,"id":"0dca","phase":"Cancelled","startedAt":"{{At}}"{{members}}}""")
+            .ToRecord<Instance>();
 
         Assert.Equal(starts, InstanceEvents.MayStart(instance, WorkflowRestart.Never));
     }

@@ -34,7 +34,33 @@ internal sealed class OutboxInterceptor
 
     public bool HasUnsavedMessages => _tracked.Unseen.Exists(message => message.IsPending);
 
-    public Action Mark(DbContext context, bool isNamed) => _tracked.Mark(context, isNamed);
+    /// <summary>EF Core does not report the commit of a transaction that the application has passed to <c>UseTransaction</c>.</summary>
+    private bool IsCommitReported => _tracked.Latest?.Identity is { } identity
+        && (identity is Transaction || (_begun is { IsCompletedSuccessfully: true } && _begun.Result.TransactionId.Equals(identity)));
+
+    public Action Mark(DbContext context, bool isNamed)
+    {
+        var undo = _tracked.Mark(context, isNamed);
+        return () =>
+        {
+            undo();
+            if (_tracked.Latest is not null && !IsCommitReported)
+            {
+                ThrowIfMessageIsLost(context);
+            }
+        };
+    }
+
+    public void ThrowIfMessageIsLost(DbContext context)
+    {
+        if (_tracked.Lost is { } lost)
+        {
+            var error = $"Cannot commit, because a rollback has undone the message '{GetMethod(lost)}' to '{lost.To.Service}', which was "
+                + "sent before the transaction or savepoint began. To keep the message, call SaveChanges before BeginTransaction or "
+                + "CreateSavepoint. To roll it back, send it after that call.";
+            throw FindCommit(context)?.Refuse(error) ?? new InvalidOperationException(error);
+        }
+    }
 
     public void OnSavepointCommitted() => _tracked.Committed.Add(_tracked.Unseen.Where(message => message.IsPending));
 
@@ -144,12 +170,13 @@ internal sealed class OutboxInterceptor
 
     public InterceptionResult TransactionCommitting(DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
     {
-        if (_tracked.All is not [.., { WasSeen: false }] || eventData.Context is not { } context)
+        if (_tracked is { All: not [.., { WasSeen: false }], Lost: null } || eventData.Context is not { } context)
         {
             return result;
         }
 
         _tracked.FollowTransaction(context);
+        ThrowIfMessageIsLost(context);
         if (HasUnsavedMessages)
         {
             throw new InvalidOperationException(
@@ -297,11 +324,7 @@ internal sealed class OutboxInterceptor
         if (ContextServices.IsNpgsql(context))
         {
             _tracked.FollowTransaction(context);
-
-            // EF Core does not report the commit of a transaction that the application has passed to UseTransaction.
-            var identity = _tracked.Latest?.Identity;
-            var isObserved = identity is Transaction || (_begun is { IsCompletedSuccessfully: true } && _begun.Result.TransactionId.Equals(identity));
-            _tracked.Stale.OnSaving(context, isObserved ? _tracked.Latest : null);
+            _tracked.Stale.OnSaving(context, IsCommitReported ? _tracked.Latest : null);
         }
 
         if (_tracked.All.Count == 0)

@@ -34,6 +34,9 @@ internal sealed class TrackedMessages
     /// <summary>The transaction at the last call of <see cref="FollowTransaction"/>; null for none, and in a key's method.</summary>
     public ObservedTransaction? Latest => _latest;
 
+    /// <summary>A message that a rollback has undone, although it was sent before the savepoint. Its transaction must not commit.</summary>
+    public OutgoingMessage? Lost { get; private set; }
+
     public void Add(DbContext context, Dictionary<string, object> row, PendingMessage pending)
     {
         FollowTransaction(context);
@@ -55,14 +58,13 @@ internal sealed class TrackedMessages
     {
         FollowTransaction(context);
         var (earlier, unsaved) = (_messages.ToArray(), _messages.FindAll(message => message.IsPending));
-        var (undoCommitted, undoSaves) = (Committed.Mark(), Stale.Mark());
+        var (undoCommitted, undoSaves, lostEarlier) = (Committed.Mark(), Stale.Mark(), Lost);
         return () =>
         {
             undoCommitted();
             undoSaves();
             RollBack(context, _messages.Except(earlier), isNamed ? TableLog.SavepointDiscardedMessage : SendLog.MessageRolledBack);
-            var lost = unsaved.FindAll(message => message.WasSaved || message.Row.State == EntityState.Unchanged);
-            lost.ForEach(message => Log(message, TableLog.EarlierChangeRolledBack));
+            Lost = lostEarlier ?? unsaved.Find(message => message.WasSaved || message.Row.State == EntityState.Unchanged)?.Message;
         };
     }
 
@@ -85,6 +87,7 @@ internal sealed class TrackedMessages
         if (!Equals(identity, _latest?.Identity))
         {
             _latest = identity is null ? null : new(identity);
+            Lost = null;
             RollBackEnded(context);
         }
     }
@@ -146,11 +149,8 @@ internal sealed class TrackedMessages
         Committed.Clear();
         Orphaned.Clear();
         Stale = new();
-        _latest = null;
+        (_latest, Lost) = (null, null);
     }
-
-    private void Log(TrackedMessage tracked, Action<ILogger, string, string> log) =>
-        log(Outbox.Messages.GetLog(tracked.Message), MessageCodec.ReadSentMethod(tracked.Message), tracked.Message.To.Service);
 
     private void RollBackEnded(DbContext context) => RollBack(
         context,
@@ -170,7 +170,7 @@ internal sealed class TrackedMessages
         foreach (var message in pending)
         {
             message.Row.State = EntityState.Detached;
-            Log(message, log);
+            log(Outbox.Messages.GetLog(message.Message), MessageCodec.ReadSentMethod(message.Message), message.Message.To.Service);
         }
 
         _messages.RemoveAll(message => message.Row.State == EntityState.Detached);

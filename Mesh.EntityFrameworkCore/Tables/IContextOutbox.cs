@@ -22,6 +22,9 @@ internal interface IContextOutbox
     /// <param name="isNamed">Whether <c>CreateSavepoint</c> has created the savepoint.</param>
     Action Mark(DbContext context, bool isNamed);
 
+    /// <summary>Refuses a commit after a rollback has undone a message that was sent before the savepoint of that rollback.</summary>
+    void ThrowIfMessageIsLost(DbContext context);
+
     /// <summary>Called when a key's method has committed its own transaction.</summary>
     void OnSavepointCommitted();
 

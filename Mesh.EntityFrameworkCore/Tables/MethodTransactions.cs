@@ -157,13 +157,15 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
     /// <summary>Called after Mesh's final save. Returns whether an interceptor has sent messages, which need another save.</summary>
     public async Task<bool> OnCommittingAsync(CancellationToken cancellationToken)
     {
-        if (_ofKey is not null && IContextOutbox.Find(context) is { HasLostCommittedMessages: true })
+        var outbox = _ofKey is null ? null : IContextOutbox.Find(context);
+        if (outbox is { HasLostCommittedMessages: true })
         {
             throw part.Refuse(
                 "Cannot store the method's changes, because a message that an interceptor has sent in TransactionCommitting was never "
                 + "saved, or was rolled back with a later transaction. Call SaveChanges in the interceptor, after the send.");
         }
 
+        outbox?.ThrowIfMessageIsLost(context);
         if (_implicit is null)
         {
             return false;

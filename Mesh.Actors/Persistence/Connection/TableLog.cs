@@ -18,9 +18,9 @@ internal static partial class TableLog
         + "interceptors. The call's outcome is not affected")]
     public static partial void ScopeDisposalFailed(this ILogger log, Exception exception, string service);
 
-    [LoggerMessage(2786, LogLevel.Warning, "Earlier row or message was rolled back: '{Name}' of '{Service}' was added before a "
-        + "transaction or savepoint, but saved inside it. To keep it, call SaveChanges first. Otherwise, add it inside the transaction")]
-    public static partial void EarlierChangeRolledBack(this ILogger log, string name, string service);
+    [LoggerMessage(2786, LogLevel.Warning, "Earlier row was rolled back: a method of '{Service}' changed {Entity} before a transaction "
+        + "or savepoint, but saved the change inside it. To keep the change, call SaveChanges first. Otherwise, make it inside the transaction")]
+    public static partial void EarlierChangeRolledBack(this ILogger log, string entity, string service);
 
     [LoggerMessage(2787, LogLevel.Warning, "SendAsync ignores the open transaction of a DbContext: '{Method}' to '{Service}' is "
         + "delivered even if that transaction is rolled back. To join the transaction, send with db.Messages()")]

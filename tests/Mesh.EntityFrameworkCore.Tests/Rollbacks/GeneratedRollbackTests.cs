@@ -34,9 +34,19 @@ public sealed class GeneratedRollbackTests(RollbackChoiceTests.Clusters clusters
             return "a refused save";
         }
 
+        if (model.RefusedCommits.Keys.Any(step => step < script.CompletedSteps))
+        {
+            return "a refused commit";
+        }
+
         if (error is null)
         {
             return modeled;
+        }
+
+        if (error.Message.Contains("a rollback has undone the message", StringComparison.Ordinal))
+        {
+            return isInKey && model.HasLostMessage ? "" : model.RefusedCommits.GetValueOrDefault(script.CompletedSteps, "no error");
         }
 
         if (model.Refusals.TryGetValue(script.CompletedSteps, out var save) && error.Message.Contains("Cannot save Line", StringComparison.Ordinal))

@@ -22,7 +22,58 @@ public sealed class KeyRollbackReportTests(StockFixture fixture) : IClassFixture
         await Stock.Get(key).Change();
 
         await Stock.AssertStoredAsync(key, count: 1, rows: 0);
-        Mentions.Any(Stock.Log, "Earlier row or message was rolled back", "'Line' of 'stock'");
+        Mentions.Any(Stock.Log, "Earlier row was rolled back", "'stock' changed Line");
+    }
+
+    [PostgresTheory]
+    [InlineData("commits", 1)]
+    [InlineData("saves first", 1)]
+    [InlineData("does not save", 1)]
+    [InlineData("sends inside", 0)]
+    public async Task Transaction_LosesNoEarlierMessage_Succeeds(string variant, int messages)
+    {
+        var key = Stock.Scripts.Add(async run =>
+        {
+            if (variant != "sends inside")
+            {
+                Send(run);
+            }
+
+            await (variant == "saves first" ? run.Db.SaveChangesAsync() : Task.CompletedTask);
+            await using var transaction = await run.Db.Database.BeginTransactionAsync();
+            if (variant == "sends inside")
+            {
+                Send(run);
+                await transaction.CreateSavepointAsync("inner");
+                await run.Db.SaveChangesAsync();
+                await transaction.RollbackToSavepointAsync("inner");
+            }
+
+            await (variant == "does not save" ? Task.CompletedTask : run.Db.SaveChangesAsync());
+            await (variant == "commits" ? transaction.CommitAsync() : transaction.RollbackAsync());
+        });
+
+        await Stock.Get(key).Change();
+
+        Assert.Equal((1, messages), (await Stock.Get(key).GetCount(), await CountMessagesAsync(key)));
+    }
+
+    [PostgresFact]
+    public async Task Rollback_UndoesAnEarlierMessageOfABackgroundRun_RetriesTheRun()
+    {
+        var key = Stock.Scripts.Add(async run =>
+        {
+            run.AddLine();
+            Send(run);
+            await using var transaction = await run.Db.Database.BeginTransactionAsync();
+            await run.Db.SaveChangesAsync();
+            await (run.Attempt == 1 ? transaction.RollbackAsync() : transaction.CommitAsync());
+        });
+
+        await Stock.Get(key).SendChanges(1);
+
+        await Stock.AssertEventuallyStoredAsync(key, count: 1);
+        Assert.Equal((2, 1), (Stock.Scripts.CountAttempts(key), await CountMessagesAsync(key)));
     }
 
     [PostgresFact]

@@ -68,25 +68,55 @@ public sealed class OutboxRollbackTests(SharedPostgres postgres) : IClassFixture
     }
 
     [PostgresFact]
-    public async Task RollbackToSavepoint_UnsavedMessages_DiscardsTheLaterAndWarnsOfALostEarlierMessage()
+    public async Task RollbackToSavepoint_UnsavedMessages_DiscardsOnlyTheLaterMessage()
     {
         await using var app = await StartAsync();
         var db = app.CreateContext();
         await using var transaction = await db.Database.BeginTransactionAsync();
-        Send(db, "lost");
-        await transaction.CreateSavepointAsync("first");
-        await db.SaveChangesAsync();
-        await transaction.RollbackToSavepointAsync("first");
         Send(db, "before");
-        await transaction.CreateSavepointAsync("second");
+        await transaction.CreateSavepointAsync("item");
         Send(db, "after");
-        await transaction.RollbackToSavepointAsync("second");
+        await transaction.RollbackToSavepointAsync("item");
 
         await db.SaveChangesAsync();
         await transaction.CommitAsync();
 
         await app.ExpectAsync("a", "before");
-        Mentions.Any(app.Log, "Earlier row or message was rolled back", "journal");
+    }
+
+    [PostgresFact]
+    public async Task RollbackToSavepoint_UndoesAnEarlierMessage_RefusesOnlyThatTransaction()
+    {
+        await using var app = await StartAsync();
+        var db = app.CreateContext();
+        await using (var own = await db.Database.BeginTransactionAsync())
+        {
+            await LoseMessageAsync();
+            var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => own.CommitAsync());
+            Mentions.All(refusal.Message, "a rollback has undone the message", "journal", "CreateSavepoint");
+        }
+
+        await db.Database.OpenConnectionAsync();
+        await using (var foreign = await db.Database.GetDbConnection().BeginTransactionAsync())
+        await using (await db.Database.UseTransactionAsync(foreign))
+        {
+            var refusal = await Assert.ThrowsAsync<InvalidOperationException>(LoseMessageAsync);
+            Mentions.All(refusal.Message, "a rollback has undone the message");
+        }
+
+        await using var next = await db.Database.BeginTransactionAsync();
+        Send(db, "next");
+        await db.SaveChangesAsync();
+        await next.CommitAsync();
+        await app.ExpectAsync("a", "next");
+
+        async Task LoseMessageAsync()
+        {
+            Send(db, "lost");
+            await db.Database.CurrentTransaction!.CreateSavepointAsync("item");
+            await db.SaveChangesAsync();
+            await db.Database.CurrentTransaction!.RollbackToSavepointAsync("item");
+        }
     }
 
     [PostgresFact]

@@ -43,19 +43,30 @@ public sealed class RollbackChoiceTests(RollbackChoiceTests.Clusters clusters) :
         }));
 
     [PostgresTheory]
-    [InlineData(Restore, "count 1, rows '', messages 0")]
-    [InlineData(Keep, "count 1, rows '', messages 0")]
-    public async Task Rollback_UndoesAnEarlierMessage_KeepsTheEarlierStateAndWarns(string choice, string expected)
+    [InlineData(Restore, false)]
+    [InlineData(Restore, true)]
+    [InlineData(Keep, false)]
+    public async Task Rollback_UndoesAnEarlierMessage_FailsTheCall(string choice, bool clears)
     {
-        Assert.Equal(expected, await RunAsync(choice, async run =>
+        var stock = clusters[choice];
+        var key = stock.Scripts.Add(async run =>
         {
-            AddToCount(run, 1);
             Send(run.Db.Messages(), run.Key);
-            await using var transaction = await run.Db.Database.BeginTransactionAsync();
-            await run.SaveLineAsync();
-        }));
+            await using (await run.Db.Database.BeginTransactionAsync())
+            {
+                await run.SaveLineAsync();
+            }
 
-        Mentions.Any(clusters[choice].Log, "Earlier row or message was rolled back", "jornal");
+            if (clears)
+            {
+                run.Db.ChangeTracker.Clear();
+            }
+        });
+
+        var failure = await Assert.ThrowsAsync<MeshException>(async () => await stock.Get(key).Change());
+
+        Mentions.All(failure.Message, "a rollback has undone the message", "jornal", "SaveChanges before BeginTransaction");
+        Assert.Equal("count 0, rows '', messages 0", await DescribeAsync(stock, key));
     }
 
     [PostgresTheory]

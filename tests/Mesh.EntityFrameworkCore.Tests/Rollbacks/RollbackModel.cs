@@ -36,7 +36,7 @@ internal sealed record Step(Operation Operation, int Id = 0, int Version = 0)
 internal sealed record SaveRefusal(bool IsRequired, string Committed);
 
 /// <summary>What a script must store: all that no rollback covers, except as <c>ef-core.md</c> and <c>transactions.md</c> say.</summary>
-internal sealed class RollbackModel(OnRollback rule)
+internal sealed class RollbackModel(OnRollback rule, bool isInKey)
 {
     public const int Invalid = -1;
 
@@ -44,6 +44,7 @@ internal sealed class RollbackModel(OnRollback rule)
     private readonly Dictionary<int, int> _rows = []; // the versions of the unsaved rows
     private readonly List<int> _messages = []; // unsaved
     private readonly HashSet<int> _tried = []; // the messages that a save has tried to store
+    private readonly HashSet<int> _accepted = []; // the messages that the context shows as stored
     private readonly HashSet<int> _rolledBackRows = [];
     private readonly HashSet<int> _rowsWithoutMessages = [];
     private readonly List<Frame> _frames = [];
@@ -66,6 +67,12 @@ internal sealed class RollbackModel(OnRollback rule)
 
     /// <summary>Whether a key's method has left changes that Mesh cannot tell from those of a rollback.</summary>
     public bool MayBeRefused { get; private set; }
+
+    /// <summary>Whether a rollback has undone a message from before its savepoint, so that the enclosing commit must fail.</summary>
+    public bool HasLostMessage { get; private set; }
+
+    /// <summary>The commits that Mesh refuses outside a key for a lost message, by the index of their step, with what is stored then.</summary>
+    public Dictionary<int, string> RefusedCommits { get; } = [];
 
     public void Apply(Step step)
     {
@@ -101,9 +108,14 @@ internal sealed class RollbackModel(OnRollback rule)
                 (_hasDiscardedMessages, _tracksUndoneRows) = (false, false);
                 break;
             case Operation.Begin or Operation.CreateSavepoint:
-                _frames.Add(new(_written.Count, [.. _rows.Keys], [.. _messages]));
+                _frames.Add(new(_written.Count, [.. _rows.Keys], [.. _messages], HasLostMessage));
                 break;
             case Operation.Commit or Operation.ReleaseSavepoint:
+                if (step.Operation == Operation.Commit && HasLostMessage && !isInKey)
+                {
+                    RefusedCommits[_steps] = Format(_written[.._frames[0].Written]);
+                }
+
                 _frames.RemoveRange(step.Id, Depth - step.Id);
                 break;
             default:
@@ -123,7 +135,7 @@ internal sealed class RollbackModel(OnRollback rule)
         _rolledBackRows.ToList().ForEach(row => _rows.Remove(row));
         var isOrphanSaved = _rowsWithoutMessages.Overlaps(_rows.Keys);
         Save(accepts: true);
-        return isOrphanSaved ? "a refusal" : Format(_written);
+        return isOrphanSaved || HasLostMessage ? "a refusal" : Format(_written);
     }
 
     private static string Format(List<string> written) => string.Join(' ', written.Order(StringComparer.Ordinal));
@@ -140,6 +152,7 @@ internal sealed class RollbackModel(OnRollback rule)
         _written.AddRange([.. _rows.Select(row => $"row{row.Key}v{row.Value}"), .. _messages.Select(message => $"message{message}")]);
         if (accepts)
         {
+            _accepted.UnionWith(_messages);
             _rows.Clear();
             _messages.Clear();
         }
@@ -148,6 +161,7 @@ internal sealed class RollbackModel(OnRollback rule)
     private void RollBack(Frame frame, bool isTransaction)
     {
         // The exception "unsaved before the savepoint": such rows and messages belong to the save that writes them.
+        HasLostMessage = (isInKey || !isTransaction) && (frame.HasLostMessage || _accepted.Overlaps(frame.Messages));
         var undone = _written[frame.Written..];
         _written.RemoveRange(frame.Written, undone.Count);
         _tracksUndoneRows |= undone.Exists(name => name.StartsWith("row", StringComparison.Ordinal));
@@ -168,5 +182,5 @@ internal sealed class RollbackModel(OnRollback rule)
         _rolledBackRows.UnionWith(isTransaction ? _rows.Keys.Except(frame.Rows) : []);
     }
 
-    private sealed record Frame(int Written, HashSet<int> Rows, HashSet<int> Messages);
+    private sealed record Frame(int Written, HashSet<int> Rows, HashSet<int> Messages, bool HasLostMessage);
 }

@@ -18,7 +18,7 @@ internal sealed class RollbackScript
 
     public RollbackScript(int seed, bool isInKey, OnRollback rule)
     {
-        (_random, Model) = (new(seed), new(rule));
+        (_random, Model) = (new(seed), new(rule, isInKey));
         _clearsAfterRollbacks = seed % 2 == 0; // as the manual says; most other scripts are refused
         for (var count = _random.Next(5, 16); count > 0; count--)
         {

@@ -42,9 +42,6 @@ internal readonly record struct TopicMessage
     /// <summary>When the topic key was created, which tells its lifetimes apart; 0 if the sender does not know it.</summary>
     public long Since { get; init; }
 
-    /// <summary>Whether a listening node asks if the key may reuse its numbers. Older nodes neither ask, nor can read the answer.</summary>
-    public bool AsksForReuse { get; init; }
-
     /// <summary>An event as JSON.</summary>
     public ReadOnlyMemory<byte> Value { get; init; }
 
@@ -69,7 +66,6 @@ internal readonly record struct TopicMessage
                     : name.ValueTextEquals("key"u8) ? message with { Key = reader.GetString() }
                     : name.ValueTextEquals("number"u8) ? message with { Number = reader.GetInt64() }
                     : name.ValueTextEquals("since"u8) ? message with { Since = reader.GetInt64() }
-                    : name.ValueTextEquals("reuse"u8) ? message with { AsksForReuse = reader.GetBoolean() }
                     : message;
                 reader.Skip();
                 message = name.ValueTextEquals("value"u8) ? message with { Value = json[start..(int)reader.BytesConsumed] } : message;
@@ -107,11 +103,6 @@ internal readonly record struct TopicMessage
             if (Since != 0)
             {
                 writer.WriteNumber("since"u8, Since);
-            }
-
-            if (AsksForReuse)
-            {
-                writer.WriteBoolean("reuse"u8, true);
             }
 
             if (!Value.IsEmpty)

@@ -184,19 +184,8 @@ public sealed class MeshQuery<TState> : IAsyncEnumerable<KeyValuePair<string, TS
     private MeshQuery<TState> WithOrder(string member, bool isDescending) =>
         With(_query with { OrderBy = member, Descending = isDescending });
 
-    private async ValueTask<ReadOnlyMemory<byte>> SendAsync(QueryDocument query, CancellationToken cancellationToken)
-    {
-        query = _sender.IsForView ? query with { Where = [.. query.Where ?? [], QueryView.IsPresent] } : query;
-        try
-        {
-            return await _sender.SendAsync(query, cancellationToken).ConfigureAwait(false);
-        }
-        catch (MeshException exception)
-            when (exception.Message.Contains(QueryDocument.SyntaxError, StringComparison.Ordinal) && query.ToFirstVersion() is { } older)
-        {
-            return await _sender.SendAsync(older, cancellationToken).ConfigureAwait(false);
-        }
-    }
+    private ValueTask<ReadOnlyMemory<byte>> SendAsync(QueryDocument query, CancellationToken cancellationToken) =>
+        _sender.SendAsync(_sender.IsForView ? query with { Where = [.. query.Where ?? [], QueryView.IsPresent] } : query, cancellationToken);
 
     /// <summary>Returns the JSON names of the members of the caller's type if no item has any of them; otherwise null.</summary>
     private string[]? FindMembersIfAllMissing(JsonElement items)

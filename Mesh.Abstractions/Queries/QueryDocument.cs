@@ -10,9 +10,6 @@ internal sealed record QueryDocument
     public const int DefaultLimit = 100;
     public const int MaxLimit = 1_000;
 
-    /// <summary>The words with which a node of any release refuses a query that has a member it does not know.</summary>
-    public const string SyntaxError = "The query is invalid at";
-
     /// <summary>An unknown member is an error, because a misspelled condition would otherwise return more keys.</summary>
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
@@ -55,15 +52,6 @@ internal sealed record QueryDocument
     /// <exception cref="JsonException">The JSON is not a query.</exception>
     public static QueryDocument Parse(ReadOnlySpan<byte> json) =>
         json.IsEmpty ? new() : JsonSerializer.Deserialize<QueryDocument>(json, Json) ?? throw new JsonException("The query is null.");
-
-    /// <summary>Returns the query without the members that release 1.3 refuses; null if it has none of them.</summary>
-    public QueryDocument? ToFirstVersion() => ExpectedMembers is null && Where?.Any(condition => condition.Exact is not null) != true
-        ? null
-        : this with
-        {
-            ExpectedMembers = null,
-            Where = Where?.Select(condition => new QueryCondition(condition.Member, condition.Op, condition.Value)).ToArray(),
-        };
 
     public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, Json);
 }

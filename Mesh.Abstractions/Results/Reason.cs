@@ -127,7 +127,7 @@ public enum Reason : byte
     Forbidden = 26,
 
     /// <summary>
-    /// The call has a request context that its node cannot use, because the node runs an older version of Mesh or of the application. The
+    /// The call has a request context that its node cannot use, because the node runs an older version of the application. The
     /// outcome is <see cref="Outcome.Rejected"/>.
     /// </summary>
     ContextUnsupported = 27,

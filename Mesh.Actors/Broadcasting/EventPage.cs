@@ -25,10 +25,7 @@ internal sealed record EventPage(long Since, long From, LiveEvent[] Events)
     /// <summary>The number that precedes the first event, or the next page if there are no events.</summary>
     public long Start => Events.Length > 0 ? Events[0].Number - 1 : From;
 
-    /// <summary>
-    /// Whether the key can lose its state, so that a number alone does not identify an event. Set only in reply to
-    /// <see cref="TopicMessage.AsksForReuse"/>.
-    /// </summary>
+    /// <summary>Whether the key can lose its state, so that a number alone does not identify an event.</summary>
     public bool MayReuseNumbers { get; init; }
 
     /// <summary>Reads a page; null if the bytes are not a valid page.</summary>

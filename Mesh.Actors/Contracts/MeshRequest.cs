@@ -20,12 +20,9 @@ public sealed record MeshRequest(string Service, string? Key, ReadOnlyMemory<byt
     /// to the same routing actor. The requests of one sender then take effect in order, also across a failover.
     /// </summary>
     /// <remarks>
-    /// <para>
     /// Only a request that has ended as <see cref="Outcome.Unknown"/> can take effect after later requests. The wait counts toward a
     /// <see cref="RequestOptions.Deadline"/> that you set, and the default deadline begins after the wait. Beyond the service's
     /// <c>mailbox-limit</c> or <c>queue-limit</c>, the request is rejected as <see cref="Reason.Overloaded"/>.
-    /// </para>
-    /// <para>A node before 1.9.0 cannot read such a request from a <c>ClusterClient</c>. Upgrade all nodes before you send one that way.</para>
     /// </remarks>
     public bool KeepOrder { get; init; }
 
@@ -33,8 +30,7 @@ public sealed record MeshRequest(string Service, string? Key, ReadOnlyMemory<byt
     /// The trace context of the request. Set it if the message travels to another process, for example through a <c>ClusterClient</c>.
     /// </summary>
     /// <remarks>
-    /// If the value is null, Mesh uses the activity that was current when the request was created, but only on the same node. A node whose
-    /// release does not have this property cannot read a request with a trace context. Upgrade all nodes before you set it.
+    /// If the value is null, Mesh uses the activity that was current when the request was created, but only on the same node.
     /// </remarks>
     public ActivityContext? Trace { get; init; }
 

@@ -9,9 +9,6 @@ internal sealed record PeerStatus(NodeIdentity Node)
 {
     public ReplicaStatus Status { get; init; } = ReplicaStatus.None;
 
-    /// <summary>The problems for which the peer's release uses a stand-in. Release 1.8 knows only a starved pool, and older releases none.</summary>
-    public ReplicaProblem KnownProblems { get; init; }
-
     /// <summary>When a ping or a pong last showed that the status is current, as monotonic time; null if none has.</summary>
     public TimeSpan? ConfirmedAt { get; init; }
 

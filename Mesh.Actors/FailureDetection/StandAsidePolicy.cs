@@ -41,11 +41,6 @@ internal readonly record struct StandAsidePolicy(TimeSpan PingInterval)
 
     private NodeIdentity[] FindStandIns(ReplicaProblem cause, bool isAside, IReadOnlyCollection<PeerStatus> peers, TimeSpan now)
     {
-        if (peers.Any(peer => !peer.KnownProblems.HasFlag(cause)))
-        {
-            return []; // that peer would keep calling this replica, or would not respect its held keys
-        }
-
         var policy = this;
         NodeIdentity[] standIns =
         [

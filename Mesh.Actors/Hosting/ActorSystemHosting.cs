@@ -32,8 +32,7 @@ internal static class ActorSystemHosting
 
         services.AddSingleton<ActorSystemSettings>();
         services.AddSingleton(provider => new AllowedMessages(builder.MessageTypes, provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh")));
-        services.AddSingleton(provider => new ClusterToolCheck(
-            provider.GetRequiredService<MeshRuntime>().Node.Log, isReplica, hasConfigureAkka: builder.AkkaCallbacks is not null));
+        services.AddSingleton(provider => new ClusterToolCheck(provider.GetRequiredService<MeshRuntime>().Node.Log, isReplica));
         services.AddHostedService(_ => new AkkaHostCheck(services));
         services.AddAkka(AkkaConfig.SystemName, Configure);
         services.ConfigureActorSystem();

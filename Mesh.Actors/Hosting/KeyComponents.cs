@@ -90,7 +90,7 @@ internal static class KeyComponents
         return new(poolSize => configured ?? ConnectionBudget.GetDefaultLimit(
             poolSize,
             connection.IsOpen ? connection.Store.ApplicationTables?.ServerConnections : null,
-            getView().Members.Count(static member => member.KnowsKeyMetadata), // the role of nodes with stored services
+            getView().Members.Count(static member => member.StoresState),
             connection.IsOpen ? connection.Store.ApplicationTables?.RemainingConnections : null))
         {
             Log = GetNode(provider).ThrottledLog,

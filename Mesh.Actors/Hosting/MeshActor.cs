@@ -31,18 +31,12 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
     {
         (_runtime, _features) = (runtime, features);
         var applications = new ApplicationMonitor(runtime.Node);
-        var roles = runtime.Options.HasCompactRoles ? new CompactRolesMonitor(runtime.Node, runtime.End) : null;
         Receive<MeshView>(view =>
         {
             _runtime.ManagedNode.StatusCounts.Update(_runtime.View.Members, view.Members);
             _runtime.State.View = view;
             _viewReceivers.ForEach(child => child.Tell(view));
             applications.Update(view);
-            roles?.Update(view);
-            if (NameRoleMonitor.FindError(view) is { } error)
-            {
-                _runtime.End(ExitCode.BadConfiguration, error);
-            }
         });
         Receive<AlarmsOf>(OnAlarms);
         Receive<PollAlarms>(_ => OnPollAlarms());
@@ -159,9 +153,6 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
             {
                 Database = _runtime.Connection is { IsOpen: true } connection ? connection.Store.Id : null,
                 ClusterName = node.ClusterName,
-                ReadsCompactRoles = true,
-                ReadsNameRoles = true,
-                HasNameRole = options.HasNameRole,
             };
             Context.ActorOf(GetBootstrapProps(self), BootstrapActor.Name);
         }

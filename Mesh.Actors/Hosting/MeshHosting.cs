@@ -119,9 +119,7 @@ public static class MeshHosting
             throw new MeshConfigurationException(unfit);
         }
 
-        options = options.Node.IsReplica
-            ? options
-            : options with { Node = WithStoredVoters(options.Node), HasNameRole = options.HasApplicationActors && ClusterTools.HasSharding };
+        options = options.Node.IsReplica ? options : options with { Node = WithStoredVoters(options.Node) };
         if (!NodeOptionsReader.IsLoopback(options.Node.Hostname)) // it was checked with the seeds, and the stored voters may be this node alone
         {
             options = options with { Formation = options.Formation with { Alone = false } };

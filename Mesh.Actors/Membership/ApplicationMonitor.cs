@@ -68,7 +68,7 @@ internal sealed class ApplicationMonitor(NodeContext node)
         self.Application is { } own && member.Application is { } other && own != other
         && (self.ClusterName is null || self.ClusterName != member.ClusterName);
 
-    /// <summary>Members of a release before 1.4.0 do not check the name of a joining node.</summary>
+    /// <summary>Two nodes with different names can join a cluster without a name at the same time.</summary>
     private static string? FindOtherClusterName(MeshMember self, MeshView view) =>
         self.ClusterName is { } own && view.Members.FirstOrDefault(member => (member.ClusterName ?? own) != own) is { } other
             ? $"mesh.cluster.name is {own} on {self.Name}, but {other.ClusterName} on {other.Name}"

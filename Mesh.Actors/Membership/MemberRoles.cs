@@ -7,10 +7,7 @@ using Mesh.Primitives;
 
 namespace Mesh.Membership;
 
-/// <summary>
-/// Reads a member's services and settings from its Akka roles, and its name from a role or from its version. <see cref="NodeRoles"/>
-/// and <see cref="MemberVersion"/> write them.
-/// </summary>
+/// <summary>Reads a member's name, services and settings from its Akka roles. <see cref="NodeRoles"/> lists them.</summary>
 internal static class MemberRoles
 {
     /// <summary>Reads a member from Akka's gossip. Invalid roles and names count as missing: the node runs another version.</summary>
@@ -22,9 +19,7 @@ internal static class MemberRoles
         UniqueAddress node, MemberStatus status, bool reachable, IEnumerable<string> unsorted, string appVersion)
     {
         var roles = CompactRoles.Unpack(unsorted).Order(StringComparer.Ordinal).ToImmutableArray();
-        var (version, name) = After(roles, NodeRoles.NamePrefix) is [var named, ..] && NodeIdentity.IsName(named)
-            ? (appVersion, named)
-            : MemberVersion.Read(appVersion);
+        var name = After(roles, NodeRoles.NamePrefix).FirstOrDefault(NodeIdentity.IsName);
         return new MeshMember(
             name ?? $"{node.Address.Host}:{node.Address.Port}",
             node,
@@ -35,7 +30,7 @@ internal static class MemberRoles
             Number(roles, NodeRoles.WeightPrefix, 1, RingMember.MaxWeight) ?? 1,
             Number(roles, NodeRoles.DataPortPrefix, 1, ushort.MaxValue) ?? 0,
             roles.Contains(NodeRoles.Voter),
-            version);
+            appVersion);
     }
 
     /// <summary>See <see cref="MeshMember.ReadLease"/>.</summary>

@@ -70,11 +70,4 @@ internal static partial class MembershipLog
         "Removing a dead member: {Member} has been unreachable for {Seconds} s, and has not written its row in the table mesh_node in "
         + "that time. Check why its process has stopped.")]
     public static partial void DeadMemberDowned(this ILogger log, string member, double seconds);
-
-    [LoggerMessage(
-        1217,
-        LogLevel.Error,
-        "A member cannot see this node's services: {Member} runs a release before Mesh 1.8.0, and this node has "
-        + "mesh.cluster.compact-roles = on. Calls can fail. Stop that member, and turn the setting off on all nodes before you go back.")]
-    public static partial void CompactRolesUnreadable(this ILogger log, string member);
 }

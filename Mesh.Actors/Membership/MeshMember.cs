@@ -47,41 +47,32 @@ public sealed record MeshMember(
     /// <summary>Whether this member delivers the messages and reminders of that service's keys.</summary>
     internal bool DeliversMailOf(string service) => RolesAfter(NodeRoles.MailPrefix).Contains(service);
 
+    /// <summary>Whether this member keeps the state of any service in a store.</summary>
+    internal bool StoresState => !RolesAfter(NodeRoles.DurablePrefix).Values.IsEmpty;
+
+    /// <summary>Whether this member delivers the stored messages and reminders of any service.</summary>
+    internal bool DeliversMail => !RolesAfter(NodeRoles.MailPrefix).Values.IsEmpty;
+
     /// <summary>The services whose state or messages this member keeps in a store.</summary>
     internal IEnumerable<string> StoredServices => Services.Where(service => StoresStateOf(service) || DeliversMailOf(service));
 
     /// <summary>The version of the store's tables that it knows: 2 if its release is 0.9.0 or earlier.</summary>
     internal int TablesVersion => MemberRoles.TablesVersionOf(Roles);
 
-    /// <summary>The version of that service's state on this member; null if it has none, or its release predates that role.</summary>
+    /// <summary>The version of that service's state on this member; null if it has none.</summary>
     internal string? StateVersionOf(string service) => RolesAfter(NodeRoles.StatePrefix).Find(service);
 
-    /// <summary>Identifies its store: equal on nodes that share one. Null if its state is in memory, or its version is 0.6.0.</summary>
+    /// <summary>Identifies its store: equal on nodes that share one. Null if its state is in memory.</summary>
     internal string? Store => FindRole(NodeRoles.StorePrefix);
 
-    /// <summary>The duration of its <see cref="Membership.ReadLease"/>; null if it has none, or its release predates read leases.</summary>
+    /// <summary>The duration of its <see cref="Membership.ReadLease"/>; null if it has none.</summary>
     internal TimeSpan? ReadLease => MemberRoles.ReadLeaseOf(Roles);
 
-    /// <summary>Whether it has voters confirm its claims and its reads from memory. Releases before 1.2.0 don't say so.</summary>
+    /// <summary>Whether it has voters confirm its claims and its reads from memory.</summary>
     internal bool ConfirmsReads => HasRole(NodeRoles.ConfirmsReads);
-
-    /// <summary>Whether it records the subscriptions and the expiry of stored keys. Releases before 1.3.0 don't.</summary>
-    internal bool KnowsKeyMetadata => HasRole(NodeRoles.KeyMetadata);
-
-    /// <summary>Whether it accepts continuation tokens that are bound to the conditions of a query. Releases before 1.4.0 don't.</summary>
-    internal bool ChecksTokenConditions => HasRole(NodeRoles.QueryTokens);
-
-    /// <summary>Whether the member reads the pauses and the changed limits from its store. Releases up to 1.6.0 do not.</summary>
-    internal bool HonorsPauses => HasRole(NodeRoles.Pauses);
-
-    /// <summary>Whether the keys of the member leave a job alone that a worker has leased.</summary>
-    internal bool HonorsJobLeases => HasRole(NodeRoles.JobLeases);
 
     /// <summary>Whether the member runs in replica mode.</summary>
     internal bool IsReplica => HasRole(NodeRoles.Replica);
-
-    /// <summary>Whether the member wakes the workflow instances that wait in the store. Releases up to 1.5.0 do not.</summary>
-    internal bool ReadsWorkflowQueues => HasRole(NodeRoles.WorkflowQueues);
 
     /// <summary>Returns how many starts of a workflow the member takes at a time; null if it does not pace that service.</summary>
     internal int? FindConcurrentStarts(string service) => MemberRoles.FindConcurrentStarts(Roles, service);
@@ -89,7 +80,7 @@ public sealed record MeshMember(
     /// <summary>The member's <c>mesh.cluster.name</c>; null if it has none.</summary>
     internal string? ClusterName => FindRole(NodeRoles.ClusterNamePrefix);
 
-    /// <summary>The name of the member's application; null if the member has seeds, or runs a release before 1.4.0.</summary>
+    /// <summary>The name of the member's application; null if the member has seeds.</summary>
     internal string? Application => FindRole(NodeRoles.ApplicationPrefix);
 
     /// <summary>A number that is different for each start of the node.</summary>

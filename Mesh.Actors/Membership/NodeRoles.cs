@@ -59,21 +59,6 @@ internal static class NodeRoles
     /// <summary>The role of a node with durable services and <c>mesh.lease.confirm-reads</c>.</summary>
     internal const string ConfirmsReads = "confirm-reads:on";
 
-    /// <summary>The role of a node with durable services: see <see cref="MeshMember.KnowsKeyMetadata"/>.</summary>
-    internal const string KeyMetadata = "mesh-key-metadata:1";
-
-    /// <summary>The role of a node with durable services: see <see cref="MeshMember.ReadsWorkflowQueues"/>.</summary>
-    internal const string WorkflowQueues = "mesh-workflow-queues:1";
-
-    /// <summary>The role of a node with durable services: see <see cref="MeshMember.ChecksTokenConditions"/>.</summary>
-    internal const string QueryTokens = "mesh-query-tokens:2";
-
-    /// <summary>The role of a node with stored background work: see <see cref="MeshMember.HonorsPauses"/>.</summary>
-    internal const string Pauses = "mesh-pauses:1";
-
-    /// <summary>The role of a node with stored background work: see <see cref="MeshMember.HonorsJobLeases"/>.</summary>
-    internal const string JobLeases = "mesh-jobs:1";
-
     /// <summary>The prefix of the role with a durable service's name, a colon, and the version of its state's type.</summary>
     internal const string StatePrefix = "state-version:";
 
@@ -109,17 +94,8 @@ internal static class NodeRoles
     /// <summary>The prefix of the role that contains other roles: see <see cref="CompactRoles"/>.</summary>
     internal const string CompactPrefix = "mesh-compact:";
 
-    /// <summary>The role of a node that understands <see cref="CompactPrefix"/>.</summary>
-    internal const string ReadsCompact = "mesh-roles:2";
-
-    /// <summary>The role of a node with <c>mesh.cluster.compact-roles</c>.</summary>
-    internal const string WritesCompact = "mesh-roles:compact";
-
-    /// <summary>The prefix of the role with the node's name, if that name is not in its <see cref="MemberVersion"/>.</summary>
+    /// <summary>The prefix of the role with the node's name.</summary>
     internal const string NamePrefix = "mesh-name:";
-
-    /// <summary>The role of a node that understands <see cref="NamePrefix"/>.</summary>
-    internal const string ReadsNames = "mesh-names:2";
 
     private static readonly ImmutableArray<string> Prefixes =
     [
@@ -130,9 +106,7 @@ internal static class NodeRoles
 
     /// <summary>Returns whether a role is reserved for Mesh.</summary>
     public static bool IsReserved(string role) =>
-        role is Voter or ConfirmsReads or KeyMetadata or QueryTokens or WorkflowQueues or Pauses or JobLeases or Replica
-            or ReadsCompact or WritesCompact or ReadsNames
-        || Prefixes.Any(prefix => role.StartsWith(prefix, StringComparison.Ordinal));
+        role is Voter or ConfirmsReads or Replica || Prefixes.Any(prefix => role.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>
     /// Returns whether the node is a voter. Unless the voters were changed, a node is a voter if it is one of its own seeds or has no

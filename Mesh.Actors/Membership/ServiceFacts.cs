@@ -13,8 +13,6 @@ internal sealed class ServiceFacts
         var (name, members) = (service.Name, service.Members);
         AnyStoresState = members.Any(member => member.StoresStateOf(name));
         AllDeliverMail = members.All(member => member.DeliversMailOf(name));
-        AllHonorJobLeases = members.All(member => member.HonorsJobLeases);
-        AllKnowKeyMetadata = members.All(member => member.KnowsKeyMetadata);
         HasMixedStateVersions = members.Select(member => member.StateVersionOf(name)).Distinct().Count() > 1;
         MailNodes = members.Where(member => member.Reachable && member.DeliversMailOf(name))
             .Select(member => member.Name)
@@ -26,13 +24,9 @@ internal sealed class ServiceFacts
 
     public bool AllDeliverMail { get; }
 
-    public bool AllHonorJobLeases { get; }
-
-    public bool AllKnowKeyMetadata { get; }
-
     public bool HasMixedStateVersions { get; }
 
-    /// <summary>The sorted names of the reachable members that deliver the service's mail. Nodes of release 0.6.0 deliver none.</summary>
+    /// <summary>The sorted names of the reachable members that deliver the service's mail.</summary>
     public string[] MailNodes { get; }
 
     public static ServiceFacts Get(ServiceView service) => Cache.GetValue(service, static view => new ServiceFacts(view));

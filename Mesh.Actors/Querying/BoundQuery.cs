@@ -50,7 +50,6 @@ internal sealed class BoundQuery
         if (!string.IsNullOrEmpty(document.ContinuationToken))
         {
             _after = ContinuationToken.Parse(OrderAndConditions, document.ContinuationToken)
-                ?? ContinuationToken.Parse(Order, document.ContinuationToken)
                 ?? throw Invalid("The continuation token is invalid, or belongs to another query. Start again without a token.");
         }
 
@@ -67,11 +66,10 @@ internal sealed class BoundQuery
 
     public int Limit => _document.Limit ?? QueryDocument.DefaultLimit;
 
-    /// <summary>What a token of release 1.3 is bound to.</summary>
-    private string Order => $"{_service} {_sortMember?.Definition} {_document.Descending} {_document.KeyPrefix}";
-
+    /// <summary>What a continuation token is bound to.</summary>
     private string OrderAndConditions =>
-        $"{Order}\0{string.Join('\0', _conditions.Select(condition => condition.Identity).Order(StringComparer.Ordinal))}";
+        $"{_service} {_sortMember?.Definition} {_document.Descending} {_document.KeyPrefix}\0"
+        + string.Join('\0', _conditions.Select(condition => condition.Identity).Order(StringComparer.Ordinal));
 
     public static MeshException Invalid(string text) => new("invalid-query", text, Outcome.Refused, Reason.Malformed);
 
@@ -93,10 +91,8 @@ internal sealed class BoundQuery
             .Aggregate(IndexRange.All(getId(member)), (all, range) => all.Intersect(range));
     }
 
-    /// <param name="position">The last position of the page.</param>
-    /// <param name="bindsConditions">False while the next page may be read by a node of release 1.3.</param>
-    public string CreateToken(QueryPosition position, bool bindsConditions) =>
-        ContinuationToken.Create(bindsConditions ? OrderAndConditions : Order, position);
+    /// <summary>Returns the token that continues after the last position of a page.</summary>
+    public string CreateToken(QueryPosition position) => ContinuationToken.Create(OrderAndConditions, position);
 
     private static void Validate(QueryDocument document)
     {
@@ -215,7 +211,7 @@ internal sealed class BoundQuery
 
         // Applications compute a bound such as "one day ago" again for each page, so a token stays valid when such a bound moves.
         var isMoving = member.Encoding.IsTime && condition.Op != QueryOperators.Equal
-            && (condition.Op != QueryOperators.NotEqual || operand is null); // release 1.4 issued such tokens for "not null"
+            && (condition.Op != QueryOperators.NotEqual || operand is null);
         var value = isMoving ? "" : Convert.ToHexString(member.Encoding.Encode(operand));
         return new(member, range, $"{member.Name} {condition.Op} {value}")
         {

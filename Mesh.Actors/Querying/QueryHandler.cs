@@ -54,7 +54,7 @@ internal sealed class QueryHandler(
         catch (JsonException exception)
         {
             throw BoundQuery.Invalid(
-                $"{QueryDocument.SyntaxError} {exception.Path ?? "$"}. It must be a JSON object with the optional members keyPrefix, "
+                $"The query is invalid at {exception.Path ?? "$"}. It must be a JSON object with the optional members keyPrefix, "
                 + "where, orderBy, descending, limit, continuationToken and count. Each condition has the members member, op and value.");
         }
     }

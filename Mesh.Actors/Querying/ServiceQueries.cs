@@ -18,7 +18,6 @@ internal sealed class ServiceQueries(
     StoreConnection connection,
     IStateAuthority authority,
     ActiveIndexes activeIndexes,
-    ServiceVersions versions,
     StateWarnings warnings)
 {
     private const int MaxPageBytes = 512 * 1024;
@@ -105,7 +104,7 @@ internal sealed class ServiceQueries(
         }
 
         json.WriteEndArray();
-        var token = page.HasMore ? query.CreateToken(page.Keys[^1].Position, versions.AllNodesCheckTokenConditions(service)) : null;
+        var token = page.HasMore ? query.CreateToken(page.Keys[^1].Position) : null;
         json.WriteString("continuationToken", token);
     }
 

@@ -11,9 +11,8 @@ internal sealed class ServiceQueriesFactory(
     StoreConnection connection,
     IStateAuthority authority,
     ActiveIndexes activeIndexes,
-    ServiceVersions versions,
     StateWarnings warnings)
 {
     public ServiceQueries Create(string service, Type state) =>
-        new(service, StateIndexes.Get(state, settings.Json), node, settings, connection, authority, activeIndexes, versions, warnings);
+        new(service, StateIndexes.Get(state, settings.Json), node, settings, connection, authority, activeIndexes, warnings);
 }

@@ -34,7 +34,6 @@ internal sealed class Dispatcher(TimeProvider clock, WaitingRequests waiting, De
     public void Dispatch(PendingRequest request, TimeSpan now, ServiceRoutes? known)
     {
         string? full = null; // the last node whose connection was full
-        string? outdated = null; // the last node that cannot receive the request's context
         for (; ; now = clock.Monotonic())
         {
             if (EndsBefore(request, now))
@@ -46,7 +45,7 @@ internal sealed class Dispatcher(TimeProvider clock, WaitingRequests waiting, De
             known = null;
             if (routes is null || Choose(routes, request, now) is not { Member: >= 0 } route)
             {
-                request.Complete(GetResultWithoutNode(request, full, outdated));
+                request.Complete(full is null ? RequestResults.NoNodeLeft(request) : RequestResults.OutboxFull(request, full));
                 return;
             }
 
@@ -74,12 +73,6 @@ internal sealed class Dispatcher(TimeProvider clock, WaitingRequests waiting, De
                 return;
             }
 
-            if (result == SendResult.ContextUnsupported && routes.IsStrictFor(request.Key))
-            {
-                request.Complete(RequestResults.ContextUnsupported(request, peer.Name));
-                return;
-            }
-
             if (result == SendResult.Dialling || routes.IsStrictFor(request.Key))
             {
                 // A change of the node or of the ring wakes it earlier; this is for a change that came just before it began to wait.
@@ -88,7 +81,6 @@ internal sealed class Dispatcher(TimeProvider clock, WaitingRequests waiting, De
             }
 
             full = result == SendResult.Full ? peer.Name : full;
-            outdated = result == SendResult.ContextUnsupported ? peer.Name : outdated;
             request.AddTried(peer.Name);
         }
     }
@@ -143,16 +135,6 @@ internal sealed class Dispatcher(TimeProvider clock, WaitingRequests waiting, De
         var route = routes.Choose(request.Key, request.Position, request.Tried, out var snapshot);
         decisions.Record(routes, new(request.Key, request.Position, request.Attempts + 1, request.Tried), route, snapshot, now);
         return route;
-    }
-
-    private static RequestResult GetResultWithoutNode(PendingRequest request, string? full, string? outdated)
-    {
-        if (full is not null)
-        {
-            return RequestResults.OutboxFull(request, full);
-        }
-
-        return outdated is null ? RequestResults.NoNodeLeft(request) : RequestResults.ContextUnsupported(request, outdated);
     }
 
     private static bool HasOtherThan(ICandidate one, PendingRequest request, ServiceRoutes routes)

@@ -121,15 +121,6 @@ internal static class RequestResults
         RetryAfter = RetryAfter,
     };
 
-    public static RequestResult ContextUnsupported(PendingRequest request, string peer) => Failed(request) ?? Of(request) with
-    {
-        Outcome = request.MayHaveRun ? Outcome.Unknown : Outcome.Rejected,
-        Reason = Reason.ContextUnsupported,
-        Node = peer,
-        Detail = $"the call has a request context, but {peer} runs a version of Mesh that would ignore it. Upgrade all nodes before you "
-            + "set a context.",
-    };
-
     public static RequestResult NotRepeatable(string service) => new()
     {
         Outcome = Outcome.Unknown,

@@ -9,7 +9,7 @@ namespace Mesh.Client;
 /// <summary>One call of a client, through as many gateways as it takes.</summary>
 /// <remarks>
 /// All attempts have the same request ID. After an attempt that may have run, the client cannot know whether the service would recognize
-/// that ID, so it sends <c>Mesh-Idempotent: required</c>, and the gateway decides. An older gateway rejects that value.
+/// that ID, so it sends <c>Mesh-Idempotent: required</c>, and the gateway decides.
 /// </remarks>
 internal sealed class GatewayCall
 {

@@ -18,8 +18,8 @@ internal static class QueryArguments
     /// <summary>Returns them as a JSON object. The service checks it as any other.</summary>
     /// <remarks>
     /// What this node doesn't know is passed on, because the node that answers may have a newer version of the service: true and false as
-    /// such, the rest as texts, from which numbers can be read. It comes first, as a node before 1.2.1 expects of <c>$next</c>, with which callers
-    /// ask for the next part of a stream.
+    /// such, the rest as texts, from which numbers can be read. That includes <c>$next</c>, with which callers ask for the
+    /// next part of a stream.
     /// </remarks>
     internal static bool TryRead(
         ContractMethod method, IQueryCollection query, out ReadOnlyMemory<byte> arguments, [NotNullWhen(false)] out string? fault)

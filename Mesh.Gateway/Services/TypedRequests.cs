@@ -32,8 +32,7 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
             return;
         }
 
-        // A node of release 1.2 would run an internal method. Names with a dollar sign are system calls, for which no filter runs.
-        // A node of release 1.3 would accept the name under which events are delivered.
+        // Names with a dollar sign are system calls, for which no filter runs. Events and internal methods are not for HTTP callers either.
         var contract = own.Find(service)?.Contract;
         if (method.StartsWith('$') || EventMethod.TopicOf(method) is not null || contract?.Find(method) is { IsInternal: true })
         {
@@ -137,7 +136,7 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
 
         if (known is null or { IsStream: true } && StreamRequest.Of(arguments.Span) is { } next)
         {
-            // A part can be read once: a second attempt would be refused, or skip items at a node before 1.2.1.
+            // A part can be read once: a second attempt would be refused.
             options = options with { Idempotent = false, PinnedTo = next.Node };
         }
 

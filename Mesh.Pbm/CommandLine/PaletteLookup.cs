@@ -9,14 +9,12 @@ internal static class PaletteLookup
     public static PaletteDescription Palette(IReadOnlyCollection<PaletteDescription> palettes, string? word) =>
         palettes.FirstOrDefault(p => p.Name == word) ?? throw Usage(word is null
             ? $"A palette is missing. Available palettes: {Names(palettes.Select(p => p.Name))}."
-            : word == "state" ? "This node does not support \"state\", which requires version 0.7.0 or later."
             : $"Unknown palette \"{word}\". Available palettes: {Names(palettes.Select(p => p.Name))}.");
 
     /// <exception cref="PbmException">The word is missing, or names no command of the palette.</exception>
     public static CommandDescription Command(PaletteDescription palette, string? word) =>
         palette.Commands.FirstOrDefault(c => c.Name == word) ?? throw Usage(word is null
             ? $"\"{palette.Name}\" needs a command: {Names(palette.Commands.Select(c => c.Name))}."
-            : (palette.Name, word) == ("mesh", "call") ? "This node does not support \"mesh call\", which requires version 0.6.0 or later."
             : $"The palette \"{palette.Name}\" has no command \"{word}\". "
                 + $"Available commands: {Names(palette.Commands.Select(c => c.Name))}.");
 

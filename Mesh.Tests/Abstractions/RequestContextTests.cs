@@ -11,7 +11,7 @@ namespace Mesh.Tests.Abstractions;
 public sealed class RequestContextTests
 {
     [Fact]
-    public void Add_ContextAtTheLimit_KeepsTheFormOfRelease13()
+    public void Add_ContextAtTheLimit_IsNotCompressed()
     {
         const string Frame = """{"identity":{"user":""}}""";
 
@@ -22,7 +22,7 @@ public sealed class RequestContextTests
     }
 
     [Fact]
-    public void Add_LargerContext_IsOneIdentityThatRelease13DoesNotKnow()
+    public void Add_LargerContext_IsOneCompressedIdentity()
     {
         var context = RequestContext.Add(Create(10_000), new("trace", identifiesCaller: false, "7"u8.ToArray()));
 

@@ -58,7 +58,6 @@ public sealed class ClientTests : IDisposable
     [Theory]
     [InlineData(504, "unknown", "not-repeatable")]
     [InlineData(403, "refused", "forbidden")]
-    [InlineData(400, "rejected", "invalid-header")] // a gateway of release 1.2
     public async Task ARetryThatTheGatewayDeclinesHasAnUnknownOutcome(int status, string outcome, string reason)
     {
         Script(Lost, () => Problem(status, outcome, reason));

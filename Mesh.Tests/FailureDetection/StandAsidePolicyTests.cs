@@ -10,11 +10,7 @@ public sealed class StandAsidePolicyTests
     private static readonly TimeSpan Now = TimeSpan.FromMinutes(1);
     private static readonly ReplicaProblem[] All = [ThreadPoolStarved, StoreLost, PortUnreachable, Draining];
 
-    private static readonly PeerStatus Healthy = new(new("peer", 1))
-    {
-        KnownProblems = ThreadPoolStarved | StoreLost | PortUnreachable | Draining,
-        ConfirmedAt = Now,
-    };
+    private static readonly PeerStatus Healthy = new(new("peer", 1)) { ConfirmedAt = Now };
 
     [Fact]
     public void Decide_OnlyThisReplicaHasAProblem_StandsAsideForThatProblem() =>
@@ -64,11 +60,6 @@ public sealed class StandAsidePolicyTests
 
         Assert.Equal(standIns, Policy.Decide(Suffer(ThreadPoolStarved), None, peers, Now).StandIns.Length);
     }
-
-    [Fact]
-    public void Decide_PeerRunsRelease18_StandsAsideOnlyForAStarvedPool() => Assert.Equal(
-        [ThreadPoolStarved, None, None, None],
-        All.Select(problem => Decide(Suffer(problem), None, Healthy, Healthy with { KnownProblems = ThreadPoolStarved })));
 
     [Fact]
     public void Decide_RecoveryHasBegun_StaysAsideForFiveSecondsButDoesNotBegin()

@@ -64,7 +64,7 @@ public sealed class OpenStreamTests
     }
 
     [Fact]
-    public async Task StreamId_NamesItsNode_InAFormatThatOlderNodesAccept()
+    public async Task StreamId_NamesItsNode()
     {
         var (one, other) = (await ReadAsync(Open(Numbers(5_000))), await ReadAsync(Open(Numbers(5_000))));
 

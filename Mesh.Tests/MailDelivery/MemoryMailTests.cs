@@ -144,7 +144,7 @@ public sealed class MemoryMailTests
     }
 
     [Fact]
-    public async Task Add_AnOlderNodeRefusesTheBatch_SendsEachEventByItself()
+    public async Task Add_ANodeRefusesTheBatchAsTooLarge_SendsEachEventByItself()
     {
         _mail.Add([Event(1), Event(2), Event(3)]);
         var accepted = new List<int>();
@@ -155,7 +155,7 @@ public sealed class MemoryMailTests
             var isBatch = TopicBatch.Read(sent.Payload) is not null;
             accepted.AddRange(isBatch ? [] : [sent.Payload.Length - TypedCall.ToPayload(TopicMessage.Publish, default).Length]);
             sent.Answer.SetResult(
-                isBatch ? new() { Outcome = Outcome.Refused, Reason = Reason.Malformed } : new() { Outcome = Outcome.Replied });
+                isBatch ? new() { Outcome = Outcome.Rejected, Reason = Reason.TooLarge } : new() { Outcome = Outcome.Replied });
         }
 
         Assert.Equal([1, 2, 3], accepted);

@@ -18,8 +18,8 @@ public sealed class MemberRolesTests
             Node,
             MemberStatus.Up,
             reachable: true,
-            NodeRoles.Of(node, ["echo", "counter"], ["counter"], ["counter"], 4054),
-            MemberVersion.Write("1.2.3", node.Name));
+            [.. NodeRoles.Of(node, ["echo", "counter"], ["counter"], ["counter"], 4054), NodeRoles.NamePrefix + node.Name],
+            "1.2.3");
 
         Assert.Equal(("node1", 3, 4054, true), (member.Name, member.Weight, member.DataPort, member.Voter));
         Assert.Equal("1.2.3", member.AppVersion);
@@ -28,17 +28,11 @@ public sealed class MemberRolesTests
     }
 
     [Theory]
-    [InlineData("1.0.0")]
-    [InlineData("1.0.0+")]
-    [InlineData("1.0.0+a b")]
-    [InlineData("1.0.0+../router")]
-    [InlineData("1.0.0+0123456789012345678901234567890123456789012345678901234567890123")]
-    public void AMemberWithoutASoundNameIsKnownByItsAddress(string version)
-    {
-        var member = MemberRoles.Read(Node, MemberStatus.Up, true, [], version);
-
-        Assert.Equal(("10.0.0.7:4053", version), (member.Name, member.AppVersion));
-    }
+    [InlineData("mesh-name:")]
+    [InlineData("mesh-name:a b")]
+    [InlineData("mesh-name:../router")]
+    [InlineData("mesh-name:0123456789012345678901234567890123456789012345678901234567890123")]
+    public void AMemberWithoutASoundNameIsKnownByItsAddress(string role) => Assert.Equal("10.0.0.7:4053", Read(role).Name);
 
     [Theory]
     [InlineData("weight:0")]

@@ -219,18 +219,16 @@ public sealed class VoterChangeTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void AChangeIsRefusedWhileAMemberWouldNotFollowOrAVoterCouldForget()
+    public void Objection_AVoterCannotStoreTheChange_NamesThatVoter()
     {
         NodeAnswer<VoterAnswer> Answer(string name, string? fault = null) =>
             new(name, new(VoterVerdict.Refused, new(0, List("abc")), Ballot.None, null, [], fault), null);
 
-        var old = new NodeAnswer<VoterAnswer>("w", null, "not known") { IsOfOtherVersion = true };
         var silent = new NodeAnswer<VoterAnswer>("x", null, "no answer");
 
         Assert.Null(VotersCommand.ObjectionOf([Answer("a"), Answer("b", "it has none."), silent], ["a"]));
         Mentions.All(
             VotersCommand.ObjectionOf([Answer("a"), Answer("b", "it has none.")], ["a", "b"]), "store the change", "\nb: it has none.");
-        Mentions.All(VotersCommand.ObjectionOf([Answer("a"), old], ["a"]), "w runs", "before 0.8.0", "Upgrade");
     }
 
     private static bool HasDisjointMajorities(int one, int other)

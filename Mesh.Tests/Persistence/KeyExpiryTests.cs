@@ -94,21 +94,6 @@ public sealed class KeyExpiryTests : MailTest
         Assert.Equal(written.ToJson()!.Length, written.OverheadBytes);
     }
 
-    [Fact]
-    public void Subscriptions_NodeOfAnEarlierReleaseOffersTheService_AreNotRecorded()
-    {
-        var subscriptions = KeySubscriptions.None.TryAdd(new("orders", "anna"))!;
-        KeyChanges<Balance> Subscribe() =>
-            new(null, Rig.Store.Get<WorkingCopySupport>(), new(new("account", "c"), 1, 0), new(), ReminderColumn.Empty)
-            {
-                Subscriptions = subscriptions,
-            };
-
-        Assert.NotNull(Subscribe().GetColumn().ToJson());
-        Rig.View = NewerVersionTests.ViewOf("5-1", "5-1", "account"); // members without the role for key metadata
-        Assert.Null(Subscribe().GetColumn().ToJson());
-    }
-
     private static Task<string> DepositAsync(Account account) => account.Ask("deposit", """{"cents":1}""");
 
     private Account Activate(TimeSpan expireAfter)

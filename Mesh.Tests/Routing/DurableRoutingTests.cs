@@ -159,7 +159,7 @@ public sealed class DurableRoutingTests
         (preferred[0].IsSuspect, preferred[0].IsAbsent) = (true, true);
         preferred[1].IsSuspect = true;
         preferred[2].IsDraining = true;
-        preferred[3].CanStandIn = false; // a node of 0.6.0
+        preferred[3].CanStandIn = false;
 
         five.Router.SendAsync("s", RoutingRig.Key, "hello"u8.ToArray(), default, default).AsTask();
 

@@ -123,6 +123,7 @@ internal sealed class Deployment
         return
         [
             .. NodeRoles.Of(node, [Echo, .. keyed], keyed, keyed, node.DataPort),
+            NodeRoles.NamePrefix + node.Name,
             .. Store is null ? [] : new[]
             {
                 NodeRoles.DurablePrefix + BankNode.Service,

@@ -264,7 +264,7 @@ internal sealed class Gossip
         status,
         reachable: true,
         _deployment.GetRoles(process.Runtime.Options.Node),
-        MemberVersion.Write("1.0.0", process.Runtime.Options.Node.Name));
+        "1.0.0");
 
     private sealed record Change(MeshMember Member, bool IsRemoval)
     {

@@ -20,31 +20,23 @@ public sealed class TraceContextTests
     [Fact]
     public void ARecordedRequestTellsItsTrace()
     {
-        var head = Read(Write(Request(new TraceParent(Context)), Wire.MaxVersion));
+        var head = Read(Write(Request(new TraceParent(Context))));
 
         Assert.Equal(Context, head.Trace!.Context);
         Assert.Equal(("s", "k", "id"), (head.Service, head.Key, head.RequestId));
     }
 
     [Fact]
-    public void APeerOfTheLastVersionIsToldWhatItIsToldWithoutTraces() =>
-        Assert.Equal(Write(Request(null), 1), Write(Request(new TraceParent(Context)), 1));
-
-    [Fact]
-    public void ARequestThatIsNotRecordedIsNoByteLonger() =>
-        Assert.Equal(Write(Request(null), 1), Write(Request(null), Wire.MaxVersion));
-
-    [Fact]
     public void AStateThatIsTooLongIsLeftOut()
     {
         var context = new ActivityContext(Context.TraceId, Context.SpanId, ActivityTraceFlags.Recorded, new string('a', 600), isRemote: true);
 
-        Assert.Equal((context.TraceId, null), (Read(Write(Request(new TraceParent(context)), 2)).Trace!.Context.TraceId, Read(Write(Request(new TraceParent(context)), 2)).Trace!.Context.TraceState));
+        Assert.Equal((context.TraceId, null), (Read(Write(Request(new TraceParent(context)))).Trace!.Context.TraceId, Read(Write(Request(new TraceParent(context)))).Trace!.Context.TraceState));
     }
 
     [Fact]
     public void AContextOfZerosIsNone() =>
-        Assert.Null(Read(Write(Request(new TraceParent(default)), Wire.MaxVersion)).Trace);
+        Assert.Null(Read(Write(Request(new TraceParent(default)))).Trace);
 
     [Fact]
     public void ARequestOverTheControlPlaneNamesItsTraceAndOneWithoutIsAsItWas()
@@ -67,10 +59,10 @@ public sealed class TraceContextTests
         return request;
     }
 
-    private static byte[] Write(PendingRequest request, ushort version)
+    private static byte[] Write(PendingRequest request)
     {
         var space = new byte[RequestEntry.SizeOf(request)];
-        return space[..RequestEntry.Write(request, default, space, version)];
+        return space[..RequestEntry.Write(request, default, space)];
     }
 
     private static IncomingRequest Read(byte[] written)

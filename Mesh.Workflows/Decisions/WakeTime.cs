@@ -53,6 +53,6 @@ internal static class WakeTime
             ? time
             : Choose(new(instance), current, settings, now, mustPoll);
 
-    /// <summary>Returns the end of the current day of a wait. After a rollback to release 1.5, nothing else may wake the step.</summary>
+    /// <summary>Returns the end of the current day of a wait. The reminder then finds a step that the queue has missed.</summary>
     private static DateTimeOffset GetLastResort(DateTimeOffset since, DateTimeOffset now) => since.AddDays((now - since).Days + 1);
 }

@@ -167,13 +167,6 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
             return;
         }
 
-        if (!engine.Host.Placement.MayStoreWaiters)
-        {
-            throw new PostponedException(
-                $"Cannot wait for the end of {Definition.Service}/{key}, because a node of that workflow runs Mesh 1.6 or earlier. "
-                + "Upgrade all nodes.");
-        }
-
         var waiters = (EndWaiter.RemoveExpired(instance.Waiters, store.Now) ?? []).RemoveAll(other => other.Id == waiter.Id).Add(waiter);
         if (waiters.Count > WorkflowLimits.MaxWaiters || RawJson.FromRecord(waiters).Bytes > WorkflowLimits.MaxWaiterBytes)
         {

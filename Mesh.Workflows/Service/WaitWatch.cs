@@ -105,13 +105,6 @@ internal sealed class WaitWatch : IDisposable
     {
         try
         {
-            if (_host.Placement.HasOlderNodes)
-            {
-                // An older owner begins the step. A newer owner sets a reminder, in case the key later moves to an older node.
-                await WakeAllAsync(WaitPlace.Worker, SystemCalls.Wake, waiter => waiter.Instance.Open.Exists(IsQueuedWithoutReminder))
-                    .ConfigureAwait(false);
-            }
-
             await CheckLimitsAsync().ConfigureAwait(false);
             if (haveKeysMoved || _hasMissedBlocked)
             {
@@ -129,8 +122,6 @@ internal sealed class WaitWatch : IDisposable
         }
 
         _isPatrolling = false;
-
-        static bool IsQueuedWithoutReminder(OpenOperation step) => step is { QueuedAt: not null, Due: null };
     }
 
     private async Task CheckLimitsAsync()

@@ -46,8 +46,8 @@ internal sealed record EngineHost(WaitIndex Index, IInstancePlacement Placement,
     /// <summary>Null if steps are not limited by a budget of connections.</summary>
     public ApplicationPools? Pools { get; init; }
 
-    /// <summary>Whether a waiting instance needs frequent reminders, because its owner may be unable to read the queues.</summary>
-    public bool MustPoll => Placement.HasOlderNodes || !Index.IsRegistered;
+    /// <summary>Whether a waiting instance needs frequent reminders, because the index of the queues is not registered.</summary>
+    public bool MustPoll => !Index.IsRegistered;
 }
 
 /// <summary>Runs work and system calls that no request waits for. Thread-safe.</summary>

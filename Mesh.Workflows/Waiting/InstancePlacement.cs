@@ -9,12 +9,6 @@ internal interface IInstancePlacement
     /// <summary>Changes when keys may have moved. Null while this node must not wake stored instances.</summary>
     long? Version { get; }
 
-    /// <summary>Whether a node of the workflow does not read the queues, as in releases up to 1.5.</summary>
-    bool HasOlderNodes { get; }
-
-    /// <summary>Whether every node of the workflow can read an instance that has waiters. Releases up to 1.6 cannot.</summary>
-    bool MayStoreWaiters { get; }
-
     bool Owns(string key);
 }
 
@@ -24,10 +18,6 @@ internal sealed class InstancePlacement(
 {
     public long? Version =>
         connection.IsOpen && !holdsReminders && connection.Sharing.RunsMail(service) ? Offered?.RingVersion : null;
-
-    public bool HasOlderNodes => Offered?.Members.Any(static member => !member.ReadsWorkflowQueues) == true;
-
-    public bool MayStoreWaiters => Offered?.Members.All(static member => member.HonorsPauses) != false; // both are new in release 1.7
 
     private ServiceView? Offered => getView().Services.GetValueOrDefault(service);
 

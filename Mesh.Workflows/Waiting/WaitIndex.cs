@@ -9,7 +9,7 @@ using Mesh.TypedServices;
 namespace Mesh.Workflows;
 
 /// <summary>Reads the queues of one workflow from the store. See <see cref="WaitPlace"/>. Thread-safe.</summary>
-/// <remarks>The index is read even while it is incomplete, which it is as long as nodes of release 1.5 write instances.</remarks>
+/// <remarks>The index is read even while it is incomplete.</remarks>
 /// <param name="connection">The node's store.</param>
 /// <param name="node">The node's name and clock.</param>
 /// <param name="findQueries">Returns the workflow's indexes; null until the store is open.</param>

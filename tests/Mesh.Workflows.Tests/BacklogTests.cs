@@ -89,27 +89,6 @@ public sealed class BacklogTests(ITestOutputHelper output) : WorkflowTest(output
     }
 
     [Fact]
-    public async Task Waiters_WhenAnOlderNodeJoins_AreAllWoken()
-    {
-        await StartClusterAsync(WorkAsync, hocon: OneWorker);
-        var keys = await StartJobsAsync(5);
-        var (engine, woken) = (Services.GetRequiredService<WorkflowEngine>(), new ConcurrentBag<string>());
-        var host = engine.Host with { Placement = new OlderOwner(), Calls = new(Send, pool: null) };
-
-        using var watch = new WaitWatch(
-            engine.Definition, Services.GetRequiredService<MeshRuntime>().Node, host, engine.Steps, engine.Monitor.Blocked);
-
-        await PassUntilAsync(() => woken.Count >= 4);
-        Assert.Equal(keys[1..], woken.Distinct().Order(StringComparer.Ordinal));
-
-        ValueTask<RequestResult> Send(string service, string key, byte[] payload)
-        {
-            woken.Add(key);
-            return new(new RequestResult { Outcome = Outcome.Replied });
-        }
-    }
-
-    [Fact]
     public async Task Worker_OfARejectedStartOrACanceledWaiter_GoesToTheNextJob()
     {
         Configure = mesh => mesh.AddFilter<RejectAfterwards>();
@@ -424,16 +403,5 @@ public sealed class BacklogTests(ITestOutputHelper output) : WorkflowTest(output
         listener.Start();
         listener.RecordObservableInstruments();
         return values;
-    }
-
-    private sealed class OlderOwner : IInstancePlacement
-    {
-        public long? Version => 1;
-
-        public bool MayStoreWaiters => !HasOlderNodes;
-
-        public bool HasOlderNodes => true;
-
-        public bool Owns(string key) => false;
     }
 }

@@ -23,7 +23,7 @@ public sealed class PreviousReleaseTests(ITestOutputHelper output) : WorkflowTes
 
         var attempt = Assert.Single(turn.Attempts);
         Assert.Equal(("b7a97cea-549f-55f5-21eb-2d09b9d3da5e", 1, 2), (attempt.StepId, attempt.Number, attempt.Run));
-        Assert.Equal(1, turn.Instance.Format); // a node of release 1.3 postpones any other format
+        Assert.Equal(1, turn.Instance.Format);
     }
 
     [Theory]
@@ -39,7 +39,7 @@ public sealed class PreviousReleaseTests(ITestOutputHelper output) : WorkflowTes
     }
 
     [Fact]
-    public async Task QueuedStep_BesideOlderNodes_HasADueTimeAndAReminderThatTheyUnderstand()
+    public async Task QueuedStep_WithoutTheIndexOfQueues_HasADueTimeAndAReminder()
     {
         _hasFreeWorker = false;
         var turn = await ContinueAsync(

@@ -37,7 +37,7 @@ public sealed class RuleTests(ITestOutputHelper output)
         [Safeguard.BatchedReports] = (typeof(StepTests), nameof(StepTests.Steps_ThatEndTogether_ShareCommits)),
         [Safeguard.ViewsSurviveLoops] = (typeof(ViewTests), nameof(ViewTests.View_OfAFinishedRound_SurvivesAReplay)),
         [Safeguard.FeaturesRaiseFormat] =
-            (typeof(ViewTests), nameof(ViewTests.View_ThatADeploymentAdds_IsStoredByTheNextTurnInAFormatThatOlderNodesPostpone)),
+            (typeof(ViewTests), nameof(ViewTests.View_ThatADeploymentAdds_IsStoredByTheNextTurnInTheExtendedFormat)),
         [Safeguard.RequestsAreStoredOnce] = (typeof(RequestTests), nameof(RequestTests.Request_WithARepeatedId_GetsTheSameAnswer)),
         [Safeguard.OpenRequestsAreRefused] = (typeof(RequestTests), nameof(RequestTests.Requests_ThatAreOpenAtTheEnd_AreRefused)),
         [Safeguard.RunsAreSeparate] = (typeof(LifeTests), nameof(LifeTests.Restart_AfterTheEnd_HasItsOwnStepIdsChildrenHistoryAndView)),

@@ -96,7 +96,7 @@ public sealed class ViewTests(ITestOutputHelper output) : CaseTest(output)
     }
 
     [Fact]
-    public async Task View_ThatADeploymentAdds_IsStoredByTheNextTurnInAFormatThatOlderNodesPostpone()
+    public async Task View_ThatADeploymentAdds_IsStoredByTheNextTurnInTheExtendedFormat()
     {
         static async Task<string> WaitAsync(Run run, bool hasView)
         {

@@ -206,7 +206,7 @@ internal sealed class PauseControl(StoreConnection connection, NodeContext node,
     private async Task<ImmutableArray<NodeAnswer<PausesAnswer>>> AskNodesAsync()
     {
         var queries = services.GetRequiredService<INodeQueryClient>();
-        var names = queries.Nodes.Intersect(View.Members.Where(member => member.HonorsPauses).Select(member => member.Name));
+        var names = queries.Nodes.Intersect(View.Members.Where(member => member.DeliversMail).Select(member => member.Name));
         var asks = names.Select(name => queries.AskAsync(name, NodeQueryKinds.Pauses, Nothing.Instance, CancellationToken.None));
         return [.. await Task.WhenAll(asks).ConfigureAwait(false)];
     }

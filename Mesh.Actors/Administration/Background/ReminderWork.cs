@@ -112,10 +112,7 @@ internal sealed class ReminderWork(WorkStore store, JobCounts jobCounts, Func<Me
             return count;
         }
 
-        var why = result.Reason == Reason.UnknownMethod
-            ? "its owner runs a release before Mesh 1.7.0. Upgrade that node, and repeat the action."
-            : reply.Text;
-        throw new MeshException(reply.Code!, $"Failed to change the reminders of {key}: {why}", result.Outcome, result.Reason);
+        throw new MeshException(reply.Code!, $"Failed to change the reminders of {key}: {reply.Text}", result.Outcome, result.Reason);
     }
 
     /// <summary>An attempt without an outcome is running, or will be repeated after a crash.</summary>

@@ -42,17 +42,10 @@ internal sealed class ScheduleControl(NodeSchedules schedules, ScheduleClient cl
     {
         ThrowIfUnknown(name);
         var verb = times is null ? "reset" : "change";
-        try
-        {
-            // A declaration fails if the owner does not know the changed time zone, which must not prevent the reset.
-            await CallAsync(verb, name, declaresFirst: times is not null, () => client.ChangeAsync(name, times, cancellationToken), cancellationToken)
-                .ConfigureAwait(false);
-        }
-        catch (MeshException exception) when (exception.Reason == Reason.UnknownMethod)
-        {
-            var message = $"Cannot {verb} the schedule '{name}'. Its owner runs release 1.8 or earlier. Finish the upgrade, and try again.";
-            throw new MeshException(exception.Code, message, Outcome.Rejected, exception.Reason, exception);
-        }
+
+        // A declaration fails if the owner does not know the changed time zone, which must not prevent the reset.
+        await CallAsync(verb, name, declaresFirst: times is not null, () => client.ChangeAsync(name, times, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
     }
 
     private void ThrowIfUnknown(string name)

@@ -44,15 +44,12 @@ public sealed record CommandDefinition(
     /// </summary>
     public PbmRole Role { get; init; } = PbmRole.Operator;
 
-    /// <summary>
-    /// Whether the client's default timeout starts again with each output. Clients up to 1.5.0 know only <see cref="Streams"/>, which
-    /// the description therefore sets too.
-    /// </summary>
+    /// <summary>Whether the client's default timeout starts again with each output.</summary>
     internal bool ReportsProgress { get; init; }
 
     /// <summary>Returns the description of this command that clients download.</summary>
     public CommandDescription Describe() =>
-        new(Name, Description, Arguments, Streams || ReportsProgress) { Role = Role, ReportsProgress = ReportsProgress };
+        new(Name, Description, Arguments, Streams) { Role = Role, ReportsProgress = ReportsProgress };
 }
 
 /// <summary>Runs a command and streams its output. Each element has a text form and a JSON form.</summary>

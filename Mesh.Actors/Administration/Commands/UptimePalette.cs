@@ -26,7 +26,7 @@ internal static class UptimePalette
         var state = context.Services.GetRequiredService<IMeshState>();
         var cluster = AkkaCluster.Get(context.Services.GetRequiredService<ActorSystem>());
         var uptime = context.Services.GetRequiredService<Uptime>();
-        var version = MemberVersion.Read(cluster.Settings.AppVersion.ToString()).Version;
+        var version = cluster.Settings.AppVersion.Version;
         var incarnation = cluster.SelfUniqueAddress.Uid;
         return Output.Only(
             new JsonObject

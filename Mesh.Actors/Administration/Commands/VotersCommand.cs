@@ -114,19 +114,14 @@ internal static class VotersCommand
         }
     }
 
-    /// <summary>Returns why a change must not be made: not all members would follow it, or a voter could forget it. Null if nothing is against it.</summary>
+    /// <summary>Returns why a change must not be made: a voter could forget it. Null if nothing is against it.</summary>
     /// <param name="answers">Those of all members.</param>
     /// <param name="voters">The names of the present voters and of the one that is to be added.</param>
     internal static string? ObjectionOf(ImmutableArray<NodeAnswer<VoterAnswer>> answers, string[] voters)
     {
-        string[] old = [.. answers.Where(one => one.IsOfOtherVersion).Select(one => one.Node)];
         string[] forgetful = [.. answers.Where(one => one.Value?.Fault is not null && voters.Contains(one.Node)).Select(one => $"{one.Node}: {one.Value!.Fault}")];
-        return old.Length > 0
-                ? $"Cannot change the voters: {string.Join(", ", old)} {(old.Length == 1 ? "runs a version" : "run versions")} before "
-                    + "0.8.0, and would keep using the old voters. Upgrade first."
-            : forgetful.Length > 0
-                ? "Cannot change the voters: each voter must be able to store the change, so that it survives a restart.\n"
-                    + $"{string.Join('\n', forgetful)}"
+        return forgetful.Length > 0
+            ? $"Cannot change the voters: each voter must be able to store the change, so that it survives a restart.\n{string.Join('\n', forgetful)}"
             : null;
     }
 

@@ -52,9 +52,7 @@ internal static class NodeQueryClientExtensions
             case NodeQueryStatus.NoAnswer:
                 return new(answer.Node, null, FormattableString.Invariant($"no answer within {kind.Timeout.TotalSeconds:0.#} s."));
             case NodeQueryStatus.UnknownKind:
-                return new(answer.Node, null,
-                    "the node runs a different version that lacks this query.")
-                { IsOfOtherVersion = true };
+                return new(answer.Node, null, "the node runs a different version that lacks this query.");
             case NodeQueryStatus.Failed:
                 return new(answer.Node, null, Encoding.UTF8.GetString(answer.Body.Span));
         }

@@ -22,6 +22,4 @@ internal sealed record NodeAnswer(string Node, NodeQueryStatus End, ReadOnlyMemo
 internal sealed record NodeAnswer<TAnswer>(string Node, TAnswer? Value, string? Fault)
     where TAnswer : class
 {
-    /// <summary>Whether the node's version does not know the question.</summary>
-    public bool IsOfOtherVersion { get; init; }
 }

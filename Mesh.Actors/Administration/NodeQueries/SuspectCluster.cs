@@ -9,9 +9,6 @@ namespace Mesh.Administration;
 /// <param name="getQueries">Returns the client, which exists only once the actor system runs.</param>
 internal sealed class SuspectCluster(ManagedNode node, Func<INodeQueryClient> getQueries) : ISuspectCluster
 {
-    /// <summary>Releases up to 1.6 do not take turns.</summary>
-    private static readonly PaceStatus OlderNode = new(IsReady: true, ClaimsTurn: false, MissingForMilliseconds: null);
-
     /// <inheritdoc/>
     public IReadOnlyList<string> Nodes =>
     [
@@ -37,7 +34,7 @@ internal sealed class SuspectCluster(ManagedNode node, Func<INodeQueryClient> ge
         {
             var answer = await getQueries().AskAsync(peer, NodeQueryKinds.Suspects, Nothing.Instance, CancellationToken.None)
                 .ConfigureAwait(false);
-            return answer.IsOfOtherVersion ? OlderNode : answer.Value;
+            return answer.Value;
         }
         catch (Exception) // this node may be stopping, and the rounds must not end with an exception
         {

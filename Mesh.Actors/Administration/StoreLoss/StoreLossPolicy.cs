@@ -76,6 +76,5 @@ internal sealed record StoreLossFacts(
 
     private bool HasLost(MeshMember member) => Answers.Any(answer => answer.Node == member.Name && answer.Value is { IsLost: true });
 
-    /// <remarks>Nodes of Mesh 0.9.0 can't tell: their word would make this one leave whenever the database is read-only.</remarks>
     private bool CanStore(MeshMember member) => Answers.Any(answer => answer.Node == member.Name && answer.Value is { TakesWrites: true });
 }

@@ -191,12 +191,11 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
     {
         try
         {
-            var first = new TopicMessage { AsksForReuse = true };
-            var page = start ?? await AskAsync(key, TopicMessage.Replay, first, followed.End.Token).ConfigureAwait(false);
+            var page = start ?? await AskAsync(key, TopicMessage.Replay, new(), followed.End.Token).ConfigureAwait(false);
             while (true)
             {
                 Deliver(followed, page);
-                var next = new TopicMessage { Since = page.Since, Number = page.Last, AsksForReuse = true };
+                var next = new TopicMessage { Since = page.Since, Number = page.Last };
                 page = await AskAsync(key, TopicMessage.Listen, next, followed.End.Token).ConfigureAwait(false);
                 if (next.Since != 0 && page.Since != next.Since && page.Start == next.Number)
                 {

@@ -23,7 +23,6 @@ internal sealed class TransientTopicService(TransientFeeds feeds, TopicCounts co
     /// <inheritdoc/>
     public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
-        // Checked here and not in the gateway, because the gateways of earlier releases do not know this service.
         if (request.IsExternal || request.Key is not { } key || TopicKey.Parse(key) is not { } topicKey)
         {
             return new(Malformed);

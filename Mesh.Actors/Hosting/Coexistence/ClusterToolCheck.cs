@@ -6,8 +6,7 @@ namespace Mesh.Hosting;
 /// <summary>Refuses or reports Cluster Singleton and Cluster Sharding where they cannot work. Thread-safe.</summary>
 /// <param name="log">The node's log.</param>
 /// <param name="isReplica">Whether the application runs in replica mode, even if a test has given it seeds.</param>
-/// <param name="hasConfigureAkka">Whether the application calls <c>ConfigureAkka</c>, which lets Sharding spread its shards.</param>
-internal sealed class ClusterToolCheck(ILogger log, bool isReplica, bool hasConfigureAkka)
+internal sealed class ClusterToolCheck(ILogger log, bool isReplica)
 {
     private readonly Lock _gate = new();
     private string[] _reported = [];
@@ -23,11 +22,10 @@ internal sealed class ClusterToolCheck(ILogger log, bool isReplica, bool hasConf
     /// <summary>Warns once of each actor that was started outside <c>ConfigureAkka</c>. With a single node, such a program is correct.</summary>
     public void Warn(ActorSystem system)
     {
-        string[] found = [.. isReplica ? ClusterTools.FindSingletons(system) : hasConfigureAkka ? [] : ClusterTools.FindRegions(system)];
-        Action<string> report = isReplica ? log.SingletonInReplicaMode : log.ShardsNotSpread;
+        string[] found = isReplica ? [.. ClusterTools.FindSingletons(system)] : [];
         lock (_gate)
         {
-            Array.ForEach([.. found.Except(_reported)], report);
+            Array.ForEach([.. found.Except(_reported)], log.SingletonInReplicaMode);
             _reported = found;
         }
     }

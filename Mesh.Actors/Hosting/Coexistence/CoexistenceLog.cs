@@ -13,13 +13,6 @@ internal static partial class CoexistenceLog
     public static partial void SingletonInReplicaMode(this ILogger log, string path);
 
     [LoggerMessage(
-        2951,
-        LogLevel.Warning,
-        "Shards will not be spread: the region {Path} takes the nodes of this cluster for different versions, and puts every shard on one "
-        + "node. Call ConfigureAkka in AddMesh on all nodes.")]
-    public static partial void ShardsNotSpread(this ILogger log, string path);
-
-    [LoggerMessage(
         2952,
         LogLevel.Warning,
         "The actors of ConfigureAkka are still starting. The node joins its cluster only afterward, so WithActors must not wait for a route, "

@@ -15,10 +15,10 @@ internal static class ControlledSettings
     private const string Tcp = "akka.remote.dot-netty.tcp";
     private const string ProviderRemedy = "Remove the setting, because a node always uses the cluster provider.";
 
-    /// <summary>Settings that Mesh honors under another value: it adds to the first four, and its serialization is always strict.</summary>
+    /// <summary>Settings that Mesh honors under another value: it adds to the first three, and its serialization is always strict.</summary>
     private static readonly string[] Honored =
     [
-        "akka.extensions", "akka.remote.trusted-selection-paths", "akka.cluster.app-version", AkkaConfig.PhasesBeforeLeave,
+        "akka.extensions", "akka.remote.trusted-selection-paths", AkkaConfig.PhasesBeforeLeave,
         "akka.actor.serialization-settings.allow-unregistered-types",
     ];
 

@@ -31,8 +31,6 @@ public static class AkkaConfig
     /// <summary>The key of the shutdown phases that precede the node's leave.</summary>
     internal const string PhasesBeforeLeave = "akka.coordinated-shutdown.phases.cluster-leave.depends-on";
 
-    private const string AppVersion = "akka.cluster.app-version";
-
     /// <summary>With Akka's nine observers for each member, heartbeats are most of the messages of a large idle cluster.</summary>
     private const string ReplicaDefaults = "akka.cluster.failure-detector.monitored-by-nr-of-members = 5";
 
@@ -67,8 +65,7 @@ public static class AkkaConfig
     /// <param name="dataPort">The port that the node's data plane listens on, from 1 to 65,535.</param>
     /// <param name="deployment">
     /// The deployment's configuration. Its <c>akka</c> section overrides Mesh's defaults, except for the settings that Mesh must control:
-    /// the provider, addresses, seeds, roles, serializers, untrusted mode and process termination. The node publishes
-    /// <c>akka.cluster.app-version</c> with the node's name appended.
+    /// the provider, addresses, seeds, roles, serializers, untrusted mode and process termination.
     /// </param>
     internal static Config Build(MeshOptions options, IEnumerable<string> services, int dataPort, Config? deployment = null)
     {
@@ -169,17 +166,12 @@ public static class AkkaConfig
             .. durable.Length == 0
                 ? Array.Empty<string>()
                 : [$"{NodeRoles.TablesPrefix}{StateStore.TablesVersion}", GetReadLeaseRole(options.Lease.ReadDuration)],
-            .. durable.Length > 0 ? [NodeRoles.KeyMetadata, NodeRoles.QueryTokens, NodeRoles.WorkflowQueues] : Array.Empty<string>(),
-            .. receiving.Length > 0 ? [NodeRoles.Pauses, NodeRoles.JobLeases] : Array.Empty<string>(),
             .. durable.Length > 0 && options.Lease.ConfirmReads ? [NodeRoles.ConfirmsReads] : Array.Empty<string>(),
             .. node.ClusterName is { } cluster ? [NodeRoles.ClusterNamePrefix + cluster] : Array.Empty<string>(),
             .. GetApplicationRoles(options, services),
             .. GetPacingRoles(options, durable),
-            .. options.HasNameRole ? [NodeRoles.NamePrefix + node.Name] : Array.Empty<string>(),
-            NodeRoles.ReadsCompact,
-            NodeRoles.ReadsNames,
+            NodeRoles.NamePrefix + node.Name,
         ];
-        var version = options.HasNameRole ? own.GetString(AppVersion, "assembly-version") : MemberVersion.Write(own.GetString(AppVersion), node.Name);
         return string.Create(CultureInfo.InvariantCulture, $$"""
             akka {
               {{BuildRefusedSerializers(options.Serializers)}}
@@ -192,8 +184,7 @@ public static class AkkaConfig
                 public-port = {{node.Port}}
               }
               cluster {
-                app-version = {{SettingsTree.Quote(version)}}
-                roles = {{List(options.HasCompactRoles ? CompactRoles.Pack([.. roles, NodeRoles.WritesCompact]) : roles)}}
+                roles = {{List(CompactRoles.Pack(roles))}}
                 {{(node.IsReplica ? "" : $"role.voter.min-nr-of-members = {Voters.Majority(Voters.Of(node).Length)}")}}
                 distributed-data.durable {{BuildDurableSettings(options.Http.Store)}}
               }

@@ -108,14 +108,8 @@ internal sealed record MeshOptions(
     /// <summary>How long the suspects of a crash wait for the lost node to be replaced; null for the default.</summary>
     internal TimeSpan? SuspectWait { get; init; }
 
-    /// <summary>The value of <c>mesh.cluster.compact-roles</c>.</summary>
-    internal bool HasCompactRoles { get; init; }
-
     /// <summary>Whether the application calls <c>ConfigureAkka</c>.</summary>
     internal bool HasApplicationActors { get; init; }
-
-    /// <summary>Whether the node's name is in a role, so that all nodes of one build have the same version for Cluster Sharding.</summary>
-    internal bool HasNameRole { get; init; }
 
     /// <summary>The value of <c>mesh.cluster.stand-aside</c>.</summary>
     internal bool MayStandAside { get; init; } = true;

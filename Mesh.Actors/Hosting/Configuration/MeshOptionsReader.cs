@@ -95,7 +95,6 @@ internal static class MeshOptionsReader
             HoldsReminders = settings.Flag("mesh.state.hold-reminders"),
             StoresExceptions = settings.Flag("mesh.state.store-exceptions"),
             RetryJitterPercent = settings.NumberOr("auto", "mesh.requests.retry.background-jitter", 0, RetryJitter.MaxPercent),
-            HasCompactRoles = settings.Flag("mesh.cluster.compact-roles"),
             MayStandAside = settings.Flag(ClusterOptionsReader.StandAside),
             MayForceExit = settings.Flag("mesh.drain.force-exit"),
             SuspectWait = settings.DurationOr("auto", "mesh.state.suspect-wait", TimeSpan.Zero, TimeSpan.FromHours(1)),

@@ -63,7 +63,7 @@ public sealed class MeshSerializer : SerializerWithStringManifest
         MeshRequest request when ExcessOf(request) is not null => OversizedRequestManifest,
         MeshRequest { KeepOrder: true, Trace: null } => OrderedRequestManifest,
         MeshRequest { KeepOrder: true } => TracedOrderedRequestManifest,
-        MeshRequest { Trace: null } => RequestManifest, // nodes of the previous version can read it
+        MeshRequest { Trace: null } => RequestManifest,
         MeshRequest => TracedRequestManifest,
         RequestResult => ResultManifest,
         BootstrapMessage message => BootstrapFormat.ManifestOf(message),

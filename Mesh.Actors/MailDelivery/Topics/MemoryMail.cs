@@ -29,7 +29,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan ShortPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>How long events are sent individually after a node of release 1.5.0 has refused a batch.</summary>
+    /// <summary>How long events are sent individually after a node has refused a batch as too large.</summary>
     private static readonly TimeSpan BatchingPause = TimeSpan.FromSeconds(10);
 
     private readonly string _origin = Guid.NewGuid().ToString("N");
@@ -191,7 +191,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
                 break;
             }
 
-            if (calls.Length > 1 && result.Reason is Reason.Malformed or Reason.TooLarge)
+            if (calls.Length > 1 && result.Reason == Reason.TooLarge)
             {
                 return false;
             }

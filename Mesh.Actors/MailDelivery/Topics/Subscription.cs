@@ -11,8 +11,8 @@ namespace Mesh.MailDelivery;
 /// <param name="ByRequest">See <see cref="OnAttribute{T}.ByRequest"/>.</param>
 /// <param name="AllKeysTo">See <see cref="OnAttribute{T}.AllKeysTo"/>.</param>
 /// <remarks>
-/// A method with <paramref name="AllKeysTo"/> has two subscriptions: a subscription to all keys, whose role release 1.2 ignores, and a
-/// subscription by request for the service's other keys.
+/// A method with <paramref name="AllKeysTo"/> has two subscriptions: a subscription to all keys, and a subscription by request for the
+/// service's other keys.
 /// </remarks>
 internal readonly record struct Subscription(string Topic, string Service, bool ByRequest = false, string? AllKeysTo = null)
 {

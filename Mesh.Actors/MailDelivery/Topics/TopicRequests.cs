@@ -296,7 +296,7 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, No
             page = page with { From = announced }; // these events were lost with an earlier owner, or were evicted by newer events
         }
 
-        if (page is not null && position.AsksForReuse && (Expires || !isDurable))
+        if (page is not null && (Expires || !isDurable))
         {
             page = page with { MayReuseNumbers = true };
         }

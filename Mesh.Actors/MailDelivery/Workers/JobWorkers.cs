@@ -36,9 +36,8 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
     public string Service => host.Definition.Name;
 
     /// <inheritdoc/>
-    /// <remarks>The take of release 1.7 can overlook a new lease, so jobs stay with their keys until all members are newer.</remarks>
     public bool IsEnabled => Store.BackgroundJobs.Tables.HasQueue && getView().Services.TryGetValue(Service, out var offered)
-        && ServiceFacts.Get(offered) is { AllHonorJobLeases: true, AnyStoresState: false };
+        && !ServiceFacts.Get(offered).AnyStoresState;
 
     /// <summary>Whether this node may take jobs now. A lease needs only the store, so a replica takes jobs in any cluster.</summary>
     public bool MayTake => !_isStopping && !support.Connection.Pauses.HoldsMail(Service) && IsEnabled

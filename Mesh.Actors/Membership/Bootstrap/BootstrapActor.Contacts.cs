@@ -44,7 +44,7 @@ internal sealed partial class BootstrapActor
                 .Select(member => member.Address)
                 .ToHashSet();
             _databaseChecker = Members.FirstOrDefault(member => member is { Status: MemberStatus.Up, Reachable: true }
-                && member.Store == self.Store && member.TablesVersion >= self.TablesVersion && older.Contains(member.Address))?.Address;
+                && member.Store == self.Store && older.Contains(member.Address))?.Address;
             if (_databaseChecker is { } checker)
             {
                 Send(Voters.AddressOf(checker), new ClusterQuery(_self));

@@ -106,6 +106,11 @@ internal sealed partial class BootstrapActor : ReceiveActor, IWithTimers
             Sender.Tell(answer);
         }
 
+        if (!_self.SharesVersionWith(asker))
+        {
+            _node.ThrottledLog.Of(asker.Name).IncompatibleNodeRefused(asker.ToString());
+        }
+
         if (down is not null)
         {
             _node.Log.NameTaken(asker.ToString(), down.ToString());
@@ -135,12 +140,6 @@ internal sealed partial class BootstrapActor : ReceiveActor, IWithTimers
 
     private void OnClusterStatus(BootstrapMessage message, int incarnation, ClusterStatus other)
     {
-        if (!IsMember && _self.HasNameRole && other.HasMemberWithoutNameRoles)
-        {
-            _host.End(ExitCode.BadConfiguration, NameRoleMonitor.Error); // before the join, which would move keys to this node
-            return;
-        }
-
         if (!IsMember)
         {
             OnAnswer(message);
@@ -280,10 +279,7 @@ internal sealed partial class BootstrapActor : ReceiveActor, IWithTimers
         var reachableVoters = _rules.Voters.Count(voter => voter == _self.Address || Members.Any(member =>
             Voters.AddressOf(member.Address) == voter && member.Reachable && IsJoiningOrUp(member) && !_host.IsSuspect(member)));
         var isForming = !Members.Any(member => member.Status is MemberStatus.Up or MemberStatus.Leaving or MemberStatus.Exiting);
-        return new ClusterStatus(_host.ClusterId ?? default, reachableVoters >= _rules.Majority, reachableVoters, isForming)
-        {
-            HasMemberWithoutNameRoles = Members.Any(NameRoleMonitor.CannotReadNameRole),
-        };
+        return new ClusterStatus(_host.ClusterId ?? default, reachableVoters >= _rules.Majority, reachableVoters, isForming);
     }
 
     private Address? Oldest()

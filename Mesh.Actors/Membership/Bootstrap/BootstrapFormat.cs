@@ -8,12 +8,23 @@ namespace Mesh.Membership;
 /// The wire format of <see cref="BootstrapMessage"/>s. Readers ignore what a newer version appends: nodes of different versions
 /// must still be able to refuse each other.
 /// </summary>
+/// <remarks>
+/// Mesh 1.x and Mesh 2 read each other's queries, and refuse them for their protocol versions. A node also joins a cluster that is only
+/// announced to it, so each has its own manifest for announcements. The refusals and announcements of Mesh 1.x make this node wait.
+/// </remarks>
 internal static class BootstrapFormat
 {
     private const int MaxBytes = 16 * 1024;
     private const int MaxEntries = 16;
     private const int MaxChars = 512;
     private const int GuidBytes = 16;
+
+    /// <summary>Follows the reasons of a refusal. Mesh 1.x does not write it.</summary>
+    private const byte MajorVersion = 2;
+
+    private static readonly Wait WaitForMesh1 = new(
+        "a node of Mesh 1.x is running, and Mesh 2 forms no cluster with Mesh 1.x. Stop all nodes of Mesh 1.x, and this node continues by "
+        + "itself. See docs/releases/2.0.0.md");
 
     /// <summary>Returns the manifest of a message.</summary>
     public static string ManifestOf(BootstrapMessage message) => message switch
@@ -23,7 +34,7 @@ internal static class BootstrapFormat
         InNone => "formation-in-none-1",
         Refused => "formation-refused-1",
         Wait => "formation-wait-1",
-        ClusterAnnouncement => "formation-call-1",
+        ClusterAnnouncement => "formation-call-2",
         _ => throw new ArgumentException($"{message.GetType()} has no manifest.", nameof(message)),
     };
 
@@ -33,22 +44,18 @@ internal static class BootstrapFormat
         {
             case ClusterQuery query:
                 Write(writer, query.Asker);
-                writer.Write(query.Asker.List ?? -1);
+                writer.Write(query.Asker.List);
                 writer.Write((query.Asker.Database?.Id ?? default).ToByteArray());
                 writer.Write(query.Asker.Database?.Name ?? "");
                 writer.Write(query.Asker.ClusterName ?? "");
-                writer.Write(query.Asker.ReadsCompactRoles);
-                writer.Write(query.Asker.ReadsNameRoles);
                 break;
             case InCluster answer:
                 Write(writer, answer.Incarnation, answer.Status);
                 Write(writer, answer.Voters);
-                writer.Write(answer.Status.HasMemberWithoutNameRoles);
                 break;
             case ClusterAnnouncement announcement:
                 Write(writer, announcement.Incarnation, announcement.Status);
                 Write(writer, announcement.Voters);
-                writer.Write(announcement.Status.HasMemberWithoutNameRoles);
                 break;
             case InNone answer:
                 Write(writer, answer.Seeds);
@@ -60,6 +67,7 @@ internal static class BootstrapFormat
                 var reasons = answer.Reasons.Take(MaxEntries).ToArray();
                 writer.Write((byte)reasons.Length);
                 Array.ForEach(reasons, reason => writer.Write(reason.Length <= MaxChars ? reason : reason[..MaxChars]));
+                writer.Write(MajorVersion);
                 break;
             case Wait answer:
                 writer.Write(answer.Reason);
@@ -80,26 +88,26 @@ internal static class BootstrapFormat
         {
             "formation-question-1" => new ClusterQuery(ReadNode(reader) with
             {
-                List = ReadNumber(reader),
+                List = ReadNumber(reader) ?? 0,
                 Database = ReadDatabase(reader),
-                ClusterName = ReadClusterName(reader),
-                ReadsCompactRoles = reader.BaseStream.Position < reader.BaseStream.Length && reader.ReadBoolean(),
-                ReadsNameRoles = reader.BaseStream.Position < reader.BaseStream.Length && reader.ReadBoolean(),
+                ClusterName = ReadText(reader) is { Length: > 0 } name ? name : null,
             }),
             "formation-in-cluster-1" => ReadInCluster(reader),
-            "formation-call-1" => ToAnnouncement(ReadInCluster(reader)),
+            "formation-call-1" => WaitForMesh1,
+            "formation-call-2" => ToAnnouncement(ReadInCluster(reader)),
             "formation-in-none-1" => new InNone(ReadSeeds(reader), ReadSeeds(reader).FirstOrDefault()) { Voters = ReadVoters(reader) },
-            "formation-refused-1" => new Refused(reader.ReadBoolean(), ReadReasons(reader)),
+            "formation-refused-1" => ReadRefusal(reader),
             "formation-wait-1" => new Wait(ReadText(reader)),
             _ => null,
         };
     }
 
-    private static InCluster ReadInCluster(BinaryReader reader)
+    private static InCluster ReadInCluster(BinaryReader reader) => new(reader.ReadInt32(), ReadStatus(reader)) { Voters = ReadVoters(reader) };
+
+    private static BootstrapMessage ReadRefusal(BinaryReader reader)
     {
-        var (incarnation, status, voters) = (reader.ReadInt32(), ReadStatus(reader), ReadVoters(reader));
-        var hasOlderMember = reader.BaseStream.Position == reader.BaseStream.Length || reader.ReadBoolean(); // older nodes send no flag
-        return new(incarnation, status with { HasMemberWithoutNameRoles = hasOlderMember }) { Voters = voters };
+        var refusal = new Refused(reader.ReadBoolean(), ReadReasons(reader));
+        return reader.BaseStream.ReadByte() < MajorVersion ? WaitForMesh1 : refusal;
     }
 
     private static ClusterAnnouncement ToAnnouncement(InCluster answer) => new(answer.Incarnation, answer.Status) { Voters = answer.Voters };
@@ -113,25 +121,18 @@ internal static class BootstrapFormat
         }
     }
 
-    /// <summary>Reads the voters at the end of a message; nodes before 0.8.0 send none.</summary>
     private static VoterList? ReadVoters(BinaryReader reader) =>
         ReadNumber(reader) is not { } number ? null
         : ReadSeeds(reader) is { Length: > 0 and <= VoterList.Most } voters ? new(number, voters)
         : throw new FormatException($"voter list {number} must have 1 to {VoterList.Most} voters");
 
-    /// <summary>Reads the database at the end of a query; nodes of 0.9.0 and earlier send none.</summary>
-    private static DatabaseId? ReadDatabase(BinaryReader reader) =>
-        reader.BaseStream.Length - reader.BaseStream.Position > GuidBytes
-        && new Guid(reader.ReadBytes(GuidBytes)) is var id && ReadText(reader) is var name && id != default
-            ? new(id, name)
-            : null;
+    private static DatabaseId? ReadDatabase(BinaryReader reader)
+    {
+        var database = new DatabaseId(new Guid(reader.ReadBytes(GuidBytes)), ReadText(reader));
+        return database.Id == default ? null : database;
+    }
 
-    /// <summary>Reads the cluster's name at the end of a query; nodes before 1.4.0 send none.</summary>
-    private static string? ReadClusterName(BinaryReader reader) =>
-        reader.BaseStream.Position < reader.BaseStream.Length && ReadText(reader) is { Length: > 0 } name ? name : null;
-
-    private static long? ReadNumber(BinaryReader reader) =>
-        reader.BaseStream.Length - reader.BaseStream.Position >= sizeof(long) && reader.ReadInt64() is >= 0 and var number ? number : null;
+    private static long? ReadNumber(BinaryReader reader) => reader.ReadInt64() is >= 0 and var number ? number : null;
 
     private static void Write(BinaryWriter writer, JoiningNode node)
     {

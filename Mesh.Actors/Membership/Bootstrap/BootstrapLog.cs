@@ -38,4 +38,11 @@ internal static partial class BootstrapLog
         LogLevel.Information,
         "Looking for a cluster in the database: {Why}. If this continues, check that the nodes can reach the database and each other.")]
     public static partial void ReplicaWaitsForCluster(this ILogger log, string why);
+
+    [LoggerMessage(
+        1105,
+        LogLevel.Warning,
+        "Refused a node of an incompatible Mesh version: {Asker} shares no protocol version with this node, as with Mesh 1.x and Mesh 2. "
+        + "Stop that node, or upgrade it. See docs/releases/2.0.0.md.")]
+    public static partial void IncompatibleNodeRefused(this ILogger log, string asker);
 }

@@ -62,8 +62,8 @@ internal sealed record JoiningNode(
     HostPort Address,
     int Incarnation)
 {
-    /// <summary>The number of its list of voters; null from nodes before 0.8.0.</summary>
-    public long? List { get; init; }
+    /// <summary>The number of its list of voters, which is 0 until the voters are changed.</summary>
+    public long List { get; init; }
 
     /// <summary>The database that the state of its typed services is in; null if there is none, or it is not known.</summary>
     public DatabaseId? Database { get; init; }
@@ -71,17 +71,11 @@ internal sealed record JoiningNode(
     /// <summary>Its <c>mesh.cluster.name</c>; null if it has none.</summary>
     public string? ClusterName { get; init; }
 
-    /// <summary>Whether the node understands <see cref="CompactRoles"/>; false from nodes before 1.8.0.</summary>
-    public bool ReadsCompactRoles { get; init; }
-
-    /// <summary>Whether the node finds a member's name in a role; false from nodes before 1.9.0.</summary>
-    public bool ReadsNameRoles { get; init; }
-
-    /// <summary>Whether the node's own name is in a role. It is not sent, because only the node itself needs it.</summary>
-    public bool HasNameRole { get; init; }
-
     /// <summary>Its voters, if they differ from the configured seeds.</summary>
-    public VoterList? ChangedVoters => List is > 0 and var number ? new(number, Seeds) : null;
+    public VoterList? ChangedVoters => List > 0 ? new(List, Seeds) : null;
+
+    /// <summary>Returns whether both nodes support a common version of the data plane.</summary>
+    public bool SharesVersionWith(JoiningNode other) => Math.Min(MaxVersion, other.MaxVersion) >= Math.Max(MinVersion, other.MinVersion);
 
     public override string ToString() => $"{Name} at {Address}";
 }
@@ -91,8 +85,4 @@ internal sealed record JoiningNode(
 /// <param name="HasQuorum">Whether that member can reach a majority of the voters.</param>
 /// <param name="ReachableVoters">How many voters it can reach, including itself.</param>
 /// <param name="IsForming">Whether no member is Up yet: a majority voted for the cluster, and may join it.</param>
-internal sealed record ClusterStatus(ClusterId Id, bool HasQuorum, int ReachableVoters, bool IsForming = false)
-{
-    /// <summary>Whether a member runs a release before 1.9.0, which cannot find a node's name in a role.</summary>
-    public bool HasMemberWithoutNameRoles { get; init; }
-}
+internal sealed record ClusterStatus(ClusterId Id, bool HasQuorum, int ReachableVoters, bool IsForming = false);

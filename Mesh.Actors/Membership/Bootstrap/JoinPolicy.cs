@@ -66,10 +66,11 @@ internal sealed record JoinPolicy(
 
     private IEnumerable<string> Faults(JoiningNode asker)
     {
-        if (Math.Min(asker.MaxVersion, Self.MaxVersion) < Math.Max(asker.MinVersion, Self.MinVersion))
+        if (!Self.SharesVersionWith(asker))
         {
             yield return $"this node supports data plane protocol versions {asker.MinVersion} to {asker.MaxVersion}, but {Self} supports "
-                + $"versions {Self.MinVersion} to {Self.MaxVersion}. Run compatible versions of Mesh on all nodes.";
+                + $"versions {Self.MinVersion} to {Self.MaxVersion}. Run compatible versions of Mesh on all nodes. "
+                + "Mesh 1.x and Mesh 2 form no cluster: see docs/releases/2.0.0.md.";
         }
 
         if (asker.SharedSettings != Self.SharedSettings)
@@ -78,17 +79,11 @@ internal sealed record JoinPolicy(
                 + $"on {Self}.";
         }
 
-        if (Self.List > 0 && asker.List is null)
-        {
-            yield return $"this node runs a version older than Mesh 0.8.0; it must run 0.8.0 or later, because the voters have been "
-                + $"changed. According to {Self}, the voters are {List(Self.Seeds)}.";
-        }
-
         // Each node counts leases and fences by its own list. The order matters only to nodes that form a cluster. If the lists have
         // different numbers, the node with the older one learns the other.
         var isVoter = asker.Seeds.Contains(asker.Address) || Self.Seeds.Contains(asker.Address);
         var differs = isVoter ? !asker.Seeds.SequenceEqual(Self.Seeds) : !asker.Seeds.ToHashSet().SetEquals(Self.Seeds);
-        if (HasSeeds && differs && (asker.List ?? 0) == (Self.List ?? 0))
+        if (HasSeeds && differs && asker.List == Self.List)
         {
             yield return Self.List > 0
                 ? $"the voters that this node has stored are {List(asker.Seeds)}; they must be {List(Self.Seeds)}, as on {Self}. If \"voters recover\" "
@@ -112,18 +107,6 @@ internal sealed record JoinPolicy(
         {
             yield return $"mesh.cluster.name is {asked}; it must be {required}, as in the cluster of {Self}. "
                 + "If these nodes run different applications, give each application its own database or schema.";
-        }
-
-        if (!asker.ReadsCompactRoles && Members.FirstOrDefault(member => member.Roles.Contains(NodeRoles.WritesCompact)) is { } compact)
-        {
-            yield return $"this node runs a version older than Mesh 1.8.0, and would not see the services of {compact.Name}. "
-                + "Turn mesh.cluster.compact-roles off on all nodes before you go back to this version.";
-        }
-
-        if (!asker.ReadsNameRoles && Members.FirstOrDefault(NameRoleMonitor.HasNameRole) is { } named)
-        {
-            yield return $"this node runs a version older than Mesh 1.9.0, and would not see the name of {named.Name}. "
-                + "Remove ConfigureAkka on all nodes before you go back to this version.";
         }
 
         // If the node that was asked is a member, it is one of Members, and checked there.

@@ -27,7 +27,7 @@ internal sealed record SeriesOfVoter(NodeIdentity Voter, uint Number);
 
 /// <summary>A voter's answer to a ping.</summary>
 /// <param name="Series">
-/// The number of the series to which the grant belongs; 0 if there is no grant, and from nodes of 0.9.0 and before.
+/// The number of the series to which the grant belongs; 0 if there is no grant.
 /// </param>
 /// <param name="SilentFor">How long ago the last grant was, if there is none.</param>
 internal readonly record struct GrantAnswer(uint Series, TimeSpan SilentFor);

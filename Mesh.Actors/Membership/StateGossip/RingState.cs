@@ -16,7 +16,7 @@ internal readonly record struct RingState(string Service, ulong Digest, long Ter
 {
     /// <summary>
     /// The keys of other owners that still run calls on the node, once it has released all the rest. Null if it has released all keys or
-    /// not yet the rest, or if there are too many. Nodes up to 0.9.0 neither send nor read it, and wait.
+    /// not yet the rest, or if there are too many.
     /// </summary>
     public BusyKeys? Busy { get; init; }
 

@@ -34,14 +34,6 @@ internal sealed class ServiceVersions(NodeContext node, Func<MeshView> getView)
         return _newerSeenAt.TryGetValue(service, out var seenAt) && node.Clock.Monotonic() - seenAt < NewerVersionLifetime;
     }
 
-    /// <summary>Whether every node that offers a service knows <see cref="KeyMetadata"/>.</summary>
-    public bool AllNodesKnowKeyMetadata(string service) =>
-        !getView().Services.TryGetValue(service, out var offered) || ServiceFacts.Get(offered).AllKnowKeyMetadata;
-
-    /// <summary>Whether every node that offers a service accepts continuation tokens that are bound to conditions.</summary>
-    public bool AllNodesCheckTokenConditions(string service) =>
-        !getView().Services.TryGetValue(service, out var offered) || offered.Members.All(member => member.ChecksTokenConditions);
-
     private bool HasNewerMember(string service, MeshView view)
     {
         if (!view.Services.TryGetValue(service, out var offered) || !ServiceFacts.Get(offered).HasMixedStateVersions)

@@ -86,10 +86,8 @@ internal static class PauseRules
 
     private static string? DescribeIgnoring(PauseTarget target, MeshMember[] offering)
     {
-        var ignoring = offering.Where(member => !member.HonorsPauses || !member.DeliversMailOf(GetService(target)));
+        var ignoring = offering.Where(member => !member.DeliversMailOf(GetService(target)));
         var names = string.Join(", ", ignoring.Select(member => member.Name).Distinct().Order(StringComparer.Ordinal));
-        return names.Length == 0
-            ? null
-            : $"these nodes run a release before Mesh 1.7.0, or have no store: {names}. Upgrade or stop these nodes";
+        return names.Length == 0 ? null : $"these nodes have no store: {names}. Configure the store on these nodes, or stop them";
     }
 }

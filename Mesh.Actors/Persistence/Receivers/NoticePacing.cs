@@ -25,7 +25,6 @@ internal sealed class NoticePacing(Func<MeshView> getView)
 
         if (!_known.TryGetValue(service, out var known) || !ReferenceEquals(known.Offered, offered))
         {
-            // Members of older releases announce nothing, but own their share of the keys.
             known = (offered, offered.Members.Max(member => member.FindConcurrentStarts(service)) * offered.Members.Length);
             _known[service] = known;
         }

@@ -128,7 +128,7 @@ internal sealed class KeyChanges<T>(
         get => Metadata.Subscriptions;
         set
         {
-            if (value != Subscriptions && (!Metadata.IsEmpty || support.MayAddMetadata(version.Key.Service)))
+            if (value != Subscriptions)
             {
                 Metadata = Metadata with { Subscriptions = value };
             }

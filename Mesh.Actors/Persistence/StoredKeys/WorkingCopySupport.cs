@@ -10,17 +10,10 @@ internal sealed class WorkingCopySupport(
     KeySettings settings,
     OutboxSettings outbox,
     StoreConnection connection,
-    ServiceVersions versions,
     ActiveIndexes activeIndexes,
     StoredValueCheck storedValues)
 {
     public OutboxSettings Outbox => outbox;
-
-    /// <summary>
-    /// Returns whether keys of a service may get metadata. A node of release 1.2 would show metadata as a reminder, so a key gets none
-    /// while such a node may load it.
-    /// </summary>
-    public bool MayAddMetadata(string service) => versions.AllNodesKnowKeyMetadata(service);
 
     public IReadOnlyList<IndexValue> GetIndexValues<T>(string service, T state)
         where T : class => activeIndexes.GetValues(service, StateIndexes.Get(typeof(T), settings.Json), state);

@@ -11,7 +11,7 @@ namespace Mesh.Serialization;
 /// Wraps the Akka.NET serializer for cluster messages, and compresses messages that are too large for a frame. A gossip message lists all
 /// members. Without compression, Akka.NET would discard the gossip of about 1,000 or more members, and the cluster would stop converging.
 /// </summary>
-/// <remarks>Messages that fit into a frame are not compressed, so that nodes of version 0.1.0 can read them.</remarks>
+/// <remarks>Messages that fit into a frame are not compressed, which saves processor time.</remarks>
 internal sealed class ClusterSerializer : GuardedSerializer
 {
     /// <summary>The largest message that is read, decompressed: the gossip of more members than a cluster can have.</summary>

@@ -10,7 +10,7 @@ internal interface IPeer : ICandidate
     /// <summary>Smoothed round trip; null for this node itself, and before the first pong.</summary>
     TimeSpan? RoundTrip { get; }
 
-    /// <summary>Whether it can stand in for the silent owner of durable keys. Nodes before 0.7.0 can't.</summary>
+    /// <summary>Whether it can stand in for the silent owner of durable keys.</summary>
     bool CanStandIn => false;
 
     /// <summary>Whether another node may stand in for it, because it is silent or stands aside.</summary>

@@ -124,7 +124,7 @@ internal sealed class InboundLink : IEntrySink
             case EntryKind.StateDigest when IsGreeted:
                 OnDigest(entry.ReadUInt64());
                 break;
-            case EntryKind.Status when _statuses is { HasEntries: true }:
+            case EntryKind.Status when _statuses is not null:
                 _plane.Statuses.OnEntry(_statuses, StatusEntry.Read(ref entry));
                 break;
             default:
@@ -219,8 +219,7 @@ internal sealed class InboundLink : IEntrySink
         if (answer.Refusal is null)
         {
             _peer = hello.From;
-            _plane.Statuses.Open(_statuses = new(hello.From, _outbox, answer.Version, isInbound: true));
-            _requests.Version = answer.Version;
+            _plane.Statuses.Open(_statuses = new(hello.From, _outbox, isInbound: true));
             _greeted?.Invoke();
         }
         else
@@ -281,11 +280,7 @@ internal sealed class InboundLink : IEntrySink
         }
 
         var (grantor, now) = (_plane.Leases.Grantor, _plane.Clock.Monotonic());
-        if (!_statuses!.HasEntries && _plane.StandAside.Status is { IsOrdinary: false } aside)
-        {
-            _outbox.Append((sentAt, aside), StandAsideField.GetPongSize(aside), StandAsideField.WritePong, kick: false);
-        }
-        else if (grantor?.Answer(_peer!, now, list) is { } grant)
+        if (grantor?.Answer(_peer!, now, list) is { } grant)
         {
             var silent = asks ? grantor.ReportSilentAt(now) : [];
             _outbox.Append((sentAt, grant, silent), PingEntry.SizeOf(silent) + PingEntry.GrantSize, PingEntry.WriteAnswer, kick: false);
@@ -304,7 +299,7 @@ internal sealed class InboundLink : IEntrySink
         }
 
         _delayOfPing = _delay;
-        _plane.Statuses.OnPing(_statuses!, report.IsPoolHealthy);
+        _plane.Statuses.Confirm(_statuses!);
         _requests.Voucher.Learn(report.Series == 0 ? null : new SeriesOfVoter(_peer!, report.Series), list);
     }
 }

@@ -22,9 +22,6 @@ internal sealed class InboundRequests(DataPlane plane, Outbox outbox) : IReplySi
     /// <summary>What the times in the current frame are relative to, on this node's clock.</summary>
     public TimeSpan CountFrom { get; set; }
 
-    /// <summary>The protocol version of the connection.</summary>
-    public ushort Version { get; set; } = Wire.MaxVersion;
-
     /// <exception cref="WireProtocolException">Its payload doesn't have the announced length.</exception>
     public void OnRequest(ref EntryReader entry)
     {
@@ -33,11 +30,6 @@ internal sealed class InboundRequests(DataPlane plane, Outbox outbox) : IReplySi
         if (request.IsConfirmed && !Voucher.Counts)
         {
             request = request with { IsConfirmed = false };
-        }
-
-        if (Version < Wire.WithMetadata) // such a peer does not mark the requests of its gateway, so any request may be one
-        {
-            request = request with { Metadata = RequestMetadata.Create(request.Chain, isExternal: true) };
         }
 
         var limit = plane.Options.Requests.MaxPayloadBytes;

@@ -164,11 +164,6 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
     /// <summary>Serializes the request and publishes it as in flight, both under the outbox's lock.</summary>
     public SendResult TrySend(InFlightRequest request)
     {
-        if (request.Metadata?.Context is not null && _helloAnswer.GetValueOrDefault().Version < Wire.WithMetadata)
-        {
-            return SendResult.ContextUnsupported;
-        }
-
         var transfer = default(Transfer);
         if (request.Payload.Length > Wire.MaxInline)
         {
@@ -182,10 +177,9 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
         }
 
         var result = _outbox.Append(
-            new Sending(request, _outbox, Pings, _helloAnswer.GetValueOrDefault().Version),
+            new Sending(request, _outbox, Pings),
             RequestEntry.SizeOf(request),
-            static (sending, space) => RequestEntry.Write(
-                sending.Request, sending.Outbox.FrameOpenedAt, space, sending.Version, sending.Pings.VouchForPeer),
+            static (sending, space) => RequestEntry.Write(sending.Request, sending.Outbox.FrameOpenedAt, space, sending.Pings.VouchForPeer),
             static (sending, end) =>
             {
                 sending.Request.OutboxEnd = end;
@@ -231,7 +225,7 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
             case EntryKind.Part when _helloAnswer is not null:
                 OnPart(entry.ReadUInt64(), entry.Take(entry.Remaining));
                 break;
-            case EntryKind.Status when _statuses is { HasEntries: true } statuses:
+            case EntryKind.Status when _statuses is { } statuses:
                 _plane.Statuses.OnEntry(statuses, StatusEntry.Read(ref entry));
                 break;
             default:
@@ -248,7 +242,7 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
         }
         else if (answer.Refusal is null && _peer is not null)
         {
-            _plane.Statuses.Open(_statuses = new(_peer, _outbox, answer.Version, isInbound: false));
+            _plane.Statuses.Open(_statuses = new(_peer, _outbox, isInbound: false));
         }
     }
 
@@ -273,11 +267,10 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
         }
 
         Pings.OnAnswer(sentAt);
-        var answer = ReadAnswer(granted, ref entry);
-        _events.OnPong(now, now - sentAt, answer);
+        _events.OnPong(now, now - sentAt, ReadAnswer(granted, ref entry));
         if (_statuses is { } statuses)
         {
-            _plane.Statuses.OnPong(statuses, (answer.Grant is null ? null : StandAsideField.Read(ref entry)) ?? ReplicaStatus.None);
+            _plane.Statuses.Confirm(statuses);
         }
     }
 
@@ -347,5 +340,5 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
         return ended;
     }
 
-    private readonly record struct Sending(InFlightRequest Request, Outbox Outbox, SentPings Pings, ushort Version);
+    private readonly record struct Sending(InFlightRequest Request, Outbox Outbox, SentPings Pings);
 }

@@ -14,7 +14,4 @@ internal enum SendResult
 
     /// <summary>Too much waits for this connection already; the request has not left this node.</summary>
     Full,
-
-    /// <summary>The request has a context, and the peer's protocol version cannot carry it. The request has not left this node.</summary>
-    ContextUnsupported,
 }

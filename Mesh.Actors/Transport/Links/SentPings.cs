@@ -49,10 +49,7 @@ internal sealed class SentPings(DataPlane plane, Outbox outbox)
 
     private PingReport RecordWritten(ulong sentAt, GrantSeries? granted)
     {
-        var report = new PingReport(granted?.Number ?? 0, Volatile.Read(ref _roundTrip))
-        {
-            IsPoolHealthy = plane.Leases.IsReplica ? plane.StandAside.IsPoolHealthy : null,
-        };
+        var report = new PingReport(granted?.Number ?? 0, Volatile.Read(ref _roundTrip));
         (_announced, _writtenAt) = (granted, outbox.FrameOpenedAt);
         Volatile.Write(ref _roundTrip, 0);
         Volatile.Write(ref _sentAt, sentAt);

@@ -6,9 +6,8 @@ namespace Mesh.Transport;
 /// <summary>One connection, as the <see cref="StatusExchange"/> uses it. Thread-safe.</summary>
 /// <param name="peer">The other side.</param>
 /// <param name="outbox">Writes to the connection.</param>
-/// <param name="version">The protocol version of the connection.</param>
 /// <param name="isInbound">Whether the peer has opened the connection.</param>
-internal sealed class StatusChannel(NodeIdentity peer, Outbox outbox, ushort version, bool isInbound)
+internal sealed class StatusChannel(NodeIdentity peer, Outbox outbox, bool isInbound)
 {
     private readonly Lock _gate = new();
     private StatusEntry? _sent;
@@ -16,9 +15,6 @@ internal sealed class StatusChannel(NodeIdentity peer, Outbox outbox, ushort ver
     public NodeIdentity Peer => peer;
 
     public bool IsInbound => isInbound;
-
-    /// <summary>Whether the peer knows the <see cref="StatusEntry"/>. Otherwise pings and pongs carry a part of the status.</summary>
-    public bool HasEntries => version >= Wire.WithStatus;
 
     /// <summary>Sends this replica's status unless the connection has had it. Writes on this thread, because the pool may be starved.</summary>
     /// <param name="own">Has the status. It is read after <paramref name="seen"/>, so its held keys are at least as new.</param>
@@ -28,8 +24,7 @@ internal sealed class StatusChannel(NodeIdentity peer, Outbox outbox, ushort ver
         lock (_gate)
         {
             var entry = new StatusEntry(own.Status, seen, own.Unreached.Contains(peer));
-            if (!HasEntries || entry == _sent
-                || outbox.Append(entry, entry.Size, StatusEntry.Write, bounded: true, kick: false) != AppendResult.Appended)
+            if (entry == _sent || outbox.Append(entry, entry.Size, StatusEntry.Write, bounded: true, kick: false) != AppendResult.Appended)
             {
                 return; // if the outbox is full, the next check tries again
             }

@@ -11,9 +11,6 @@ namespace Mesh.Transport;
 /// <param name="isReplica">Whether this node sends its status. With seeds, it does not.</param>
 internal sealed class StatusExchange(TimeProvider clock, StandAsideState own, bool isReplica)
 {
-    private const ReplicaProblem AllProblems =
-        ReplicaProblem.ThreadPoolStarved | ReplicaProblem.StoreLost | ReplicaProblem.PortUnreachable | ReplicaProblem.Draining;
-
     /// <summary>As long as callers wait for a silent owner.</summary>
     private static readonly TimeSpan HoldValidFor = TimeSpan.FromSeconds(1.5);
 
@@ -28,8 +25,7 @@ internal sealed class StatusExchange(TimeProvider clock, StandAsideState own, bo
     {
         lock (_gate)
         {
-            var known = channel.HasEntries ? AllProblems : ReplicaProblem.ThreadPoolStarved;
-            _peers.TryAdd(channel.Peer, new(new(channel.Peer) { KnownProblems = known }));
+            _peers.TryAdd(channel.Peer, new(new(channel.Peer)));
             _peers[channel.Peer].Channels.Add(channel);
         }
 
@@ -73,33 +69,8 @@ internal sealed class StatusExchange(TimeProvider clock, StandAsideState own, bo
         SendChanges(channel.Peer);
     }
 
-    /// <param name="channel">The connection.</param>
-    /// <param name="isPoolHealthy">See <see cref="PingReport.IsPoolHealthy"/>. For an older release, only a healthy ping counts.</param>
-    public void OnPing(StatusChannel channel, bool? isPoolHealthy)
-    {
-        if (channel.HasEntries || isPoolHealthy == true)
-        {
-            Confirm(channel);
-        }
-        else if (isPoolHealthy is null)
-        {
-            Update(channel, static known => known with { KnownProblems = ReplicaProblem.None });
-        }
-    }
-
-    /// <param name="channel">The connection.</param>
-    /// <param name="field">The <see cref="StandAsideField"/> of an older release.</param>
-    public void OnPong(StatusChannel channel, ReplicaStatus field)
-    {
-        if (channel.HasEntries)
-        {
-            Confirm(channel);
-        }
-        else if (Update(channel, known => known.Status.HasSameContent(field) ? known : known with { Status = field }) is not null)
-        {
-            Changed?.Invoke(channel.Peer); // also without a change, because the link may have a status from an earlier connection
-        }
-    }
+    /// <summary>Records that a ping or a pong has arrived. A change of the peer's status would have arrived before it.</summary>
+    public void Confirm(StatusChannel channel) => Update(channel, known => known with { ConfirmedAt = clock.Monotonic() });
 
     /// <summary>Sends this replica's status over each connection that has not had it.</summary>
     public void SendChanges() => Array.ForEach(List(), peer => SendChanges(peer.Node));
@@ -145,8 +116,6 @@ internal sealed class StatusExchange(TimeProvider clock, StandAsideState own, bo
             return [.. _peers.Values.Select(static peer => peer.Known)];
         }
     }
-
-    private void Confirm(StatusChannel channel) => Update(channel, known => known with { ConfirmedAt = clock.Monotonic() });
 
     /// <summary>Returns what was known before; null if this node is no replica, or the peer has no connection any more.</summary>
     private PeerStatus? Update(StatusChannel channel, Func<PeerStatus, PeerStatus> change)

@@ -12,7 +12,7 @@ internal static class MetadataBlock
     private const byte BackgroundTag = 3;
     private const int FieldHeaderBytes = 3;
 
-    /// <summary>Whether there is anything to write. The call chain has its own field, which older versions know.</summary>
+    /// <summary>Whether there is anything to write. The call chain has its own field.</summary>
     public static bool IsNeeded(RequestMetadata metadata) => metadata.Context is not null || metadata.IsExternal || metadata.IsBackground;
 
     /// <summary>Returns an upper bound of the block's length.</summary>

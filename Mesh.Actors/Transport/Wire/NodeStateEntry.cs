@@ -77,7 +77,7 @@ internal static class NodeStateEntry
             writer.WriteUInt32((uint)Math.Clamp(Math.Ceiling(fence.LapsesIn.TotalMilliseconds), 0, MaxLapseMilliseconds));
         }
 
-        if (state.Voters is { } report) // nodes before 0.8.0 ignore it
+        if (state.Voters is { } report)
         {
             Write(ref writer, report);
         }

@@ -6,13 +6,13 @@ namespace Mesh.Transport;
 
 /// <summary>
 /// Pings and pongs on the wire. A ping has its sender's monotonic microseconds; the pong echoes them, and has a flag for whether the
-/// listener grants a lease. A ping may also ask a voter for the nodes that have had no grant from it recently. Nodes before 0.7.0 neither
-/// ask nor answer that, and ignore the trailing fields. Once the voters have changed, a ping has the number of its sender's voter list.
+/// listener grants a lease. A ping may also ask a voter for the nodes that have had no grant from it recently. Once the voters have changed,
+/// a ping has the number of its sender's voter list. Trailing fields are optional.
 /// </summary>
 /// <remarks>
 /// After that, a ping has the sender's series of grants to the listener, and the round trip of the last ping; a pong has the series of its
-/// grant, or the time since the last grant. Nodes of 0.9.0 and before neither write nor read these. Instead of a time, a ping may have the
-/// number of a round: see <see cref="ReadConfirmations"/>.
+/// grant, or the time since the last grant. Instead of a time, a ping may have the number of a round: see
+/// <see cref="ReadConfirmations"/>.
 /// </remarks>
 internal static class PingEntry
 {
@@ -23,7 +23,7 @@ internal static class PingEntry
     public const int NumberedSize = Size + sizeof(ulong);
 
     /// <summary>Space for a ping with all optional fields.</summary>
-    public const int FullSize = NumberedSize + sizeof(uint) + sizeof(uint) + 1;
+    public const int FullSize = NumberedSize + sizeof(uint) + sizeof(uint);
 
     /// <summary>Space for a pong's <see cref="GrantAnswer"/>.</summary>
     public const int GrantSize = sizeof(uint) + sizeof(uint);
@@ -81,18 +81,12 @@ internal static class PingEntry
         var writer = new EntryWriter(space[written..]);
         writer.WriteUInt32(ping.Report.Series);
         writer.WriteUInt32(ping.Report.RoundTripMicroseconds);
-        if (ping.Report.IsPoolHealthy is { } isHealthy)
-        {
-            writer.WriteByte(isHealthy ? (byte)1 : (byte)0);
-        }
-
         return written + writer.Written;
     }
 
     /// <summary>Reads the last optional fields of a ping, after <see cref="ReadList"/>.</summary>
-    public static PingReport ReadReport(ref EntryReader entry) => entry.Remaining >= 2 * sizeof(uint)
-        ? new(entry.ReadUInt32(), entry.ReadUInt32()) { IsPoolHealthy = entry.Remaining > 0 ? entry.ReadByte() == 1 : null }
-        : default;
+    public static PingReport ReadReport(ref EntryReader entry) =>
+        entry.Remaining >= 2 * sizeof(uint) ? new(entry.ReadUInt32(), entry.ReadUInt32()) : default;
 
     /// <summary>Writes a pong with the details of its grant.</summary>
     public static int WriteAnswer((ulong SentAt, GrantAnswer Grant, ImmutableArray<Silence> Silent) pong, Span<byte> space)
@@ -183,14 +177,10 @@ internal static class PingEntry
 /// <param name="RoundTripMicroseconds">
 /// The round trip of the previous ping, from when it was written; 0 if it has not been answered.
 /// </param>
-internal readonly record struct PingReport(uint Series, uint RoundTripMicroseconds)
-{
-    /// <summary>Whether the sender's thread pool is healthy; null in seed mode, and from releases up to 1.7.0.</summary>
-    public bool? IsPoolHealthy { get; init; }
-}
+internal readonly record struct PingReport(uint Series, uint RoundTripMicroseconds);
 
 /// <summary>The lease fields of a pong.</summary>
 /// <param name="IsGranted">Whether the listener, being a voter, grants a lease with it.</param>
-/// <param name="Grant">The details of the grant or refusal; null from nodes of 0.9.0 and before.</param>
+/// <param name="Grant">The details of the grant or refusal; null if the listener is no voter.</param>
 /// <param name="Silent">If the ping has asked for them, the nodes that have had no grant from the listener recently.</param>
 internal readonly record struct VoterAnswer(bool IsGranted, GrantAnswer? Grant, ImmutableArray<Silence> Silent);

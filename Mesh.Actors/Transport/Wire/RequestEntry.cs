@@ -24,14 +24,12 @@ internal static class RequestEntry
     /// <param name="request">The request to write.</param>
     /// <param name="frameOpenedAt">What the time left is relative to, on the clock of the request's deadline.</param>
     /// <param name="space">At least <see cref="SizeOf"/> bytes.</param>
-    /// <param name="version">The protocol version of the connection: older ones have no traces, or no call chains.</param>
     /// <param name="isVouchedFor">See <see cref="EntryFlags.IsVouchedFor"/>.</param>
-    public static int Write(
-        InFlightRequest request, TimeSpan frameOpenedAt, Span<byte> space, ushort version = Wire.MaxVersion, bool isVouchedFor = false)
+    public static int Write(InFlightRequest request, TimeSpan frameOpenedAt, Span<byte> space, bool isVouchedFor = false)
     {
-        var trace = version >= Wire.WithTraces ? request.AttemptTrace : null;
-        var chain = version >= Wire.WithCallChains ? request.Metadata?.Chain : null;
-        var block = version >= Wire.WithMetadata && request.Metadata is { } metadata && MetadataBlock.IsNeeded(metadata) ? metadata : null;
+        var trace = request.AttemptTrace;
+        var chain = request.Metadata?.Chain;
+        var block = request.Metadata is { } metadata && MetadataBlock.IsNeeded(metadata) ? metadata : null;
         var timeLeft = Math.Clamp((request.Deadline - frameOpenedAt).TotalMicroseconds, 1, uint.MaxValue);
         var inParts = request.Payload.Length > Wire.MaxInline;
         var writer = new EntryWriter(space);

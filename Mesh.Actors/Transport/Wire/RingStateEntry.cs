@@ -63,7 +63,7 @@ internal static class RingStateEntry
         writer.WriteUInt64(update.State.Digest);
         writer.WriteUInt64((ulong)update.State.Term);
         writer.WriteByte(update.State.Released ? (byte)1 : (byte)0);
-        if (update.State.Busy is { } busy) // nodes up to 0.9.0 ignore it
+        if (update.State.Busy is { } busy)
         {
             writer.WriteByte((byte)busy.Positions.Length);
             foreach (var position in busy.Positions)

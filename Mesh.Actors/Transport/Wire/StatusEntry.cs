@@ -14,7 +14,7 @@ namespace Mesh.Transport;
 /// <param name="CannotReachReceiver">Whether the sender's own connection to the receiver fails.</param>
 internal readonly record struct StatusEntry(ReplicaStatus Status, ulong Seen, bool CannotReachReceiver)
 {
-    public int Size => 1 + (2 * sizeof(ulong)) + 4 + GetSize(Status.HeldKeys);
+    public int Size => 1 + (2 * sizeof(ulong)) + 4 + sizeof(ushort) + (Status.HeldKeys.Length * sizeof(ulong));
 
     public static int Write(StatusEntry entry, Span<byte> space)
     {
@@ -45,9 +45,7 @@ internal readonly record struct StatusEntry(ReplicaStatus Status, ulong Seen, bo
         return new(status with { HeldKeys = ReadHeldKeys(ref entry) }, seen, cannotReach);
     }
 
-    public static int GetSize(ImmutableArray<ulong> heldKeys) => sizeof(ushort) + (heldKeys.Length * sizeof(ulong));
-
-    public static void WriteHeldKeys(ref EntryWriter writer, ImmutableArray<ulong> heldKeys)
+    private static void WriteHeldKeys(ref EntryWriter writer, ImmutableArray<ulong> heldKeys)
     {
         writer.WriteUInt16((ushort)heldKeys.Length);
         foreach (var hash in heldKeys)
@@ -57,7 +55,7 @@ internal readonly record struct StatusEntry(ReplicaStatus Status, ulong Seen, bo
     }
 
     /// <exception cref="WireProtocolException">The list has too many keys, or is cut off.</exception>
-    public static ImmutableArray<ulong> ReadHeldKeys(ref EntryReader entry)
+    private static ImmutableArray<ulong> ReadHeldKeys(ref EntryReader entry)
     {
         var count = entry.ReadUInt16();
         if (count > ReplicaStatus.MaxHeldKeys)

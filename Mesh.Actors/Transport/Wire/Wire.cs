@@ -9,33 +9,14 @@ namespace Mesh.Transport;
 /// </remarks>
 internal static class Wire
 {
-    // Only for the fault scenarios with mixed versions: a program built with -p:MeshWireVersions=1-1 speaks the first version only,
-    // one built with 2-2 the second. Nothing else sets that property.
-#if MESH_WIRE_1_1
-    private const ushort Oldest = 1, Newest = 1;
-#elif MESH_WIRE_2_2
-    private const ushort Oldest = 2, Newest = 2;
-#else
-    private const ushort Oldest = 1, Newest = 5;
-#endif
+    /// <summary>The oldest protocol version that this program supports. Versions 1 to 5 belong to Mesh 1.x.</summary>
+    public const ushort MinVersion = 6;
 
-    /// <summary>From this version on, a request may carry its trace context.</summary>
-    public const ushort WithTraces = 2;
-
-    /// <summary>From this version on, a request may name the calls of keyed actors that wait for it.</summary>
-    public const ushort WithCallChains = 3;
-
-    /// <summary>From this version on, a request may carry a <see cref="MetadataBlock"/>.</summary>
-    public const ushort WithMetadata = 4;
-
-    /// <summary>From this version on, both sides of a connection between replicas send a <see cref="StatusEntry"/>.</summary>
-    public const ushort WithStatus = 5;
-
-    /// <summary>The range of protocol versions that this program supports.</summary>
-    public const ushort MinVersion = Oldest;
-
-    /// <inheritdoc cref="MinVersion"/>
-    public const ushort MaxVersion = Newest;
+    /// <summary>
+    /// The newest protocol version that this program supports. A connection uses the newest version that both nodes support, so a release
+    /// that raises this number keeps <see cref="MinVersion"/> for a rolling upgrade.
+    /// </summary>
+    public const ushort MaxVersion = 6;
 
     /// <summary>Bytes before a frame's body: its length and time.</summary>
     public const int FrameHeader = 12;
@@ -110,13 +91,10 @@ internal enum EntryFlags : byte
     /// <summary>The calls of keyed actors that wait for the request follow.</summary>
     HasCallChain = 16,
 
-    /// <summary>An earlier attempt of the request may have run. Nodes before 0.6.0 neither set nor read it.</summary>
+    /// <summary>An earlier attempt of the request may have run.</summary>
     MayHaveRun = 32,
 
-    /// <summary>
-    /// The sender is a voter, and the series of grants to the listener that its last ping announced is still current. Nodes of 0.9.0 and
-    /// before neither set nor read it.
-    /// </summary>
+    /// <summary>The sender is a voter, and the series of grants to the listener that its last ping announced is still current.</summary>
     IsVouchedFor = 64,
 
     /// <summary>A <see cref="MetadataBlock"/> follows. This is the last free flag, so add further fields to that block.</summary>

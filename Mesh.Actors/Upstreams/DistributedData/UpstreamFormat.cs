@@ -106,9 +106,7 @@ internal static class UpstreamFormat
         };
     }
 
-    /// <summary>
-    /// Writes the servers of each priority, the best first. Nodes of version 0.1.0 read only those, and ignore the backups.
-    /// </summary>
+    /// <summary>Writes the servers of each priority, the best first.</summary>
     private static void WriteByPriority(BinaryWriter writer, ImmutableArray<ResolvedServer> servers)
     {
         Write(writer, [.. servers.Where(server => server.Priority == 0)]);

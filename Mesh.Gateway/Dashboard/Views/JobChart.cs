@@ -39,7 +39,7 @@ internal static class JobChart
         string[] missing = [.. answers.Where(answer => answer.Value is null).Select(answer => answer.Node)];
         var summary = $"In the last hour, {Format(counts[MeshJobState.Succeeded].Sum())} succeeded and "
             + $"{Format(counts[MeshJobState.Failed].Sum())} failed. The counts of a node are lost when it stops."
-            + (missing.Length == 0 ? "" : $" The counts of {Figures.Names(missing)} are missing (no answer, or an earlier release).");
+            + (missing.Length == 0 ? "" : $" The counts of {Figures.Names(missing)} are missing (no answer).");
         return new("Jobs per minute", summary, series.ToImmutable(), scale.Marks(Format), times.ToImmutable(), table.ToImmutable());
     }
 

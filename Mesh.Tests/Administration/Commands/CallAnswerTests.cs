@@ -86,7 +86,7 @@ public sealed class CallAnswerTests : IAsyncLifetime, IDisposable
     [InlineData("""{"items":[1,2]}""")]
     [InlineData("""{"items":[1,2],"next":"page 2"}""")]
     [InlineData("null")]
-    public async Task AnyOtherResultOfAnOldNodeIsWhole(string result) =>
+    public async Task Call_UnknownMethodReturnsNoStreamPage_PrintsTheResult(string result) =>
         Assert.Equal(new(0, $"{result}\n", ""), await CallAsync("{}", AttemptReply.Replied(Encoding.UTF8.GetBytes(result))));
 
     private async Task<ClientRun> CallAsync(string arguments, AttemptReply answer)

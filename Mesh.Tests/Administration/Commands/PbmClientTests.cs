@@ -83,20 +83,6 @@ public sealed class PbmClientTests : IAsyncLifetime
         async line => (await ClientRun.Of($"{_node.Address} {line}")).ErrorOf(2));
 
     [Fact]
-    public void ANodeWithoutTheCommandIsSaidToBeOlder()
-    {
-        var older = new PaletteCommandLine([new PaletteDescription("mesh", "x", [new("route", "x", [])])]);
-
-        Mentions.All(
-            Assert.Throws<PbmException>(() => older.Parse(["mesh", "call", "cart", "anna", "show"])).Message,
-            "does not support",
-            "\"mesh call\"",
-            "0.6.0");
-        Mentions.All(
-            Assert.Throws<PbmException>(() => older.Parse(["state", "show", "cart", "anna"])).Message, "does not support", "\"state\"", "0.7.0");
-    }
-
-    [Fact]
     public async Task ASwitchWithoutItsValueIsAUsageError() =>
         Assert.Equal(2, (await ClientRun.Of($"{_node.Address} actor hierarchy -d")).ExitCode);
 

@@ -114,10 +114,6 @@ public sealed class SessionTests : SessionTest
     }
 
     [Fact]
-    public void Describe_CommandReportsProgress_TurnsOffTheTimeoutOfOlderClients() =>
-        Assert.True(Mesh.Administration.StateRetryCommand.Definition.Describe().Streams);
-
-    [Fact]
     public async Task ACommandThatStreamsHasNoLimitOfItsOwn()
     {
         var run = ClientRun.Of([Node.Address, "test", "follow"], Clock);

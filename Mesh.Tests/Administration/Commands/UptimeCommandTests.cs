@@ -24,7 +24,7 @@ public sealed class UptimeCommandTests : IAsyncLifetime
               stdout-loglevel = OFF
               actor.provider = cluster
               remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
-              cluster.app-version = "1.2.3+node1"
+              cluster.app-version = "1.2.3"
             }
             """));
 

@@ -13,7 +13,7 @@ public sealed class AkkaConfigTests
 
     [Fact]
     public void ANodeTellsTheOthersOfItselfInItsRoles() => Assert.Equal(
-        ["data:5000", "weight:3", "voter", "service:echo", "service:sessions", "blue", "mesh-roles:2", "mesh-names:2"],
+        ["data:5000", "weight:3", "voter", "blue", "mesh-name:n1", "mesh-compact:service:echo,service:sessions"],
         Roles(Seeds + "\nmesh.node { weight = 3, roles = [blue] }", ["sessions", "echo"]));
 
     [Theory]

@@ -38,10 +38,6 @@ public sealed class NamePropertyTests
         });
 
     [Fact]
-    public void ANameTravelsInAMembersVersion() =>
-        NodeNames.Seeded().Sample(name => MemberVersion.Read(MemberVersion.Write("1.2.3", name)) == ("1.2.3", name));
-
-    [Fact]
     public void ASeedIsAHostAndAPort() => Gen.Select(Texts.Names(30), Gen.Int[1, 65_535]).Seeded().Sample(
         (host, port) => Assert.Equal(
             new HostPort($"{host}0", port), Assert.Single(TestDeployment.Options($"mesh.node.seeds = [\"{host}0:{port}\"]").Node.Seeds)),

@@ -41,7 +41,8 @@ public sealed class ReplicaOptionsTests
         var cart = options.ServiceDefaults with { Name = "cart", Type = typeof(KeyedActor) };
         options = options with { Services = [cart], ApplicationName = "Shop.Api" };
 
-        var member = Members.Of("a") with { Roles = [.. AkkaConfig.Build(options, ["cart"], 4054).GetStringList("akka.cluster.roles")] };
+        var roles = AkkaConfig.Build(options, ["cart"], 4054).GetStringList("akka.cluster.roles");
+        var member = Members.Of("a") with { Roles = [.. CompactRoles.Unpack(roles)] };
 
         Assert.Equal(("shop", application), (member.ClusterName, member.Application));
         Assert.Equal(application is null, member.FindClassHash("cart") is null);

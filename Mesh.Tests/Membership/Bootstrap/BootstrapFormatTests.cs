@@ -2,6 +2,7 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Mesh.Membership;
 using Mesh.Serialization;
+using Mesh.Tests.Support;
 using static Mesh.Tests.Membership.BootstrapRig;
 
 namespace Mesh.Tests.Membership;
@@ -29,36 +30,30 @@ public sealed class BootstrapFormatTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Read_QueryWithOrWithoutTheClusterName_ReturnsTheNameIfItWasSent()
+    public void Read_RefusalOfMesh1_MakesAVoterWaitAlthoughAMajorityCouldForm()
     {
-        const string Manifest = "formation-question-1";
-        var bytes = _serializer.ToBinary(new ClusterQuery(new(1, 2, "x", List(1), "b", At('a'), 1) { ClusterName = "shop" }));
-        var ofEarlierRelease = bytes[..^"\u0004shop\0\0".Length];
+        var ofMesh1 = _serializer.ToBinary(new Refused(true, ["other versions"]))[..^1];
+        var majority = Hear(Of("a", 3), "b", new InNone(List(3), At('a')), TimeSpan.Zero);
 
-        Assert.Equal("shop", Assert.IsType<ClusterQuery>(_serializer.FromBinary(bytes, Manifest)).Asker.ClusterName);
-        Assert.Null(Assert.IsType<ClusterQuery>(_serializer.FromBinary(ofEarlierRelease, Manifest)).Asker.ClusterName);
+        var state = Hear(majority, "c", (BootstrapMessage)_serializer.FromBinary(ofMesh1, "formation-refused-1"), TimeSpan.Zero);
+
+        Mentions.All(Assert.IsType<BootstrapDecision.Waits>(state.Judge(TimeSpan.Zero)).Why, "Stop all nodes of Mesh 1.x", "docs/releases/2.0.0.md");
+        var later = BootstrapState.Fresh * 1.25;
+        state = Hear(Hear(state, "b", new InNone(List(3), At('a')), later / 2), "b", new InNone(List(3), At('a')), later);
+        Assert.IsType<BootstrapDecision.Forms>(state.Judge(later));
     }
 
     [Fact]
-    public void Read_AnswerOfAnEarlierRelease_HasAMemberWithoutNameRoles()
+    public void Read_AnnouncementOfMesh1_MakesTheOnlySeedNeitherJoinNorForm()
     {
-        const string Manifest = "formation-in-cluster-1";
-        var bytes = _serializer.ToBinary(new InCluster(1, new(ClusterId.New(), true, 1)));
+        const string ManifestOfMesh1 = "formation-call-1";
+        var announcement = new ClusterAnnouncement(1, new(ClusterId.New(), HasQuorum: false, ReachableVoters: 0));
+        var read = (BootstrapMessage)_serializer.FromBinary(_serializer.ToBinary(announcement), ManifestOfMesh1);
 
-        Assert.False(Assert.IsType<InCluster>(_serializer.FromBinary(bytes, Manifest)).Status.HasMemberWithoutNameRoles);
-        Assert.True(Assert.IsType<InCluster>(_serializer.FromBinary(bytes[..^1], Manifest)).Status.HasMemberWithoutNameRoles);
-    }
+        var decision = Hear(Of("a", 1, alone: true), "w", read, TimeSpan.Zero).Judge(TimeSpan.Zero);
 
-    [Fact]
-    public void Read_QueryOfAnEarlierRelease_DoesNotReadCompactRoles()
-    {
-        const string Manifest = "formation-question-1";
-        var bytes = _serializer.ToBinary(new ClusterQuery(new(1, 2, "x", List(1), "b", At('a'), 1) { ReadsCompactRoles = true, ReadsNameRoles = true }));
-
-        Assert.True(Assert.IsType<ClusterQuery>(_serializer.FromBinary(bytes, Manifest)).Asker.ReadsCompactRoles);
-        Assert.True(Assert.IsType<ClusterQuery>(_serializer.FromBinary(bytes, Manifest)).Asker.ReadsNameRoles);
-        Assert.False(Assert.IsType<ClusterQuery>(_serializer.FromBinary(bytes[..^1], Manifest)).Asker.ReadsNameRoles);
-        Assert.False(Assert.IsType<ClusterQuery>(_serializer.FromBinary(bytes[..^2], Manifest)).Asker.ReadsCompactRoles);
+        Assert.Contains("Mesh 1.x", Assert.IsType<BootstrapDecision.Waits>(decision).Why, StringComparison.Ordinal);
+        Assert.NotEqual(ManifestOfMesh1, _serializer.Manifest(announcement)); // a node of Mesh 1.x would join the announced cluster
     }
 
     [Fact]
@@ -92,7 +87,7 @@ public sealed class BootstrapFormatTests : IAsyncLifetime
 
     private static IEnumerable<BootstrapMessage> All() =>
     [
-        new ClusterQuery(new JoiningNode(1, 65_535, "points-per-weight=256", List(7), "node-ä", At('a'), int.MinValue)),
+        new ClusterQuery(new JoiningNode(1, 65_535, "points-per-weight=256", List(7), "node-ä", At('a'), int.MinValue) { ClusterName = "shop" }),
         new InCluster(-1, new ClusterStatus(new ClusterId(ulong.MaxValue), true, 7, IsForming: true)),
         new InNone(List(3), At('c')),
         new Refused(true, ["x is 1; it must be 2.", "y is 3; it must be 4."]),

@@ -4,6 +4,7 @@ using Mesh.Configuration;
 using Mesh.Membership;
 using Mesh.Storage;
 using Mesh.Tests.Support;
+using Mesh.Transport;
 using static Mesh.Tests.Membership.BootstrapRig;
 
 namespace Mesh.Tests.Membership;
@@ -117,9 +118,7 @@ public sealed class JoinPolicyTests
     [InlineData(3L, 0L, false)] // and this one does
     [InlineData(3L, 3L, true)]
     [InlineData(0L, 0L, true)]
-    [InlineData(null, 0L, true)]
-    [InlineData(null, 3L, true)] // it can't learn
-    public void Newcomer_WithAnOlderVoterList_GetsTheNewerList(long? asker, long own, bool refused)
+    public void Newcomer_WithAnOlderVoterList_GetsTheNewerList(long asker, long own, bool refused)
     {
         var policy = Member() with { Self = Self with { List = own } };
 
@@ -127,6 +126,16 @@ public sealed class JoinPolicyTests
 
         Assert.Equal(refused, answer is Refused);
         Assert.Equal(own > 0 && !refused ? new VoterList(own, Self.Seeds) : null, (answer as InCluster)?.Voters);
+    }
+
+    [Fact]
+    public void Answer_NodeOfMesh1_IsRefusedWithTheUpgradeGuide()
+    {
+        var policy = Member() with { Self = Self with { MinVersion = Wire.MinVersion, MaxVersion = Wire.MaxVersion } };
+
+        var refused = Assert.IsType<Refused>(policy.Answer(Newcomer with { MinVersion = 1, MaxVersion = 5 }).Answer);
+
+        Assert.Contains("docs/releases/2.0.0.md", Assert.Single(refused.Reasons), StringComparison.Ordinal);
     }
 
     [Fact]

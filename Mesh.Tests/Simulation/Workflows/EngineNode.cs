@@ -112,10 +112,6 @@ internal sealed class EngineNode(World world, KeyOwners owners, Letters letters,
     {
         public long? Version => owners.Keys.Aggregate(0L, (sum, key) => unchecked((sum * 31) + (Owns(key) ? 1 : 0)));
 
-        public bool MayStoreWaiters => !HasOlderNodes;
-
-        public bool HasOlderNodes => false;
-
         public bool Owns(string key) => owners.NodeOf(key) == process;
     }
 }

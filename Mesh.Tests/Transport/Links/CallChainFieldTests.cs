@@ -14,7 +14,7 @@ public sealed class CallChainFieldTests
     {
         var first = new CallChain("cart", "ä/1", null);
         var last = new CallChain("stock", new string('k', 1_000), first);
-        var read = Read(Write(last, Wire.MaxVersion)).Chain!;
+        var read = Read(Write(last)).Chain!;
 
         Assert.Equal((last.Id, "stock", new string('k', 64)), (read.Id, read.Service, read.Key));
         Assert.Equal((first.Id, "cart", "ä/1", null), (read.Caller!.Id, read.Caller.Service, read.Caller.Key, read.Caller.Caller));
@@ -27,7 +27,7 @@ public sealed class CallChainFieldTests
     {
         var chain = Enumerable.Range(0, 100).Aggregate((CallChain?)null, (caller, number) => new CallChain("s", $"{number}", caller));
         var keys = new List<string>();
-        for (var call = Read(Write(chain, Wire.MaxVersion)).Chain; call is not null; call = call.Caller)
+        for (var call = Read(Write(chain)).Chain; call is not null; call = call.Caller)
         {
             keys.Add(call.Key);
         }
@@ -36,32 +36,22 @@ public sealed class CallChainFieldTests
     }
 
     [Fact]
-    public void APeerOfAnEarlierVersionIsNotToldOfThem()
-    {
-        var chain = new CallChain("cart", "a", null);
-
-        Assert.Equal(Write(null, 2), Write(chain, 2));
-        Assert.Equal(Write(null, 2), Write(null, Wire.MaxVersion));
-        Assert.NotEqual(Write(null, 2), Write(chain, Wire.WithCallChains));
-    }
-
-    [Fact]
     public void MoreThanAreSentAreRefused()
     {
-        var written = Write(new CallChain("s", "k", null), Wire.MaxVersion);
+        var written = Write(new CallChain("s", "k", null));
         Assert.Equal(1, written[19]); // the number of calls follows the key
         written[19] = CallChain.MaxLength + 1;
 
         Assert.Throws<WireProtocolException>(() => Read(written));
     }
 
-    private static byte[] Write(CallChain? chain, ushort version)
+    private static byte[] Write(CallChain? chain)
     {
         var request = new RequestTable(1, _ => { }, new CallTraffic(TimeProvider.System)).Rent()!;
         (request.Service, request.Key, request.Payload, request.Metadata) = ("s", "k", new byte[3], RequestMetadata.Create(chain));
         request.Deadline = TimeSpan.FromSeconds(1);
         var space = new byte[RequestEntry.SizeOf(request)];
-        return space[..RequestEntry.Write(request, default, space, version)];
+        return space[..RequestEntry.Write(request, default, space)];
     }
 
     private static IncomingRequest Read(byte[] written)

@@ -39,7 +39,7 @@ public sealed class StarvedLinkTests
     {
         var plane = CreatePlane(isReplica: true, doubt: 8);
         using var link = CreateLink(plane);
-        var channel = new StatusChannel(link.Identity, new(new Pipe().Writer, _clock, 1_000, _ => { }), Wire.WithStatus, isInbound: true);
+        var channel = new StatusChannel(link.Identity, new(new Pipe().Writer, _clock, 1_000, _ => { }), isInbound: true);
         var status = new ReplicaStatus { Number = 1, AsideBecause = peerStandsAside ? ReplicaProblem.Draining : ReplicaProblem.None };
 
         if (standsAside)

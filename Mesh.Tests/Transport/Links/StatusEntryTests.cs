@@ -24,23 +24,12 @@ public sealed class StatusEntryTests
         Assert.True(read.Status.HasSameContent(status));
     }
 
-    [Theory]
-    [InlineData(true, 0)]
-    [InlineData(false, ReplicaStatus.MaxHeldKeys)]
-    public void ReadField_PongForRelease18_ReturnsTheStatus(bool standsAside, int keys)
-    {
-        var written = CreateStatus(standsAside ? ReplicaProblem.ThreadPoolStarved : ReplicaProblem.None, keys);
-
-        Assert.True(WriteAndReadField(written)!.HasSameContent(written));
-    }
-
     [Fact]
     public void Read_TooManyKeys_Throws()
     {
         var status = CreateStatus(ReplicaProblem.None, ReplicaStatus.MaxHeldKeys + 1);
 
         Assert.Throws<WireProtocolException>(() => WriteAndRead(new StatusEntry(status, Seen: 0, CannotReachReceiver: false)));
-        Assert.Throws<WireProtocolException>(() => WriteAndReadField(status));
     }
 
     private static ReplicaStatus CreateStatus(ReplicaProblem cause, int keys) =>
@@ -52,16 +41,5 @@ public sealed class StatusEntryTests
         Assert.Equal(space.Length, StatusEntry.Write(written, space));
         var entry = new EntryReader(space.AsSpan(1));
         return StatusEntry.Read(ref entry);
-    }
-
-    private static ReplicaStatus? WriteAndReadField(ReplicaStatus status)
-    {
-        var space = new byte[StandAsideField.GetPongSize(status)];
-        Assert.Equal(space.Length, StandAsideField.WritePong((7, status), space));
-        var entry = new EntryReader(space.AsSpan(1));
-        Assert.Equal((TimeSpan.FromMicroseconds(7), false), PingEntry.ReadPong(ref entry));
-        Assert.Empty(PingEntry.ReadSilent(ref entry));
-        Assert.NotNull(PingEntry.ReadGrant(ref entry));
-        return StandAsideField.Read(ref entry);
     }
 }

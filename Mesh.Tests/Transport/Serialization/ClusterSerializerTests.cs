@@ -40,7 +40,7 @@ public sealed class ClusterSerializerTests : IAsyncLifetime
 
                 Assert.InRange(sent.Length, 1, FrameBytes - 2_000);
                 Assert.Equal(plain, former.ToBinary(serializer.FromBinary(sent, Manifest)));
-                Assert.Equal(plain.Length <= FrameBytes - ClusterSerializer.EnvelopeBytes, plain.AsSpan().SequenceEqual(sent)); // a node of 0.1.0 reads it
+                Assert.Equal(plain.Length <= FrameBytes - ClusterSerializer.EnvelopeBytes, plain.AsSpan().SequenceEqual(sent));
             },
             iter: 10,
             threads: 1);

@@ -108,7 +108,7 @@ internal sealed record CommandFailed(string Text) : InspectionMessage;
 
 /// <summary>
 /// Requests the possible values of an argument for tab completion. The client sends this message between commands, and only if the node has
-/// marked an argument with that kind. Older nodes do not support this message.
+/// marked an argument with that kind.
 /// </summary>
 /// <param name="Kind">The kind that the argument is marked with.</param>
 /// <param name="Prefix">The prefix that the returned values must have.</param>

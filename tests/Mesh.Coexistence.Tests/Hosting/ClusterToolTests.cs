@@ -40,16 +40,26 @@ public sealed class ClusterToolTests(PostgresServer postgres) : IClassFixture<Po
     }
 
     [Fact]
-    public async Task Sharding_WithoutConfigureAkka_WarnsThatShardsAreNotSpread()
+    public async Task Sharding_WithoutConfigureAkka_SpreadsTheShards()
     {
         await using var nodes = new RealNodes();
-        var host = nodes.Build(_ => { });
-        var system = host.GetSystem();
-        await ClusterSharding.Get(system).StartAsync("cart", CreateProps(system), ClusterShardingSettings.Create(system), ByText);
+        var file = Path.GetTempFileName();
+        await File.WriteAllTextAsync(file, """
+            akka.cluster.sharding { state-store-mode = ddata, distributed-data.durable.keys = [] }
+            akka.remote.trusted-selection-paths = [
+              "/system/sharding/replicator", "/system/sharding/cartCoordinator", "/system/sharding/cartCoordinator/singleton/coordinator"
+            ]
+            """);
+        var hosts = await StartAsync(nodes, 2, mesh => mesh.AddHoconFile(file));
+        File.Delete(file);
+        var regions = await Task.WhenAll(hosts.Select(host => host.GetSystem()).Select(system =>
+            ClusterSharding.Get(system).StartAsync("cart", CreateProps(system), ClusterShardingSettings.Create(system), ByText)));
+        await Eventually.Async(
+            async () => (await regions[0].Ask<CurrentRegions>(GetCurrentRegions.Instance, RealNodes.Patience)).Regions.Count == 2,
+            () => "fewer than two regions",
+            RealNodes.Patience);
 
-        await host.StartAsync();
-
-        Mentions.All(await nodes.WaitForLogAsync(2951), "/system/sharding/cart", "ConfigureAkka");
+        Assert.Equal(["node1", "node2"], await LocateAsync(regions[0], key => key));
     }
 
     [Fact]

@@ -64,16 +64,6 @@ public sealed class QueryValidationTests(ITestOutputHelper output, SharedShelf s
     }
 
     [Fact]
-    public async Task GetPage_TokenOfRelease13_Continues()
-    {
-        var cluster = await GetWithKeysAsync("a", "b");
-
-        var page = await cluster.Query<IShelf, Item>().Where(item => item.Stock > 0).GetPageAsync(1, "NA7RzgADAYEBYQ");
-
-        Assert.Equal("b", Assert.Single(page.Items).Key);
-    }
-
-    [Fact]
     public async Task GetPage_UnrelatedType_IsRefused()
     {
         var cluster = await GetWithKeysAsync("a");
@@ -96,22 +86,6 @@ public sealed class QueryValidationTests(ITestOutputHelper output, SharedShelf s
         Assert.Equal(new StockView(null), Assert.Single(await query.WithKeyPrefix("old").ToListAsync()).Value);
     }
 
-    [Fact]
-    public async Task Count_NodeOfRelease13RefusesExactValues_RepeatsTheQueryWithoutThem()
-    {
-        var node = new Release13Node();
-
-        var count = await new MeshQuery<Item>(node, new()).Where(item => item.Stock == 3).CountAsync();
-
-        Assert.Equal(7, count);
-        Assert.Equal(
-            [
-                """{"where":[{"member":"stock","op":"eq","value":3,"exact":3}],"count":true}""",
-                """{"where":[{"member":"stock","op":"eq","value":3}],"count":true}""",
-            ],
-            node.Queries);
-    }
-
     private async Task<MeshTestCluster> GetWithKeysAsync(params string[] keys)
     {
         var cluster = await shelf.GetAsync();
@@ -126,21 +100,4 @@ public sealed class QueryValidationTests(ITestOutputHelper output, SharedShelf s
     public sealed record Customer(string Email);
 
     public sealed record StockView(int? Stock);
-
-    private sealed class Release13Node : IQuerySender
-    {
-        public List<string> Queries { get; } = [];
-
-        public string Service => "shelf";
-
-        public JsonSerializerOptions Json { get; } = ContractJson.With(json => json.Converters.Add(new JsonStringEnumConverter<Color>()));
-
-        public ValueTask<ReadOnlyMemory<byte>> SendAsync(QueryDocument query, CancellationToken cancellationToken)
-        {
-            Queries.Add(Encoding.UTF8.GetString(query.ToJson()));
-            return Queries[^1].Contains("exact", StringComparison.Ordinal)
-                ? throw MeshException.Refused("invalid-query", "The query is invalid at $.where[0].exact. It must be a JSON object.")
-                : new("""{"count":7}"""u8.ToArray());
-        }
-    }
 }

@@ -60,11 +60,11 @@ public sealed class PausePartTests
     [Theory]
     [InlineData("mail")]
     [InlineData("mesh-limits")]
-    public void Rules_WithANodeOfRelease16_RefuseThePauseAndAlarmForAnExistingPause(string service)
+    public void Rules_WithANodeWithoutAStore_RefuseThePauseAndAlarmForAnExistingPause(string service)
     {
         var target = service == "mail" ? Mail : PauseTarget.Limit("carrier");
         var table = PauseTable.Empty.With(Pause(target, 30));
-        var current = CreateMember(1, service, NodeRoles.Pauses);
+        var current = CreateMember(1, service, $"mail:{service}", "store:db");
         MeshMember[] mixed = [current, CreateMember(2, service)];
         MeshMember[] unrelated = [current, CreateMember(2, "other")];
 
@@ -74,21 +74,6 @@ public sealed class PausePartTests
         Assert.Contains(mixed[1].Name, alarm.Text, StringComparison.Ordinal);
         Assert.Null(PauseRules.FindObstacle(target, unrelated, "db"));
         Assert.Empty(PauseRules.FindAlarms(table, unrelated, Now));
-    }
-
-    [Fact]
-    public void MayStoreWaiters_WithANodeOfRelease16_IsFalse()
-    {
-        var current = CreateMember(1, "job", NodeRoles.Pauses);
-
-        Assert.Equal((true, false), (MayStoreWaiters(current), MayStoreWaiters(current, CreateMember(2, "job"))));
-
-        static bool MayStoreWaiters(params MeshMember[] members)
-        {
-            ServiceView[] services = [new("job", Ring: null!, RingVersion: 1, [.. members])];
-            var view = MeshView.Empty with { Services = services.ToFrozenDictionary(service => service.Name) };
-            return new InstancePlacement("job", "node1", connection: null!, holdsReminders: false, () => view).MayStoreWaiters;
-        }
     }
 
     [Fact]
@@ -112,6 +97,6 @@ public sealed class PausePartTests
         new UniqueAddress(new Address("akka.tcp", "mesh", "127.0.0.1", port), port),
         MemberStatus.Up,
         reachable: true,
-        [$"service:{service}", $"mail:{service}", "store:db", .. roles],
+        [$"service:{service}", .. roles],
         "1.0.0");
 }

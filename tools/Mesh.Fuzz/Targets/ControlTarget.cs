@@ -23,7 +23,7 @@ internal sealed class ControlTarget : FuzzTarget
     private static readonly string[] Manifests =
     [
         "request-1", "result-1", "formation-question-1", "formation-in-cluster-1", "formation-in-none-1", "formation-refused-1",
-        "formation-wait-1", "formation-call-1", "inquiry-1", "inquiry-answer-1", "upstream-1", "unknown-1",
+        "formation-wait-1", "formation-call-2", "inquiry-1", "inquiry-answer-1", "upstream-1", "unknown-1",
     ];
 
     private const int MaxFramePayload = 128 * 1024;
@@ -104,7 +104,11 @@ internal sealed class ControlTarget : FuzzTarget
         }
 
         var (manifest, bytes) = (_serializer.Manifest(message), _serializer.ToBinary(message));
-        FindingException.ThrowUnlessSame(ManifestOf(input), manifest, "a manifest");
+        if (message is not Wait) // a refusal of Mesh 1.x is read as a reason to wait
+        {
+            FindingException.ThrowUnlessSame(ManifestOf(input), manifest, "a manifest");
+        }
+
         object again;
         try
         {

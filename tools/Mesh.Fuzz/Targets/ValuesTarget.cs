@@ -51,7 +51,6 @@ internal sealed class ValuesTarget : FuzzTarget
         _ = KeySource.TryParse(text, out _);
         InstanceValidator.Address(text);
         InstanceValidator.IsHost(text);
-        MemberVersion.Read(text);
         TerminalText.Escape(text);
         RequestKey.FaultOf(text);
         AccessScope.Parse(text);
@@ -134,13 +133,6 @@ internal sealed class ValuesTarget : FuzzTarget
             FindingException.ThrowUnless(
                 InstanceValidator.Address(address.AbsoluteUri) == address && InstanceValidator.Address(address.OriginalString) == address,
                 $"'{text}' became {address.AbsoluteUri}");
-        }
-
-        var (version, node) = MemberVersion.Read(text);
-        if (node is not null && !version.Contains("++", StringComparison.Ordinal)) // of several pluses in a row, some are lost
-        {
-            IsPlain(node, "a node's name");
-            FindingException.ThrowUnless(MemberVersion.Read(MemberVersion.Write(version, node)) == (version, node), $"'{text}' became '{version}' and {node}");
         }
     }
 

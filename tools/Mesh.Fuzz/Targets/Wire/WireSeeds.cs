@@ -29,7 +29,7 @@ internal static class WireSeeds
     public static IEnumerable<byte[]> Entries =>
     [
         Entry(Hello, Mesh.Transport.Hello.Write),
-        Entry(new HelloAnswer(1, null), HelloAnswer.Write),
+        Entry(new HelloAnswer(Mesh.Transport.Wire.MaxVersion, null), HelloAnswer.Write),
         Entry(HelloAnswer.Removed(Dialler, Listener), HelloAnswer.Write),
         Entry(1UL, PingEntry.WritePing),
         Entry(1UL, PingEntry.WriteQuestion),

@@ -44,9 +44,6 @@ internal static class RunVerb
     private static readonly Option<int> Size = new("--size")
     { Description = "The number of messages, jobs or workflows in a backlog.", HelpName = "N" };
 
-    private static readonly Option<string> Release = new Option<string>("--release")
-    { Description = "Run the backlog scenarios on an earlier release." }.AcceptOnlyFromAmong("1.5.0", UpgradeScenarios.LastBuildOf15);
-
     internal static Command List
     {
         get
@@ -69,7 +66,7 @@ internal static class RunVerb
         {
             var command = new Command("run", "Runs scenarios, and prints their checks and results. Exits with 0 if all pass.")
             {
-                Rows, Without, Network, Document, Folder, Keep, Short, For, Seed, Size, Release,
+                Rows, Without, Network, Document, Folder, Keep, Short, For, Seed, Size,
             };
             command.SetAction((result, _) => RunAsync(result));
             return command;
@@ -92,7 +89,6 @@ internal static class RunVerb
             For = result.GetValue(For) is var seconds and > 0 ? TimeSpan.FromSeconds(seconds) : null,
             Seed = result.GetValue(Seed),
             Size = result.GetValue(Size) is var size and > 0 ? size : null,
-            Release = result.GetValue(Release),
         };
         var runs = new List<ScenarioResult>();
         var skipped = 0;
@@ -146,7 +142,7 @@ internal static class RunVerb
     /// <summary>Returns the options of the command line that change what a scenario tests.</summary>
     private static string FormatOptions(ParseResult result)
     {
-        Option[] options = [Short, For, Seed, Size, Release, Without];
+        Option[] options = [Short, For, Seed, Size, Without];
         var words = options
             .Select(option => result.GetResult(option))
             .OfType<OptionResult>()

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 
 namespace Mesh.Faults.Processes;
 
-/// <summary>Builds this program again: with another property, as a newer version would be, or as it was.</summary>
+/// <summary>Builds this program again: as a later release would be, or as it was in an earlier release.</summary>
 internal static class OtherBuild
 {
     /// <summary>
@@ -16,64 +16,65 @@ internal static class OtherBuild
         + "-p:PublishReadyToRun=true -p:RunAnalyzers=false -p:GenerateDocumentationFile=false -p:NuGetAudit=false "
         + "-p:RestoreLockedMode=false -p:ContinuousIntegrationBuild=false";
 
-    private const string PublishCommit = $$"""
-        rm -rf "$1.source" "$1.part" && mkdir -p "$1.source"
-        git -C "$2" archive "$3" | tar -x -C "$1.source"
-        cd "$1.source"
-        [ ! -d tools/Mesh.Faults ] || cd tools # releases up to 0.11.0 have it at the top
-        if [ -n "$4" ]; then
-            cp "$4" Mesh.Faults/Services
-            sed -i '/BacklogServices/d; /JournalServices.AddTo/{p; s/Journal/Backlog/}' Mesh.Faults/Cli/NodeVerb.cs
-        fi
-        [ -z "${NUGET_PACKAGES:-}" ] || NUGET_PACKAGES=${NUGET_PACKAGES%/}/ # releases before 1.8.1 build only with the final slash
-        dotnet publish Mesh.Faults --output "$1.part" {{Options}}
-        mv "$1.part" "$1" && rm -rf "$1.source"
+    private const string ExtractCommit = """
+        git -C "$2" archive "$3" | tar -x
         """;
 
-    /// <summary>Builds an earlier version, and keeps it in the user's cache for the next run.</summary>
+    private const string CopyCheckout = """
+        git -C "$2" ls-files -z --cached --others --exclude-standard | tar -C "$2" --null --ignore-failed-read -T - -c | tar -x
+        """;
+
+    private const string RaiseProtocolVersion = """
+        sed -i -E 's/(const ushort MaxVersion = [0-9]+);/\1 + 1;/' Mesh.Actors/Transport/Wire/Wire.cs
+        grep -q 'MaxVersion = .* + 1;' Mesh.Actors/Transport/Wire/Wire.cs
+        """;
+
+    private const string RemoveIndex = """
+        sed -i '/\[Indexed]/d' tools/Mesh.Faults/Services/Account.cs
+        """;
+
+    /// <summary>Builds an earlier release.</summary>
     /// <param name="commit">The full name of its commit.</param>
-    /// <param name="withBacklogServices">Whether to compile this checkout's <c>BacklogServices.cs</c> into that version.</param>
     /// <returns>The built program's file.</returns>
     /// <exception cref="InvalidOperationException">The build failed: the commit is not in this clone, or a package can't be reached.</exception>
-    internal static async Task<string> OfCommitAsync(string commit, bool withBacklogServices = false)
+    internal static Task<string> OfCommitAsync(string commit) => PublishAsync(commit, ExtractCommit);
+
+    /// <summary>Builds this checkout with one more protocol version. Its nodes use that version with each other, and not with this build.</summary>
+    internal static Task<string> WithNextProtocolAsync() => PublishAsync($"next-protocol-{HashProgram()}", $"{CopyCheckout}\n{RaiseProtocolVersion}");
+
+    /// <summary>Builds this checkout without the index on the balances of the bank's accounts.</summary>
+    internal static Task<string> WithoutIndexAsync() => PublishAsync($"without-index-{HashProgram()}", $"{CopyCheckout}\n{RemoveIndex}");
+
+    /// <summary>Builds the source that a script puts into its current folder, and keeps the program in the user's cache for the next run.</summary>
+    private static async Task<string> PublishAsync(string name, string prepareSource)
     {
         var cache = Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is { Length: > 0 } own
             ? own
             : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");
-        var folder = Path.Combine(cache, "mesh", "releases", commit);
-        var addedFile = "";
-        if (withBacklogServices)
-        {
-            addedFile = Path.Combine(Source(), "tools", "Mesh.Faults", "Services", "BacklogServices.cs");
-            var hash = SHA256.HashData(await File.ReadAllBytesAsync(addedFile).ConfigureAwait(false));
-            folder += $"-{Convert.ToHexStringLower(hash)[..8]}";
-        }
-
+        var folder = Path.Combine(cache, "mesh", "releases", name);
         var program = Path.Combine(folder, "Mesh.Faults.dll");
+        var script = $$"""
+            rm -rf "$1.source" "$1.part" && mkdir -p "$1.source"
+            cd "$1.source"
+            {{prepareSource}}
+            [ ! -d tools/Mesh.Faults ] || cd tools # releases up to 0.11.0 have it at the top
+            [ -z "${NUGET_PACKAGES:-}" ] || NUGET_PACKAGES=${NUGET_PACKAGES%/}/ # releases before 1.8.1 build only with the final slash
+            dotnet publish Mesh.Faults --output "$1.part" {{Options}}
+            mv "$1.part" "$1" && rm -rf "$1.source"
+            """;
         if (!File.Exists(program))
         {
-            await BuildAsync(commit, new("sh", ["-euc", PublishCommit, "sh", folder, Source(), commit, addedFile])).ConfigureAwait(false);
+            await BuildAsync(name, new("sh", ["-euc", script, "sh", folder, Source(), name])).ConfigureAwait(false);
         }
 
         return program;
     }
 
-    /// <summary>Builds into a separate folder, so that other builds stay unchanged.</summary>
-    /// <param name="folder">The folder.</param>
-    /// <param name="property">The property as MSBuild takes it: <c>NAME=VALUE</c>.</param>
-    /// <returns>The built program's file.</returns>
-    /// <exception cref="InvalidOperationException">The build failed: there is no source, or no compiler.</exception>
-    internal static async Task<string> MakeAsync(string folder, string property)
+    /// <summary>Returns a hash of this program's assemblies, so that a change of the checkout causes a new build.</summary>
+    private static string HashProgram()
     {
-        var output = Path.Combine(folder, "program");
-        string[] project = [Path.Combine(Source(), "tools", "Mesh.Faults"), "--artifacts-path", folder, $"-p:{property}"];
-
-        // A publish for one runtime would restore for that runtime, and so rewrite a lock file of the checkout.
-        string[] restore = ["restore", .. project, "--disable-build-servers", "-p:PublishReadyToRun=true", "-p:NuGetAudit=false"];
-        string[] publish = ["publish", .. project, "--no-restore", "--output", output, .. Options.Split(' ')];
-        await BuildAsync(property, new("dotnet", restore)).ConfigureAwait(false);
-        await BuildAsync(property, new("dotnet", publish)).ConfigureAwait(false);
-        return Path.Combine(output, "Mesh.Faults.dll");
+        var files = Directory.GetFiles(AppContext.BaseDirectory, "Mesh.*.dll").Order(StringComparer.Ordinal);
+        return Convert.ToHexStringLower(SHA256.HashData([.. files.SelectMany(file => SHA256.HashData(File.ReadAllBytes(file)))]))[..8];
     }
 
     private static async Task BuildAsync(string what, ProcessStartInfo start)

@@ -20,8 +20,8 @@ internal static class BacklogScenarios
         Create("61d", "a message always fails", FailingMessageAsync),
         Create("61e", "one more replica joins", JoinAsync),
         Create("61f", "a dependency is unavailable", OutageAsync),
-        Create("61g", "a rolling upgrade from release 1.5.0", context => UpgradeAsync(context, "1.5.0")),
-        Create("61h", $"a rolling upgrade from release {UpgradeScenarios.LastBuildOf15}", context => UpgradeAsync(context, UpgradeScenarios.LastBuildOf15)),
+        Create("61g", $"an upgrade from release {UpgradeScenarios.LastReleaseOf1}, with a stop", UpgradeWithStopAsync),
+        Create("61h", "a rolling upgrade to the next protocol version", RollAsync),
     ];
 
     private static Scenario Create(string row, string fault, Func<ScenarioContext, Task> run) =>
@@ -157,14 +157,22 @@ internal static class BacklogScenarios
         });
     }
 
-    private static async Task UpgradeAsync(ScenarioContext context, string release)
+    private static async Task UpgradeWithStopAsync(ScenarioContext context)
     {
-        var stage = await BacklogStage.StartAsync(context, nodes: 2, release);
+        var stage = await BacklogStage.StartAsync(context, nodes: 2, UpgradeScenarios.LastReleaseOf1);
+        await stage.JoinAsync(stage.Cluster[2]);
+        await DisturbAsync(context, stage, context.Size ?? 30_000, FewKeys, () => UpgradeScenarios.UpgradeWithStopAsync(context, stage.Cluster));
+    }
+
+    private static async Task RollAsync(ScenarioContext context)
+    {
+        var next = await OtherBuild.WithNextProtocolAsync();
+        var stage = await BacklogStage.StartAsync(context, nodes: 2);
         await stage.JoinAsync(stage.Cluster[2]);
         await DisturbAsync(context, stage, context.Size ?? 30_000, FewKeys, async () =>
         {
-            var times = await UpgradeScenarios.ReplaceAsync(stage.Cluster, SelfProcess.Assembly);
-            context.Promise("each node stops, and joins with this version", 90, times?.Max());
+            var times = await UpgradeScenarios.ReplaceAsync(stage.Cluster, next);
+            context.Promise("each node stops, and joins with the next version", 90, times?.Max());
         });
     }
 

@@ -32,13 +32,12 @@ internal sealed class BacklogStage(ScenarioContext context, ScenarioDatabase dat
     /// <summary>Starts a new database and the first replica.</summary>
     /// <param name="context">The run.</param>
     /// <param name="nodes">The number of replicas, including those that join later.</param>
-    /// <param name="release">The release that the replicas run, unless the command line names a release; null for this build.</param>
+    /// <param name="release">The release that the replicas run; null for this build.</param>
     /// <param name="mebibytes">The memory limit of a container for the only replica; null for no container.</param>
     internal static async Task<BacklogStage> StartAsync(
         ScenarioContext context, int nodes = 1, string? release = null, int? mebibytes = null)
     {
-        release = context.Release ?? release;
-        var assembly = release is null ? SelfProcess.Assembly : await UpgradeScenarios.BuildAsync(release, withBacklogServices: true);
+        var assembly = release is null ? SelfProcess.Assembly : await UpgradeScenarios.BuildAsync(release);
         var database = await ReplicaScenarios.StartDatabaseAsync(context);
         var container = mebibytes is { } limit
             ? context.DisposeAtEnd(new NodeContainer(limit, [.. GetFolders(assembly), database.Host, context.Folder]))

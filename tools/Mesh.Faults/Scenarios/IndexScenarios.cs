@@ -8,7 +8,7 @@ using Mesh.Faults.Traffic;
 
 namespace Mesh.Faults.Scenarios;
 
-/// <summary>An index is added to a service that has many keys, while nodes of the previous release still change them.</summary>
+/// <summary>An index is added to a service that has many keys, while nodes without the index still change them.</summary>
 internal static class IndexScenarios
 {
     private const int IdleKeys = 1_000_000;
@@ -16,12 +16,12 @@ internal static class IndexScenarios
 
     internal static Scenario[] All { get; } =
     [
-        new("56", "an index is added to a million keys during a rolling upgrade from release 1.2.2, and a rollback follows", Tier.Night, Needs.Postgres, AddIndexAsync),
+        new("56", "an index is added to a million keys during a rolling upgrade, and a rollback follows", Tier.Night, Needs.Postgres, AddIndexAsync),
     ];
 
     private static async Task AddIndexAsync(ScenarioContext context)
     {
-        var older = await UpgradeScenarios.BuildAsync("1.2.2");
+        var (older, newer) = (await OtherBuild.WithoutIndexAsync(), await OtherBuild.WithNextProtocolAsync());
         var database = await ReplicaScenarios.StartDatabaseAsync(context);
         var cluster = await context.StartAsync(3, setUp: (setup, _) => setup.WithStore(database.ConnectionString) with { Assembly = older });
 
@@ -37,14 +37,14 @@ internal static class IndexScenarios
             var asking = context.DisposeAtEnd(new ClosedLoop(1, TimeSpan.FromMilliseconds(500), queries.AskAsync));
             asking.Start(context.Seed);
             var began = Monotonic.Now;
-            context.Promise("each node joins with this version", 60, (await UpgradeScenarios.ReplaceAsync(cluster, SelfProcess.Assembly))?.Max());
+            context.Promise("each node joins with the index", 60, (await UpgradeScenarios.ReplaceAsync(cluster, newer))?.Max());
             await PromiseWritersAsync(context, book, queries);
             context.ReportFigure("from the first replacement to the first result", Monotonic.Duration(Monotonic.Now - began));
 
             // While one node is rolled back, each result must still be right. Afterward, only the keys that it has changed are indexed again.
             await ReplaceFirstAsync(cluster, older);
             await context.DelayAsync(10);
-            await ReplaceFirstAsync(cluster, SelfProcess.Assembly);
+            await ReplaceFirstAsync(cluster, newer);
             var before = queries.Answered;
             context.Promise("queries are answered again after a rollback", 10, await ReplicaScenarios.WaitUntilAsync(context, () => Task.FromResult(queries.Answered > before)));
             await asking.EndAsync();
@@ -110,7 +110,7 @@ internal static class IndexScenarios
 
         private static object[] AtLeast(int cents) => [new { member = "cents", op = "ge", value = cents }];
 
-        /// <summary>Returns null if the node is restarting, runs the previous release, or refuses the query.</summary>
+        /// <summary>Returns null if the node is restarting, lacks the index, or refuses the query.</summary>
         private async Task<JsonElement?> TryQueryAsync(Uri gateway, object query)
         {
             try

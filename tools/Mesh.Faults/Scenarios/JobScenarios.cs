@@ -6,10 +6,9 @@ using Npgsql;
 
 namespace Mesh.Faults.Scenarios;
 
-/// <summary>Jobs of 200 ms run while replicas are killed, are upgraded from release 1.8.1, and go back.</summary>
+/// <summary>Jobs of 200 ms run while replicas are killed, are upgraded to the next protocol version, and go back.</summary>
 internal static class JobScenarios
 {
-    private const string Release = "1.8.1";
     private const int Portions = 4;
     private const int JobsPerSend = 250;
 
@@ -18,17 +17,17 @@ internal static class JobScenarios
 
     internal static Scenario[] All { get; } =
     [
-        new("82", $"jobs: kills, an upgrade from release {Release}, and back", Tier.Night, Needs.Postgres, RunAsync),
+        new("82", "jobs: kills, a rolling upgrade to the next protocol version, and back", Tier.Night, Needs.Postgres, RunAsync),
     ];
 
     private static async Task RunAsync(ScenarioContext context)
     {
         context.ExtendTimeLimit(TimeSpan.FromMinutes(20));
         var total = context.Size ?? context.FullOrShort(20_000, 2_000);
-        var stage = await BacklogStage.StartAsync(context, nodes: 3, Release);
+        var next = await OtherBuild.WithNextProtocolAsync();
+        var stage = await BacklogStage.StartAsync(context, nodes: 3);
         await stage.JoinAsync(stage.Cluster[2]);
         await stage.JoinAsync(stage.Cluster[3]);
-        var older = stage.Cluster[1].Assembly;
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.AddMeshOutbox(mesh => mesh.UsePostgresCluster(stage.Database.ConnectionString));
         using var sender = builder.Build();
@@ -37,9 +36,9 @@ internal static class JobScenarios
         Func<Task>[] faults =
         [
             () => KillAsync(stage.Cluster[1]),
-            () => DeployAsync(SelfProcess.Assembly, "this version"),
+            () => DeployAsync(next, "the next version"),
             () => KillAsync(stage.Cluster[2]),
-            () => DeployAsync(older, $"release {Release}"),
+            () => DeployAsync(SelfProcess.Assembly, "this version"),
         ];
         foreach (var (numbers, injectFault) in Enumerable.Range(0, total).Chunk((total + Portions - 1) / Portions).Zip(faults))
         {

@@ -9,8 +9,6 @@ namespace Mesh.Faults.Scenarios;
 internal static class NewsScenarios
 {
     private const int Nodes = 3;
-    private const double JoinsWithin = 60;
-    private const string WithoutEvents = "d32bbbb1d7259dd704a20ebfaf34bc378ab1d797"; // 0.11.0
 
     /// <summary>In the commit of each subscriber.</summary>
     private const string Intake = "\"outOfTurn\":";
@@ -26,32 +24,25 @@ internal static class NewsScenarios
         new("51", "events to 1,000 keys: an upgrade, and faults", Tier.Night, Needs.Postgres, BreakAsync),
     ];
 
-    /// <summary>The short form begins with this version, so that it needs no other build.</summary>
+    /// <summary>The short form has no upgrade, so that it needs no other build.</summary>
     private static async Task BreakAsync(ScenarioContext context)
     {
         var lasts = context.For ?? TimeSpan.FromSeconds(context.FullOrShort(300, 0));
-        var first = context.IsShort ? SelfProcess.Assembly : await OtherBuild.OfCommitAsync(WithoutEvents);
+        var next = context.IsShort ? null : await OtherBuild.WithNextProtocolAsync();
         var database = context.DisposeAtEnd(new ScenarioDatabase(Path.Combine(context.Folder, "postgres.log")));
         await database.StartAsync();
         ImmutableArray<DatabaseRelay> relays =
             [.. Enumerable.Range(0, Nodes).Select(_ => context.DisposeAtEnd(new DatabaseRelay(context.OwnAddress.Host, database.Socket)))];
         var cluster = await context.StartAsync(Nodes, setUp: (setup, number) =>
-            (setup with { Assembly = first, Variables = setup.Variables.Add(NewsServices.Variable, "on") })
+            (setup with { Variables = setup.Variables.Add(NewsServices.Variable, "on") })
                 .WithStore(relays[number - 1].ConnectionString));
-
-        // Keys subscribe as soon as one node has their service, through the gateways of both versions.
-        var former = new Queue<FaultyNode>(context.IsShort ? [] : cluster.Nodes);
-        if (former.TryDequeue(out var pioneer))
-        {
-            await UpgradeAsync(cluster, pioneer);
-        }
 
         await new NewsLoad(context, cluster, database).RunAsync(async publish =>
         {
-            foreach (var node in former)
+            foreach (var node in next is null ? [] : cluster.Nodes)
             {
                 await publish();
-                context.Promise($"{node.Name} goes from 0.11.0 to this version under load", JoinsWithin, await UpgradeAsync(cluster, node));
+                context.Promise($"{node.Name} is upgraded under load", UpgradeScenarios.JoinsWithin, await UpgradeAsync(cluster, node, next!));
             }
 
             var faults = new BankFaults(context, cluster, database, relays, book: null) { BeforeEach = publish, CutAfter = Intake };
@@ -59,9 +50,9 @@ internal static class NewsScenarios
         });
     }
 
-    /// <summary>Replaces a node by this version, and returns how long that took from its start until all were one cluster.</summary>
+    /// <summary>Replaces a node with another build, and returns how long that took from its start until all were one cluster.</summary>
     /// <exception cref="InvalidOperationException">It does not end, or does not join.</exception>
-    private static async Task<TimeSpan> UpgradeAsync(Cluster cluster, FaultyNode node)
+    private static async Task<TimeSpan> UpgradeAsync(Cluster cluster, FaultyNode node, string assembly)
     {
         node.Terminate();
         if (!await node.EndsWithinAsync(TimeSpan.FromSeconds(30)))
@@ -69,9 +60,9 @@ internal static class NewsScenarios
             throw new InvalidOperationException($"{node.Name} does not end when it is asked to.");
         }
 
-        node.Assembly = SelfProcess.Assembly;
+        node.Assembly = assembly;
         await node.StartAsync();
-        return await cluster.AgreeWithinAsync(JoinsWithin, cluster.Nodes)
-            ?? throw new InvalidOperationException($"{node.Name} does not join with this version: {cluster.Seen}");
+        return await cluster.AgreeWithinAsync(UpgradeScenarios.JoinsWithin, cluster.Nodes)
+            ?? throw new InvalidOperationException($"{node.Name} does not join after its upgrade: {cluster.Seen}");
     }
 }

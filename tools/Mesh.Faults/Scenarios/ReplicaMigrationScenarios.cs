@@ -11,20 +11,20 @@ internal static class ReplicaMigrationScenarios
 
     internal static Scenario[] All { get; } =
     [
-        new("53", "a bank moves from release 1.2.2 with seeds to replica mode", Tier.Night, Needs.Postgres, MigrateAsync),
+        new("53", "a bank moves from seeds to replica mode and to the next protocol version", Tier.Night, Needs.Postgres, MigrateAsync),
     ];
 
     private static async Task MigrateAsync(ScenarioContext context)
     {
-        var release = await UpgradeScenarios.BuildAsync("1.2.2");
+        var next = await OtherBuild.WithNextProtocolAsync();
         var database = await ReplicaScenarios.StartDatabaseAsync(context);
         var cluster = context.Prepare(SeedNodes + Replicas, setUp: (setup, number) => number <= SeedNodes
-            ? setup.WithStore(database.ConnectionString) with { Assembly = release }
-            : setup.AsReplica().WithStore(database.ConnectionString));
+            ? setup.WithStore(database.ConnectionString)
+            : setup.AsReplica().WithStore(database.ConnectionString) with { Assembly = next });
         FaultyNode[] withSeeds = [.. cluster.Nodes[..SeedNodes]];
         FaultyNode[] replicas = [.. cluster.Nodes[SeedNodes..]];
         await Cluster.StartAsync(withSeeds);
-        context.Promise("release 1.2.2 forms its cluster", JoinsWithin, await cluster.AgreeWithinAsync(JoinsWithin, withSeeds));
+        context.Promise("the nodes with seeds form their cluster", JoinsWithin, await cluster.AgreeWithinAsync(JoinsWithin, withSeeds));
 
         // Five nodes run at once. With a reminder in every account, two processors are saturated, and a node takes a minute to start.
         var load = new BankLoad(context, cluster, database.AskAsync)
@@ -36,18 +36,11 @@ internal static class ReplicaMigrationScenarios
         };
         await load.RunAsync(async _ =>
         {
-            await replicas[0].StartAsync();
-            var warnedAfter = await ReplicaScenarios.WaitUntilAsync(
-                context, async () => (await File.ReadAllTextAsync(replicas[0].OutputPath)).Contains("1.2.2 or earlier", StringComparison.Ordinal));
-            var readyAfter = await cluster.AgreeWithinAsync(10, [replicas[0]]);
-            context.Promise("a replica that starts too early says why it does not serve", warnedAfter is not null && readyAfter is null, cluster.Seen);
-            await StopAsync(replicas[0]);
-
             // Step 1: a rolling upgrade that adds the setting, and keeps the seeds.
             foreach (var node in withSeeds)
             {
                 await StopAsync(node);
-                node.Assembly = SelfProcess.Assembly;
+                node.Assembly = next;
                 node.SetVariable(NodeSetup.ClusterVariable, database.ConnectionString);
                 await node.StartAsync();
                 context.Promise($"{node.Name} rejoins with the setting", JoinsWithin, await cluster.AgreeWithinAsync(JoinsWithin, withSeeds));

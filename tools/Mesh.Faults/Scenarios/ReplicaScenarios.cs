@@ -29,6 +29,7 @@ internal static class ReplicaScenarios
         InReplicaMode("52l", CartScenarios.All, "46"),
         InReplicaMode("52m", BankScenarios.All, "45b"),
         InReplicaMode("73b", UpgradeScenarios.All, "73"),
+        InReplicaMode("84b", UpgradeScenarios.All, "84"),
         .. RepeatedPartitionScenarios.All,
     ];
 

@@ -10,7 +10,7 @@ internal static class ScenarioCatalog
         .. new[]
         {
             CrashScenarios.All, LeaveScenarios.All, NetworkScenarios.All, LatencyScenarios.All, MachineScenarios.All,
-            MemoryScenarios.All, PauseScenarios.All, BootstrapScenarios.All, VersionScenarios.All, UpgradeScenarios.All,
+            MemoryScenarios.All, PauseScenarios.All, BootstrapScenarios.All, UpgradeScenarios.All,
             ContractScenarios.All, HandlerScenarios.All, AttackScenarios.All, CertificateScenarios.All, JoinScenarios.All, RetryScenarios.All,
             LongScenarios.All, BankScenarios.All, CartScenarios.All, PausedMachineScenarios.All, DatabaseScenarios.All,
             AlertScenarios.All, NewsScenarios.All, ReplicaScenarios.All, ReplicaMigrationScenarios.All, ApplicationScenarios.All,

@@ -69,9 +69,6 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
     /// <summary>The number of messages, jobs or workflows in a backlog; null for the scenario's default.</summary>
     internal int? Size { get; init; }
 
-    /// <summary>The release that the nodes of a backlog scenario run; null for this build.</summary>
-    internal string? Release { get; init; }
-
     /// <summary>Whether the nodes that are created from now on run in replica mode.</summary>
     internal bool IsReplicaMode { get; set; }
 

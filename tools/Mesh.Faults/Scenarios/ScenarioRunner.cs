@@ -26,9 +26,6 @@ internal sealed class ScenarioRunner(string? network, string without, bool isSho
     /// <summary>The number of messages, jobs or workflows in a backlog; null for the scenario's default.</summary>
     internal int? Size { get; init; }
 
-    /// <summary>The release that the nodes of a backlog scenario run; null for this build.</summary>
-    internal string? Release { get; init; }
-
     /// <summary>Returns what a scenario needs and this machine lacks. Unless that is nothing, the scenario has to be reported as skipped.</summary>
     internal Needs MissingFor(Scenario scenario) => scenario.Needs & ~(
         (network is null ? 0 : Needs.Network)
@@ -50,7 +47,7 @@ internal sealed class ScenarioRunner(string? network, string without, bool isSho
 
         Directory.CreateDirectory(own);
         INodeNetwork nodeNetwork = network is null ? new LoopbackNetwork() : new NamespaceNetwork(network);
-        var context = new ScenarioContext(nodeNetwork, own, without, isShort) { For = For, Seed = Seed, Size = Size, Release = Release };
+        var context = new ScenarioContext(nodeNetwork, own, without, isShort) { For = For, Seed = Seed, Size = Size };
         await using (context.ConfigureAwait(false))
         {
             try

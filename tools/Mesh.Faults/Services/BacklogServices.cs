@@ -35,7 +35,7 @@ internal interface IBacklogJob : IWorkflow<int>;
 [MeshService(BacklogServices.Sleeper)]
 internal interface IBacklogSleeper : IWorkflow<int>;
 
-/// <summary>The services of the backlog scenarios. This file is also compiled into release 1.5.0, so it can use no later API.</summary>
+/// <summary>The services of the backlog scenarios.</summary>
 internal static class BacklogServices
 {
     /// <summary>The variable with the scenario's folder. Without it, a node does not offer these services.</summary>

@@ -55,7 +55,7 @@ internal readonly record struct StreamRequest(string Id, bool IsStop)
     private const int RandomDigits = 20;
     private const int PartDigits = 4;
 
-    /// <summary>The tag of the node that has the stream, or 0. Ids of nodes before 1.2.0 give a random one.</summary>
+    /// <summary>The tag of the node that has the stream, or 0.</summary>
     public uint Node =>
         Id.Length > NodeDigits && uint.TryParse(Id.AsSpan(0, NodeDigits), NumberStyles.AllowHexSpecifier, null, out var tag)
             ? tag

@@ -6,10 +6,6 @@ using System.Text.Json;
 namespace Mesh.Contracts;
 
 /// <summary>Packs the JSON of a large <see cref="RequestContext"/> into one value: a Base64 string of its Brotli compression.</summary>
-/// <remarks>
-/// The value identifies the caller. A node of release 1.3 does not know its name, and therefore rejects or postpones the call instead of
-/// running it without the context.
-/// </remarks>
 internal static class CompressedContext
 {
     /// <summary>The maximum size of the JSON before compression.</summary>

@@ -16,7 +16,7 @@ namespace Mesh.Contracts;
 /// </remarks>
 internal sealed class RequestContext
 {
-    /// <summary>The maximum size of the JSON. Nodes of release 1.3 cannot read a larger context.</summary>
+    /// <summary>The maximum size of the JSON.</summary>
     public const int MaxBytes = 4 * 1024;
 
     private const string IdentitySection = "identity";
@@ -70,7 +70,7 @@ internal sealed class RequestContext
             var values = ReadValues(json);
             if (values.FirstOrDefault(CompressedContext.IsCompressed) is { } compressed)
             {
-                // A node of release 1.3 may have added values beside the compressed ones.
+                // A context that release 1.3 has stored can have values beside the compressed ones.
                 values = Override(ReadValues(CompressedContext.Decompress(compressed)), values.Remove(compressed));
             }
 

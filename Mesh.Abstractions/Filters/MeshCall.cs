@@ -35,8 +35,7 @@ public abstract class MeshCall
     public MethodInfo? MethodInfo => _method?.Info;
 
     /// <summary>
-    /// Whether the call comes directly from an HTTP caller. The value is also true for a call from a node that runs Mesh 1.2 or earlier,
-    /// because such a node does not report the origin of its calls.
+    /// Whether the call comes directly from an HTTP caller.
     /// </summary>
     public bool IsExternal { get; private protected init; }
 

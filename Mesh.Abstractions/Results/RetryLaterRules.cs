@@ -1,7 +1,7 @@
 namespace Mesh.Contracts;
 
 /// <summary>The limits of <see cref="MeshException.RetryLater"/>, and its form in a reply. Pure.</summary>
-/// <remarks>A wire format: a rejection as overloaded whose detail begins with the code. Releases up to 1.6 see an overload.</remarks>
+/// <remarks>A wire format: a rejection as overloaded whose detail begins with the code.</remarks>
 internal static class RetryLaterRules
 {
     public const string Code = "retry-later";

@@ -37,16 +37,16 @@ internal sealed record StoredFailure(string Summary)
 
     /// <summary>
     /// The crashes in which a job was running that has been left to the workers since. Its row has no mark of a start, which would count
-    /// them. Releases up to 1.8 ignore it.
+    /// them.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Crashes { get; init; }
 
-    /// <summary>The nodes that cannot run a job, while other nodes have not tried it; otherwise null. Releases up to 1.8 drop it.</summary>
+    /// <summary>The nodes that cannot run a job, while other nodes have not tried it; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? DeclinedBy { get; init; }
 
-    /// <summary>The failed attempts of a message, including those before an operator's retry. Releases up to 1.8 drop it.</summary>
+    /// <summary>The failed attempts of a message, including those before an operator's retry.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int AllFailures { get; init; }
 
@@ -54,11 +54,11 @@ internal sealed record StoredFailure(string Summary)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasTimedOut { get; init; }
 
-    /// <summary>Whether an earlier attempt may have run without a recorded outcome, as in a crash. Releases up to 1.7 drop it.</summary>
+    /// <summary>Whether an earlier attempt may have run without a recorded outcome, as in a crash.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasUnknownEnd { get; init; }
 
-    /// <summary>The due time of the reminder that has become this message; null for other work. Releases up to 1.7 drop it.</summary>
+    /// <summary>The due time of the reminder that has become this message; null for other work.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? ReminderDue { get; init; }
 

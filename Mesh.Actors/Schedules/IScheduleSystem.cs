@@ -13,7 +13,7 @@ internal interface IScheduleSystem
     /// <summary>Takes the JSON of a <see cref="ScheduleDefinition"/>. Returns the hash of the definition in force; empty for none.</summary>
     ValueTask<string> DeclareAsync(string value);
 
-    /// <summary>Takes the JSON of <see cref="ScheduleTimes"/>, or <c>null</c> for the declared times. Returns an empty text. Since 1.9.0.</summary>
+    /// <summary>Takes the JSON of <see cref="ScheduleTimes"/>, or <c>null</c> for the declared times. Returns an empty text.</summary>
     ValueTask<string> ChangeAsync(string value);
 
     /// <summary>Called by the schedule's reminder.</summary>

@@ -11,7 +11,7 @@ internal sealed record ScheduleState
 
     /// <summary>
     /// The change that the application has made at run time; null for none. <see cref="Definition"/> has the changed times and the declared
-    /// hash, so release 1.8, which keeps this member without reading it, also runs the changed times.
+    /// hash.
     /// </summary>
     [JsonPropertyName("change"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ScheduleChange? Change { get; init; }

@@ -6,7 +6,7 @@ namespace Mesh.Administration;
 
 /// <summary>Decides what a node does when other members store the state of one of its services, and the node lacks their store.</summary>
 /// <remarks>
-/// The decision uses the members' roles, so it also covers the node that has formed the cluster, and stores on nodes of earlier releases.
+/// The decision uses the members' roles, so it also covers the node that has formed the cluster.
 /// </remarks>
 internal static class MissingStorePolicy
 {

@@ -11,8 +11,8 @@ namespace Mesh.Capabilities;
 /// that is not listed, so a sender with fewer checks gains nothing. Immutable.
 /// </summary>
 /// <remarks>
-/// A stored format: a JSON array with <c>"authorize"</c> and a hash of the class name of each send filter. Earlier releases ignore the
-/// array. A filter does not run twice, because it may count sends, or depend on the sender's HTTP request. A renamed class counts as
+/// A stored format: a JSON array with <c>"authorize"</c> and a hash of the class name of each send filter.
+/// A filter does not run twice, because it may count sends, or depend on the sender's HTTP request. A renamed class counts as
 /// another filter, so it runs on the waiting messages. Any process lists its filters, but only a node lists authorization.
 /// </remarks>
 internal sealed class PassedChecks

@@ -4,7 +4,7 @@ namespace Mesh.Capabilities;
 /// <param name="ChangedAt">The time of the last change.</param>
 /// <param name="Version">
 /// The key's version at which <paramref name="ChangedAt"/> is known to be right. Another version means that the key was changed by a writer
-/// that does not record the time, such as an import or a node of release 1.2.
+/// that does not record the time, such as an import.
 /// </param>
 /// <param name="CheckAt">
 /// When to wake the key. Changes do not move this time, because it is indexed in the store: the check moves it instead.

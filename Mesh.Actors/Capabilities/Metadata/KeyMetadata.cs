@@ -6,7 +6,7 @@ namespace Mesh.Capabilities;
 
 /// <summary>What Mesh stores about a key for its own use. The store keeps it in the <see cref="ReminderColumn"/>.</summary>
 /// <remarks>
-/// A stored format. It has the shape of a reminder, which release 1.2 can read and keeps, under a name that no reminder can have:
+/// A stored format. It has the shape of a reminder, under a name that no reminder can have:
 /// <c>"":{"due":"…","method":"$key","arguments":{"changedAt":"…","version":7,"subscriptions":["orders/anna"]}}</c>.
 /// </remarks>
 /// <param name="Subscriptions">The key's recorded subscriptions.</param>

@@ -11,7 +11,7 @@ internal static partial class CronText
 
     private static readonly char[] Separators = [' ', '\t'];
 
-    /// <summary>Removes line breaks, and spaces around commas. Store the result, because earlier releases cannot parse the original.</summary>
+    /// <summary>Removes line breaks, and spaces around commas.</summary>
     /// <remarks>An expression that Cronos accepts is returned unchanged, because its text identifies a stored schedule or reminder.</remarks>
     public static string Normalize(string expression)
     {

@@ -33,7 +33,7 @@ internal sealed record StoredReminder(DateTimeOffset Due, string Method, JsonEle
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? Next { get; init; }
 
-    /// <summary>Why the last attempt has failed; null if no attempt has. Releases up to 1.6 drop this member.</summary>
+    /// <summary>Why the last attempt has failed; null if no attempt has.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public StoredFailure? Error { get; init; }
 

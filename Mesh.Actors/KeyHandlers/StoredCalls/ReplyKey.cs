@@ -21,7 +21,7 @@ internal readonly record struct ReplyKey(Guid Id, long PayloadDigest)
     /// calling service. Any other reply is valid for one run only, because the call may succeed in the next run.
     /// </param>
     /// <param name="caller">
-    /// The caller's identity; empty for none. The identity is part of the digest, so that release 1.2 also rejects another caller.
+    /// The caller's identity; empty for none. The identity is part of the digest, so that another caller is rejected.
     /// </param>
     public static ReplyKey Create(in DurableKey key, in ParsedRequestId requestId, ReadOnlySpan<byte> payload, bool isChange, Guid caller = default)
     {

@@ -24,7 +24,7 @@ internal static class KeyCalls
     /// </summary>
     public static ReadOnlyMemory<byte> Refresh { get; } = TypedCall.ToPayload("$refresh", default);
 
-    /// <summary>The start of the payload of a <see cref="ReminderChange"/>. Nodes before 1.7.0 reject it as an unknown method.</summary>
+    /// <summary>The start of the payload of a <see cref="ReminderChange"/>.</summary>
     public static ReadOnlyMemory<byte> ChangeReminders { get; } = TypedCall.ToPayload("$changeReminders", default);
 
     /// <summary>The reply to <see cref="Mail"/> from a key that cannot check its mailbox soon. Otherwise the reply is empty.</summary>

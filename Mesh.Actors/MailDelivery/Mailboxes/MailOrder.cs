@@ -32,7 +32,7 @@ internal static class MailOrder
             return earlier;
         }
 
-        // Reminders alternate with messages of the same millisecond, and with messages that an older node has sent without a time.
+        // Reminders alternate with messages of the same millisecond, and with messages that have no time.
         return sentAt.TakeWhile(time => time is null || time == dueAt).Count();
     }
 }

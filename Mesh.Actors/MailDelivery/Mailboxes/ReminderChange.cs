@@ -17,7 +17,7 @@ internal sealed record ReminderChange(
     /// <summary>The name of the reminder in which release 1.7, or a workflow, keeps a delayed job.</summary>
     public const string JobReminder = MessageCodec.DelayedReminderPrefix + Deferral.JobName;
 
-    /// <summary>Whether a deleted job is recorded as canceled, and not as discarded. Release 1.7 ignores this value.</summary>
+    /// <summary>Whether a deleted job is recorded as canceled, and not as discarded.</summary>
     [JsonPropertyName("cancels")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Cancels { get; init; }

@@ -11,7 +11,7 @@ namespace Mesh.MailDelivery;
 /// <summary>Deletes the expired keys among those that the <see cref="MailSweep"/> of one service is about to wake. Not thread-safe.</summary>
 /// <remarks>
 /// The store deletes a key only if nothing has claimed or changed it since it was read, and if it has no mail. Any other key is woken as
-/// usual, and decides for itself. That also covers a failure of this class, and a sweep on a node of an earlier release.
+/// usual, and decides for itself. That also covers a failure of this class.
 /// </remarks>
 internal sealed class BulkDeleter(
     IKeyRetention retention, KeyedHost host, StoreConnection connection, KeySettings settings, NodeContext node)

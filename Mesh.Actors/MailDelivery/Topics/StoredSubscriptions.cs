@@ -9,7 +9,7 @@ using Mesh.Storage;
 namespace Mesh.MailDelivery;
 
 /// <summary>The subscriptions of services, stored as the state of one key: <c>{"byContract":["orders/billing"],"retired":[]}</c>.</summary>
-/// <remarks>Subscriptions to all keys are in <c>"allKeys":["orders/sales/total"]</c>, which release 1.2 ignores.</remarks>
+/// <remarks>Subscriptions to all keys are in <c>"allKeys":["orders/sales/total"]</c>.</remarks>
 /// <param name="ByContract">
 /// The subscriptions whose keys get events without subscribing: the events of the same key, or of all keys.
 /// </param>

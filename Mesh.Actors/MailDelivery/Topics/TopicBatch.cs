@@ -7,7 +7,7 @@ namespace Mesh.MailDelivery;
 /// <summary>Several events that a node without a store sends to a topic's key, or to a page, in one request. Pure.</summary>
 /// <remarks>
 /// The payload is the method's name, and for each event a big-endian length of 4 bytes and the payload of its own request. The arguments
-/// therefore begin with a zero, and are not JSON. Release 1.5.0 refuses such a request without running any of it.
+/// therefore begin with a zero, and are not JSON.
 /// </remarks>
 internal static class TopicBatch
 {

@@ -37,7 +37,7 @@ internal static class ReplicaProgram
         Console.SetOut(Console.Error);
         var services = int.Parse(Environment.GetEnvironmentVariable(ServicesVariable)!, null);
         var builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Configuration.AddEnvironmentVariables(); // for settings such as Mesh__Cluster__CompactRoles
+        builder.Configuration.AddEnvironmentVariables(); // for settings such as Mesh__Cluster__StandAside
         builder.AddMesh(mesh =>
         {
             mesh.AddService<IStatelessService, StatelessService>();

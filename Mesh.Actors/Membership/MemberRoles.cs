@@ -37,9 +37,6 @@ internal static class MemberRoles
     public static TimeSpan? ReadLeaseOf(ImmutableArray<string> roles) =>
         Number(roles, NodeRoles.ReadLeasePrefix, 1, int.MaxValue) is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : null;
 
-    /// <summary>See <see cref="MeshMember.TablesVersion"/>.</summary>
-    public static int TablesVersionOf(ImmutableArray<string> roles) => Number(roles, NodeRoles.TablesPrefix, 3, int.MaxValue) ?? 2;
-
     /// <summary>See <see cref="MeshMember.FindConcurrentStarts"/>.</summary>
     public static int? FindConcurrentStarts(ImmutableArray<string> roles, string service) =>
         ParseNumber(RoleIndex.Get(roles).After(NodeRoles.ConcurrentStartsPrefix).Find(service), 1, ushort.MaxValue);

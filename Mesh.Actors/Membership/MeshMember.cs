@@ -56,9 +56,6 @@ public sealed record MeshMember(
     /// <summary>The services whose state or messages this member keeps in a store.</summary>
     internal IEnumerable<string> StoredServices => Services.Where(service => StoresStateOf(service) || DeliversMailOf(service));
 
-    /// <summary>The version of the store's tables that it knows: 2 if its release is 0.9.0 or earlier.</summary>
-    internal int TablesVersion => MemberRoles.TablesVersionOf(Roles);
-
     /// <summary>The version of that service's state on this member; null if it has none.</summary>
     internal string? StateVersionOf(string service) => RolesAfter(NodeRoles.StatePrefix).Find(service);
 

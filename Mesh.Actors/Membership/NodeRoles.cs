@@ -45,9 +45,6 @@ internal static class NodeRoles
     /// </summary>
     internal const string MailPrefix = "mail:";
 
-    /// <summary>The prefix of the role that a node with durable services has: see <see cref="MeshMember.TablesVersion"/>.</summary>
-    internal const string TablesPrefix = "tables:";
-
     /// <summary>The prefix of the role for the store that the node's state is in.</summary>
     internal const string StorePrefix = "store:";
 
@@ -100,7 +97,7 @@ internal static class NodeRoles
     private static readonly ImmutableArray<string> Prefixes =
     [
         StatePrefix, EventsPrefix, AllEventsPrefix, TransientTopicPrefix, ClusterNamePrefix, ApplicationPrefix, ClassPrefix,
-        ServicePrefix, KeyedPrefix, StrictPrefix, TypedPrefix, DurablePrefix, MailPrefix, StorePrefix, TablesPrefix, ReadLeasePrefix,
+        ServicePrefix, KeyedPrefix, StrictPrefix, TypedPrefix, DurablePrefix, MailPrefix, StorePrefix, ReadLeasePrefix,
         WeightPrefix, DataPortPrefix, ConcurrentStartsPrefix, SchedulePrefix, CompactPrefix, NamePrefix,
     ];
 

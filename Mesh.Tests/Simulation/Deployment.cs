@@ -127,7 +127,6 @@ internal sealed class Deployment
             .. Store is null ? [] : new[]
             {
                 NodeRoles.DurablePrefix + BankNode.Service,
-                $"{NodeRoles.TablesPrefix}{StateStore.TablesVersion}",
                 $"{NodeRoles.ReadLeasePrefix}{Defaults.Lease.ReadDuration.TotalMilliseconds}",
             },
             .. Store is not null && Safeguards.IsOn(Safeguard.ConfirmedReads) ? [NodeRoles.ConfirmsReads] : Array.Empty<string>(),

@@ -16,9 +16,6 @@ internal sealed class StateStore : IAsyncDisposable
 
     private static readonly TimeSpan ReplyRemovalInterval = TimeSpan.FromMinutes(1);
 
-    /// <summary>The version of the tables that this build knows.</summary>
-    public const int TablesVersion = 4;
-
     private readonly IStateDatabase _database;
     private readonly StoreOptions _options;
     private readonly GroupRunner _claims;

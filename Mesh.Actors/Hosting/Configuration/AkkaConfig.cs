@@ -163,9 +163,7 @@ public static class AkkaConfig
             .. options.TransientTopics.Select(topic => NodeRoles.TransientTopicPrefix + topic),
             .. options.Schedules.Select(schedule => ScheduleRoles.Create(schedule.Key, schedule.Value.Hash)),
             .. options.StoreId is { } store ? [NodeRoles.StorePrefix + store] : Array.Empty<string>(),
-            .. durable.Length == 0
-                ? Array.Empty<string>()
-                : [$"{NodeRoles.TablesPrefix}{StateStore.TablesVersion}", GetReadLeaseRole(options.Lease.ReadDuration)],
+            .. durable.Length > 0 ? [GetReadLeaseRole(options.Lease.ReadDuration)] : Array.Empty<string>(),
             .. durable.Length > 0 && options.Lease.ConfirmReads ? [NodeRoles.ConfirmsReads] : Array.Empty<string>(),
             .. node.ClusterName is { } cluster ? [NodeRoles.ClusterNamePrefix + cluster] : Array.Empty<string>(),
             .. GetApplicationRoles(options, services),

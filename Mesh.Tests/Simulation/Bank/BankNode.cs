@@ -116,7 +116,7 @@ internal sealed class BankNode : WorldProcess
         {
             Services = [.. (services ?? [Accounts]).Select(service => service.Name)],
             Roles =
-                [.. (services ?? [Accounts]).SelectMany(service => service.Roles), $"{NodeRoles.TablesPrefix}{StateStore.TablesVersion}"],
+                [.. (services ?? [Accounts]).SelectMany(service => service.Roles)],
         };
 
     /// <summary>The time until which the node may serve its keys.</summary>

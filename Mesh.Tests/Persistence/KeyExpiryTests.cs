@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using Mesh.Capabilities;
-using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Tests.MailDelivery;
 

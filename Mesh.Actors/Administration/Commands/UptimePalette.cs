@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Akka.Actor;
 using Mesh.Inspection;
-using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;

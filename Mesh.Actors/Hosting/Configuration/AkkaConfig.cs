@@ -9,11 +9,9 @@ using Mesh.Capabilities;
 using Mesh.Hosting;
 using Mesh.Invoking;
 using Mesh.KeyHandlers;
-using Mesh.MailDelivery;
 using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Serialization;
-using Mesh.Storage;
 using Mesh.Upstreams;
 using Mesh.Workflows;
 

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Mesh.Inspection;
 using Mesh.Pbm;
 using Mesh.Tests.Support;
 

@@ -1,7 +1,6 @@
 using CsCheck;
 using Mesh.Configuration;
 using Mesh.Identity;
-using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Tests.Support;
 using Mesh.Upstreams;

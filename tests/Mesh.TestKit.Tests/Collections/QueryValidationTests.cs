@@ -1,9 +1,7 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Mesh.TestKit.Tests.Background;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Collections;

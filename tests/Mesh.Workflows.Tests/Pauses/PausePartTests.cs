@@ -1,8 +1,6 @@
-using System.Collections.Frozen;
 using System.Text;
 using Akka.Actor;
 using Akka.Cluster;
-using Mesh.Configuration;
 using Mesh.Membership;
 using Mesh.Persistence;
 

@@ -3,7 +3,6 @@ using System.Text;
 using Akka.Configuration;
 using Mesh.Identity;
 using Mesh.Inspection;
-using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Upstreams;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Mesh.Administration;
-using Mesh.Membership;
 using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Storage.Sqlite;

@@ -1,4 +1,3 @@
-using Mesh.TestKit;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 

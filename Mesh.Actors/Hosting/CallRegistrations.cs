@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Mesh.Contracts;
 using Mesh.Invoking;
-using Mesh.Primitives;
 using Mesh.TypedServices;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,6 +1,5 @@
 using Mesh.MailDelivery;
 using Mesh.Storage;
-using Mesh.Tests.Persistence;
 
 namespace Mesh.Tests.MailDelivery;
 

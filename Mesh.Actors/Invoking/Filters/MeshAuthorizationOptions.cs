@@ -1,5 +1,4 @@
 using Mesh.Contracts;
-using Mesh.Invoking;
 
 namespace Mesh;
 

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Mesh.Pbm;
 using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Administration;

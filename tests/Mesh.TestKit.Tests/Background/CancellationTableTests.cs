@@ -1,4 +1,3 @@
-using Mesh.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 using Xunit.Abstractions;
 

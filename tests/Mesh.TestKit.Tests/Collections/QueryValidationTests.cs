@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization;
 using Mesh.TestKit.Tests.Background;
 using Mesh.Tests.Support;
 using Xunit.Abstractions;

@@ -6,7 +6,7 @@ using Mesh.Storage;
 namespace Mesh.MailDelivery;
 
 /// <summary>Converts a delayed message into a reminder of its receiver, and back into a message when it is due. Pure.</summary>
-/// <remarks>The reminder keeps the message's stored method and arguments, so a node of release 1.6 cannot run it.</remarks>
+/// <remarks>The reminder keeps the message's stored method and arguments.</remarks>
 internal static class DelayRules
 {
     public const int MaxMessagesPerKey = 100;

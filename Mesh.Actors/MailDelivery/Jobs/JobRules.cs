@@ -18,7 +18,7 @@ internal static class JobRules
     /// <summary>The run of a schedule keeps its record for longer, so that a monthly schedule still shows its last run.</summary>
     public static readonly TimeSpan ScheduleRetention = TimeSpan.FromDays(35);
 
-    /// <summary>Returns the state of a job that has a row. The state is not stored, because release 1.7 would not maintain it.</summary>
+    /// <summary>Returns the state of a job that has a row. The state follows from the row's attempts and times.</summary>
     public static MeshJobState GetState(DecodedMessage job, DateTimeOffset now) => job.GetState(now) switch
     {
         MessageState.Failed => MeshJobState.Failed,

@@ -107,9 +107,7 @@ internal sealed class StoredMailbox(
             _taken.Remove(message);
         }
 
-        // Under strict order, only a few messages can be released when the key moves.
-        var limit = MailboxBatch.GetNextLimit(Limit, messages.Count, isSlow);
-        Limit = HasStrictOrder ? Math.Min(limit, MailboxBatch.FirstLimit) : limit;
+        Limit = MailboxBatch.GetNextLimit(Limit, messages.Count, isSlow);
     }
 
     /// <summary>Stores and logs the result of an attempt that does not remove its message.</summary>
@@ -222,7 +220,7 @@ internal sealed class StoredMailbox(
             }
 
             ForgetIfServedElsewhere();
-            foreach (var (message, tries) in HasStrictOrder ? _taken.Unfinished.Take(MailRules.MaxReturnedInOrder) : _taken.Unfinished)
+            foreach (var (message, tries) in _taken.Unfinished)
             {
                 var due = MailRules.GetImmediateDueTime(clock.GetUtcNow());
                 await store.Store.PostponeAsync(key, message, tries.Stored, due, cancellationToken).ConfigureAwait(false);

@@ -6,8 +6,7 @@ namespace Mesh.MailDelivery;
 
 /// <summary>Decides when a service's <see cref="IFailedMessageHandler"/> runs, and what it learns. Pure.</summary>
 /// <remarks>
-/// No flag is stored. A message is due for the handler if it is due although its attempts would park it, so a node of release 1.6 parks
-/// that message.
+/// No flag is stored. A message is due for the handler if it is due although its attempts would park it.
 /// </remarks>
 internal static class FailureRules
 {

@@ -18,12 +18,6 @@ internal static class MailRules
     /// <summary>When messages have sent or written this many bytes, their changes are committed before the next message runs.</summary>
     public const int MaxSentBytes = 262_144;
 
-    /// <summary>
-    /// How many taken messages a key with strict order returns to the store. A node of release 1.4 finds at most 16 postponed messages at a
-    /// time, by due time, and a failed message before the returned messages must be among them.
-    /// </summary>
-    public const int MaxReturnedInOrder = 15;
-
     /// <summary>Up to this many failures, later messages wait for a message that encountered a deadlock or lost its connection.</summary>
     public const int LostTransactionsInOrder = 3;
 

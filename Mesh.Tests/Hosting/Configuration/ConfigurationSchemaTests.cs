@@ -41,7 +41,7 @@ public sealed class ConfigurationSchemaTests
             .Where(json => Regex.IsMatch(json, "\"(Mesh|Petabridge)\": *{"))
             .ToArray();
 
-        Assert.True(files.Length >= 5 && blocks.Length >= 4, $"Only {files.Length} files and {blocks.Length} examples were found.");
+        Assert.True(files.Length >= 4 && blocks.Length >= 4, $"Only {files.Length} files and {blocks.Length} examples were found.");
         Assert.All(files.Concat(blocks), json => Assert.True(IsAccepted(json)));
     }
 

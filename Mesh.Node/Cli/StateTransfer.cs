@@ -108,8 +108,23 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
         content.Position = 0;
         using var text = new StreamReader(content, StrictUtf8);
         var reader = new StateReader(text);
+        await ThrowIfUpgradeIsPendingAsync().ConfigureAwait(false);
         await UseAsync(mustExist: false, archive => archive.ImportAsync(reader.Read(), ImportMode.IntoEmpty)).ConfigureAwait(false);
         return reader.Counts;
+    }
+
+    /// <summary>Opens the store without a change, because an import that is refused must not have upgraded the store.</summary>
+    /// <exception cref="UpgradePendingException">The store belongs to Mesh 1.x.</exception>
+    private async Task ThrowIfUpgradeIsPendingAsync()
+    {
+        try
+        {
+            await UseAsync(mustExist: true, _ => Task.CompletedTask).ConfigureAwait(false);
+        }
+        catch (StoreRefusedException)
+        {
+            // The import creates missing tables, and meets any other refusal again.
+        }
     }
 
     private async Task UseAsync(bool mustExist, Func<IStateArchive, Task> use)

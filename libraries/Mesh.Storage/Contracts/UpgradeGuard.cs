@@ -21,7 +21,7 @@ internal static class UpgradeGuard
         $"Mesh 2 cannot upgrade the store while nodes of Mesh 1.x use it: {nodes}. Stop all 1.x nodes. A rolling update that waits for a "
         + $"new node to become ready would wait forever. {Guide}";
 
-    /// <summary>Creates the error of a process that only sends or exports. An upgrade by such a process would lock out stopped 1.x nodes.</summary>
+    /// <summary>Creates the error of a process that only sends, exports or imports. An upgrade by such a process would lock out stopped 1.x nodes.</summary>
     public static UpgradePendingException CreateNotUpgraded() => new(
         "the store has the tables of Mesh 1.x or earlier, and only a node upgrades them. Stop all 1.x nodes and start a node of this "
         + $"release first, or use Mesh 1.x for this operation. {Guide}");

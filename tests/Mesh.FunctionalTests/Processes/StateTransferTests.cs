@@ -1,6 +1,7 @@
 using Mesh.FunctionalTests.Inspection;
 using Mesh.Node.Cli;
 using Mesh.Tests.Support;
+using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.FunctionalTests.Processes;
@@ -58,6 +59,27 @@ public sealed class StateTransferTests(PostgresServer postgres) : IClassFixture<
         }
 
         Assert.Equal(File.ReadLines(PathOf("step-1")).Skip(5), File.ReadLines(PathOf("step-2")).Skip(5)); // the entries, which follow the keys
+    }
+
+    [Fact]
+    public async Task Import_StoreOfMesh1_IsRefusedWithoutAnUpgrade()
+    {
+        var store = InSqlite("old");
+        await AddAsync(store, 1);
+        await RunAsync(store, "--state-export", PathOf("keys"));
+        await ExecuteAsync("pragma user_version = 3");
+
+        var import = await RunAsync(store, "--state-import", PathOf("keys"), error => Mentions.Has(error, "only a node upgrades"));
+
+        Assert.Equal((1, 3L), (import.ExitCode, (long?)await ExecuteAsync("pragma user_version")));
+
+        async Task<object?> ExecuteAsync(string sql)
+        {
+            await using var connection = new SqliteConnection($"Data Source={Path.Combine(PathOf("old"), "state.db")};Pooling=false");
+            await connection.OpenAsync();
+            await using var command = new SqliteCommand(sql, connection);
+            return await command.ExecuteScalarAsync();
+        }
     }
 
     [PostgresFact]

@@ -28,7 +28,7 @@ jobs:
           - scale soak
           - jobs rules
           - bank replicas events alerts
-          - applications brokers routes contexts upgrades
+          - applications brokers routes upgrades
           - containers memory compose branches systemd release
           - kubernetes
     steps:

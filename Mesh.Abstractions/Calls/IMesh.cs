@@ -95,7 +95,8 @@ public interface IMesh
     /// <exception cref="MeshException">A filter refuses a message, a receiver's mailbox is full, or the store is unavailable.</exception>
     /// <exception cref="ArgumentException">A message or an option is invalid.</exception>
     /// <exception cref="InvalidOperationException">
-    /// The node has no store, the caller is a method of a stateful service, or the send cannot join the <c>TransactionScope</c>.
+    /// The node has no store, the caller is a method of a stateful service, a transaction of a <c>DbContext</c> with <c>UseMeshOutbox</c>
+    /// is open, or the send cannot join the <c>TransactionScope</c>.
     /// </exception>
     /// <exception cref="NotSupportedException">This is a client outside the cluster.</exception>
     ValueTask SendAsync(Action<IOutgoingMessages> write, SendOptions options = default, CancellationToken cancellationToken = default);

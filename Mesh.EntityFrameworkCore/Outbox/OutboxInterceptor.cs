@@ -22,7 +22,7 @@ internal sealed class OutboxInterceptor
 {
     private readonly TrackedMessages _tracked = new();
     private Task<IDbContextTransaction>? _begun; // the last transaction of BeginTransaction
-    private Guid _committedId; // interceptors run while a committed transaction is still the current one
+    private Guid _endedId; // interceptors run while an ended transaction is still the current one
     private (Guid TransactionId, List<OutgoingMessage> Messages)? _uncommitted;
     private MeshOutbox _outbox = null!; // set before the first message is tracked
     private OutboxAddress? _address; // set by the first save that has a message
@@ -69,7 +69,7 @@ internal sealed class OutboxInterceptor
         _begun = begun;
         var connection = context.GetService<IRelationalConnection>();
         OpenTransactions.Add(() => begun.IsCompletedSuccessfully && connection.CurrentTransaction == begun.Result
-            && _committedId != begun.Result.TransactionId);
+            && _endedId != begun.Result.TransactionId);
     }
 
     public IOutgoingMessages CreateRecorder(DbContext context, MeshOutbox outbox)
@@ -195,7 +195,7 @@ internal sealed class OutboxInterceptor
 
     public void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData)
     {
-        _committedId = eventData.TransactionId;
+        _endedId = eventData.TransactionId;
         _tracked.OnCommitted(eventData.TransactionId);
         if (_uncommitted is var (transactionId, messages) && transactionId == eventData.TransactionId)
         {
@@ -209,6 +209,15 @@ internal sealed class OutboxInterceptor
         DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default)
     {
         TransactionCommitted(transaction, eventData);
+        return Task.CompletedTask;
+    }
+
+    public void TransactionRolledBack(DbTransaction transaction, TransactionEndEventData eventData) => _endedId = eventData.TransactionId;
+
+    public Task TransactionRolledBackAsync(
+        DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default)
+    {
+        TransactionRolledBack(transaction, eventData);
         return Task.CompletedTask;
     }
 

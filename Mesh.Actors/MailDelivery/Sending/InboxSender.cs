@@ -44,6 +44,14 @@ internal sealed class InboxSender(
             return;
         }
 
+        if (OpenTransactions.Exist)
+        {
+            throw new InvalidOperationException(
+                $"Cannot send '{recorded[0].Call.Method}' to '{recorded[0].Message.To.Service}' through IMesh while a transaction of a "
+                + "DbContext is open: the message would be delivered even after a rollback. Send with db.Messages() and call SaveChanges, "
+                + "or send after the transaction has ended.");
+        }
+
         var (items, result) = transaction is null
             ? await CommitAsync(recorded, options, ids, cancellationToken).ConfigureAwait(false)
             : scopes.IsStoreInMemory ? await HoldAsync(transaction, recorded, options, ids, cancellationToken).ConfigureAwait(false)
@@ -64,11 +72,6 @@ internal sealed class InboxSender(
         List<PendingMessage> recorded, SendOptions options, SendIds ids, CancellationToken cancellationToken)
     {
         OutgoingMessage[] messages = [.. recorded.Select(pending => pending.Message)];
-        if (OpenTransactions.Exist)
-        {
-            external.GetLog(messages[0]).SentOutsideTransaction(recorded[0].Call.Method, messages[0].To.Service);
-        }
-
         var items = ids.CreateItems(recorded);
         var open = await external.Store.GetAsync(cancellationToken).ConfigureAwait(false);
         var deadlineAt = clock.Monotonic() + (options.Deadline ?? DefaultDeadline);

@@ -22,10 +22,6 @@ internal static partial class TableLog
         + "or savepoint, but saved the change inside it. To keep the change, call SaveChanges first. Otherwise, make it inside the transaction")]
     public static partial void EarlierChangeRolledBack(this ILogger log, string entity, string service);
 
-    [LoggerMessage(2787, LogLevel.Warning, "SendAsync ignores the open transaction of a DbContext: '{Method}' to '{Service}' is "
-        + "delivered even if that transaction is rolled back. To join the transaction, send with db.Messages()")]
-    public static partial void SentOutsideTransaction(this ILogger log, string method, string service);
-
     [LoggerMessage(2788, LogLevel.Warning, "RollbackToSavepoint has discarded an unsaved message: '{Method}' to '{Service}'. Unsaved "
         + "rows stay in the context. If you save those rows, send the message again")]
     public static partial void SavepointDiscardedMessage(this ILogger log, string method, string service);

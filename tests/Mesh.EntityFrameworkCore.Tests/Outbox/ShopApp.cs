@@ -103,7 +103,13 @@ internal sealed class ShopApp : IAsyncDisposable
     public async Task ExpectUntouchedAsync(string key)
     {
         var barrier = $"barrier{++_barriers}";
-        await Cluster.SendAsync(messages => messages.To<IJournal>(barrier).Send(journal => journal.Add("x")));
+        Task sending;
+        using (ExecutionContext.SuppressFlow()) // the test may have an open transaction
+        {
+            sending = Task.Run(async () => await Cluster.SendAsync(messages => messages.To<IJournal>(barrier).Send(journal => journal.Add("x"))));
+        }
+
+        await sending;
         await ExpectAsync(barrier, "x");
         Assert.Equal(0, await QueryAsync(
             $"select (select count(*) from mesh_state where key = '{key}') + (select count(*) from mesh_message where key = '{key}')"));

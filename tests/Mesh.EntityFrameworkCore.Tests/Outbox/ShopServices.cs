@@ -54,6 +54,8 @@ public interface IJournal
 public interface IRelay
 {
     ValueTask Save(string key);
+
+    ValueTask Send(string key);
 }
 
 [MeshService("jornal")]
@@ -97,8 +99,10 @@ internal sealed class JournalService(IState<Journal> state, IMeshContext<Tenant>
     public ValueTask<string> Show() => new(string.Join(' ', state.Value.Lines));
 }
 
-internal sealed class RelayService(ShopDb db) : IRelay
+internal sealed class RelayService(ShopDb db, IMesh mesh) : IRelay
 {
+    public ValueTask Send(string key) => mesh.SendAsync(messages => messages.To<IJournal>(key).Send(journal => journal.Add("sent")));
+
     public async ValueTask Save(string key)
     {
         db.Messages().To<IJournal>(key).Send(journal => journal.Add("relayed"));

@@ -1,7 +1,9 @@
+using System.Data.Common;
 using System.Transactions;
 using Mesh.EntityFrameworkCore.Tests.Outbox;
 using Mesh.EntityFrameworkCore.Tests.Support;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.EntityFrameworkCore.Tests.Rollbacks;
@@ -9,8 +11,6 @@ namespace Mesh.EntityFrameworkCore.Tests.Rollbacks;
 /// <summary>Rollbacks outside a key, and what Mesh reports about them.</summary>
 public sealed class OutboxRollbackTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
-    private const string SendsByItself = "SendAsync ignores the open transaction";
-
     [PostgresFact]
     public async Task Save_EntityIsChangedAfterARollback_ThrowsAndStoresNothing()
     {
@@ -144,30 +144,61 @@ public sealed class OutboxRollbackTests(SharedPostgres postgres) : IClassFixture
     }
 
     [PostgresFact]
-    public async Task SendAsync_InATransaction_IsDeliveredAndWarns()
+    public async Task SendAsync_InATransaction_IsRefusedUntilTheTransactionHasEnded()
     {
         await using var app = await StartAsync();
         var (db, mesh) = (app.CreateContext(), app.Services.GetRequiredService<IMesh>());
-        await (await db.Database.BeginTransactionAsync()).CommitAsync();
-        await mesh.SendAsync(messages => messages.To<IJournal>("a").Send(journal => journal.Add("1")));
-        Assert.DoesNotContain(app.Log, line => line.Contains(SendsByItself, StringComparison.Ordinal));
-
         await using (await db.Database.BeginTransactionAsync())
         {
-            await mesh.SendAsync(messages => messages.To<IJournal>("a").Send(journal => journal.Add("2")));
+            var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => SendAsync(mesh, "refused"));
+            Mentions.All(refusal.Message, "journal", "db.Messages()", "after the transaction");
         }
 
-        await using (await db.Database.BeginTransactionAsync(System.Data.IsolationLevel.Serializable))
-        {
-            await mesh.SendAsync(messages => messages.To<IMisspelled>("a").Send(journal => journal.Add("3")));
-        }
+        await SendAsync(mesh, "disposed");
+        await using var committed = await db.Database.BeginTransactionAsync(System.Data.IsolationLevel.Serializable);
+        await Assert.ThrowsAsync<InvalidOperationException>(async () => await mesh.EnqueueAsync<IReceipts>(receipts => receipts.Send(1, default)));
+        await Assert.ThrowsAsync<InvalidOperationException>(async () => await mesh.SendAsync(messages => messages.Publish("a", new OrderPlaced("1"))));
+        await app.Cluster.Get<IRelay>("b").Send("b"); // a called service is not in the caller's transaction
+        await committed.CommitAsync();
+        await SendAsync(mesh, "committed");
 
-        await app.ExpectAsync("a", "1 2");
-        Mentions.Any(app.Log, SendsByItself, "journal", "db.Messages()");
-        Mentions.Any(app.Log, SendsByItself, "jornal");
+        await app.ExpectAsync("a", "disposed committed");
+        await app.ExpectAsync("b", "sent");
+        Assert.Equal(0, await app.QueryAsync("select count(*) from mesh_message where service = 'receipts'"));
     }
+
+    [PostgresFact]
+    public async Task SendAsync_InAnInterceptorAfterTheTransaction_IsDelivered()
+    {
+        var (connection, interceptor) = (await postgres.CreateDatabaseAsync(), new SendAfterEnd());
+        await using var app = await ShopApp.StartWithTablesAsync(connection, services => services.AddDbContext<ShopDb>(
+            options => options.UseNpgsql(connection).AddInterceptors(interceptor).UseMeshOutbox()));
+        var db = app.CreateContext();
+        interceptor.Mesh = app.Services.GetRequiredService<IMesh>();
+
+        await (await db.Database.BeginTransactionAsync()).RollbackAsync();
+        await (await db.Database.BeginTransactionAsync()).CommitAsync();
+
+        await app.ExpectAsync("a", "rolled-back committed");
+    }
+
+    private static async Task SendAsync(IMesh mesh, string line) =>
+        await mesh.SendAsync(messages => messages.To<IJournal>("a").Send(journal => journal.Add(line)));
 
     private static void Send(DbContext db, string line) => db.Messages().To<IJournal>("a").Send(journal => journal.Add(line));
 
     private async Task<ShopApp> StartAsync() => await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+
+    private sealed class SendAfterEnd : DbTransactionInterceptor
+    {
+        public IMesh Mesh { get; set; } = null!;
+
+        public override Task TransactionRolledBackAsync(
+            DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default) =>
+            SendAsync(Mesh, "rolled-back");
+
+        public override Task TransactionCommittedAsync(
+            DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default) =>
+            SendAsync(Mesh, "committed");
+    }
 }

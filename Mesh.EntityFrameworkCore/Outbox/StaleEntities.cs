@@ -7,7 +7,10 @@ using Microsoft.EntityFrameworkCore.ChangeTracking;
 namespace Mesh.EntityFrameworkCore.Outbox;
 
 /// <summary>The entities whose saved changes a rollback has undone outside a key. <see cref="UndoneRows"/> has those of a key's method.</summary>
-/// <remarks>EF Core still treats those changes as stored, so a retry that repeats a change and its send would store only the message.</remarks>
+/// <remarks>
+/// EF Core still treats those changes as stored, so a retry that repeats a change and its send would store only the message. A deleted
+/// entity is detached, and its parents stay unchanged, so a deletion counts for all entities that the context tracks.
+/// </remarks>
 internal sealed class StaleEntities
 {
     private readonly List<object> _accepted = []; // by the running save
@@ -15,6 +18,7 @@ internal sealed class StaleEntities
     private ConditionalWeakTable<object, Save>? _saveByEntity; // weak, because EF Core does not report ChangeTracker.Clear()
     private ObservedTransaction? _savingIn;
     private int _saves;
+    private bool _hasDeleted; // in the running save
     private bool _hasUndoneSaves;
 
     /// <summary>Called before each save. The transaction is null unless Mesh will learn whether it commits.</summary>
@@ -29,7 +33,7 @@ internal sealed class StaleEntities
             }
         }
 
-        _savingIn = current;
+        (_savingIn, _hasDeleted) = (current, false);
         _accepted.Clear();
         if (current is not null)
         {
@@ -41,9 +45,14 @@ internal sealed class StaleEntities
         }
     }
 
-    public void OnSaved()
+    public void OnSaved(DbContext context)
     {
         _saves++;
+        if (_hasDeleted)
+        {
+            _accepted.AddRange(EntitySnapshot.GetEntries(context).Select(entry => entry.Entity));
+        }
+
         if (_savingIn is not null && _accepted.Count > 0)
         {
             var save = new Save(_saves);
@@ -56,7 +65,7 @@ internal sealed class StaleEntities
         }
 
         _accepted.Clear();
-        _savingIn = null;
+        (_savingIn, _hasDeleted) = (null, false);
     }
 
     /// <summary>Returns the action for a rollback to a new savepoint.</summary>
@@ -85,6 +94,10 @@ internal sealed class StaleEntities
         if (_savingIn is not null && change is { OldState: EntityState.Added or EntityState.Modified, NewState: EntityState.Unchanged })
         {
             _accepted.Add(change.Entry.Entity);
+        }
+        else if (_savingIn is not null && change is { OldState: EntityState.Deleted, NewState: EntityState.Detached })
+        {
+            _hasDeleted = true;
         }
         else if (change.NewState == EntityState.Added) // the next save inserts all values again
         {

@@ -121,7 +121,7 @@ internal sealed class TrackedMessages
     {
         var saved = _messages.ConvertAll(message => message.Message);
         Committed.OnSaved();
-        Stale.OnSaved();
+        Stale.OnSaved(context);
 
         // After SaveChanges(acceptAllChangesOnSuccess: false), a row stays tracked, and a retry saves it again.
         foreach (var message in _messages.Where(message => !message.IsPending))

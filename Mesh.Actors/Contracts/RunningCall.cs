@@ -37,6 +37,9 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
     /// <summary>What code without access to the method's parameters must find, such as the method's transaction; usually null.</summary>
     public IAmbientPart? Part { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>The scope that has supplied the dependencies of a typed service; null for none. It can end before the call.</summary>
+    public IServiceProvider? Scope { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Whether a typed method has begun, and has not awaited anything yet. It may be slow, or may block its thread.</summary>
     public bool IsSynchronous { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
@@ -86,7 +89,7 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
     public void End()
     {
         _hasEnded = true;
-        Part = null; // work that the method has left running keeps this object alive
+        (Part, Scope) = (null, null); // work that the method has left running keeps this object alive
         if (_hasOwnLink)
         {
             _chain!.End();

@@ -10,8 +10,9 @@ public static class MeshDbExtensions
     /// Lets the node's services take <see cref="IMeshDb{TContext}"/>, and write the context's tables in the commit of their key.
     /// </summary>
     /// <remarks>
-    /// Register the context in the container as usual, before or after this call. The context behaves as before in services that do not
-    /// take <see cref="IMeshDb{TContext}"/>, and outside of Mesh. In workflow steps, its connections count toward the node's budget.
+    /// Register the context in the container as usual, before or after this call. A stateful service must take
+    /// <see cref="IMeshDb{TContext}"/> to write through the context of its scope. The context behaves as before in stateless services, and
+    /// outside of Mesh. In workflow steps, its connections count toward the node's budget.
     /// </remarks>
     /// <typeparam name="TContext">A context that uses Npgsql, and the database that stores Mesh's state.</typeparam>
     /// <param name="mesh">The node's builder.</param>

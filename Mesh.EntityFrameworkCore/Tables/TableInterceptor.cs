@@ -22,6 +22,10 @@ internal sealed class TableInterceptor : ISaveChangesInterceptor, IDbCommandInte
         {
             await session.OnSavingAsync(cancellationToken).ConfigureAwait(false);
         }
+        else
+        {
+            PlainContextCheck.OnSaving(eventData.Context!);
+        }
 
         return result;
     }

@@ -117,6 +117,7 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
         try
         {
             var services = scope.ServiceProvider;
+            RunningCall.Own?.Scope = services;
             services.GetRequiredService<RequestScope>().Request = scoped;
             var instance = _registeredType is null
                 ? new ServiceInstance(_create(services, CreateArguments(call, services)), _isDisposable, scope)

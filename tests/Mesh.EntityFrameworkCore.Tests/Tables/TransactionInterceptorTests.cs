@@ -10,12 +10,6 @@ namespace Mesh.EntityFrameworkCore.Tests.Tables;
 
 public sealed class TransactionInterceptorTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
-    [MeshService("plain")]
-    public interface IPlain
-    {
-        ValueTask Write();
-    }
-
     [PostgresFact]
     public async Task Interceptor_InAKeysMethod_SeesTheStartAndTheRealOutcome()
     {
@@ -84,25 +78,6 @@ public sealed class TransactionInterceptorTests(SharedPostgres postgres) : IClas
             Assert.Equal((expected, expected), (await stock.CountRowsAsync(key), messages));
             Assert.Equal(expected == 0, failure?.Message.Contains("TransactionCommitting", StringComparison.Ordinal) == true);
         }
-    }
-
-    [PostgresFact]
-    public async Task PlainContext_WritesForAMessage_WarnsButNotForAStatelessCall()
-    {
-        await using var stock = await StockCluster.StartAsync(
-            await postgres.CreateDatabaseAsync(), configure: mesh => mesh.AddService<IPlain, PlainService>());
-        await stock.Cluster.Get<IPlain>("a").Write();
-        Assert.DoesNotContain(stock.Log, line => line.Contains("IMeshDb", StringComparison.Ordinal));
-
-        await stock.Cluster.SendAsync(messages => messages.To<IPlain>("a").Send(plain => plain.Write()));
-
-        await Eventually.Async(async () => await stock.CountRowsAsync("plain") == 2, () => "no second row", TimeSpan.FromMinutes(1));
-        Mentions.Any(stock.Log, "Table changes can be repeated", "plain", "IMeshDb<StockDb>");
-    }
-
-    private sealed class PlainService(LineRepository lines) : IPlain
-    {
-        public async ValueTask Write() => await lines.AddAsync("plain");
     }
 
     private sealed class SendBeforeCommit : DbTransactionInterceptor

@@ -21,6 +21,7 @@ internal sealed class OutboxInterceptor
     : DbCommandInterceptor, ISaveChangesInterceptor, IDbTransactionInterceptor, IContextOutbox, IResettableService, IDisposable
 {
     private readonly TrackedMessages _tracked = new();
+    private readonly UnsetIds _unsetIds = new();
     private Task<IDbContextTransaction>? _begun; // the last transaction of BeginTransaction
     private Guid _endedId; // interceptors run while an ended transaction is still the current one
     private (Guid TransactionId, List<OutgoingMessage> Messages)? _uncommitted;
@@ -28,7 +29,6 @@ internal sealed class OutboxInterceptor
     private OutboxAddress? _address; // set by the first save that has a message
     private bool _isSaveUnfinished; // a flag, because EF Core reports only some failures to an interceptor
     private bool _isInKey; // Mesh saves such a context, unless its method has failed
-    private bool _hasCheckedKeys; // since the last save
 
     public bool HasLostCommittedMessages => _tracked.Committed.HasUnwritten;
 
@@ -121,7 +121,7 @@ internal sealed class OutboxInterceptor
 
     public int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
-        (_isSaveUnfinished, _hasCheckedKeys) = (false, false);
+        _isSaveUnfinished = false;
         if (_tracked.TakeSaved(eventData.Context!) is { Count: > 0 } saved)
         {
             NotifyAfterCommit(eventData.Context!, saved);
@@ -247,7 +247,7 @@ internal sealed class OutboxInterceptor
 
         _tracked.Clear();
         _uncommitted = null;
-        (_isSaveUnfinished, _hasCheckedKeys) = (false, false);
+        _isSaveUnfinished = false;
     }
 
     public void Dispose() => ResetState();
@@ -281,13 +281,13 @@ internal sealed class OutboxInterceptor
         ObjectDisposedException.ThrowIf(context.ContextId != lease, context); // a pooled context may serve another request by now
         _ = GetSender(context);
         _isInKey = MeshExecutionStrategy.Find(context)?.Session is { Transactions.HasEnded: false };
+        _unsetIds.ThrowIfInSend(context, pending.Message.To, pending.Call);
         pending = _outbox.AddId(pending);
         FindCommit(context)?.OnSent(pending.Message, pending.Call);
-        var row = OutboxModel.CreateRow(pending.Message);
-        _tracked.Add(context, row, pending);
+        _tracked.Add(context, OutboxModel.CreateRow(pending.Message), pending);
         context.SaveChangesFailed -= OnSaveFailed;
         context.SaveChangesFailed += OnSaveFailed; // EF Core removes the handler when a context returns to its pool
-        WarnOfMistakes(context, row, pending.Message);
+        WarnIfSaveHasFailed(pending.Message);
     }
 
     /// <summary>EF Core reports a concurrency conflict to the context's event, but not to <see cref="SaveChangesFailed"/>.</summary>
@@ -309,8 +309,8 @@ internal sealed class OutboxInterceptor
         }
     }
 
-    /// <summary>Only warns, because a correct application can do each of these things on purpose.</summary>
-    private void WarnOfMistakes(DbContext context, Dictionary<string, object> row, OutgoingMessage message)
+    /// <summary>Only warns, because a correct application can do this on purpose.</summary>
+    private void WarnIfSaveHasFailed(OutgoingMessage message)
     {
         if (_isSaveUnfinished && _tracked.All.SkipLast(1).Any(earlier => earlier.IsPending))
         {
@@ -318,14 +318,6 @@ internal sealed class OutboxInterceptor
         }
 
         _isSaveUnfinished = false;
-        if (!_hasCheckedKeys && UnsetIds.AppearIn(message.To.Key, (string)row["body"]))
-        {
-            _hasCheckedKeys = true;
-            if (UnsetIds.FindEntity(context) is { } entity)
-            {
-                _outbox.Messages.GetLog(message).KeyNotGenerated(GetMethod(message), message.To.Service, entity);
-            }
-        }
     }
 
     private async ValueTask BeginSaveAsync(DbContext context, CancellationToken cancellationToken)

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Data;
 using System.Data.Common;
+using Mesh.Capabilities;
 using Mesh.Persistence;
 using Mesh.Storage;
 using Microsoft.EntityFrameworkCore;
@@ -26,6 +27,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
 
     private static readonly ConcurrentDictionary<Type, bool> OverridesByType = new();
 
+    private readonly UnsetIds _unsetIds = new();
     private TablePart? _part;
     private MeshExecutionStrategy? _strategy;
     private IConcurrencyDetector? _detector;
@@ -149,6 +151,8 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         Opener.Value = this;
         await Transactions.OnBegunAsync(transaction, cancellationToken).ConfigureAwait(false);
     }
+
+    public void OnSending(DurableKey to, StoredCall call) => _unsetIds.ThrowIfInSend(context, to, call);
 
     public ValueTask OnEndedAsync(CommitOutcome? outcome) => Transactions.OnEndedAsync(outcome);
 

@@ -1,6 +1,14 @@
+using Mesh.Contracts;
 using Mesh.Storage;
 
 namespace Mesh.Capabilities;
+
+/// <summary>A part of a running call that can refuse the call's messages and events.</summary>
+internal interface ISendGuard
+{
+    /// <summary>Throws to refuse a send.</summary>
+    void OnSending(DurableKey to, StoredCall call);
+}
 
 /// <summary>The messages of one request, which are sent when its changes are stored. Thread-safe.</summary>
 /// <param name="access">Whether the request may send.</param>
@@ -53,9 +61,18 @@ internal sealed class RequestMessages(RequestAccess access, OutboxSettings setti
     }
 
     /// <inheritdoc/>
-    public void Add(DurableKey to, StoredCall call, RecordedCall? source) => Add(
-        call.ToMessage(to),
-        source is null && call.Deferral is null ? "Events cannot be published or subscribed to" : "Messages cannot be sent");
+    public void Add(DurableKey to, StoredCall call, RecordedCall? source)
+    {
+        if (RunningCall.Own?.Part is ISendGuard guard)
+        {
+            lock (_sent) // the guard may use a DbContext, which is not thread-safe
+            {
+                guard.OnSending(to, call);
+            }
+        }
+
+        Add(call.ToMessage(to), source is null && call.Deferral is null ? "Events cannot be published or subscribed to" : "Messages cannot be sent");
+    }
 
     /// <summary>Adds a message.</summary>
     /// <param name="message">The message.</param>

@@ -14,11 +14,6 @@ internal static partial class SendLog
         + "operation was abandoned on purpose")]
     public static partial void MessagesNotSaved(this ILogger log, int count, string method, string service);
 
-    [LoggerMessage(2761, LogLevel.Warning, "A message may lack a generated key: '{Method}' to '{Service}' contains an ID that is 0 or "
-        + "empty, and the database has not generated the key of an added {Entity} yet. In one transaction, call SaveChanges, send, and "
-        + "call SaveChanges again")]
-    public static partial void KeyNotGenerated(this ILogger log, string method, string service, string entity);
-
     [LoggerMessage(2762, LogLevel.Warning, "Sending after a failed save: the DbContext still holds the earlier messages, and "
         + "the next SaveChanges stores them together with '{Method}' to '{Service}'. To discard them, call ChangeTracker.Clear() or use a "
         + "new context")]

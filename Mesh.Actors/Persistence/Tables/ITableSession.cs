@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Mesh.Capabilities;
 using Mesh.Storage;
 
 namespace Mesh.Persistence;
@@ -16,6 +17,11 @@ internal interface ITableSession
 
     /// <summary>Called when the transaction has begun.</summary>
     ValueTask UseAsync(DbTransaction transaction, CancellationToken cancellationToken) => default;
+
+    /// <inheritdoc cref="ISendGuard.OnSending"/>
+    void OnSending(DurableKey to, StoredCall call)
+    {
+    }
 
     /// <summary>Writes the remaining changes, after the method has returned.</summary>
     ValueTask SaveAsync(CancellationToken cancellationToken) => default;

@@ -16,7 +16,7 @@ namespace Mesh.Persistence;
 /// What one call writes to the application's tables. The first write begins a transaction, and the key's commit ends it (decision 40).
 /// </summary>
 /// <remarks>The connection belongs to the call's scope, so this part keeps the scope until the transaction has ended.</remarks>
-internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction, IAmbientPart
+internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction, IAmbientPart, ISendGuard
 {
     private readonly Lock _lock = new();
     private readonly UnitOfWork _work;
@@ -116,9 +116,19 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         return await beginning.ConfigureAwait(false);
     }
 
+    /// <inheritdoc/>
+    public void OnSending(DurableKey to, StoredCall call)
+    {
+        if (!_hasEnded)
+        {
+            _session?.OnSending(to, call);
+        }
+    }
+
     /// <summary>Called when the method sends a message through an outbox, which may insert the message later.</summary>
     public void OnSent(OutgoingMessage message, StoredCall call)
     {
+        OnSending(message.To, call);
         if (ScopedSends.FindTransaction() is not null)
         {
             MessagePart.Get(_work).Messages.WatchScope();

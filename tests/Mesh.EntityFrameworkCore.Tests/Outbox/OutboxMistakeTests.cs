@@ -1,5 +1,7 @@
-using Mesh.EntityFrameworkCore.Outbox;
+using Mesh.EntityFrameworkCore.Tables;
+using Mesh.EntityFrameworkCore.Tests.Rollbacks;
 using Mesh.EntityFrameworkCore.Tests.Support;
+using Mesh.EntityFrameworkCore.Tests.Tables;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -9,7 +11,6 @@ namespace Mesh.EntityFrameworkCore.Tests.Outbox;
 public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     private const string NeverSaved = "Messages were never saved";
-    private const string LacksKey = "may lack a generated key";
     private const string AfterFailure = "Sending after a failed save";
 
     [Theory]
@@ -82,19 +83,64 @@ public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<
     }
 
     [PostgresFact]
-    public async Task Send_KeyIsNotGeneratedYet_Warns()
+    public async Task Send_KeyIsNotGeneratedYet_IsRefusedUntilTheRowIsSaved()
     {
         await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
         var db = app.CreateContext();
-        db.Messages().To<IJournal>("0").Send(journal => journal.Add("no row is added"));
-        await db.SaveChangesAsync();
+        db.Messages().To<IJournal>("0").Send(journal => journal.Add("intended"));
         var order = db.Orders.Add(new()).Entity;
         Send(db, "no ID is sent");
-        Assert.Equal(0, CountWarnings(app, LacksKey));
 
-        db.Messages().To<IJournal>($"{order.Id}").Send(journal => journal.Add("1"));
+        var refusal = Assert.Throws<InvalidOperationException>(() => db.Messages().To<IJournal>($"{order.Id}").Send(journal => journal.Add("early")));
+        Assert.Throws<InvalidOperationException>(() => db.Messages().Publish($"{order.Id}", new OrderPlaced("early")));
+        Assert.Throws<InvalidOperationException>(() => db.Messages().Publish("a", new Numbered(order.Id)));
+        Assert.Throws<InvalidOperationException>(() => db.Messages().Enqueue<IReceipts>(receipts => receipts.Send(order.Id, default)));
+        await db.SaveChangesAsync();
+        db.Messages().To<IJournal>($"{order.Id}").Send(journal => journal.Add("saved"));
+        await db.SaveChangesAsync();
 
-        Mentions.Any(app.Log, LacksKey, "journal", "Order");
+        Mentions.All(refusal.Message, "journal", "added Order", "call SaveChanges", "before you add the row");
+        await app.ExpectAsync("0", "intended");
+        await app.ExpectAsync($"{order.Id}", "saved");
+    }
+
+    [PostgresFact]
+    public async Task Send_KeyIsNotGeneratedYetInAKeysMethod_IsRefusedOnEveryPath()
+    {
+        await using var stock = await StockCluster.StartAsync(await postgres.CreateDatabaseAsync());
+        var outbox = stock.Cluster.Nodes[0].Services.GetRequiredService<IMeshOutbox>();
+        var key = stock.Scripts.Add(async run =>
+        {
+            var line = run.Db.Add(new Line { Key = run.Key }).Entity;
+            var transaction = await run.Transaction.GetAsync();
+            Assert.Throws<InvalidOperationException>(() => SendId(run.Messages));
+            Assert.Throws<InvalidOperationException>(() => SendId(run.Db.Messages()));
+            await Assert.ThrowsAsync<InvalidOperationException>(async () => await outbox.WriteAsync(transaction, SendId));
+            await run.Db.SaveChangesAsync();
+            SendId(run.Messages);
+
+            void SendId(IMessages messages) => messages.To<IMisspelled>($"line-{line.Id}").Send(journal => journal.Add("1"));
+        });
+
+        await stock.Get(key).Change();
+
+        Assert.Equal("line-1", await stock.QueryAsync<string>("select string_agg(key, ' ') from runtime.mesh_message"));
+    }
+
+    [PostgresFact]
+    public async Task Send_ManyMessagesHaveAnIntendedZero_ScansTheContextOnce()
+    {
+        await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+        var (db, scans) = (app.CreateContext(), 0);
+        db.ChangeTracker.DetectingAllChanges += (_, _) => scans++;
+
+        for (var id = 1; id <= 100; id++)
+        {
+            db.Orders.Add(new() { Id = id });
+            db.Messages().To<IJournal>("shard-0").Send(journal => journal.Add("1"));
+        }
+
+        Assert.Equal(1, scans);
     }
 
     [PostgresFact]
@@ -164,4 +210,6 @@ public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<
     private static void Send(DbContext db, string line) => db.Messages().To<IJournal>("a").Send(journal => journal.Add(line));
 
     private static int CountWarnings(ShopApp app, string text) => app.Log.Count(line => line.Contains(text, StringComparison.Ordinal));
+
+    public sealed record Numbered(int OrderId);
 }

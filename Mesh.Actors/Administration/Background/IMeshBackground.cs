@@ -4,6 +4,10 @@ namespace Mesh;
 /// <remarks>
 /// <para>This service is a singleton, and needs a node with a store. It checks no permissions, so authorize its callers yourself.</para>
 /// <para>
+/// Each change commits by itself. A method that changes anything therefore throws an <see cref="InvalidOperationException"/> in a method of a
+/// stateful service, in a <c>TransactionScope</c>, and in a transaction of a <c>DbContext</c> with <c>UseMeshOutbox</c>.
+/// </para>
+/// <para>
 /// A method that cannot do its work throws a <see cref="MeshException"/> that is not a refusal. A step that lets such an exception pass is
 /// therefore retried.
 /// </para>

@@ -1,4 +1,9 @@
+using System.Runtime.CompilerServices;
+using Mesh.Contracts;
+using Mesh.MailDelivery;
+using Mesh.Primitives;
 using Mesh.Telemetry;
+using Mesh.Workflows;
 
 namespace Mesh.Administration;
 
@@ -39,6 +44,7 @@ internal sealed class MeshBackground(
     {
         ArgumentNullException.ThrowIfNull(filter);
         ArgumentOutOfRangeException.ThrowIfLessThan(maxPerSecond ?? 1, 1, nameof(maxPerSecond));
+        ThrowIfInTransaction();
         var pacer = maxPerSecond is { } rate ? new CommandPacer(rate, node.RequestClock) : null;
         return changer.RunAsync(action, filter, pacer, onlyCounts: false, cancellationToken).LastAsync(cancellationToken).AsTask();
     }
@@ -54,6 +60,7 @@ internal sealed class MeshBackground(
     {
         ArgumentNullException.ThrowIfNull(service);
         ArgumentNullException.ThrowIfNull(id);
+        ThrowIfInTransaction();
         return canceler.CancelAsync(new(service, id), cancellationToken);
     }
 
@@ -61,6 +68,7 @@ internal sealed class MeshBackground(
         PauseTarget target, TimeSpan? duration = null, string? reason = null, string? by = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(target);
+        ThrowIfInTransaction();
         return duration <= TimeSpan.Zero || duration > PauseControl.MaxDuration
             ? throw new ArgumentOutOfRangeException(nameof(duration), duration, "The duration must be positive, and at most 365 days.")
             : pauses.PauseAsync(target, duration, reason, by, cancellationToken);
@@ -69,6 +77,7 @@ internal sealed class MeshBackground(
     public Task<BackgroundChange> ResumeAsync(PauseTarget target, string? by = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(target);
+        ThrowIfInTransaction();
         return pauses.ResumeAsync(target, by, cancellationToken);
     }
 
@@ -76,14 +85,18 @@ internal sealed class MeshBackground(
         string limit, LimitSize size, string? reason = null, string? by = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(size);
+        ThrowIfInTransaction();
         var target = PauseTarget.Limit(limit);
         return size.Validate() is { } error
             ? throw new ArgumentException($"Cannot change {target}: {error}.", nameof(size))
             : pauses.ChangeLimitAsync(target, size, reason, by, cancellationToken);
     }
 
-    public Task<BackgroundChange> ResetLimitAsync(string limit, string? by = null, CancellationToken cancellationToken = default) =>
-        pauses.ResetLimitAsync(PauseTarget.Limit(limit), by, cancellationToken);
+    public Task<BackgroundChange> ResetLimitAsync(string limit, string? by = null, CancellationToken cancellationToken = default)
+    {
+        ThrowIfInTransaction();
+        return pauses.ResetLimitAsync(PauseTarget.Limit(limit), by, cancellationToken);
+    }
 
     public async Task<IReadOnlyList<BackgroundPause>> ListPausesAsync(CancellationToken cancellationToken = default) =>
         (await pauses.ReadAsync(cancellationToken).ConfigureAwait(false)).Pauses;
@@ -97,6 +110,7 @@ internal sealed class MeshBackground(
     public Task<string> TriggerAsync(string schedule, DateTimeOffset? dueTime = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(schedule);
+        ThrowIfInTransaction();
         return schedules.TriggerAsync(schedule, dueTime, cancellationToken);
     }
 
@@ -105,12 +119,32 @@ internal sealed class MeshBackground(
         ArgumentNullException.ThrowIfNull(schedule);
         ArgumentNullException.ThrowIfNull(expression);
         ArgumentNullException.ThrowIfNull(timeZone);
+        ThrowIfInTransaction();
         return schedules.ChangeAsync(schedule, new(expression, timeZone), cancellationToken);
     }
 
     public Task ResetScheduleAsync(string schedule, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(schedule);
+        ThrowIfInTransaction();
         return schedules.ChangeAsync(schedule, times: null, cancellationToken);
+    }
+
+    /// <summary>Each change commits by itself, so it would survive the rollback of the transaction around it.</summary>
+    private static void ThrowIfInTransaction([CallerMemberName] string operation = "")
+    {
+        if (RunningCall.Own is { IsStateless: false } call && StepFlow.Current is null)
+        {
+            throw new InvalidOperationException(
+                $"Cannot use IMeshBackground.{operation} in the stateful service '{call.Service}': the change would stay even if the method "
+                + "fails. Enqueue a job of a stateless service with IMessages, and make the change in that job.");
+        }
+
+        if (CallersTransaction.IsVisible() || OpenTransactions.Exist)
+        {
+            throw new InvalidOperationException(
+                $"Cannot use IMeshBackground.{operation} in a TransactionScope or in a transaction of a DbContext: the change would stay even "
+                + "after a rollback. Make the change after the transaction has ended, or in a job that you enqueue in the transaction.");
+        }
     }
 }

@@ -58,7 +58,7 @@ public sealed class ServicePauseTests(ITestOutputHelper output) : PauseTest(outp
     public async Task Pause_WhileABatchRuns_HandsTheFetchedMessagesBackWithoutAnAttempt()
     {
         await StartClusterAsync(ShipAsync, nodes: 2);
-        OnReceived = parcel => parcel == "1" ? Cluster.PauseAsync(Courier) : Task.CompletedTask;
+        OnReceived = parcel => parcel == "1" ? PauseAsOperatorAsync() : Task.CompletedTask;
 
         await SendAsync("anna", "1", "2", "3", "4");
         await Cluster.WaitUntilIdleAsync();
@@ -79,7 +79,7 @@ public sealed class ServicePauseTests(ITestOutputHelper output) : PauseTest(outp
     {
         await StartClusterAsync(ShipAsync, hocon: order is null ? "" : $"mesh.services.courier.message-order = {order}");
         string[] parcels = [.. Enumerable.Range(0, 300).Select(number => $"{number}")];
-        OnReceived = parcel => parcel == "120" ? Cluster.PauseAsync(Courier) : Task.CompletedTask;
+        OnReceived = parcel => parcel == "120" ? PauseAsOperatorAsync() : Task.CompletedTask;
 
         await SendAsync("anna", parcels);
         await Cluster.WaitUntilIdleAsync();
@@ -213,6 +213,15 @@ public sealed class ServicePauseTests(ITestOutputHelper output) : PauseTest(outp
         {
             var error = await Assert.ThrowsAsync<MeshException>(() => cluster.PauseAsync(target));
             Assert.Equal((code, Outcome.Rejected), (error.Code, error.Outcome));
+        }
+    }
+
+    /// <summary>Leaves the flow of the running method, because a stateful method cannot pause work.</summary>
+    private Task PauseAsOperatorAsync()
+    {
+        using (ExecutionContext.SuppressFlow())
+        {
+            return Task.Run(() => Cluster.PauseAsync(Courier));
         }
     }
 

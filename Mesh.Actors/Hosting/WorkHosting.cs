@@ -13,6 +13,8 @@ internal static class WorkHosting
     public static void AddWorkAdministration(this IServiceCollection services)
     {
         services.AddSingleton<Func<IJobWork?>>(provider => provider.GetService<IJobWork>);
+        services.AddSingleton(provider =>
+            ActivatorUtilities.CreateInstance<NodeStart>(provider, provider.GetRequiredService<MeshRuntime>().Router.Start));
         services.AddSingleton<WorkStore>();
         services.AddSingleton<MessageWork>();
         services.AddSingleton(provider => new ReminderWork(

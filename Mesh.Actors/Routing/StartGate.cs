@@ -14,6 +14,9 @@ internal sealed class StartGate(RequestLimits limits, TimeProvider clock)
     /// <summary>Whether the node has been in a cluster, or has stopped. It never closes again.</summary>
     public bool IsOpen => _opened.Task.IsCompleted;
 
+    /// <summary>Completes when the gate opens.</summary>
+    public Task Opened => _opened.Task;
+
     /// <summary>Why the node has exited, for the requests that follow; null while it starts, runs or drains.</summary>
     public string? ExitDescription => Volatile.Read(ref _exitDescription);
 

@@ -10,7 +10,7 @@ internal static class FailedWork
     public static async Task<IReadOnlyList<BackgroundItem>> ListAsync(IEnumerable<IServiceProvider> nodes)
     {
         var items = new List<BackgroundItem>();
-        foreach (var node in nodes.Where(node => node.GetRequiredService<WorkStore>().IsOpen))
+        foreach (var node in nodes.Where(node => node.GetRequiredService<WorkStore>().IsOpen && node.GetRequiredService<NodeStart>().IsRunning))
         {
             var reader = node.GetRequiredService<BackgroundReader>();
             var filters =

@@ -10,7 +10,7 @@ namespace Mesh.Administration;
 /// <remarks>The instances are resolved on use, because a step filter can depend on <see cref="IMeshBackground"/>.</remarks>
 internal sealed class BackgroundReader(
     WorkStore store, IMeshState state, MessageWork messages, ReminderWork reminders, RunningWorkReader running, Func<IJobWork?> findJobs,
-    Func<string, ServiceContract?> findContract)
+    Func<string, ServiceContract?> findContract, NodeStart start)
 {
     public const int MaxPageSize = 1_000;
 
@@ -42,6 +42,7 @@ internal sealed class BackgroundReader(
 
     public async Task<BackgroundOverview> GetOverviewAsync(CancellationToken cancellationToken)
     {
+        await start.WaitAsync(cancellationToken).ConfigureAwait(false);
         var (names, warnings) = (await ListNamesAsync().ConfigureAwait(false), new List<string>());
         var answers = await running.CountAsync(warnings, cancellationToken).ConfigureAwait(false);
         var runningIds = answers.SelectMany(answer => answer.Value!.Items, (answer, work) => RunningWorkReader.CreateItem(work, answer.Node))
@@ -123,6 +124,7 @@ internal sealed class BackgroundReader(
         BackgroundFilter filter, WorkPosition? after, int pageSize, List<string> warnings,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        await start.WaitAsync(cancellationToken).ConfigureAwait(false);
         await ValidateAsync(filter).ConfigureAwait(false);
         filter = ResolveMethod(filter, warnings);
         var executing = filter is { State: BackgroundState.Running } or { State: BackgroundState.Queued, IsLimit: false }

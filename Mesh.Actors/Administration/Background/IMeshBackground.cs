@@ -2,7 +2,10 @@ namespace Mesh;
 
 /// <summary>Shows and controls the background work of the whole cluster: jobs, messages, events, reminders and workflow instances.</summary>
 /// <remarks>
-/// <para>This service is a singleton, and needs a node with a store. It checks no permissions, so authorize its callers yourself.</para>
+/// <para>
+/// This service is a singleton, and needs a node with a store. It checks no permissions, so authorize its callers yourself. While
+/// the node starts, each method waits up to 20 seconds for the node to join its cluster.
+/// </para>
 /// <para>
 /// Each change commits by itself. A method that changes anything therefore throws an <see cref="InvalidOperationException"/> in a method of a
 /// stateful service, in a <c>TransactionScope</c>, and in a transaction of a <c>DbContext</c> with <c>UseMeshOutbox</c>.

@@ -10,7 +10,7 @@ namespace Mesh.Administration;
 /// A job moves in one direction: from its row, perhaps to a reminder and to a second row, and then to its record. Each move is one commit.
 /// The reads have the same order, so they need no snapshot.
 /// </remarks>
-internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMeshState mesh)
+internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMeshState mesh, NodeStart start)
 {
     /// <summary>The number of rows whose arguments are read. The key of a job can also have plain messages.</summary>
     private const int MaxCandidates = 100;
@@ -49,6 +49,7 @@ internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMes
             return null;
         }
 
+        await start.WaitAsync(cancellationToken).ConfigureAwait(false);
         var rows = await ListRowsAsync(key).ConfigureAwait(false);
         if (await FindRowAsync(key, rows).ConfigureAwait(false) is { } found)
         {

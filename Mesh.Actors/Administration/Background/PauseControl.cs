@@ -121,8 +121,9 @@ internal sealed class PauseControl(StoreConnection connection, NodeContext node,
         }
     }
 
-    private void ThrowIfWithoutStore(string action)
+    private async Task WaitForStoreAsync(string action, CancellationToken cancellationToken)
     {
+        await services.GetRequiredService<NodeStart>().WaitAsync(cancellationToken).ConfigureAwait(false);
         if (!connection.IsOpen)
         {
             throw CreateError("store-unavailable", action, StoreAccess.DescribeMissingStore(services, "use"));
@@ -131,7 +132,7 @@ internal sealed class PauseControl(StoreConnection connection, NodeContext node,
 
     private async Task ThrowIfNotHonoredAsync(string action, PauseTarget target, CancellationToken cancellationToken)
     {
-        ThrowIfWithoutStore(action);
+        await WaitForStoreAsync(action, cancellationToken).ConfigureAwait(false);
         if (PauseRules.FindObstacle(target, View.Members, connection.Id) is var (code, why))
         {
             throw CreateError(code, action, why);
@@ -172,7 +173,7 @@ internal sealed class PauseControl(StoreConnection connection, NodeContext node,
 
     private async Task<T> UseStoreAsync<T>(string action, Func<Task<T>> use, CancellationToken cancellationToken)
     {
-        ThrowIfWithoutStore(action);
+        await WaitForStoreAsync(action, cancellationToken).ConfigureAwait(false);
         try
         {
             return await use().ConfigureAwait(false);

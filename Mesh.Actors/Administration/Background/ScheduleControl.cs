@@ -5,7 +5,7 @@ using Mesh.Telemetry;
 namespace Mesh.Administration;
 
 /// <summary>Lists, triggers and changes the schedules of the whole cluster, on any node. Thread-safe.</summary>
-internal sealed class ScheduleControl(NodeSchedules schedules, ScheduleClient client, ScheduleRunReader runs)
+internal sealed class ScheduleControl(NodeSchedules schedules, ScheduleClient client, ScheduleRunReader runs, NodeStart start)
 {
     private const int Concurrency = 4;
 
@@ -13,6 +13,7 @@ internal sealed class ScheduleControl(NodeSchedules schedules, ScheduleClient cl
 
     public async Task<IReadOnlyList<BackgroundSchedule>> ListAsync(CancellationToken cancellationToken)
     {
+        await start.WaitAsync(cancellationToken).ConfigureAwait(false);
         var found = new List<BackgroundSchedule?>();
         foreach (var names in ScheduleRoles.ListNames(schedules.GetView().Members).Chunk(Concurrency))
         {
@@ -24,6 +25,7 @@ internal sealed class ScheduleControl(NodeSchedules schedules, ScheduleClient cl
 
     public async Task<string> TriggerAsync(string name, DateTimeOffset? dueTime, CancellationToken cancellationToken)
     {
+        await start.WaitAsync(cancellationToken).ConfigureAwait(false);
         ThrowIfUnknown(name);
         var now = Now;
         if (dueTime > now)
@@ -40,6 +42,7 @@ internal sealed class ScheduleControl(NodeSchedules schedules, ScheduleClient cl
     /// <summary>Sets the times of a schedule. Null selects the declared times.</summary>
     public async Task ChangeAsync(string name, ScheduleTimes? times, CancellationToken cancellationToken)
     {
+        await start.WaitAsync(cancellationToken).ConfigureAwait(false);
         ThrowIfUnknown(name);
         var verb = times is null ? "reset" : "change";
 

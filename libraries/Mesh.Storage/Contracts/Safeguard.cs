@@ -250,7 +250,7 @@ internal enum Safeguard
     /// <summary>A replay that skips the finished rounds of a loop keeps the view that those rounds have set.</summary>
     ViewsSurviveLoops,
 
-    /// <summary>An instance that uses a feature which older nodes lack has a format that those nodes do not load.</summary>
+    /// <summary>An instance that uses a feature of the extended format is stored in that format.</summary>
     FeaturesRaiseFormat,
 
     /// <summary>A repeated call finds the request that its first attempt has stored.</summary>

@@ -195,6 +195,9 @@ internal static class PostgresMigration
         PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification or PostgresErrorCodes.InvalidCatalogName
             or PostgresErrorCodes.InvalidSchemaName =>
             $"PostgreSQL returned an error: {error.MessageText}. Check the connection string.",
+        PostgresErrorCodes.LockNotAvailable =>
+            $"PostgreSQL returned an error: {error.MessageText}. Another transaction, such as a backup, holds a lock on Mesh's tables. "
+            + "Let that transaction end.",
         _ => null,
     };
 }

@@ -4,8 +4,9 @@ namespace Mesh.Storage.Postgres;
 
 /// <summary>The <see cref="UpgradeGuard"/> in PostgreSQL. It finds 1.x nodes by their rows in <c>mesh_node</c>, which 1.3.0 introduced.</summary>
 /// <remarks>
-/// A node that is starting, frozen or disconnected has no current row, and does not check the schema version again. So the upgrade also
-/// adds triggers that fence such a node. Processes that only insert messages are not fenced, because Mesh 2 reads their messages.
+/// A node that is starting, frozen or disconnected has no current row, and neither has any node without that table. It does not check the
+/// schema version again, so the upgrade also adds triggers that fence such a node. Processes that only insert messages are not fenced,
+/// because Mesh 2 reads their messages.
 /// </remarks>
 internal static class PostgresUpgradeGuard
 {
@@ -13,10 +14,12 @@ internal static class PostgresUpgradeGuard
 
     private const string HasNodeTable = $"exists (select from pg_class where relname = 'mesh_node' and relnamespace = {PostgresNodes.Schema})";
 
-    /// <summary>Every release applies these settings to its statements, and only Mesh 2 adds the last one. Other clients are not affected.</summary>
+    /// <summary>Every release applies all of these planner settings to its statements, and only Mesh 2 adds its version.</summary>
     private const string IsSessionOf1X = $"""
-        current_setting('plan_cache_mode') = 'force_generic_plan' and current_setting('enable_mergejoin') = 'off'
-            and coalesce(current_setting('{PostgresStatements.VersionSetting}', true), '') = ''
+        coalesce(current_setting('{PostgresStatements.VersionSetting}', true), '') = ''
+            and current_setting('plan_cache_mode') = 'force_generic_plan' and current_setting('enable_seqscan') = 'off'
+            and current_setting('enable_bitmapscan') = 'off' and current_setting('enable_hashjoin') = 'off'
+            and current_setting('enable_mergejoin') = 'off' and current_setting('jit') = 'off'
         """;
 
     /// <summary>After an outage of the database, all rows look expired. A running node writes its row again within this time.</summary>
@@ -34,14 +37,8 @@ internal static class PostgresUpgradeGuard
     /// </summary>
     public static string Sql { get; } = $"""
         do $guard$ declare nodes text; begin
-        if (select version from mesh_schema) <= {UpgradeGuard.LastVersionOf1X} and {HasNodeTable} then
+        if (select version from mesh_schema) <= {UpgradeGuard.LastVersionOf1X} then
         {PostgresAdditions.InOwnSchema($"""
-            lock table mesh_node in share row exclusive mode;
-            nodes := ({FindNodes});
-            if nodes is not null then
-              raise exception '{UpgradeGuard.Explain("%")}', nodes;
-            end if;
-            delete from mesh_node;
             create or replace function {Function}() returns trigger language plpgsql as $fence$ begin
               if tg_level = 'ROW' then
                 return null;
@@ -50,7 +47,15 @@ internal static class PostgresUpgradeGuard
             end $fence$;
             {PostgresPrivileges.CopyOwner("function", Function)}
             {PostgresPrivileges.RevokeWider(Function)}
-            {CreateTrigger("insert on mesh_node for each row")}
+            if {HasNodeTable} then
+              lock table mesh_node in share row exclusive mode;
+              nodes := ({FindNodes});
+              if nodes is not null then
+                raise exception '{UpgradeGuard.Explain("%")}', nodes;
+              end if;
+              delete from mesh_node;
+              {CreateTrigger("insert on mesh_node for each row")}
+            end if;
             {CreateTrigger("insert or update or delete on mesh_state for each statement")}
             {CreateTrigger("update or delete on mesh_message for each statement")}
             """)}

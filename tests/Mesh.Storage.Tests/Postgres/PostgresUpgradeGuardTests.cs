@@ -8,7 +8,10 @@ namespace Mesh.Storage.Tests.Postgres;
 public sealed class PostgresUpgradeGuardTests(PostgresServer server) : UpgradeGuardContract(new PostgresTestDatabase(server))
 {
     /// <summary>Gives the rest of a transaction the settings of Mesh 1.x.</summary>
-    private const string As1X = "set local plan_cache_mode = force_generic_plan; set local enable_mergejoin = off;";
+    private const string As1X = """
+        set local enable_seqscan = off; set local enable_bitmapscan = off; set local enable_hashjoin = off; set local enable_mergejoin = off;
+        set local jit = off; set local plan_cache_mode = force_generic_plan;
+        """;
 
     private const string InsertRow = "insert into mesh_node (id, address) values ('old#1', 'host:4053')";
     private const string InsertMessage = "insert into mesh_message (service, key, method, body) values ('cart', 'anna', 'add', '1')";
@@ -49,6 +52,17 @@ public sealed class PostgresUpgradeGuardTests(PostgresServer server) : UpgradeGu
     }
 
     [StoreFact]
+    public async Task Write_AfterAnUpgradeWithoutTheNodeTable_FailsForANodeOf1X()
+    {
+        await Beside.QueryAsync("drop table mesh_node");
+        await Beside.QueryAsync(PostgresSchema.Script());
+
+        var error = await Assert.ThrowsAsync<PostgresException>(() => Beside.QueryAsync($"{As1X} update mesh_state set claim = 1"));
+
+        Assert.Contains("Mesh 2 has upgraded this store", error.MessageText, StringComparison.Ordinal);
+    }
+
+    [StoreFact]
     public async Task Write_AfterTheUpgrade_FailsOnlyForANodeOf1X()
     {
         await (await OpenAsync()).DisposeAsync();
@@ -63,7 +77,7 @@ public sealed class PostgresUpgradeGuardTests(PostgresServer server) : UpgradeGu
             var error = await Assert.ThrowsAsync<PostgresException>(() => Beside.QueryAsync($"{As1X} {write}"));
 
             Assert.Contains("Mesh 2 has upgraded this store", error.MessageText, StringComparison.Ordinal);
-            await Beside.QueryAsync(write);
+            await Beside.QueryAsync($"set local plan_cache_mode = force_generic_plan; set local enable_mergejoin = off; {write}");
         }
     }
 

@@ -1,3 +1,4 @@
+using Akka.Util;
 using Mesh.Configuration;
 using Mesh.Primitives;
 
@@ -8,6 +9,7 @@ internal static class OptionsValidator
 {
     internal static void Check(SettingsReader settings, MeshOptions options)
     {
+        CheckAppVersion(settings);
         var (requests, links, detection) = (options.Requests, options.Links, options.Detection);
         AtMost(settings, ("mesh.requests.default-deadline", requests.DefaultDeadline), ("mesh.requests.max-deadline", requests.MaxDeadline));
         AtMost(
@@ -40,6 +42,25 @@ internal static class OptionsValidator
         if (one.Port == other.Port && one.Port != 0 && settings.AreValid(one.Path, other.Path))
         {
             settings.Fault(one.Path, one.Port, $"different from {other.Path}");
+        }
+    }
+
+    /// <summary>Akka.NET parses the version only when its cluster starts, and its exception would end the process.</summary>
+    private static void CheckAppVersion(SettingsReader settings)
+    {
+        const string Key = "akka.cluster.app-version";
+        if (settings.Find(Key) is not { Text: { } version } setting)
+        {
+            return;
+        }
+
+        try
+        {
+            _ = AppVersion.Create(version);
+        }
+        catch (Exception exception) when (exception is FormatException or OverflowException or ArgumentException)
+        {
+            settings.Fault(Key, setting, "a version with at most three numbers, such as 1.2.3 or 1.2.3-beta");
         }
     }
 

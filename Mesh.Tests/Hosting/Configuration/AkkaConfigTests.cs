@@ -62,6 +62,13 @@ public sealed class AkkaConfigTests
     }
 
     [Fact]
+    public void AppVersion_AkkaCannotParseIt_IsAConfigurationError()
+    {
+        Mentions.All(Assert.Single(TestDeployment.Faults("akka.cluster.app-version = \"1.2.3.4\"")), "akka.cluster.app-version", "three numbers");
+        Assert.NotNull(TestDeployment.Options("akka.cluster.app-version = assembly-version"));
+    }
+
+    [Fact]
     public void ADeploymentWinsOverWhatMeshPrefers()
     {
         var config = Build("akka.cluster.split-brain-resolver.stable-after = 20s\nakka.log-dead-letters = off");

@@ -176,7 +176,7 @@ internal sealed class HandlerHost(
             Threads!.OnMethodBegan();
         }
 
-        var cancellation = CancellationPool.Rent();
+        var cancellation = new CancellationTokenSource(); // never reused or disposed: the handler may keep the token
         HandlerSpan? span;
         AttemptReply answer;
         using (CallersContext.Hide()) // this thread may be the caller's, or have run another request before
@@ -212,7 +212,6 @@ internal sealed class HandlerHost(
         span?.End(answer);
         RecordEnd(wait, hasWaitedForThread, answer.Outcome, isCanceled: false);
         request.Answer(answer);
-        CancellationPool.Return(cancellation);
         return true;
     }
 

@@ -170,22 +170,11 @@ internal sealed partial class KeyedCall
     {
         OnMethodEnded();
         _running?.End();
-        if (activation.IsAbandoned && !IsReader) // Abandon may be about to cancel the source, so the source must not return to the pool
+        if (activation.IsAbandoned && !IsReader)
         {
             _tracked?.Cancel();
-            _cancellation = null;
         }
 
-        if (_tracked is not null)
-        {
-            return host.Untrack(_tracked);
-        }
-
-        if (_cancellation is not null)
-        {
-            CancellationPool.Return(_cancellation);
-        }
-
-        return true;
+        return _tracked is null || host.Untrack(_tracked);
     }
 }

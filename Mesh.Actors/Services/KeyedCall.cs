@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Mesh.Contracts;
 using Mesh.Membership;
 using Mesh.Primitives;
@@ -11,6 +12,7 @@ namespace Mesh.Services;
 /// <param name="activation">The key, which the request has entered.</param>
 /// <param name="kind">What the request asks the key to do.</param>
 /// <param name="isRedelivery">Whether an actor of the key stopped before it reached this request.</param>
+[SuppressMessage("Reliability", "CA1001", Justification = "The source has no timer and no link, so there is nothing to free.")]
 internal sealed partial class KeyedCall(
     IncomingRequest request, KeyedHost host, Activation activation, RequestKind kind = RequestKind.Call, bool isRedelivery = false)
     : IConfirmedWork, IThreadWaiter
@@ -36,7 +38,7 @@ internal sealed partial class KeyedCall(
     private TimeSpan _queuedAt = Never;
     private TimeSpan _leftQueueAt = Never;
     private TimeSpan _threadWait = Never; // set if the call was in the ThreadQueue
-    private CancellationTokenSource? _cancellation; // from the start of the call until it ends or is tracked
+    private CancellationTokenSource? _cancellation; // never reused: the method may keep the token
     private RunningRequest? _tracked;
     private HandlerSpan? _span;
     private RunningCall? _running; // from the start of the handler's code
@@ -96,7 +98,7 @@ internal sealed partial class KeyedCall(
 
     private bool IsStored => activation.Handler.IsStored;
 
-    private CancellationToken Cancellation => (_cancellation ??= CancellationPool.Rent()).Token;
+    private CancellationToken Cancellation => (_cancellation ??= new()).Token;
 
     /// <summary>
     /// Whether the call waits for its own caller, so that it would never run. Only true when that was so before, too: the caller may

@@ -7,7 +7,7 @@ namespace Mesh.Services;
 /// A request whose handler continues asynchronously: it can be cancelled, and is abandoned if it ignores that. Thread-safe.
 /// </summary>
 /// <param name="request">The request.</param>
-/// <param name="cancellation">The source of the handler's token; returned to the pool if it was never cancelled.</param>
+/// <param name="cancellation">The source of the handler's token.</param>
 /// <param name="owner">Takes back the request's place when its handler is abandoned; null if the request keeps its place.</param>
 internal sealed class RunningRequest(
     in IncomingRequest request, CancellationTokenSource cancellation, IRequestOwner? owner)
@@ -78,14 +78,5 @@ internal sealed class RunningRequest(
     }
 
     /// <summary>Called when the handler has ended; false if it was abandoned before, and its place passed on.</summary>
-    public bool TryEnd()
-    {
-        var before = Interlocked.Exchange(ref _state, Ended);
-        if (before == Running)
-        {
-            CancellationPool.Return(cancellation);
-        }
-
-        return before != Abandoned;
-    }
+    public bool TryEnd() => Interlocked.Exchange(ref _state, Ended) != Abandoned;
 }

@@ -71,11 +71,14 @@ public sealed class LocalPeerTests
     }
 
     [Fact]
-    public void ARequestThatIsMeasuredAllocatesNothing()
+    public void Send_MeasuredRequest_AllocatesOnlyItsTokenSource()
     {
         Assert.True(_loads.Needs.Outcomes);
 
-        Assert.Equal(0, Allocations.Of(() => SendMany(1_000)));
+        var sources = new CancellationTokenSource[1];
+        var sourceBytes = Allocations.Of(() => sources[0] = new());
+
+        Assert.InRange(Allocations.Of(() => SendMany(10)), 0, 10 * sourceBytes);
     }
 
     private void SendMany(int count)

@@ -27,13 +27,27 @@ public sealed class CancellationTests : HandlerTest
         Accept(hosts, 2, "obey");
         hosts.Cancel(Answers, 1);
         await Answers.AnswerTo(1);
-        Accept(hosts, 3, "obey"); // might get the cancellation source of a request that has ended
+        Accept(hosts, 3, "obey");
 
         Assert.False(Answers.IsAnswered(2));
         Assert.False(Answers.IsAnswered(3));
         Handler.Release();
         Assert.Equal(Outcome.Replied, (await Answers.AnswerTo(2)).Outcome);
         Assert.Equal(Outcome.Replied, (await Answers.AnswerTo(3)).Outcome);
+    }
+
+    [Fact]
+    public async Task Cancel_LaterRequest_DoesNotCancelTheTokenOfAnEndedRequest()
+    {
+        var hosts = Hosts();
+        Accept(hosts, 1, "return");
+        await Answers.AnswerTo(1);
+        Accept(hosts, 2, "obey");
+
+        hosts.Cancel(Answers, 2);
+
+        await Answers.AnswerTo(2);
+        Assert.Equal([false, true], Handler.Tokens.Select(token => token.IsCancellationRequested));
     }
 
     [Fact]

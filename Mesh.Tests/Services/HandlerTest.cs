@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text;
 using Mesh.Configuration;
 using Mesh.Contracts;
@@ -68,10 +69,13 @@ public abstract class HandlerTest
 
         public Action? OnBegin { get; set; }
 
+        public ConcurrentQueue<CancellationToken> Tokens { get; } = new();
+
         public void Release() => _release.TrySetResult();
 
         public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
         {
+            Tokens.Enqueue(cancellationToken);
             Interlocked.Increment(ref _began);
             OnBegin?.Invoke();
             switch (Encoding.UTF8.GetString(request.Payload.Span))

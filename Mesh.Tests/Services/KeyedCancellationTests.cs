@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text;
 using Akka.Actor;
 using Mesh.Configuration;
@@ -23,6 +24,23 @@ public sealed class KeyedCancellationTests : KeyedActorTest
         _host = new KeyedHost(DefinitionOf("s"), maxPayloadBytes: 1_000, Clock, Running);
         _hosts = new ServiceHosts([_host], Running, new Deduplicator(Clock, new DedupOptions(TimeSpan.FromMinutes(1), 1 << 20), Running));
         Start(_host, Props.Create(() => new Counter(_gate)));
+    }
+
+    [Fact]
+    public async Task Deadline_OfALaterCall_CancelsOnlyItsOwnToken()
+    {
+        for (byte count = 1; count <= 20; count++)
+        {
+            await CountAsync(count);
+        }
+
+        var id = await BeginAsync("wait", seconds: 1);
+        Clock.Advance(TimeSpan.FromSeconds(1));
+        _hosts.Sweep(Clock.Monotonic());
+
+        await Answers.AnswerTo(id);
+        Assert.Equal(21, _gate.Tokens.Distinct().Count());
+        Assert.Equal(_gate.Tokens.Last(), Assert.Single(_gate.Tokens, token => token.IsCancellationRequested));
     }
 
     [Theory]
@@ -179,6 +197,8 @@ public sealed class KeyedCancellationTests : KeyedActorTest
 
         public int Began => Volatile.Read(ref _began);
 
+        public ConcurrentQueue<CancellationToken> Tokens { get; } = new();
+
         public bool ActivationWaits { get; set; }
 
         /// <summary>Whether the actor has ended a turn for a call: if the gate opens before, its activation is a synchronous one.</summary>
@@ -219,6 +239,7 @@ public sealed class KeyedCancellationTests : KeyedActorTest
 
         protected override async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
         {
+            gate.Tokens.Enqueue(cancellationToken);
             var what = Encoding.UTF8.GetString(request.Payload.Span);
             if (what != "count")
             {

@@ -16,7 +16,7 @@ internal sealed class ApplicationEntryReader(NpgsqlConnection connection, string
     private async Task<List<T>> QueryAsync<T>(string sql, IReadOnlyList<object> values, Func<NpgsqlDataReader, T> read)
     {
         var query = new NpgsqlBatchCommand(sql);
-        query.Parameters.AddRange(values.Select(value => new NpgsqlParameter { Value = value }).ToArray());
+        query.Parameters.AddRange(values.Select(SqlCall.CreateParameter).ToArray());
         await using var batch = new NpgsqlBatch(connection)
         {
             BatchCommands =

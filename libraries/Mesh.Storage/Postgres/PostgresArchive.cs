@@ -148,7 +148,7 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
             while (await rows.ReadAsync().ConfigureAwait(false))
             {
                 services.Add(BacklogSql.Read(
-                    rows, rows.GetFieldValue<Guid?>(4), rows.GetFieldValue<DateTimeOffset?>(5), rows.GetFieldValue<DateTimeOffset?>(6), now));
+                    rows, rows.GetFieldValue<Guid?>(4), rows.GetTimeOrNull(5), rows.GetTimeOrNull(6), now));
             }
 
             return services;
@@ -195,7 +195,7 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
 
     internal static MessageItem ReadMessage(NpgsqlDataReader row)
     {
-        DateTimeOffset? due = row.IsDBNull(7) ? null : row.GetFieldValue<DateTimeOffset>(7);
+        var due = row.GetTimeOrNull(7);
         return new(
             new DurableKey(row.GetString(5), row.GetString(6)),
             PostgresMailboxes.ReadMessage(row, 0),

@@ -295,7 +295,7 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
         row.GetInt32(column + 1),
         Bytes(row, column + 2),
         Bytes(row, column + 3),
-        row.IsDBNull(column + 4) ? null : row.GetFieldValue<DateTimeOffset>(column + 4));
+        row.GetTimeOrNull(column + 4));
 
     /// <summary>Reads a column as bytes, or null.</summary>
     internal static byte[]? Bytes(NpgsqlDataReader row, int column) => row.IsDBNull(column) ? null : row.GetFieldValue<byte[]>(column);

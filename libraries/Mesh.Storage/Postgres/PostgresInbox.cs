@@ -114,7 +114,7 @@ internal sealed class PostgresInbox(PostgresConnections connections) : IInboxTab
         var rows = await connections.QueryAsync(
             "select expires, repeats from mesh_inbox where id = $1",
             [id],
-            row => new InboxRow(row.GetFieldValue<DateTimeOffset>(0), row.GetInt64(1))).ConfigureAwait(false);
+            row => new InboxRow(row.GetTime(0), row.GetInt64(1))).ConfigureAwait(false);
         return rows.FirstOrDefault();
     }
 
@@ -125,7 +125,7 @@ internal sealed class PostgresInbox(PostgresConnections connections) : IInboxTab
         var rows = await connections.QueryAsync(
             Summarize,
             [(long)IInboxTable.MaxCounted],
-            row => new InboxSummary(row.GetInt64(0), row.IsDBNull(1) ? null : row.GetFieldValue<DateTimeOffset>(1))).ConfigureAwait(false);
+            row => new InboxSummary(row.GetInt64(0), row.GetTimeOrNull(1))).ConfigureAwait(false);
         return rows[0];
     }
 

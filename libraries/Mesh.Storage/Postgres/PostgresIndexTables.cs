@@ -124,7 +124,7 @@ internal sealed class PostgresIndexTables(PostgresConnections connections) : IIn
             new(row.GetString(2), row.GetString(3)),
             row.GetTextOrNull(4),
             row.GetTextOrNull(5),
-            row.GetFieldValue<DateTimeOffset>(6))).ConfigureAwait(false);
+            row.GetTime(6))).ConfigureAwait(false);
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<IndexSource>> ReadSourcesAsync(IndexStatus index, string from, int limit)

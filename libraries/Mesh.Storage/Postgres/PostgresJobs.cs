@@ -51,7 +51,7 @@ internal sealed class PostgresJobs(PostgresConnections connections) : IJobTables
     public bool HasClock => true;
 
     public async Task<DateTimeOffset> ReadClockAsync() =>
-        (await connections.QueryAsync("select clock_timestamp()", [], row => row.GetFieldValue<DateTimeOffset>(0)).ConfigureAwait(false))[0];
+        (await connections.QueryAsync("select clock_timestamp()", [], row => row.GetTime(0)).ConfigureAwait(false))[0];
 
     /// <summary>Finds out which of the optional objects can be used.</summary>
     public async Task InspectAsync()
@@ -62,7 +62,7 @@ internal sealed class PostgresJobs(PostgresConnections connections) : IJobTables
     }
 
     public async Task<IReadOnlyList<JobCursor>> FindFreeAsync(IReadOnlyList<string> services, DateTimeOffset now) => await connections
-        .QueryAsync(FindFree, [services.ToArray(), now.UtcDateTime], row => new JobCursor(row.GetFieldValue<long?>(0), ReadTime(row, 1)))
+        .QueryAsync(FindFree, [services.ToArray(), now.UtcDateTime], row => new JobCursor(row.GetFieldValue<long?>(0), row.GetTimeOrNull(1)))
         .ConfigureAwait(false);
 
     public async Task<IReadOnlyList<MessageItem>> TakeAsync(JobTake take)
@@ -159,8 +159,6 @@ internal sealed class PostgresJobs(PostgresConnections connections) : IJobTables
         select n from done
         """;
 
-    private static DateTimeOffset? ReadTime(NpgsqlDataReader row, int column) => row.GetFieldValue<DateTimeOffset?>(column);
-
     private static JobRecord ReadRecord(NpgsqlDataReader row) => new(
-        row.GetString(0), row.GetString(1), row.GetInt32(2), ReadTime(row, 3), ReadTime(row, 4), ReadTime(row, 5)!.Value, ReadTime(row, 6)!.Value);
+        row.GetString(0), row.GetString(1), row.GetInt32(2), row.GetTimeOrNull(3), row.GetTimeOrNull(4), row.GetTime(5), row.GetTime(6));
 }

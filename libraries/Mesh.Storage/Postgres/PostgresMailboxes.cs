@@ -254,7 +254,7 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
             var places = new List<DuePlace>();
             while (await rows.ReadAsync().ConfigureAwait(false))
             {
-                places.Add(new DuePlace(rows.GetFieldValue<DateTimeOffset>(0), rows.GetString(1)));
+                places.Add(new DuePlace(rows.GetTime(0), rows.GetString(1)));
             }
 
             return DueFound.Of(service, places);

@@ -102,7 +102,7 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
         {
             return await connections.RunUrgentAsync(
                 sql,
-                parameters => Array.ForEach(values, value => parameters.Add(new NpgsqlParameter { Value = value })),
+                parameters => Array.ForEach(values, value => parameters.Add(SqlCall.CreateParameter(value))),
                 read).ConfigureAwait(false);
         }
         catch (DatabaseException exception) when (exception.InnerException is PostgresException { SqlState: PostgresErrorCodes.UndefinedTable })

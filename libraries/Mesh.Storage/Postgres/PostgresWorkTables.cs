@@ -15,14 +15,12 @@ internal sealed class PostgresWorkTables(PostgresConnections connections) : SqlW
         .ConfigureAwait(false);
 
     protected override async Task<IReadOnlyList<T>> QueryAsync<T>(string sql, object[] values, Func<DbDataReader, T> read) =>
-        await connections.QueryAsync(sql, Array.ConvertAll(values, ToParameter), row => read(row)).ConfigureAwait(false);
+        await connections.QueryAsync(sql, values, row => read(row)).ConfigureAwait(false);
 
     protected override async Task<int> ExecuteAsync(string sql, object[] values) =>
         (await QueryAsync($"{sql} returning 1", values, _ => true).ConfigureAwait(false)).Count;
 
-    protected override DateTimeOffset ReadTime(DbDataReader row, int column) => row.GetFieldValue<DateTimeOffset>(column);
+    protected override DateTimeOffset ReadTime(DbDataReader row, int column) => row.GetTime(column);
 
     protected override Guid? ReadId(DbDataReader row, int column) => row.IsDBNull(column) ? null : row.GetGuid(column);
-
-    private static object ToParameter(object value) => value is DateTimeOffset time ? time.UtcDateTime : value;
 }

@@ -1,10 +1,14 @@
+using System.Data.Common;
 using Npgsql;
+using NpgsqlTypes;
 
 namespace Mesh.Storage.Postgres;
 
 /// <summary>Runs statements whose parameters have the types of their values.</summary>
 internal static class SqlCall
 {
+    private static readonly DateTimeOffset Epoch = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
     /// <summary>Runs a statement, and returns what each of its rows gives.</summary>
     /// <exception cref="DatabaseException">It failed.</exception>
     public static Task<List<T>> QueryAsync<T>(
@@ -14,7 +18,7 @@ internal static class SqlCall
         {
             foreach (var value in values)
             {
-                parameters.Add(value as NpgsqlParameter ?? new NpgsqlParameter { Value = value });
+                parameters.Add(CreateParameter(value));
             }
         },
         async rows =>
@@ -27,6 +31,31 @@ internal static class SqlCall
 
             return results;
         });
+
+    /// <summary>
+    /// Returns the parameter for a value. A time needs its type: with <c>Npgsql.EnableLegacyTimestampBehavior</c>, Npgsql would send a
+    /// <c>timestamp</c>, which PostgreSQL reads in the time zone of the session.
+    /// </summary>
+    public static NpgsqlParameter CreateParameter(object value) => value switch
+    {
+        NpgsqlParameter parameter => parameter,
+        DateTimeOffset time => CreateParameter(time.UtcDateTime),
+        DateTime => new() { Value = value, NpgsqlDbType = NpgsqlDbType.TimestampTz },
+        _ => new() { Value = value },
+    };
+
+    /// <summary>
+    /// Reads a <c>timestamptz</c> as UTC, from its microseconds. With <c>Npgsql.EnableLegacyTimestampBehavior</c>, Npgsql would convert the
+    /// time to the time zone of the process.
+    /// </summary>
+    public static DateTimeOffset GetTime(this DbDataReader row, int column) => row.GetFieldValue<long>(column) switch
+    {
+        long.MinValue => DateTimeOffset.MinValue,
+        long.MaxValue => DateTimeOffset.MaxValue,
+        var microseconds => Epoch.AddTicks(microseconds * TimeSpan.TicksPerMicrosecond),
+    };
+
+    public static DateTimeOffset? GetTimeOrNull(this DbDataReader row, int column) => row.IsDBNull(column) ? null : row.GetTime(column);
 
     public static string? GetTextOrNull(this NpgsqlDataReader row, int column) => row.IsDBNull(column) ? null : row.GetString(column);
 

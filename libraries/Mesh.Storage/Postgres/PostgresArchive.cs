@@ -99,6 +99,7 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
         {
             Parameters = { new() { Value = key.Service }, new() { Value = key.Key }, new() { Value = claim } },
         });
+        batch.BatchCommands.Add(new(PostgresStatements.WaitForDisk));
         return await TryAsync(session, async () =>
         {
             await using var rows = await batch.ExecuteReaderAsync().ConfigureAwait(false);

@@ -65,7 +65,8 @@ internal static class PostgresImport
         NpgsqlConnection connection, IEnumerable<StoredItem> items, ImportMode mode, bool hasCollectionTables)
     {
         await using var transaction = await connection.BeginTransactionAsync().ConfigureAwait(false);
-        await ExecuteAsync(connection, "set local statement_timeout = 0; set local idle_in_transaction_session_timeout = 0")
+        await ExecuteAsync(
+            connection, $"set local statement_timeout = 0; set local idle_in_transaction_session_timeout = 0; {PostgresStatements.WaitForDisk}")
             .ConfigureAwait(false);
         if (mode == ImportMode.IntoEmpty && await FindAnyAsync(connection).ConfigureAwait(false) is { } there)
         {

@@ -34,6 +34,9 @@ internal static class PostgresStatements
     /// <summary>The settings for one transaction.</summary>
     public static readonly string SettingsOfTransaction = $"select {Set("true")}";
 
+    /// <summary>Makes a transaction that has no <see cref="SettingsOfTransaction"/> wait for the disk.</summary>
+    public static readonly string WaitForDisk = $"select {SetSynchronousCommit("true")}";
+
     /// <summary>Whether a commit of this role has waited for a standby for so long.</summary>
     public static string WaitsForStandby(TimeSpan time) => string.Create(
         CultureInfo.InvariantCulture,
@@ -52,7 +55,15 @@ internal static class PostgresStatements
     private static string Set(string isLocal) =>
         string.Join(", ", Settings.Select(setting => $"set_config('{setting.Name}', '{setting.Value}', {isLocal})"))
         + ", case when current_setting('enable_incremental_sort', true) is not null "
-        + $"then set_config('enable_incremental_sort', 'off', {isLocal}) end";
+        + $"then set_config('enable_incremental_sort', 'off', {isLocal}) end, {SetSynchronousCommit(isLocal)}";
+
+    /// <summary>
+    /// Raises <c>off</c> to <c>local</c>. A level above <c>local</c> is set to itself, so that a reload of the server's configuration cannot
+    /// turn it off. <c>local</c> is left alone, so that a reload can make an open connection wait for a standby.
+    /// </summary>
+    private static string SetSynchronousCommit(string isLocal) =>
+        "case when current_setting('synchronous_commit') <> 'local' then "
+        + $"set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'local'), {isLocal}) end";
 
     /// <summary>
     /// Claims keys, and makes rows that are missing. It syncs nothing: a claim that a crash undoes is found by the check after a lost

@@ -2,7 +2,7 @@ using Npgsql;
 
 namespace Mesh.Storage.Postgres;
 
-/// <summary>Completes a connection string with defaults for a store; explicit settings take precedence. Pure.</summary>
+/// <summary>Completes a connection string with defaults for a store; explicit settings take precedence.</summary>
 internal static class PostgresConnectionString
 {
     /// <summary>
@@ -34,12 +34,14 @@ internal static class PostgresConnectionString
     public static bool IsSocket(string host) => host is ['/' or '@', ..];
 
     /// <summary>Reads an Npgsql connection string, or a <see cref="PostgresUrl"/>.</summary>
+    /// <param name="given">The text.</param>
+    /// <param name="environment">Returns the value of an environment variable; null for the variables of the process.</param>
     /// <exception cref="ArgumentException">The text is neither.</exception>
-    public static NpgsqlConnectionStringBuilder Parse(string given)
+    public static NpgsqlConnectionStringBuilder Parse(string given, Func<string, string?>? environment = null)
     {
         if (PostgresUrl.IsUrl(given))
         {
-            return PostgresUrl.Parse(given);
+            return PostgresUrl.Parse(given, environment ?? Environment.GetEnvironmentVariable);
         }
 
         try
@@ -58,17 +60,12 @@ internal static class PostgresConnectionString
     /// </summary>
     /// <param name="given">The user's connection string or URL.</param>
     /// <param name="triesGss">Whether GSS encryption is tried if the connection string names no mode. See <see cref="Gssapi"/>.</param>
-    /// <param name="environment">Returns the value of an environment variable; null for no variables.</param>
+    /// <param name="environment">Returns the value of an environment variable; null for the variables of the process.</param>
     /// <exception cref="ArgumentException">It is no connection string.</exception>
     public static (NpgsqlConnectionStringBuilder Settings, TargetSessionAttributes Target) Complete(
         string given, bool triesGss = true, Func<string, string?>? environment = null)
     {
-        var parsed = Parse(given);
-        if (environment is not null && PostgresUrl.IsUrl(given) && PostgresVariables.FindDemandedMode(parsed, environment) is { } mode)
-        {
-            parsed.SslMode = mode;
-        }
-
+        var parsed = Parse(given, environment);
         var isTcp = !(parsed.Host?.Split(',', StringSplitOptions.TrimEntries) ?? []).Any(IsSocket);
         var defaults = Defaults + (isTcp ? TcpDefaults : "") + (triesGss ? "" : "GSS Encryption Mode=Disable;");
         var settings = new NpgsqlConnectionStringBuilder(defaults + (PostgresUrl.IsUrl(given) ? parsed.ConnectionString : given))

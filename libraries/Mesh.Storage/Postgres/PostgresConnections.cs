@@ -29,7 +29,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
         try
         {
             var given = access.GetConnectionString(connectionString);
-            var (settings, target) = PostgresConnectionString.Complete(given, Gssapi.KeepsDefault, Environment.GetEnvironmentVariable);
+            var (settings, target) = PostgresConnectionString.Complete(given, Gssapi.KeepsDefault);
             Role = settings.Username;
             PoolSize = access.GetPoolSize(settings);
             var idleLifetime = TimeSpan.FromSeconds(settings.ConnectionIdleLifetime);

@@ -9,7 +9,7 @@ namespace Mesh.Storage.Postgres;
 
 /// <summary>
 /// Reads a connection URL of libpq, which Npgsql does not accept:
-/// <c>postgresql://[user[:password]@][host[:port][,…]][/database][?name=value[&amp;…]]</c>. Pure.
+/// <c>postgresql://[user[:password]@][host[:port][,…]][/database][?name=value[&amp;…]]</c>.
 /// </summary>
 /// <remarks>
 /// No error repeats a value. If a password lacks an escape, any part of the URL can be a piece of the password.
@@ -22,8 +22,10 @@ internal static partial class PostgresUrl
     public static bool IsUrl(string? text) => text is not null && Scheme().IsMatch(text);
 
     /// <summary>Returns Npgsql's settings for a text for which <see cref="IsUrl"/> is true.</summary>
+    /// <param name="url">The URL.</param>
+    /// <param name="environment">Returns the value of an environment variable; null for no variables.</param>
     /// <exception cref="ArgumentException">The URL is invalid. The message continues a sentence, and has no password.</exception>
-    public static NpgsqlConnectionStringBuilder Parse(string url)
+    public static NpgsqlConnectionStringBuilder Parse(string url, Func<string, string?>? environment = null)
     {
         var (address, query) = SplitAt(Scheme().Replace(url, "").TrimEnd(), '?');
         var (authority, database) = SplitAt(address, '/');
@@ -46,6 +48,10 @@ internal static partial class PostgresUrl
             ["dbname"] = Decode(database),
         };
         AddQuery(values, query ?? "");
+        if (environment is not null)
+        {
+            PostgresVariables.AddMissing(values, environment);
+        }
 
         var settings = CreateForServers(values["host"].Split(','), values["port"].Split(','));
         PostgresUrlParameters.Apply(values, settings);

@@ -59,9 +59,11 @@ internal sealed class PostgresUrlParameters
         Set("Password", GetText("password"));
         Set("Passfile", GetText("passfile"));
         Set("Kerberos Service Name", GetText("krbsrvname"));
-        Set("Channel Binding", GetChoice("channel_binding", "disable", "prefer", "require"));
+        var binding = GetChoice("channel_binding", "disable", "prefer", "require");
+        Set("Channel Binding", binding);
 
-        var methods = GetText("require_auth")?.Split(',');
+        // Npgsql checks the binding only during SCRAM, and would send the password to a server that asks for another method.
+        var methods = (GetText("require_auth") ?? (binding == "require" ? "scram-sha-256" : null))?.Split(',');
         try
         {
             Set("Require Auth", methods is null ? null : string.Join(',', methods.Select(TranslateMethod)));

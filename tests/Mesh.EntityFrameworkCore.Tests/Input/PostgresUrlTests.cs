@@ -21,7 +21,7 @@ public sealed class PostgresUrlTests
     [InlineData(
         "postgresql://a@other/a?host=db1,db2&port=1&user=b@c&dbname=b&password=x", "Host=db1,db2;Port=1;Username=b@c;Database=b;Password=x")]
     [InlineData("postgresql://db?sslmode=disable&sslmode=verify-full&", "SSL Mode=VerifyFull")]
-    [InlineData("postgresql://db?ssl=true&channel_binding=require", "SSL Mode=Require;Channel Binding=Require")]
+    [InlineData("postgresql://db?ssl=true&channel_binding=require", "SSL Mode=Require;Channel Binding=Require;Require Auth=ScramSHA256")]
     [InlineData("postgresql://db?sslmode=require&sslrootcert=/ca.pem", "SSL Mode=VerifyCA;Root Certificate=/ca.pem")]
     [InlineData("postgresql://db?sslrootcert=system&sslnegotiation=direct", "SSL Mode=VerifyFull;SSL Negotiation=Direct")]
     [InlineData("postgresql://db?sslcert=c&sslkey=k&sslpassword=p&passfile=f", "SSL Certificate=c;SSL Key=k;SSL Password=p;Passfile=f")]

@@ -222,6 +222,10 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
         {
             store.Update(instance);
         }
+        else if (instance.IsKept)
+        {
+            store.Keep();
+        }
         else
         {
             await Starts.DeleteInstanceAsync().ConfigureAwait(false);

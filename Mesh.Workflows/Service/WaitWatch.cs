@@ -17,6 +17,8 @@ internal sealed class WaitWatch : IDisposable
 
     private const int MaxDoublings = 7;
 
+    private const string FailedAlarm = "workflow-failed";
+
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ShortPause = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LongPause = TimeSpan.FromMinutes(1);
@@ -113,6 +115,7 @@ internal sealed class WaitWatch : IDisposable
                     WaitPlace.Blocked, SystemCalls.Remind, waiter => Owns(waiter) && !_blocked.Contains(waiter.Key)).ConfigureAwait(false);
             }
 
+            await CheckFailedAsync().ConfigureAwait(false);
             _hasPatrolFailed = false;
         }
         catch (Exception exception) // nobody awaits this method
@@ -122,6 +125,25 @@ internal sealed class WaitWatch : IDisposable
         }
 
         _isPatrolling = false;
+    }
+
+    private async Task CheckFailedAsync()
+    {
+        var service = _definition.Service;
+        if (await HasInstanceAsync(WaitPlace.Failed).ConfigureAwait(false) || await HasInstanceAsync(WaitPlace.TimedOut).ConfigureAwait(false))
+        {
+            _node.Alarms.Raise(
+                FailedAlarm,
+                service,
+                $"Instances of the workflow '{service}' have failed or timed out, and stay until they are retried or deleted. List them with "
+                + $"\"pbm background show {service} failed\".");
+        }
+        else
+        {
+            _node.Alarms.Clear(FailedAlarm, service);
+        }
+
+        async Task<bool> HasInstanceAsync(string place) => await _host.Index.CountAsync(new(place), limit: 1, default).ConfigureAwait(false) > 0;
     }
 
     private async Task CheckLimitsAsync()

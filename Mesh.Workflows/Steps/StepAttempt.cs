@@ -183,7 +183,7 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
         object maxAttempts = options.MaxAttempts == StepOptions.UnlimitedAttempts ? "unlimited" : options.MaxAttempts;
         node.ThrottledLog.Of($"{definition.Service} {GetLabel()}")
             .StepFailed(exception, Number, maxAttempts, Name, Origin.Key, definition.Service);
-        var error = StoredError.Create("step-failed", $"Attempt {Number} of {maxAttempts} of the step '{Name}' {what}.", exception);
+        var error = StoredError.Create(StoredError.StepFailedCode, $"Attempt {Number} of {maxAttempts} of the step '{Name}' {what}.", exception);
         var delay = node.Jitter.Shorten(options.GetRetryDelay(Number), definition.Service, Origin.Key, Name, Number);
         return Number < options.MaxAttempts
             ? new(Id, StepEnding.Retrying) { Error = error, RetryAfter = delay }

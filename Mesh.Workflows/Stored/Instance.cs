@@ -132,6 +132,12 @@ internal sealed record Instance
     /// <summary>Whether the run has failed or timed out. Unlike a cancellation or a termination, nobody has asked for that end.</summary>
     public bool HasFailed => Phase == WorkflowPhase.Failed || HasTimedOut;
 
+    /// <summary>
+    /// Whether the run has ended because a step or a call has used its attempts, or because its time has passed, here or in a child. Such
+    /// an instance does not expire. A refusal is a result that the application has chosen.
+    /// </summary>
+    public bool IsKept => HasFailed && Error?.Code is StoredError.StepFailedCode or "message-failed" or StoredError.TimedOutCode;
+
     /// <summary>Returns the instance in a final phase. Signals that were never received stay visible.</summary>
     public Instance End(WorkflowPhase phase, DateTimeOffset now, RawJson? result, StoredError? error) => this with
     {

@@ -10,6 +10,7 @@ namespace Mesh.Workflows;
 internal sealed record StoredError(string Code, string Message)
 {
     public const string CancelledCode = "workflow-cancelled";
+    public const string StepFailedCode = "step-failed";
     public const string TimedOutCode = "workflow-timed-out";
 
     private const int MaxMessageChars = 2_000;
@@ -67,7 +68,7 @@ internal sealed record StoredError(string Code, string Message)
     public bool IsSameAs(StoredError other) => Code == other.Code && Message == other.Message;
 
     /// <summary>Names the child that has ended with this error. The message of an application's refusal stays as it is.</summary>
-    public StoredError WithChild(string child) => Code is "step-failed" or "workflow-terminated" or TimedOutCode or CancelledCode
+    public StoredError WithChild(string child) => Code is StepFailedCode or "workflow-terminated" or TimedOutCode or CancelledCode
         ? this with { Message = Shorten($"Child workflow {child}: {Message}", MaxMessageChars) }
         : this with { Cause = Shorten($"The child workflow {child} has failed.", MaxCauseChars) };
 

@@ -178,6 +178,6 @@ internal sealed record WaitPage(IReadOnlyList<WaitingInstance> Waiters, QueryPos
 internal sealed record WaitingInstance(string Key, Instance Instance);
 
 /// <summary>The instances that have a <see cref="WaitPlace"/>.</summary>
-/// <param name="Place">The value; null for the instances in the phase <see cref="WorkflowPhase.Failed"/>, which have none.</param>
+/// <param name="Place">The value; null for all instances in the phase <see cref="WorkflowPhase.Failed"/>, with or without one.</param>
 /// <param name="IsQueue">Whether the value is the prefix of a queue.</param>
 internal sealed record InstanceRange(string? Place, bool IsQueue = false);

@@ -1,0 +1,112 @@
+using Xunit.Abstractions;
+
+namespace Mesh.Workflows.Tests;
+
+public sealed class FailedInstanceTests(ITestOutputHelper output) : CaseTest(output)
+{
+    private static readonly StepOptions Once = new() { MaxAttempts = 1 };
+
+    private volatile bool _isDown = true;
+
+    private bool HasAlarm => Cluster.Nodes[0].State.Alarms.Any(alarm => alarm.Kind == "workflow-failed");
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task FailedStep_AfterKeepFor_StaysWithAnAlarmUntilItIsRetried(bool deletesInBulk)
+    {
+        if (!deletesInBulk)
+        {
+            SwitchOff(Safeguard.DeleteInBulk);
+        }
+
+        await StartAsync(ShipAsync);
+        await Cluster.RunToEnd(Job);
+        await WaitForAlarmAsync(true);
+
+        await PassKeepForAsync();
+
+        Assert.Equal("step-failed", (await Job.GetStatusAsync()).Error?.Code);
+        Assert.Null(Cluster.Database.Tables.Read(new("job", Key))!.Stored.Wake);
+        _isDown = false;
+        await Operations.RetryAsync("job", Key, default);
+        Assert.Equal("shipped", await CompleteAsync());
+        await WaitForAlarmAsync(false);
+        await PassKeepForAsync();
+        Assert.Equal(WorkflowPhase.NotStarted, (await Job.GetStatusAsync()).Phase);
+    }
+
+    [Fact]
+    public async Task TimedOutInstance_AfterKeepFor_StaysWithAnAlarmUntilItIsDeleted()
+    {
+        await StartClusterAsync(async run =>
+        {
+            await run.Context.SleepAsync("pause", 2 * Day, run.Token);
+            return "done";
+        });
+        await Case.StartAsync("input", new WorkflowStartOptions { Timeout = Day });
+        await Cluster.RunToEnd(Case);
+
+        await PassKeepForAsync();
+
+        Assert.Equal("workflow-timed-out", (await Case.GetStatusAsync()).Error?.Code);
+        await WaitForAlarmAsync(true);
+        await Case.DeleteAsync();
+        await WaitForAlarmAsync(false);
+    }
+
+    [Fact]
+    public async Task FailedInstance_WithoutItsIndexValue_RaisesTheAlarmAfterKeepFor()
+    {
+        await StartAsync(ShipAsync);
+        await Cluster.RunToEnd(Job);
+        await WaitForAlarmAsync(true);
+        var tables = Cluster.Nodes[0].Runtime.Connection.Store.Indexes.Tables;
+        var index = (await tables.ListAsync("job")).Single(status => status.Definition.Member == WaitPlace.Index);
+        var state = Cluster.Database.Tables.Read(new("job", Key))!.Stored.State!;
+        var noPlace = WaitIndex.GetPosition(null!).Value; // what release 1.x gives a failed instance
+        await tables.WriteAsync(index, [new(new(Key, state, Mark: null), noPlace)]);
+        await WaitForAlarmAsync(false);
+
+        await PassKeepForAsync();
+
+        await WaitForAlarmAsync(true);
+    }
+
+    [Fact]
+    public async Task RefusedInstance_AfterKeepFor_IsDeletedAndRaisesNoAlarm()
+    {
+        await StartAsync(run => run.Context.StepAsync("charge", string (_) => throw MeshException.Refused("declined", "The card was declined.")));
+        Assert.Equal("declined", (await Cluster.RunToEnd(Job)).Error?.Code);
+        await Cluster.AdvanceAsync(TimeSpan.FromMinutes(3));
+        Assert.False(HasAlarm);
+
+        await PassKeepForAsync();
+
+        Assert.Equal(WorkflowPhase.NotStarted, (await Job.GetStatusAsync()).Phase);
+    }
+
+    [Theory]
+    [InlineData(WorkflowPhase.Failed, "message-failed", true)]
+    [InlineData(WorkflowPhase.Failed, "workflow-timed-out", true)] // a child has timed out
+    [InlineData(WorkflowPhase.Failed, "declined", false)]
+    [InlineData(WorkflowPhase.Terminated, "workflow-terminated", false)]
+    [InlineData(WorkflowPhase.Cancelled, "workflow-cancelled", false)]
+    public void IsKept_EndedInstance_DependsOnItsCode(WorkflowPhase phase, string code, bool expected) =>
+        Assert.Equal(expected, Instance.None.End(phase, Clock.GetUtcNow(), result: null, new(code, "")).IsKept);
+
+    private Task<string> ShipAsync(Run run) => run.Context.StepAsync("ship", _ => _isDown ? throw new IOException() : "shipped", Once);
+
+    private async Task PassKeepForAsync()
+    {
+        Clock.Advance(6 * Day);
+        await AdvanceUntilInactiveAsync();
+        await Cluster.AdvanceAsync(2 * Day);
+    }
+
+    private Task WaitForAlarmAsync(bool isRaised) => WaitUntilAsync(() =>
+    {
+        Clock.Advance(TimeSpan.FromSeconds(20));
+        return HasAlarm == isRaised;
+    });
+}

@@ -18,8 +18,10 @@ internal sealed class FilterChain(IReadOnlyList<IMeshFilter> filters, Func<(ISer
     /// <summary>The filters that also check messages, events and subscriptions.</summary>
     public IEnumerable<IMeshSendFilter> SendFilters => filters.OfType<IMeshSendFilter>();
 
-    /// <summary>Returns a chain with only the filters of one type.</summary>
-    public FilterChain Select<T>() => new([.. filters.Where(filter => filter is T)], createScope) { Json = Json };
+    private IReadOnlyList<IMeshFilter> Filters => filters;
+
+    /// <summary>Returns a chain that runs these filters, and then those of another chain.</summary>
+    public FilterChain Append(FilterChain? inner) => inner is null ? this : new([.. filters, .. inner.Filters], createScope) { Json = Json };
 
     public (IServiceProvider Services, IAsyncDisposable Scope) CreateScope() => createScope();
 }

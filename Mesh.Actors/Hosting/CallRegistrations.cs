@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text.Json;
 using Mesh.Contracts;
 using Mesh.Invoking;
@@ -21,11 +20,7 @@ internal sealed class CallRegistrations
 
     public List<Func<IServiceProvider, IMeshFilter>> Outgoing { get; } = [];
 
-    /// <summary>Whether <c>[Authorize]</c> is enforced.</summary>
-    public bool Authorizes { get; private set; }
-
-    /// <summary>The options of <c>AddAuthorization</c>. Without that call, a send without a user is trusted.</summary>
-    public MeshAuthorizationOptions Authorization { get; private set; } = new() { CheckSendsWithoutUser = false };
+    public MeshAuthorizationOptions Authorization { get; } = new();
 
     /// <summary>Returns a factory for a filter that the container has registered, or that Mesh creates itself.</summary>
     public static Func<IServiceProvider, IMeshFilter> CreateFactory<TFilter>()
@@ -53,16 +48,6 @@ internal sealed class CallRegistrations
 
         SharedScopeCheck.Run(typeof(TFilter), $"In a filter, resolve the service from {scope}.", provider);
         return ActivatorUtilities.GetServiceOrCreateInstance<TFilter>(provider);
-    }
-
-    public void AddAuthorization(Action<MeshAuthorizationOptions> configure)
-    {
-        if (!Authorizes)
-        {
-            (Authorizes, Authorization) = (true, new());
-        }
-
-        configure(Authorization);
     }
 
     /// <exception cref="ArgumentException">The name is invalid, or the type or the name is already in use.</exception>
@@ -104,26 +89,21 @@ internal sealed class CallRegistrations
     public void AddTo(IServiceCollection services, JsonSerializerOptions json)
     {
         var types = new ContextTypes([.. _contexts.Select(context => context.AddTo(services, json))]);
-        ImmutableArray<Func<IServiceProvider, IMeshFilter>> incoming = Authorizes ? [CreateFactory<AuthorizationFilter>(), .. Incoming] : [.. Incoming];
-        services.AddSingleton(this);
-        services.AddSingleton(provider => new CallPipeline(
-            types, () => CreateChain(incoming, provider, json), () => CreateChain(Outgoing, provider, json))
-        {
-            Authorizes = Authorizes,
-        });
-        if (!Authorizes)
-        {
-            return;
-        }
-
         services.AddSingleton(Authorization);
+        services.AddSingleton(provider => new CallPipeline(
+            types,
+            () => CreateChain(Incoming, provider, json),
+            () => CreateChain(Outgoing, provider, json),
+            () => CreateChain([CreateFactory<AuthorizationFilter>()], provider, json)!));
 
         // A web application adds the authorization middleware by itself, which needs more services. Those need routing.
-        _ = services.Any(service => service.ServiceType == typeof(IWebHostEnvironment)) ? services.AddAuthorization() : services.AddAuthorizationCore();
+        _ = services.Any(service => service.ServiceType == typeof(IWebHostEnvironment))
+            ? services.AddRoutingCore().AddAuthorization()
+            : services.AddAuthorizationCore();
     }
 
     private static FilterChain? CreateChain(
-        IReadOnlyList<Func<IServiceProvider, IMeshFilter>> factories, IServiceProvider provider, JsonSerializerOptions json)
+        List<Func<IServiceProvider, IMeshFilter>> factories, IServiceProvider provider, JsonSerializerOptions json)
     {
         return factories.Count == 0 ? null : new([.. factories.Select(create => create(provider))], CreateScope) { Json = json };
 

@@ -14,13 +14,17 @@ internal static class FilterCheck
         {
             var pipeline = provider.GetRequiredService<CallPipeline>();
             _ = (pipeline.Incoming, pipeline.Outgoing);
+            if (provider.GetRequiredService<TypedServiceSet>().All.Any(service => service.Class.HasProtectedMethods()))
+            {
+                _ = pipeline.Authorization;
+            }
         }
         catch (Exception exception) // constructors may throw anything
         {
             return [$"Cannot create a filter: {exception.Message}"];
         }
 
-        return provider.GetRequiredService<CallRegistrations>().Authorizes ? await ValidatePoliciesAsync(provider).ConfigureAwait(false) : [];
+        return await ValidatePoliciesAsync(provider).ConfigureAwait(false);
     }
 
     private static async Task<IReadOnlyList<string>> ValidatePoliciesAsync(IServiceProvider provider)
@@ -31,10 +35,10 @@ internal static class FilterCheck
             from attribute in service.Class.GetAttributes(method).OfType<IAuthorizeData>()
             select (Service: service.Contract.Name, attribute.Policy);
         var errors = new List<string>();
-        var policies = provider.GetRequiredService<IAuthorizationPolicyProvider>();
         foreach (var (service, policy) in uses.Distinct())
         {
-            if (!string.IsNullOrWhiteSpace(policy) && await policies.GetPolicyAsync(policy).ConfigureAwait(false) is null)
+            if (!string.IsNullOrWhiteSpace(policy)
+                && await provider.GetRequiredService<IAuthorizationPolicyProvider>().GetPolicyAsync(policy).ConfigureAwait(false) is null)
             {
                 errors.Add($"The service '{service}' uses the authorization policy '{policy}', which does not exist. Add the policy with "
                     + "services.AddAuthorizationBuilder().AddPolicy.");

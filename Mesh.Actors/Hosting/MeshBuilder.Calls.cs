@@ -52,12 +52,13 @@ public sealed partial class MeshBuilder
         return this;
     }
 
-    /// <summary>
-    /// Enforces the <c>[Authorize]</c> attributes of service classes, their methods, contract methods and event types against the
+    /// <summary>Sets the options of authorization. Mesh enforces <c>[Authorize]</c> with or without this call.</summary>
+    /// <remarks>
+    /// Mesh checks the <c>[Authorize]</c> attributes of service classes, their methods, contract methods and event types against the
     /// <see cref="MeshUser"/> of each call, stream, query and HTTP listener. The check runs before all other filters.
     /// Attributes that implement <c>IAuthorizationRequirementData</c> are enforced too. To protect a whole service, put
     /// <c>[Authorize]</c> on the service class, because C# does not allow it on an interface.
-    /// </summary>
+    /// </remarks>
     public MeshBuilder AddAuthorization() => AddAuthorization(static _ => { });
 
     /// <inheritdoc cref="AddAuthorization()"/>
@@ -65,7 +66,7 @@ public sealed partial class MeshBuilder
     public MeshBuilder AddAuthorization(Action<MeshAuthorizationOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(configure);
-        Calls.AddAuthorization(configure);
+        configure(Calls.Authorization);
         return this;
     }
 }

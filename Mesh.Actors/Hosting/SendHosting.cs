@@ -13,7 +13,6 @@ internal static class SendHosting
     internal static void AddNodeSending(this IServiceCollection services, MeshBuilder mesh)
     {
         services.AddSingleton<SenderStore, NodeSenderStore>();
-        services.AddSingleton(mesh.Calls.Authorization);
         services.AddOutbox(
             mesh,
             provider => provider.GetRequiredService<OutboxSettings>(),

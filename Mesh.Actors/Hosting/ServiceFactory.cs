@@ -44,11 +44,7 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
             }
         }
 
-        _warnings.Check(
-            runtime.Options,
-            provider.GetRequiredService<TypedServiceSet>(),
-            provider.GetRequiredService<Deployment>(),
-            provider.GetRequiredService<CallRegistrations>().Authorizes);
+        _warnings.Check(runtime.Options, provider.GetRequiredService<TypedServiceSet>(), provider.GetRequiredService<Deployment>());
         return faults.ToImmutable();
     }
 

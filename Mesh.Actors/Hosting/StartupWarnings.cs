@@ -32,7 +32,7 @@ internal sealed class StartupWarnings(NodeContext node)
         TypeNames.Of(dependency), service, StartupRequest.Key, $"{exception.GetType().Name}: {exception.Message}");
 
     /// <summary>Checks the classes and attributes of this node's services. See <see cref="IneffectiveSettings"/> for other settings.</summary>
-    public void Check(MeshOptions options, TypedServiceSet typed, Deployment deployment, bool authorizes)
+    public void Check(MeshOptions options, TypedServiceSet typed, Deployment deployment)
     {
         var classes = typed.Contracts.Select(contract => typed.Find(contract.Name)!.Class).Where(service => service.Fake is null).ToArray();
         foreach (var shared in classes.Where(service => service.StateType is not null).GroupBy(service => service.Type))
@@ -48,7 +48,7 @@ internal sealed class StartupWarnings(NodeContext node)
             var receivesMessages = options.DefinitionOf(service.Contract.Name).ReceivesMessages;
             CheckFailureHandler(service, receivesMessages);
             var implementations = classes.SelectMany(other => other.Contract.Methods.Where(method => !method.IsSystem).Select(other.FindImplementation));
-            foreach (var why in FindIgnoredAttributes(service, authorizes).Concat(MethodOptions.FindIgnored(service, receivesMessages, implementations)))
+            foreach (var why in FindIgnoredAttributes(service).Concat(MethodOptions.FindIgnored(service, receivesMessages, implementations)))
             {
                 node.Log.AttributeIgnored(service.Contract.Name, why);
                 node.Alarms.Raise("attribute-ignored", service.Contract.Name, $"An attribute has no effect: {why}");
@@ -110,7 +110,7 @@ internal sealed class StartupWarnings(NodeContext node)
         node.Alarms.Raise("hook-ignored", service, $"An activation hook never runs: {why}");
     }
 
-    private static IEnumerable<string> FindIgnoredAttributes(ServiceClass service, bool authorizes)
+    private static IEnumerable<string> FindIgnoredAttributes(ServiceClass service)
     {
         var contract = service.Contract.Type;
         var methods = service.Contract.Methods.Select(method => (Method: method, Implementation: service.FindImplementation(method))).ToArray();
@@ -141,20 +141,7 @@ internal sealed class StartupWarnings(NodeContext node)
                 yield return $"the format attribute of {TypeNames.Of(inherited)} is not inherited. Add it to {TypeNames.Of(contract)}.";
             }
         }
-
-        MemberInfo[] members =
-        [
-            contract, service.Type, .. methods.SelectMany(one => new[] { one.Method.Info, one.Implementation }),
-            .. service.MethodBodies.Values,
-        ];
-        if (!authorizes
-            && members.FirstOrDefault(member => member.GetCustomAttributes(inherit: true).Any(AttributePolicy.Restricts)) is { } secured)
-        {
-            yield return $"[Authorize] is on {Describe(secured)}, but Mesh does not check it. To enforce it, call mesh.AddAuthorization(), "
-                + "and pass the user on with WithUser() on the HTTP endpoint.";
-        }
     }
 
-    private static string Describe(MemberInfo member) =>
-        member is Type type ? TypeNames.Of(type) : $"{TypeNames.Of(member.DeclaringType!)}.{member.Name}";
+    private static string Describe(MethodInfo method) => $"{TypeNames.Of(method.DeclaringType!)}.{method.Name}";
 }

@@ -106,7 +106,7 @@ internal sealed class QueryHandler(
         }
 
         var document = Parse(query.Json);
-        if (pipeline.Incoming is not { } filters)
+        if (pipeline.GetIncoming(AttributePolicy.IsRequired(attributes)) is not { } filters)
         {
             return await queries.RunAsync(document, cancellationToken).ConfigureAwait(false);
         }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Mesh.Broadcasting;
 using Mesh.Configuration;
 using Mesh.Gateway.Access;
@@ -71,15 +72,15 @@ internal static class TopicEndpoint
             return false;
         }
 
-        if (context.RequestServices.GetService<CallPipeline>() is not { Incoming: { } filters } pipeline)
+        ImmutableArray<object> attributes = [.. EventTypeCatalog.Attributes.GetValueOrDefault(key.Topic, []).Union(exposed?[key.Topic] ?? [])];
+        if (context.RequestServices.GetService<CallPipeline>()?.GetIncoming(AttributePolicy.IsRequired(attributes)) is not { } filters)
         {
             return true;
         }
 
-        var found = pipeline.Authorizes ? EventTypeCatalog.Attributes.GetValueOrDefault(key.Topic, []) : [];
         try
         {
-            await ListenCall.AdmitAsync(filters, key.Topic, key.Key, [.. found.Union(exposed?[key.Topic] ?? [])], context.RequestAborted);
+            await ListenCall.AdmitAsync(filters, key.Topic, key.Key, attributes, context.RequestAborted);
             return true;
         }
         catch (MeshException refusal) when (refusal.CanBeForwarded)

@@ -135,15 +135,14 @@ public static class MeshEndpoints
                 return;
             }
 
-            if (endpoints.ServiceProvider.GetService<IAuthenticationSchemeProvider>() is null
-                || endpoints.ServiceProvider.GetService<IAuthorizationPolicyProvider>() is not { } policies)
+            if (host.GetService<IAuthenticationSchemeProvider>() is null)
             {
                 endpoint.RequestDelegate = RefuseWithoutAuthenticationAsync; // ASP.NET Core would answer 500, and a client would retry
             }
             else
             {
                 endpoint.Metadata.Add(new AuthorizeAttribute()); // also makes the request fail if the authorization middleware has not run
-                AddFallbackPolicy(endpoint, policies);
+                AddFallbackPolicy(endpoint, host.GetRequiredService<IAuthorizationPolicyProvider>());
             }
         });
         return route;

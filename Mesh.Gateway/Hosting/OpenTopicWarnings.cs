@@ -15,14 +15,8 @@ internal static class OpenTopicWarnings
     internal static void Log(IServiceProvider host, string prefix, ExposedTopics? exposed)
     {
         var log = host.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh.Gateway");
-        var authorizes = host.GetService<CallPipeline>() is { Authorizes: true };
         if (exposed is not null)
         {
-            foreach (var (topic, _) in exposed.Attributes.Where(topic => !authorizes && AttributePolicy.IsRequired(topic.Value)))
-            {
-                log.TopicNotAuthorized(topic, prefix);
-            }
-
             return;
         }
 
@@ -35,9 +29,8 @@ internal static class OpenTopicWarnings
         }
 
         var open = KnownTopics.Of(services)
-            .Where(topic => !authorizes || !AttributePolicy.IsRequired(EventTypeCatalog.Attributes.GetValueOrDefault(topic.Name, [])))
+            .Where(topic => !AttributePolicy.IsRequired(EventTypeCatalog.Attributes.GetValueOrDefault(topic.Name, [])))
             .Select(topic => $"'{topic.Name}'");
-        var rest = authorizes ? "every topic whose event type has no [Authorize]" : "every topic that a service publishes";
-        log.TopicsOpen(prefix, string.Join(", ", open.Append(rest)));
+        log.TopicsOpen(prefix, string.Join(", ", open.Append("every topic whose event type has no [Authorize]")));
     }
 }

@@ -24,8 +24,7 @@ internal sealed class SchemeAuthentication(string[] claimTypes)
 
     private static async Task<string[]> FindSchemesAsync(IServiceProvider services)
     {
-        if (services.GetService<CallPipeline>() is not { Authorizes: true }
-            || services.GetService<IAuthenticationSchemeProvider>() is not { } known)
+        if (services.GetService<CallPipeline>() is null || services.GetService<IAuthenticationSchemeProvider>() is not { } known)
         {
             return [];
         }

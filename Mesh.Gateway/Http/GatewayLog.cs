@@ -74,13 +74,6 @@ internal static partial class GatewayLog
     public static partial void TopicsOpen(this ILogger log, string prefix, string topics);
 
     [LoggerMessage(
-        3011,
-        LogLevel.Warning,
-        "[Authorize] on the event type of '{Topic}' has no effect, so every user of {Prefix} can listen. Call mesh.AddAuthorization(), and "
-        + "pass the user on with WithUser().")]
-    public static partial void TopicNotAuthorized(this ILogger log, string topic, string prefix);
-
-    [LoggerMessage(
         3012,
         LogLevel.Warning,
         "Authentication failed with an exception in the scheme {Scheme}, so the request has no user of that scheme. Check the scheme's "

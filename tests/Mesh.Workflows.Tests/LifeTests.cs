@@ -230,7 +230,7 @@ public sealed class LifeTests(ITestOutputHelper output) : CaseTest(output)
     [Fact]
     public async Task Authorize_OnRunAsync_ProtectsEveryMethodThatStartsARun()
     {
-        ConfigureMore = mesh => mesh.AddAuthorization().AddWorkflow<IGuarded, GuardedWorkflow>();
+        ConfigureMore = mesh => mesh.AddWorkflow<IGuarded, GuardedWorkflow>();
         await StartClusterAsync(_ => Task.FromResult(""));
         var anonymous = Cluster.Get<IGuarded>(Key);
 

@@ -73,7 +73,7 @@ public sealed class RegistrationTests
     [Fact]
     public async Task Authorize_OnTheWorkflowsClass_IsEnforcedForCallersAndNotForItsSteps()
     {
-        await using var cluster = await MeshTestCluster.StartAsync(1, _clock, mesh => mesh.AddAuthorization().AddWorkflow<IReport, GuardedWorkflow>());
+        await using var cluster = await MeshTestCluster.StartAsync(1, _clock, mesh => mesh.AddWorkflow<IReport, GuardedWorkflow>());
         var user = cluster.WithContext(MeshUser.From(new(new System.Security.Claims.ClaimsIdentity([new(System.Security.Claims.ClaimTypes.Role, "clerk")], "test"))));
 
         var refusal = await Assert.ThrowsAsync<MeshException>(async () => await cluster.Get<IReport>("a").StartAsync(new(1)));

@@ -38,14 +38,16 @@ internal sealed class JobLookup(
         var context = RequestContext.Merge(AmbientContext.Current, added);
         var key = RunFilters(service, id, Deferral.CancelMethod, context);
         await RunningCall.BeforeLeavingAsync().ConfigureAwait(false);
-        return await canceler.CancelAsync(key, authorization.Checks(context) ? AuthorizeAsync : null, cancellationToken).ConfigureAwait(false);
+        var isChecked = authorization.Checks(FindClass(service), context);
+        return await canceler.CancelAsync(key, isChecked ? AuthorizeAsync : null, cancellationToken).ConfigureAwait(false);
 
         async Task AuthorizeAsync(StoredJob stored)
         {
             if (stored.Job.Call is not { } call || !await MaySendAsync(key, call, context).ConfigureAwait(false))
             {
                 throw MeshException.Forbidden(
-                    $"Cannot cancel the job '{key.Key}': the caller must pass the [Authorize] of its method, on a node that offers '{service}'.");
+                    $"Cannot cancel the job '{key.Key}': the caller must pass the [Authorize] of its method, on a node that offers '{service}'. "
+                    + "On another node, send the cancellation with CancelJob or Job<T>(id).Cancel().");
             }
         }
     }
@@ -64,11 +66,13 @@ internal sealed class JobLookup(
         return new(service, key);
     }
 
+    private ServiceClass? FindClass(string service) => classes.FirstOrDefault(known => known.Contract.Name == service);
+
     /// <summary>Without the service's class, this node does not know the method's policies.</summary>
     private async ValueTask<bool> MaySendAsync(DurableKey key, StoredCall call, RequestContext? context)
     {
         var caller = call with { Context = context, Checks = PassedChecks.None };
-        return classes.FirstOrDefault(known => known.Contract.Name == key.Service) is { } service
+        return FindClass(key.Service) is { } service
             && await authorization.CheckAsync(service, key, caller, call, AuthorizationTimeout, node.RequestClock).ConfigureAwait(false) is null;
     }
 }

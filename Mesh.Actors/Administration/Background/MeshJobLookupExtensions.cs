@@ -31,7 +31,7 @@ public static class MeshJobLookupExtensions
     /// <summary>Ends a job in any state at once, outside any transaction, and signals the token of its running attempt.</summary>
     /// <remarks>
     /// A chosen ID gets the caller's prefix. This node's send filters then see a message to the job's key, with the method <c>$undefer</c>.
-    /// With <c>AddAuthorization</c>, this node must offer the service, and the caller must pass the <c>[Authorize]</c> of the job's method.
+    /// This node must offer the service, and the caller must pass the <c>[Authorize]</c> of the job's method.
     /// The task does not wait for the method to return.
     /// </remarks>
     /// <typeparam name="T">The contract with which the job was enqueued.</typeparam>

@@ -8,15 +8,15 @@ namespace Mesh.Invoking;
 
 /// <summary>Evaluates <c>[Authorize]</c> against the <see cref="MeshUser"/> of a call.</summary>
 /// <remarks>
-/// The messages of a key, reminders, events and timers are not checked, because code that has already been authorized creates them.
+/// Only calls whose attributes require a policy get this filter. The messages of a key, reminders, events and timers are not checked,
+/// because code that has already been authorized creates them.
 /// </remarks>
 internal sealed class AuthorizationFilter(
     IMeshContext<MeshUser> user, IMeshContext<SchemeUsers> schemeUsers, IAuthorizationPolicyProvider policies,
     MeshAuthorizationOptions options)
     : IMeshFilter
 {
-    public ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next) =>
-        AttributePolicy.IsRequired(call.Attributes) && !IsExempt(call) ? AuthorizeAsync(call, next) : next(call);
+    public ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next) => IsExempt(call) ? next(call) : AuthorizeAsync(call, next);
 
     private static MeshException CreateRefusal(MeshCall call, AuthorizationPolicy policy, ClaimsPrincipal principal)
     {

@@ -48,7 +48,7 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
     private ValueTask<Reply> ChoosePathAsync(
         in Request request, PreparedMethod method, in MethodCall call, CallTarget target, CancellationToken cancellationToken)
     {
-        if (instances.Pipeline.Incoming is { } filters && !call.Method.IsSystem)
+        if (instances.Pipeline.GetIncoming(method.IsProtected) is { } filters && !call.Method.IsSystem)
         {
             var incoming = new IncomingCall(filters, instances, method, request, call, cancellationToken, cancellationToken) { Target = target };
             return RunFilteredAsync(incoming, request.Context, method, call);

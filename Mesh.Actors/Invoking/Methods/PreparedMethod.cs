@@ -17,6 +17,7 @@ internal sealed class PreparedMethod
         Call = method.IsStream ? null : ServiceMethod.Create(method);
         Stream = method.IsStream ? StreamMethod.Create(method) : null;
         Attributes = service.GetAttributes(method);
+        IsProtected = AttributePolicy.IsRequired(Attributes);
         _forwardsRefusals = Attributes.OfType<ForwardRefusalsAttribute>().Any();
     }
 
@@ -34,6 +35,9 @@ internal sealed class PreparedMethod
 
     /// <inheritdoc cref="ServiceClass.GetAttributes"/>
     public ImmutableArray<object> Attributes { get; }
+
+    /// <inheritdoc cref="AttributePolicy.IsRequired"/>
+    public bool IsProtected { get; }
 
     /// <summary>Whether an exception is a regular answer to the caller, and not a failure of the method.</summary>
     public bool IsAnswer(Exception exception) =>

@@ -216,6 +216,9 @@ internal sealed record ServiceClass(
         ];
     }
 
+    /// <summary>Returns whether the callers of any method must pass an authorization policy. Uses reflection.</summary>
+    public bool HasProtectedMethods() => Contract.Methods.Any(method => AttributePolicy.IsRequired(GetAttributes(method)));
+
     /// <summary>Returns the method of the class that implements a method of the contract.</summary>
     public MethodInfo FindImplementation(ContractMethod method)
     {

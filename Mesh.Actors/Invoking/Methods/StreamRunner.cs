@@ -34,7 +34,8 @@ internal sealed class StreamRunner(
         var changes = instances.BeginChanges(request, target, method.IsReadOnly);
         target.State?.FollowCommits();
         var instance = default(ServiceInstance);
-        var onFailure = instances.Pipeline.Incoming is { } chain ? new FailedStreamCall(chain, method, request, call) : null;
+        var filters = instances.Pipeline.GetIncoming(method.IsProtected);
+        var onFailure = filters is null ? null : new FailedStreamCall(filters, method, request, call);
         OpenStream stream;
         try
         {
@@ -58,7 +59,7 @@ internal sealed class StreamRunner(
 
         async ValueTask<object> InvokeAsync()
         {
-            if (instances.Pipeline.Incoming is not { } filters)
+            if (filters is null)
             {
                 instance = await instances.CreateAsync(request, changes, outlivesRequest: true).ConfigureAwait(false);
                 return method.Stream!.Invoke(instance.Service, call.Arguments, end.Token);

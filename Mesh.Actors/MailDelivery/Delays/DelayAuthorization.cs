@@ -1,8 +1,8 @@
+using System.Collections.Concurrent;
 using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Invoking;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.MailDelivery;
 
@@ -10,10 +10,13 @@ namespace Mesh.MailDelivery;
 /// <remarks>Only the receiver knows which call a name stands for. A sender may remove only a call that it may send.</remarks>
 internal sealed class DelayAuthorization(CallPipeline pipeline, MeshAuthorizationOptions options)
 {
-    private FilterChain Filter => field ??= pipeline.Incoming!.Select<AuthorizationFilter>();
+    private readonly ConcurrentDictionary<string, bool> _isProtected = new();
 
-    /// <summary>Returns whether <c>[Authorize]</c> applies to a sender with a context.</summary>
-    public bool Checks(RequestContext? context) => pipeline.Authorizes && options.ChecksSend(context);
+    /// <summary>Returns whether <c>[Authorize]</c> can apply to a sender.</summary>
+    /// <param name="service">The receiver's class; null if this node lacks the class, and cannot know its attributes.</param>
+    /// <param name="context">The sender's context.</param>
+    public bool Checks(ServiceClass? service, RequestContext? context) => options.ChecksSend(context)
+        && (service is null || _isProtected.GetOrAdd(service.Contract.Name, static (_, known) => known.HasProtectedMethods(), service));
 
     /// <summary>Returns null if the sender of a message may send a call.</summary>
     /// <param name="service">The receiver's class.</param>
@@ -25,7 +28,7 @@ internal sealed class DelayAuthorization(CallPipeline pipeline, MeshAuthorizatio
     public async ValueTask<DeliveryFailure?> CheckAsync(
         ServiceClass? service, DurableKey key, StoredCall sender, StoredCall call, TimeSpan timeout, TimeProvider clock)
     {
-        if (service is null || sender.Checks is null || !Checks(sender.Context))
+        if (service is null || sender.Checks is null || !Checks(service, sender.Context))
         {
             return null;
         }
@@ -48,7 +51,7 @@ internal sealed class DelayAuthorization(CallPipeline pipeline, MeshAuthorizatio
 
         try
         {
-            var check = new SendCall(Filter, key.Service, key.Key, (method, arguments), attributes, sender.Context);
+            var check = new SendCall(pipeline.Authorization, key.Service, key.Key, (method, arguments), attributes, sender.Context);
             await check.AuthorizeAsync().AsTask().WaitAsync(timeout, clock).ConfigureAwait(false);
             return null;
         }

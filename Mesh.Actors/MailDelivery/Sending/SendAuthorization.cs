@@ -3,7 +3,6 @@ using System.Collections.Immutable;
 using Mesh.Capabilities;
 using Mesh.Invoking;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.MailDelivery;
 
@@ -24,8 +23,6 @@ internal sealed class SendAuthorization(
     private readonly Dictionary<string, ServiceClass> _classes = classes.ToDictionary(service => service.Contract.Name);
     private readonly ConcurrentDictionary<(string Service, string Method), ImmutableArray<object>?> _attributes = new();
 
-    private FilterChain Filter => field ??= pipeline.Incoming!.Select<AuthorizationFilter>();
-
     private PassedChecks Filtered => field ??= PassedChecks.None.WithFilters(pipeline.GetSendFilters());
 
     /// <summary>Returns the call to store, and the check that must pass first, if there is one.</summary>
@@ -42,17 +39,15 @@ internal sealed class SendAuthorization(
 
         var classAttributes = _classes.ContainsKey(to.Service) ? _attributes.GetOrAdd((to.Service, call.Method), FindAttributes) : null;
         var attributes = classAttributes ?? call.Source.Method.Attributes;
-        var isRequired = AttributePolicy.IsRequired(attributes);
-        var isCheckedOnDelivery = classAttributes is null || (isRequired && !pipeline.Authorizes);
-        var check = isRequired && pipeline.Authorizes
-            ? new SendCall(Filter, to.Service, to.Key, call.Source, attributes, context) { IsCheckedOnDelivery = isCheckedOnDelivery }
-            : null;
-        var prepared = stored with
+        if (!AttributePolicy.IsRequired(attributes))
         {
-            Context = isCheckedOnDelivery ? DeliveryCheck.AddTo(context, to.Service, to.Key, call.Method) : context,
-            Checks = isNode && check is not null && !isCheckedOnDelivery ? Filtered.WithAuthorization() : Filtered,
-        };
-        return (prepared, check);
+            return (stored with { Checks = Filtered }, null);
+        }
+
+        var isCheckedOnDelivery = classAttributes is null || !isNode;
+        return (
+            stored with { Checks = isCheckedOnDelivery ? Filtered : Filtered.WithAuthorization() },
+            new SendCall(pipeline.Authorization, to.Service, to.Key, call.Source, attributes, context) { IsCheckedOnDelivery = isCheckedOnDelivery });
     }
 
     private ImmutableArray<object>? FindAttributes((string Service, string Method) target)

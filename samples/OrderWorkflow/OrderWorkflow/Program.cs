@@ -9,8 +9,7 @@ builder.Services.AddSingleton<ICarrier, FakeCarrier>();
 builder.Services.AddSingleton<IPaymentProvider, FakePaymentProvider>();
 builder.AddMesh(mesh => mesh
     .AddService<IStock, StockService>()
-    .AddWorkflow<IOrder, OrderWorkflow>()
-    .AddAuthorization()); // enforces any [Authorize]
+    .AddWorkflow<IOrder, OrderWorkflow>());
 
 var app = builder.Build();
 app.MapMesh("/mesh"); // the HTTP API and the dashboard

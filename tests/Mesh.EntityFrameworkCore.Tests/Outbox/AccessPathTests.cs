@@ -61,7 +61,7 @@ public sealed class AccessPathTests(SharedPostgres postgres) : IClassFixture<Sha
                 .AddInterceptors(scope.GetRequiredService<SendingInterceptor>()));
     }
 
-    private static MeshBuilder Secure(MeshBuilder mesh) => mesh.AddAuthorization().AddContext<Tenant>().AddFilter<TenantFilter>();
+    private static MeshBuilder Secure(MeshBuilder mesh) => mesh.AddContext<Tenant>().AddFilter<TenantFilter>();
 
     private static Func<string, string, string, Task> From(IServiceProvider services) => async (how, key, role) =>
     {

@@ -79,7 +79,6 @@ public class PathCluster : IAsyncLifetime
             1,
             Clock,
             mesh => configure(mesh
-                .AddAuthorization()
                 .AddContext<Tenant>()
                 .AddFilter<TrialFilter>()
                 .AddTransientTopic<Typing>()

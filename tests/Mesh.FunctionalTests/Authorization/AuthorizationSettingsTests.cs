@@ -1,6 +1,4 @@
 using Mesh.FunctionalTests.Hosting;
-using Mesh.Telemetry;
-using Mesh.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -9,10 +7,9 @@ using Microsoft.Extensions.Logging;
 namespace Mesh.FunctionalTests.Authorization;
 
 /// <summary>Each test starts a node that has no authentication schemes.</summary>
-public sealed class AuthorizationSettingsTests : IAsyncLifetime, IDisposable
+public sealed class AuthorizationSettingsTests : IAsyncLifetime
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("mesh-authorization").FullName;
-    private readonly LogBuffer _log = new(1_000, TimeProvider.System);
     private WebApplication? _app;
 
     [MeshService("refunds")]
@@ -34,33 +31,30 @@ public sealed class AuthorizationSettingsTests : IAsyncLifetime, IDisposable
         Directory.Delete(_directory, recursive: true);
     }
 
-    public void Dispose() => _log.Dispose();
-
-    [Fact]
-    public async Task Startup_WithoutAddAuthorization_WarnsAboutEachIgnoredAttribute()
+    [Theory]
+    [InlineData("POST", "services/refunds/a/refund", 401)]
+    [InlineData("GET", "events/salary-changed/a", 401)]
+    [InlineData("GET", "events/opened/a", 200)]
+    public async Task HttpRequest_WithoutAddAuthorization_MustPassTheAttributes(string method, string path, int status)
     {
-        await StartAsync(mesh => mesh.AddService<IRefunds, RefundService>().AddWorkflow<IPayout, PayoutWorkflow>());
+        await StartAsync(mesh => mesh.AddService<IRefunds, RefundService>().AddTransientTopic<Opened>());
+        using var http = new HttpClient();
+        using var request = new HttpRequestMessage(new(method), $"{_app!.Urls.Single()}/mesh/v1/{path}");
 
-        Assert.Collection(
-            FindWarnings("An attribute of"),
-            warning => Assert.Contains("PayoutWorkflow.RunAsync", warning, StringComparison.Ordinal),
-            warning => Assert.Contains("RefundService.Refund", warning, StringComparison.Ordinal));
-        var topic = Assert.Single(FindWarnings("[Authorize] on the event type"));
-        Assert.True(Mentions.Has(topic, "'salary-changed'", "/mesh", "mesh.AddAuthorization"), topic);
+        using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+
+        Assert.Equal(status, (int)response.StatusCode);
     }
 
     [Fact]
     public async Task PolicyWithScheme_TokenUserOfUnknownScheme_IsRefused()
     {
-        var node = await StartAsync(mesh => mesh
-            .AddAuthorization()
-            .AddService<IPolicies, PoliciesService>());
+        var node = await StartAsync(mesh => mesh.AddService<IPolicies, PoliciesService>());
         var service = node.WithContext(MeshUser.From(SecuredApp.CreateUser("role=clerk"))).Get<IPolicies>("a");
 
         var refusal = await Assert.ThrowsAsync<MeshException>(() => service.SchemeOfPolicy().AsTask());
 
         Assert.Equal("unauthenticated", refusal.Code);
-        Assert.Empty(FindWarnings("[Authorize]"));
     }
 
     [Fact]
@@ -80,7 +74,7 @@ public sealed class AuthorizationSettingsTests : IAsyncLifetime, IDisposable
     private async Task<IMesh> StartAsync(Action<MeshBuilder> configure)
     {
         var builder = WebApplication.CreateBuilder();
-        builder.Logging.ClearProviders().AddProvider(_log).SetMinimumLevel(LogLevel.Warning);
+        builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Services.AddAuthorizationBuilder()
             .AddPolicy("staff", policy => policy.AddAuthenticationSchemes("Staff").RequireAuthenticatedUser())
@@ -92,13 +86,6 @@ public sealed class AuthorizationSettingsTests : IAsyncLifetime, IDisposable
         await app.Services.GetRequiredService<IMeshState>().WaitUntilReadyAsync().WaitAsync(Patience);
         return app.Services.GetRequiredService<IMesh>();
     }
-
-    private string[] FindWarnings(string text) =>
-    [
-        .. _log.Last(1_000, LogFilter.None).Select(line => line.Message)
-            .Where(message => message.Contains(text, StringComparison.Ordinal))
-            .Order(StringComparer.Ordinal),
-    ];
 
     public sealed record MeshOperator(string Name);
 

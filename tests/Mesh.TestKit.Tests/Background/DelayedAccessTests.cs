@@ -26,7 +26,7 @@ public sealed class DelayedAccessTests(ITestOutputHelper output) : ClusterTest(o
     [InlineData("clerk", true, "lock")]
     public async Task CancelOrReplace_ByAUser_NeedsAccessToTheStoredCall(string role, bool replaces, string expected)
     {
-        await using var cluster = await StartAsync(mesh => mesh.AddAuthorization().AddService<IVault, Vault>());
+        await using var cluster = await StartAsync(mesh => mesh.AddService<IVault, Vault>());
         await As(cluster, "admin").SendAsync(messages => messages.To<IVault>("a").SendAfter(Hour, vault => vault.Lock("anna"), "night"));
 
         await As(cluster, role).SendAsync(messages =>
@@ -52,7 +52,7 @@ public sealed class DelayedAccessTests(ITestOutputHelper output) : ClusterTest(o
     [InlineData("clerk", "", 2)]
     public async Task Enqueue_ReplacesAFailedJob_NeedsAccessToThatJob(string role, string expected, int failed)
     {
-        await using var cluster = await StartAsync(mesh => mesh.AddAuthorization().AddService<IVault, Vault>());
+        await using var cluster = await StartAsync(mesh => mesh.AddService<IVault, Vault>());
         await As(cluster, "admin").SendAsync(messages => messages.Job<IVault>("night").Enqueue(vault => vault.Jam()));
         await cluster.AdvanceAsync(Hour);
 
@@ -65,7 +65,7 @@ public sealed class DelayedAccessTests(ITestOutputHelper output) : ClusterTest(o
     [Fact]
     public async Task CancelJobAsync_ByAUser_NeedsAccessToTheJobsMethod()
     {
-        await using var cluster = await StartAsync(mesh => mesh.AddAuthorization().AddService<IVault, Vault>());
+        await using var cluster = await StartAsync(mesh => mesh.AddService<IVault, Vault>());
         await As(cluster, "admin").SendAsync(messages => messages.Job<IVault>("night").EnqueueAfter(Hour, vault => vault.Lock("anna")));
 
         var refusal = await Assert.ThrowsAsync<MeshException>(() => As(cluster, "clerk").CancelJobAsync<IVault>("night").AsTask());
@@ -75,9 +75,22 @@ public sealed class DelayedAccessTests(ITestOutputHelper output) : ClusterTest(o
     }
 
     [Fact]
+    public async Task Enqueue_WithoutAUser_ReachesOnlyUnprotectedMethods()
+    {
+        await using var cluster = await StartAsync(mesh => mesh.AddService<IVault, Vault>());
+
+        var refusal = await Assert.ThrowsAsync<MeshException>(
+            () => cluster.SendAsync(messages => messages.Enqueue<IVault>(vault => vault.Lock("anna"))).AsTask());
+        await cluster.SendAsync(messages => messages.Enqueue<IVault>(vault => vault.Knock()));
+        await cluster.WaitUntilIdleAsync();
+
+        Assert.Equal(("unauthenticated", "knock"), (refusal.Code, string.Join(' ', Work.Started)));
+    }
+
+    [Fact]
     public async Task CancelMessage_SendFilterRefusesTheKey_Throws()
     {
-        await using var cluster = await StartAsync(mesh => mesh.AddFilter<KeyFilter>().AddService<IVault, Vault>().AddAuthorization());
+        await using var cluster = await StartAsync(mesh => mesh.AddFilter<KeyFilter>().AddService<IVault, Vault>());
 
         var refusal = await Assert.ThrowsAsync<MeshException>(
             () => cluster.SendAsync(messages => messages.To<IVault>("foreign").CancelMessage("night")).AsTask());

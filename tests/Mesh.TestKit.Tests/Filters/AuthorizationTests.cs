@@ -107,7 +107,7 @@ public sealed class AuthorizationTests(ITestOutputHelper output) : JournalTest(o
         Assert.Equal([ClaimTypes.Name, "jti"], MeshUser.From(principal, "jti").ToPrincipal().Claims.Select(claim => claim.Type));
     }
 
-    private static void AddSafe(MeshBuilder mesh) => mesh.AddAuthorization().AddService<ISafe, SafeService>();
+    private static void AddSafe(MeshBuilder mesh) => mesh.AddService<ISafe, SafeService>();
 
     private ISafe As(string name, string role) => Cluster
         .WithContext(MeshUser.From(new(new ClaimsIdentity([new(ClaimTypes.Name, name), new(ClaimTypes.Role, role)], "test"))))

@@ -140,7 +140,7 @@ public sealed class FilterRecipeTests
     {
         var isWorker = false;
         await using var cluster = await MeshTestCluster.StartAsync(1, _clock, mesh => _ = isWorker
-            ? mesh.AddAuthorization().AddService<IWallet, WalletService>()
+            ? mesh.AddService<IWallet, WalletService>()
             : mesh.Set("mesh.state.always-open", "on"));
         isWorker = true;
         await cluster.StartNode();

@@ -1,6 +1,5 @@
 using System.Text;
 using Mesh.Tests.Support;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 
@@ -137,8 +136,7 @@ public sealed class ContainerRegistrationTests(ITestOutputHelper output) : IAsyn
             _test.Log.Where(line => line.Contains("has no effect")),
             ["misplaced", "System.ComponentModel", "IMisplaced.Peek"],
             ["misplaced", "[ReadOnly]", "Misplaced.Show", "IMisplaced.Show"],
-            ["misplaced", "[MeshMethod]", "Misplaced.Show", "IMisplaced.Show"],
-            ["misplaced", "[Authorize]", "Misplaced"]);
+            ["misplaced", "[MeshMethod]", "Misplaced.Show", "IMisplaced.Show"]);
     }
 
     [Fact]
@@ -242,7 +240,6 @@ public sealed class ContainerRegistrationTests(ITestOutputHelper output) : IAsyn
         public ValueTask<int> Write() => new(++state.Value.Count);
     }
 
-    [Authorize]
     internal sealed class Misplaced : IMisplaced
     {
         [ReadOnly]

@@ -192,7 +192,6 @@ public sealed class DeliveryCheckTests
             _clock,
             mesh => _ = isWorker
                 ? mesh.AddService<IVault, VaultService>().AddFilter<PublicKeysFilter>()
-                    .AddAuthorization(options => options.CheckSendsWithoutUser = true)
                 : mesh.AddService<IBell, BellService>(),
             new() { Services = services => services.AddSingleton(this) });
         isWorker = true;

@@ -6,6 +6,5 @@ namespace Template._1;
 public static class MeshSetup
 {
     public static void Configure(MeshBuilder mesh) => mesh
-        .AddService<ICounter, CounterService>()
-        .AddAuthorization(); // enforces any [Authorize]
+        .AddService<ICounter, CounterService>();
 }

@@ -145,7 +145,8 @@ internal sealed class ContractReader
                 Format = Format,
                 On = on,
                 Attributes = attributes,
-                IsInternal = attributes.OfType<MeshInternalAttribute>().Any()
+                IsInternal = on is not null
+                    || attributes.OfType<MeshInternalAttribute>().Any()
                     || attributes.OfType<IInternalUnless>().Any(
                         hidden => hidden.Permission is { } permission && !attributes.Any(permission.IsInstanceOfType)),
             };

@@ -8,7 +8,8 @@ namespace Mesh;
 /// </summary>
 /// <remarks>
 /// The method takes one <typeparamref name="T"/> or one <see cref="MeshEvent{T}"/>, and optionally a cancellation token. Like a service
-/// with <c>IState&lt;T&gt;</c>, the service runs the requests that change a key one at a time.
+/// with <c>IState&lt;T&gt;</c>, the service runs the requests that change a key one at a time. The method is internal, so HTTP callers
+/// cannot call it.
 /// </remarks>
 /// <typeparam name="T">The event type.</typeparam>
 [AttributeUsage(AttributeTargets.Method, Inherited = false)]

@@ -68,7 +68,8 @@ internal static class TopicEndpoint
         var exposed = context.Features.Get<ExposedTopics>()?.Attributes;
         if (exposed?.ContainsKey(key.Topic) == false)
         {
-            await ProblemResponse.WriteAsync(context, MeshException.Forbidden($"This endpoint does not expose the topic '{key.Topic}'."));
+            await ProblemResponse.WriteAsync(context, MeshException.Forbidden(
+                $"This endpoint does not expose the topic '{key.Topic}'. To expose the topic, pass its event type to WithTopics."));
             return false;
         }
 

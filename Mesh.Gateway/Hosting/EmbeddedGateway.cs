@@ -64,7 +64,7 @@ internal sealed class EmbeddedGateway(WebApplication gateway, bool servicesOnly)
         var features = ServerFeatures.Of(host.Features);
         var context = new DefaultHttpContext(features);
         features.Set<IServiceProvidersFeature>(new RequestServicesFeature(context, _scopes));
-        features.Set(host.GetEndpoint()?.Metadata.GetMetadata<ExposedTopics>());
+        features.Set(host.GetEndpoint()?.Metadata.GetMetadata<ExposedTopics>() ?? (servicesOnly ? ExposedTopics.None : null));
         if (host.Features.Get<IAuthenticateResultFeature>()?.AuthenticateResult?.Properties?.ExpiresUtc is { } expires)
         {
             features.Set(new HostAuthentication(expires));

@@ -115,19 +115,17 @@ public static class MeshEndpoints
     /// <remarks>
     /// The endpoint uses your application's authentication, and ignores the gateway's tokens. It requires an authenticated user who passes
     /// the application's fallback policy, unless you add another policy or <c>AllowAnonymous</c>. Such a user can call every method that is
-    /// not internal, for every key, unless a filter refuses the call. Use <see cref="WithTopics"/> to restrict listeners.
+    /// not internal, for every key, unless a filter refuses the call. Users can listen only to the topics of <see cref="WithTopics"/>.
     /// </remarks>
     /// <inheritdoc cref="MapMesh" path="/exception"/>
     public static IEndpointConventionBuilder MapMeshServices(this IEndpointRouteBuilder endpoints, string prefix)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
         prefix = NormalizePrefix(prefix);
-        var (gateway, node) = Read(endpoints.ServiceProvider);
-        var app = Build(endpoints.ServiceProvider, gateway with { Anonymous = Anonymous.On, Jwt = null, Dashboard = false }, node);
-        var (host, embedded) = (endpoints.ServiceProvider, new EmbeddedGateway(app, servicesOnly: true));
-        host.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(() =>
-            OpenTopicWarnings.Log(host, prefix, RouteOf(host, embedded)?.Metadata.GetMetadata<ExposedTopics>()));
-        var route = Map(endpoints, prefix, embedded);
+        var host = endpoints.ServiceProvider;
+        var (gateway, node) = Read(host);
+        var app = Build(host, gateway with { Anonymous = Anonymous.On, Jwt = null, Dashboard = false }, node);
+        var route = Map(endpoints, prefix, new EmbeddedGateway(app, servicesOnly: true));
         route.Finally(endpoint =>
         {
             if (endpoint.Metadata.Any(item => item is IAllowAnonymous or IAuthorizeData or AuthorizationPolicy))
@@ -150,7 +148,7 @@ public static class MeshEndpoints
 
     /// <summary>
     /// Lists the only topics to which the callers of <see cref="MapMeshServices"/> or <see cref="MapMesh"/> can listen. Listeners of any
-    /// other topic get status 403. Several calls add up.
+    /// other topic get status 403. Several calls add up. Without this call, <see cref="MapMeshServices"/> exposes no topic.
     /// </summary>
     /// <typeparam name="TBuilder">The type of the endpoint builder.</typeparam>
     /// <param name="builder">The endpoint, or its group.</param>
@@ -164,9 +162,8 @@ public static class MeshEndpoints
             .ToArray();
         builder.Add(endpoint =>
         {
-            var earlier = endpoint.Metadata.OfType<ExposedTopics>().LastOrDefault()?.Attributes;
-            endpoint.Metadata.Add(
-                new ExposedTopics((earlier ?? ImmutableDictionary<string, ImmutableArray<object>>.Empty).SetItems(topics)));
+            var earlier = endpoint.Metadata.OfType<ExposedTopics>().LastOrDefault() ?? ExposedTopics.None;
+            endpoint.Metadata.Add(new ExposedTopics(earlier.Attributes.SetItems(topics)));
         });
         return builder;
     }

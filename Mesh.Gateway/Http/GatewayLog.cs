@@ -67,13 +67,6 @@ internal static partial class GatewayLog
     public static partial void EndpointCallFailed(this ILogger log, Exception exception, string code);
 
     [LoggerMessage(
-        3010,
-        LogLevel.Warning,
-        "Topics are open to every user of {Prefix}, unless a filter refuses the listener: {Topics}. List the topics that users may listen "
-        + "to with MapMeshServices(...).WithTopics(...), or expose none with WithTopics().")]
-    public static partial void TopicsOpen(this ILogger log, string prefix, string topics);
-
-    [LoggerMessage(
         3012,
         LogLevel.Warning,
         "Authentication failed with an exception in the scheme {Scheme}, so the request has no user of that scheme. Check the scheme's "

@@ -71,7 +71,7 @@ public sealed class UserFacingNode : IAsyncLifetime
         _app = builder.Build();
         _app.Use(AuthenticateAsync);
         _app.MapMesh();
-        _app.MapMeshServices("/api").AllowAnonymous().WithUser();
+        _app.MapMeshServices("/api").AllowAnonymous().WithUser().WithTopics(typeof(Orders));
         await Task.Run(() => _app.StartAsync()).WaitAsync(Patience);
         await _app.Services.GetRequiredService<IMeshState>().WaitUntilReadyAsync().WaitAsync(Patience);
         Http.BaseAddress = new(Url);
@@ -129,4 +129,7 @@ public sealed class UserFacingNode : IAsyncLifetime
 
         public IAsyncEnumerable<int> Items() => AsyncEnumerable.Range(0, 3);
     }
+
+    [MeshTopic("orders")]
+    private sealed record Orders;
 }

@@ -41,7 +41,8 @@ public class PathCluster : IAsyncLifetime
         await StartAsync(hocon: "", AddBackgroundWork, services => services.AddRouting().AddSingleton(_ => new DiagnosticListener("paths")));
         _http = new ApplicationBuilder(Services).UseRouting().UseEndpoints(endpoints =>
         {
-            endpoints.MapMeshServices("/mesh").AllowAnonymous().WithUser().WithContext(_ => new Tenant(Trial.CallerTenant));
+            endpoints.MapMeshServices("/mesh").AllowAnonymous().WithUser().WithContext(_ => new Tenant(Trial.CallerTenant))
+                .WithTopics(typeof(Announced));
             _endpoints = endpoints.DataSources;
         }).Build();
     }

@@ -1,8 +1,6 @@
 using System.Text;
 using Mesh.Capabilities;
 using Mesh.Gateway.Hosting;
-using Mesh.Telemetry;
-using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Mesh.Workflows;
 using Microsoft.AspNetCore.Routing;
@@ -38,8 +36,6 @@ public sealed class AccessPathTests(SecuredApp app)
         ["HTTP read"] = Checked(
             "Request vault/read", user => user.SendAsync("GET services/vault/KEY/read"), "GET /v1/services/{service}/{key}/{method}"),
         ["HTTP stream"] = Checked("Stream vault/stream", user => user.SendAsync("POST services/vault/KEY/stream")),
-        ["HTTP call of an event method"] = Checked(
-            "Request vault/onOpened", user => user.SendAsync("POST services/vault/KEY/onOpened", """{"opened":{"number":1}}""")),
         ["HTTP query"] = Checked(
             "Query vault/query", user => user.SendAsync("POST queries/vault", """{"keyPrefix":"KEY"}"""), "POST /v1/queries/{service}"),
         ["HTTP listener"] = Checked(
@@ -227,13 +223,14 @@ public sealed class AccessPathTests(SecuredApp app)
         Assert.Equal(expected, probe.ByOperator);
     }
 
-    [Fact]
-    public async Task EventDeliveryName_FromAnHttpCaller_IsAnUnknownMethod()
+    [Theory]
+    [InlineData("on:opened", """{"key":"a","value":{"number":1}}""")]
+    [InlineData("onOpened", """{"opened":{"number":1}}""")]
+    public async Task EventHandler_CalledOverHttp_IsAnUnknownMethod(string method, string body)
     {
-        const string Delivery = """{"key":"a","value":{"number":1}}""";
-        var payload = TypedCall.ToPayload("on:opened", Encoding.UTF8.GetBytes(Delivery));
+        var payload = TypedCall.ToPayload(method, Encoding.UTF8.GetBytes(body));
 
-        var atGateway = await app.SendAsync("POST /open/v1/services/vault/a/on:opened", Admin, body: Delivery);
+        var atGateway = await app.SendAsync($"POST /open/v1/services/vault/a/{method}", Admin, body: body);
         var atOwner = await app.Services.GetRequiredService<MeshClient>()
             .SendAsync("vault", "a", payload, new() { IsExternal = true }, default);
 
@@ -249,19 +246,11 @@ public sealed class AccessPathTests(SecuredApp app)
     public async Task Listener_OfAnEndpointWithTopics_ReachesOnlyListedTopics(string topic, string? claims, int status) =>
         Assert.Equal(status, await app.SendAsync($"GET /listed/v1/events/{topic}/a", claims));
 
-    [Fact]
-    public void Startup_EndpointsWithoutTopicList_WarnsWithTheOpenTopics()
-    {
-        var warnings = app.Log.Last(1_000, LogFilter.None).Select(line => line.Message)
-            .Where(message => message.StartsWith("Topics are open", StringComparison.Ordinal))
-            .Order()
-            .ToArray();
-
-        Assert.Collection(
-            warnings,
-            warning => Assert.True(Mentions.Has(warning, "/default", "'audited'", "'opened'", "WithTopics"), warning),
-            warning => Assert.Contains("/open", warning, StringComparison.Ordinal));
-    }
+    [Theory]
+    [InlineData("opened")]
+    [InlineData("typing")]
+    public async Task Listener_OfAnEndpointWithoutTopics_IsRefused(string topic) =>
+        Assert.Equal(403, await app.SendAsync($"GET /default/v1/events/{topic}/a", $"{Admin} scope=orders"));
 
     private static AccessPath Checked(string operation, Func<User, Task> run, params string[] covers) => new(operation, true, run, covers);
 

@@ -73,7 +73,7 @@ public sealed class CallerRecipeTests : IAsyncLifetime
         builder.AddMesh(mesh => mesh.AddTransientTopic<OrderPlaced>().AddTransientTopic<DocumentEdited>());
         var app = builder.Build();
         // recipe: docs/guides/events.md
-        app.MapMeshServices("/mesh").WithUser().WithTopics(typeof(OrderPlaced));   // WithTopics() exposes none
+        app.MapMeshServices("/mesh").WithUser().WithTopics(typeof(OrderPlaced));
         // end recipe
         // recipe: docs/guides/http.md
         app.MapMeshServices("/api");   // /api/v1/services/{service}/{key}/{method} and /api/v1/events/{topic}/{key}
@@ -84,7 +84,7 @@ public sealed class CallerRecipeTests : IAsyncLifetime
         Assert.Equal(200, await GetStatusAsync("/mesh/v1/events/order-placed/anna", anna));
         Assert.Equal(403, await GetStatusAsync("/mesh/v1/events/document/anna", anna));
         Assert.Equal(401, await GetStatusAsync("/mesh/v1/events/order-placed/anna", token: null));
-        Assert.Equal(200, await GetStatusAsync("/api/v1/events/document/anna", anna));
+        Assert.Equal(403, await GetStatusAsync("/api/v1/events/document/anna", anna));
         Assert.Equal(401, await GetStatusAsync("/api/v1/events/document/anna", token: null));
         Assert.Equal(404, await GetStatusAsync("/api/v1/members", anna));
 

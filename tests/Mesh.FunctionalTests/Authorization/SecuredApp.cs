@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Security.Claims;
 using System.Text.Encodings.Web;
 using Mesh.FunctionalTests.Hosting;
-using Mesh.Telemetry;
 using Mesh.Tests.Support;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Builder;
@@ -26,8 +25,6 @@ public sealed class SecuredApp : IAsyncLifetime, IDisposable
 
     internal ConcurrentDictionary<string, Probe> Probes { get; } = new();
 
-    internal LogBuffer Log { get; } = new(1_000, TimeProvider.System);
-
     /// <summary>Creates a user from claims such as <c>role=admin scope=orders</c>.</summary>
     internal static ClaimsPrincipal CreateUser(string claims, string authenticationType = "AuthenticationTypes.Federation") =>
         new(new ClaimsIdentity(
@@ -39,7 +36,7 @@ public sealed class SecuredApp : IAsyncLifetime, IDisposable
     public async Task InitializeAsync()
     {
         var builder = WebApplication.CreateBuilder();
-        builder.Logging.ClearProviders().AddProvider(Log).SetMinimumLevel(LogLevel.Warning);
+        builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Services.AddSingleton(Probes);
         builder.Services.AddAuthentication("Customers")
@@ -68,7 +65,7 @@ public sealed class SecuredApp : IAsyncLifetime, IDisposable
         _app.MapPost("/send", (IMesh mesh) => mesh.SendAsync(messages => messages.To<IVault>("sent").Send(vault => vault.Write())))
             .AllowAnonymous().WithUser();
         _app.MapMeshServices("/default").WithUser();
-        _app.MapMeshServices("/open").AllowAnonymous().WithUser();
+        _app.MapMeshServices("/open").AllowAnonymous().WithUser().WithTopics(typeof(SalaryChanged), typeof(Typing));
         _app.MapMeshServices("/listed").AllowAnonymous().WithUser().WithTopics(typeof(Opened)).WithTopics(typeof(SalaryChanged));
         foreach (var method in typeof(IPolicies).GetMethods())
         {
@@ -87,11 +84,7 @@ public sealed class SecuredApp : IAsyncLifetime, IDisposable
         Directory.Delete(_directory, recursive: true);
     }
 
-    public void Dispose()
-    {
-        _http.Dispose();
-        Log.Dispose();
-    }
+    public void Dispose() => _http.Dispose();
 
     /// <summary>Sends a request such as <c>GET /path</c> with the claims for each scheme, and returns the status.</summary>
     internal async Task<int> SendAsync(string line, string? customer, string? staff = null, string body = "{}")

@@ -29,7 +29,10 @@ public interface IMeshSendFilter : IMeshFilter
     /// Runs inside <c>Enqueue</c>, <c>EnqueueAfter</c> and <c>EnqueueAt</c>, before <see cref="OnSend"/>, and only in the process that
     /// sends. The key is the job's ID, so <see cref="OnSend"/> sees the prefix when the job is enqueued and when it is canceled.
     /// </para>
-    /// <para>For <see cref="IMessages.Job"/>, the key is the chosen ID, and the method is null.</para>
+    /// <para>
+    /// For <see cref="IMessages.Job"/>, the key is the chosen ID, and the method is null. A caller with an identity can use a chosen ID
+    /// only if a filter implements this method. Return an empty string if all callers may share IDs.
+    /// </para>
     /// <para>
     /// It also runs for each run of a schedule, with the schedule's context. If it then returns null or throws, the prefix is
     /// <c>mesh:no-tenant/</c>.

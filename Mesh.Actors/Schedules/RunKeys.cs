@@ -1,3 +1,4 @@
+using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Invoking;
 using Mesh.Storage;
@@ -28,7 +29,7 @@ internal sealed class RunKeys(CallPipeline pipeline)
         // The sender is empty, because a filter could take the key of the schedule for a tenant.
         var check = new SendCheck(filters, SenderService: "", SenderKey: "");
         var context = definition.CreateContext(plainKey, dueTime);
-        var key = filters.Any(ChoosesPrefixes) ? ScheduledRuns.NoTenantPrefix + plainKey : plainKey;
+        var key = filters.Any(JobKeys.ChoosesPrefixes) ? ScheduledRuns.NoTenantPrefix + plainKey : plainKey;
         try
         {
             AmbientContext.Run(context, () =>
@@ -47,14 +48,6 @@ internal sealed class RunKeys(CallPipeline pipeline)
         {
             return (key, exception.ReadMessage());
         }
-    }
-
-    /// <summary>Returns whether a filter implements <see cref="IMeshSendFilter.GetJobKeyPrefix"/>.</summary>
-    private static bool ChoosesPrefixes(IMeshSendFilter filter)
-    {
-        var map = filter.GetType().GetInterfaceMap(typeof(IMeshSendFilter));
-        var index = Array.FindIndex(map.InterfaceMethods, method => method.Name == nameof(IMeshSendFilter.GetJobKeyPrefix));
-        return map.TargetMethods[index].DeclaringType != typeof(IMeshSendFilter);
     }
 
     private static string Validate(string service, string key) => (RequestKey.FaultOf(key) ?? new DurableKey(service, key).Validate()) is { } error

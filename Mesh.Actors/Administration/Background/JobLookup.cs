@@ -60,7 +60,9 @@ internal sealed class JobLookup(
         var key = id;
         AmbientContext.Run(context, () =>
         {
-            key = JobRows.IsGeneratedKey(id) ? id : JobKeys.FromChosenId(id, check.FindJobKeyPrefix(service, id, method: null) ?? "");
+            key = JobRows.IsGeneratedKey(id)
+                ? id
+                : JobKeys.FromChosenId(id, check.FindJobKeyPrefix(service, id, method: null), settings.GetSendFilters(), context);
             check.Run(MeshSendKind.Message, service, key, method);
         });
         return new(service, key);

@@ -20,6 +20,7 @@ public static class MeshJobLookupExtensions
     /// <returns>The job, or null if it is unknown. An unknown job may have run: its record may have expired, or was never written.</returns>
     /// <exception cref="ArgumentException">The contract or the ID is invalid.</exception>
     /// <exception cref="MeshException">A filter refuses the key, or the store is unavailable.</exception>
+    /// <exception cref="InvalidOperationException">The caller has an identity, the ID was chosen, and no filter gives such IDs a prefix.</exception>
     /// <exception cref="NotSupportedException">This is a client outside the cluster, or your own implementation.</exception>
     public static async ValueTask<MeshJob?> FindJobAsync<T>(this IMesh mesh, string id, CancellationToken cancellationToken = default)
         where T : class
@@ -41,6 +42,7 @@ public static class MeshJobLookupExtensions
     /// <returns>False if the job is unknown, or has already ended.</returns>
     /// <exception cref="ArgumentException">The contract or the ID is invalid.</exception>
     /// <exception cref="MeshException">A filter or a policy refuses the caller, or the store is unavailable.</exception>
+    /// <exception cref="InvalidOperationException">The caller has an identity, the ID was chosen, and no filter gives such IDs a prefix.</exception>
     /// <exception cref="NotSupportedException">This is a client outside the cluster, or your own implementation.</exception>
     public static async ValueTask<bool> CancelJobAsync<T>(this IMesh mesh, string id, CancellationToken cancellationToken = default)
         where T : class

@@ -17,11 +17,4 @@ internal static partial class JobIdLog
         2967, LogLevel.Warning,
         "Failed job replaced: a new job of {Service} has taken the ID {Key}, so the failed job was discarded. Its last error: {Error}")]
     public static partial void FailedJobReplaced(this ILogger log, string service, string key, string? error);
-
-    [LoggerMessage(
-        2968, LogLevel.Warning,
-        "Job ID is shared by all callers: a caller with an identity has chosen an ID in {Service}, and no filter has added a prefix. Another "
-        + "tenant that chooses the same ID can find, block or cancel the job. Return the tenant from IMeshSendFilter.GetJobKeyPrefix, or an "
-        + "empty string if the callers may share IDs.")]
-    public static partial void JobIdLacksPrefix(this ILogger log, string service);
 }

@@ -24,12 +24,32 @@ internal static class JobKeys
     /// <summary>Chooses new keys. They begin with the time, so that the store adds them at the end of its indexes.</summary>
     public static ChooseJobKey Unique { get; } = static (_, _, _) => $"{Prefix}{Guid.CreateVersion7():N}";
 
+    /// <summary>Returns whether a filter implements <see cref="IMeshSendFilter.GetJobKeyPrefix"/>.</summary>
+    public static bool ChoosesPrefixes(IMeshSendFilter filter)
+    {
+        var map = filter.GetType().GetInterfaceMap(typeof(IMeshSendFilter));
+        var index = Array.FindIndex(map.InterfaceMethods, method => method.Name == nameof(IMeshSendFilter.GetJobKeyPrefix));
+        return map.TargetMethods[index].DeclaringType != typeof(IMeshSendFilter);
+    }
+
     /// <summary>Returns the key of a job whose ID the application has chosen.</summary>
     /// <param name="id">The ID, with or without the prefix.</param>
-    /// <param name="prefix">The prefix of the send filters; empty for none.</param>
+    /// <param name="prefix">The prefix of the send filters; null for none.</param>
+    /// <param name="filters">The send filters.</param>
+    /// <param name="context">The caller's request context; null for none.</param>
     /// <exception cref="ArgumentException">The ID is invalid.</exception>
-    public static string FromChosenId(string id, string prefix)
+    /// <exception cref="InvalidOperationException">The IDs of two tenants could be equal.</exception>
+    public static string FromChosenId(string id, string? prefix, IMeshSendFilter[] filters, RequestContext? context)
     {
+        // Mesh cannot derive a prefix, because an identity can be one user of a tenant.
+        if (prefix is null && context is not null && context.Identity != Guid.Empty && !filters.Any(ChoosesPrefixes))
+        {
+            throw new InvalidOperationException(
+                "Cannot use a chosen job ID, because the caller has an identity, and no filter separates the IDs of tenants. Add a filter "
+                + "whose IMeshSendFilter.GetJobKeyPrefix returns the tenant and a slash, or an empty string if all callers may share IDs.");
+        }
+
+        prefix ??= "";
         if (prefix is [.., var last] && char.IsLetterOrDigit(last))
         {
             throw new InvalidOperationException(

@@ -84,12 +84,7 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
 
         var context = RequestContext.Merge(AmbientContext.Current, Context);
         var prefix = FindJobKeyPrefix(service, id, method: null, context);
-        if (prefix is null && context is not null && context.Identity != Guid.Empty)
-        {
-            Settings.Log.Of(service).JobIdLacksPrefix(service);
-        }
-
-        return new JobHandle<T>(this, ValidatePrefix(new(service, JobKeys.FromChosenId(id, prefix ?? ""))));
+        return new JobHandle<T>(this, ValidatePrefix(new(service, JobKeys.FromChosenId(id, prefix, Settings.GetSendFilters(), context))));
     }
 
     /// <inheritdoc/>

@@ -41,4 +41,6 @@ internal sealed class ProbeFilter(ConcurrentDictionary<string, Probe> probes) : 
     /// <summary>Mesh chooses the key of a job, so the probe of a job has the name of its service.</summary>
     public void OnSend(MeshSend send) => (probes.GetValueOrDefault(send.Key) ?? probes.GetValueOrDefault(send.Service))
         ?.Check($"Send.{send.Kind} {send.Service} from {send.SenderService}", send.IsOperator);
+
+    public string GetJobKeyPrefix(MeshSend send) => "";
 }

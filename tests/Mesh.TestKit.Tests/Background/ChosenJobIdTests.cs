@@ -111,20 +111,27 @@ public sealed class ChosenJobIdTests(ITestOutputHelper output) : JobClusterTest(
         await AssertJobAsync("globex/export", MeshJobState.Canceled);
         await AssertJobAsync("acme/export", MeshJobState.Running);
         await AssertJobAsync(generated, MeshJobState.Running);
-        Assert.False(IsLogged("Job ID is shared by all callers"));
     }
 
     [Fact]
-    public async Task Job_CallerHasAnIdentityAndNoPrefix_Warns()
+    public async Task ChosenId_CallerHasAnIdentityAndNoFilterChoosesPrefixes_IsRefused()
     {
         await StartReportsAsync(configure: builder => builder.AddContext<Tenant>());
-        await SendAsync(messages => Schedule(messages, "without identity", "job"));
-        await Cluster.WithContext(new Tenant("acme")).EnqueueAsync<IReports>(reports => reports.Run("generated ID"));
-        Assert.False(IsLogged("Job ID is shared by all callers"));
+        var acme = Cluster.WithContext(new Tenant("acme"));
+        await SendAsync(messages => Schedule(messages, "invoice/1", "without identity"));
+        Func<Task>[] uses =
+        [
+            () => acme.SendAsync(messages => Schedule(messages, "invoice/1", "job")).AsTask(),
+            () => acme.SendAsync(messages => messages.Job<IReports>("invoice/1").Cancel()).AsTask(),
+            () => acme.FindJobAsync<IReports>("invoice/1").AsTask(),
+            () => acme.CancelJobAsync<IReports>("invoice/1").AsTask(),
+        ];
 
-        await Cluster.WithContext(new Tenant("acme")).SendAsync(messages => Schedule(messages, "invoice/1", "job"));
+        await Assert.AllAsync(uses, async use =>
+            Mentions.All((await Assert.ThrowsAsync<InvalidOperationException>(use)).Message, "IMeshSendFilter.GetJobKeyPrefix", "empty string"));
 
-        Assert.True(IsLogged("Job ID is shared by all callers", Service, "IMeshSendFilter.GetJobKeyPrefix"));
+        await AssertJobAsync("invoice/1", MeshJobState.Scheduled);
+        Assert.NotNull(await acme.FindJobAsync<IReports>(await acme.EnqueueAsync<IReports>(reports => reports.Run("generated ID"))));
     }
 
     [Fact]

@@ -52,7 +52,7 @@ public sealed class DelayedAccessTests(ITestOutputHelper output) : ClusterTest(o
     [InlineData("clerk", "", 2)]
     public async Task Enqueue_ReplacesAFailedJob_NeedsAccessToThatJob(string role, string expected, int failed)
     {
-        await using var cluster = await StartAsync(mesh => mesh.AddService<IVault, Vault>());
+        await using var cluster = await StartAsync(mesh => mesh.AddFilter<SharedIdsFilter>().AddService<IVault, Vault>());
         await As(cluster, "admin").SendAsync(messages => messages.Job<IVault>("night").Enqueue(vault => vault.Jam()));
         await cluster.AdvanceAsync(Hour);
 
@@ -65,7 +65,7 @@ public sealed class DelayedAccessTests(ITestOutputHelper output) : ClusterTest(o
     [Fact]
     public async Task CancelJobAsync_ByAUser_NeedsAccessToTheJobsMethod()
     {
-        await using var cluster = await StartAsync(mesh => mesh.AddService<IVault, Vault>());
+        await using var cluster = await StartAsync(mesh => mesh.AddFilter<SharedIdsFilter>().AddService<IVault, Vault>());
         await As(cluster, "admin").SendAsync(messages => messages.Job<IVault>("night").EnqueueAfter(Hour, vault => vault.Lock("anna")));
 
         var refusal = await Assert.ThrowsAsync<MeshException>(() => As(cluster, "clerk").CancelJobAsync<IVault>("night").AsTask());
@@ -100,6 +100,17 @@ public sealed class DelayedAccessTests(ITestOutputHelper output) : ClusterTest(o
 
     private static IMesh As(MeshTestCluster cluster, string role) =>
         cluster.WithContext(MeshUser.From(new(new ClaimsIdentity([new(ClaimTypes.Name, role), new(ClaimTypes.Role, role)], "test"))));
+
+    private sealed class SharedIdsFilter : IMeshSendFilter
+    {
+        public ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next) => next(call);
+
+        public void OnSend(MeshSend send)
+        {
+        }
+
+        public string GetJobKeyPrefix(MeshSend send) => "";
+    }
 
     private sealed class KeyFilter : IMeshSendFilter
     {

@@ -27,6 +27,7 @@ internal static class QueryHosting
             [
                 .. serviceClass?.Contract.Type.GetCustomAttributes(inherit: false) ?? [],
                 .. ServiceClass.GetUserClass(service.Type!).GetCustomAttributes(inherit: true),
+                .. serviceClass?.Restrictions ?? [],
             ];
             var pipeline = provider.GetRequiredService<CallPipeline>();
             handlers.Add(new(service.Name, queries, [.. attributes], pipeline, runtime.Node, runtime.Options.Json));

@@ -30,14 +30,19 @@ internal static class WorkflowServiceTypes
             return (null, [.. errors, .. system.Faults]);
         }
 
-        // The attributes of RunAsync, such as [Authorize], apply to every method that can start a run.
+        // All attributes of RunAsync apply to the methods that can start a run. The other standard methods get only its restrictions, so
+        // that [AllowAnonymous] opens nothing but the start.
         var (methods, run) = (service.Contract.Methods, shape.FindRunMethod());
+        var ofRun = run.GetCustomAttributes(inherit: true);
+        var standard = methods.Where(method => !shape.Signals.Any(signal => signal.Info == method.Info));
         var requests = shape.Signals.Where(signal => signal.Result is not null).Select(signal => signal.Info).ToHashSet();
         return (
             service with
             {
                 Contract = service.Contract.WithSystemMethods(system.Contract),
                 MethodBodies = methods.Where(method => StartsRun(method, shape)).ToImmutableDictionary(method => method.Name, _ => run),
+                Restrictions = AttributePolicy.IsRequired(ofRun) ? [.. ofRun.Where(AttributePolicy.Restricts)] : [],
+                RestrictedMethods = [.. standard.Where(method => !StartsRun(method, shape)).Select(method => method.Name)],
                 RelayedMethods = [.. methods.Where(method => requests.Contains(method.Info)).Select(method => method.Name)],
                 ActsOnlyThroughMesh = true, // the method is deterministic, and steps start after the commit
             },

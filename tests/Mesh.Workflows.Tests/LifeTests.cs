@@ -228,7 +228,7 @@ public sealed class LifeTests(ITestOutputHelper output) : CaseTest(output)
     }
 
     [Fact]
-    public async Task Authorize_OnRunAsync_ProtectsEveryMethodThatStartsARun()
+    public async Task Authorize_OnRunAsync_ProtectsEveryStandardMethod()
     {
         ConfigureMore = mesh => mesh.AddWorkflow<IGuarded, GuardedWorkflow>();
         await StartClusterAsync(_ => Task.FromResult(""));
@@ -238,8 +238,15 @@ public sealed class LifeTests(ITestOutputHelper output) : CaseTest(output)
         await AssertRefusedAsync("unauthenticated", () => anonymous.Pay("input", new(1)));
         await AssertRefusedAsync("unauthenticated", () => anonymous.RetryAsync());
 
-        await Cluster.WithContext(MeshUser.From(new(new ClaimsIdentity([], "test")))).Get<IGuarded>(Key).Pay("input", new(1));
-        Assert.Equal(WorkflowPhase.Completed, (await anonymous.GetStatusAsync()).Phase);
+        var user = Cluster.WithContext(MeshUser.From(new(new ClaimsIdentity([], "test")))).Get<IGuarded>(Key);
+        await user.Pay("input", new(1));
+
+        await AssertRefusedAsync("unauthenticated", async () => await anonymous.GetStatusAsync());
+        await AssertRefusedAsync("unauthenticated", async () => await anonymous.GetHistoryAsync());
+        await AssertRefusedAsync("unauthenticated", () => anonymous.CancelAsync());
+        await AssertRefusedAsync("unauthenticated", () => anonymous.TerminateAsync());
+        await AssertRefusedAsync("unauthenticated", () => anonymous.DeleteAsync());
+        Assert.Equal(WorkflowPhase.Completed, (await user.GetStatusAsync()).Phase);
     }
 
     private sealed class ReopenedWorkflow : IWorkflowDefinition<string>

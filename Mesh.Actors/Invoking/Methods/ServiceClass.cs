@@ -95,6 +95,12 @@ internal sealed record ServiceClass(
     /// </summary>
     public ImmutableDictionary<string, MethodInfo> MethodBodies { get; init; } = ImmutableDictionary<string, MethodInfo>.Empty;
 
+    /// <summary>For a generated class: further authorization attributes of its queries and its <see cref="RestrictedMethods"/>.</summary>
+    public ImmutableArray<object> Restrictions { get; init; } = [];
+
+    /// <summary>The names of the methods to which the <see cref="Restrictions"/> apply.</summary>
+    public ImmutableHashSet<string> RestrictedMethods { get; init; } = [];
+
     /// <summary>
     /// The names of the methods that answer after later commits: as a <see cref="RelayedCall"/>, or with a deferred answer.
     /// </summary>
@@ -213,6 +219,7 @@ internal sealed record ServiceClass(
             .. Type.GetCustomAttributes(inherit: true),
             .. methodAttributes,
             .. implementation == method.Info ? [] : implementation.GetCustomAttributes(inherit: true),
+            .. RestrictedMethods.Contains(method.Name) ? Restrictions : [],
         ];
     }
 

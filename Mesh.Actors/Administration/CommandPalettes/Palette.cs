@@ -44,6 +44,9 @@ public sealed record CommandDefinition(
     /// </summary>
     public PbmRole Role { get; init; } = PbmRole.Operator;
 
+    /// <summary>Whether the command reads the log. Its runs are not audited, because the audit entries would displace the lines it shows.</summary>
+    internal bool ReadsLog { get; init; }
+
     /// <summary>Whether the client's default timeout starts again with each output.</summary>
     internal bool ReportsProgress { get; init; }
 

@@ -15,7 +15,7 @@ internal static class LogPeekCommand
         "Shows the latest log lines that this node keeps in memory, oldest first.",
         [ArgumentDefinition.Switch("count", "the maximum number of lines", "50", "-n"), .. LogFilterArguments.All],
         Run)
-    { Role = PbmRole.Viewer };
+    { ReadsLog = true };
 
     private static IAsyncEnumerable<Output> Run(CommandContext context)
     {

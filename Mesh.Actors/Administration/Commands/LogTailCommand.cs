@@ -13,7 +13,7 @@ internal static class LogTailCommand
         "Prints this node's new log lines until you press Ctrl+C.",
         LogFilterArguments.All,
         context => Run(context, context.Cancellation))
-    { Role = PbmRole.Viewer, Streams = true };
+    { ReadsLog = true, Streams = true };
 
     private static async IAsyncEnumerable<Output> Run(
         CommandContext context, [EnumeratorCancellation] CancellationToken cancellation)

@@ -4,7 +4,7 @@ using Mesh.Inspection.Protocol;
 namespace Mesh.Administration;
 
 /// <summary>Authorizes and audits the commands of a session.</summary>
-/// <remarks>Commands that viewers may run change nothing, and are not audited.</remarks>
+/// <remarks>Commands that viewers may run, or that read the log, change nothing, and are not audited.</remarks>
 internal sealed class CommandAuthorization(Audit audit, PbmPeer peer, PbmVerdict verdict)
 {
     private AuditedAction? _action;
@@ -16,7 +16,7 @@ internal sealed class CommandAuthorization(Audit audit, PbmPeer peer, PbmVerdict
     /// <exception cref="CommandFailedException">The command must not run.</exception>
     public void Authorize(CommandDefinition command, CommandRequest request)
     {
-        if (command.Role <= PbmRole.Viewer && verdict.Role >= command.Role)
+        if ((command.Role <= PbmRole.Viewer || command.ReadsLog) && verdict.Role >= command.Role)
         {
             return;
         }

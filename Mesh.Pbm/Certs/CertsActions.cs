@@ -27,8 +27,8 @@ internal sealed class CertsActions(Terminal terminal, TimeProvider clock)
     {
         foreach (var name in names)
         {
-            var subject = new CertificateSubject(name, roles.IsEmpty ? [Roles.Node] : roles);
-            var (files, until, isNew) = supply.Issue(subject, hosts, Now, TimeSpan.FromDays(days));
+            var (subject, subjectHosts) = supply.Complete(name, roles, hosts);
+            var (files, until, isNew) = supply.Issue(subject, subjectHosts, Now, TimeSpan.FromDays(days));
             Say(isNew
                 ? $"Issued {files.Certificate} and {Path.GetFileName(files.Key)} for {subject}, valid until {Day(until)}"
                 : $"Kept {files.Certificate} for {subject}, which is valid until {Day(until)}");
@@ -49,7 +49,7 @@ internal sealed class CertsActions(Terminal terminal, TimeProvider clock)
         folder.Rotate(Now, TimeSpan.FromDays(days));
         Say("ca.pem now contains the new and the old authority. Complete each of these steps on all nodes before you start the next:");
         Say("  1. Copy ca.pem to all nodes. Running nodes reload it within mesh.tls.reload, or immediately on SIGHUP.");
-        Say($"  2. Reissue and distribute all certificates (with --role for users): pbm certs node NAME... -d {folder.Directory}");
+        Say($"  2. Reissue and distribute all certificates: pbm certs node NAME... -d {folder.Directory}");
         Say("     The data plane and the control plane use the new certificates without a restart.");
         Say($"  3. Run pbm certs rotate --finish -d {folder.Directory}, and copy ca.pem to all nodes again.");
         return ExitCode.Done;

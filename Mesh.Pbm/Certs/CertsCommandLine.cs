@@ -40,13 +40,14 @@ internal static class CertsCommandLine
         };
         var roles = new Option<string[]>("--role")
         {
-            Description =
-                "The role: node (default), operator or viewer for pbm users, or a role from mesh.node.roles. You can repeat this option.",
+            Description = "The role: node, operator or viewer for pbm users, or a role from mesh.node.roles. You can repeat this option. "
+                + "By default, a renewal keeps the roles, and a first certificate has the role node.",
             HelpName = "ROLE",
         };
         var hosts = new Option<string[]>("--host")
         {
-            Description = "An additional DNS name or IP address for the certificate. You can repeat this option.",
+            Description = "An additional DNS name or IP address for the certificate. You can repeat this option. "
+                + "By default, a renewal keeps the hosts.",
             HelpName = "HOST",
         };
         var to = new Option<string?>("--to")

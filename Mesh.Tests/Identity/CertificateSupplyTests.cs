@@ -83,6 +83,28 @@ public sealed class CertificateSupplyTests : IDisposable
     }
 
     [Fact]
+    public void Complete_RenewalWithoutOptions_KeepsRolesAndHosts()
+    {
+        _folder.Issue(new("anna", [Roles.Viewer]), ["*.a.example", "10.0.0.1"], Start, Lifetime);
+
+        var (subject, hosts) = _supply.Complete("anna", roles: [], hosts: []);
+
+        Assert.Equal("anna (viewer) *.a.example 10.0.0.1", $"{subject} {string.Join(' ', hosts)}");
+        Assert.Equal("anna (operator)", $"{_supply.Complete("anna", [Roles.Operator], hosts: []).Subject}");
+        Assert.Equal("ben (node)", $"{_supply.Complete("ben", roles: [], hosts: []).Subject}");
+    }
+
+    [Fact]
+    public void Complete_ExistingCertificateIsDamaged_AsksForTheRoles()
+    {
+        File.WriteAllText(Path.Combine(_folder.Directory, "anna.pem"), "nothing");
+
+        var refusal = Assert.Throws<InvalidOperationException>(() => _supply.Complete("anna", roles: [], hosts: []));
+
+        Assert.Contains("--role", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void OtherRolesMakeAnotherCertificate()
     {
         Supply(Start);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Mesh.Identity;
@@ -16,6 +17,24 @@ namespace Mesh.Identity;
 /// </param>
 internal sealed record CertificateSupply(CertificateFolder From, string To, TimeSpan? Keep)
 {
+    /// <summary>Completes a request with the roles and hosts of the certificate that it renews. A first certificate is for a node.</summary>
+    /// <param name="name">The name of the node or the user.</param>
+    /// <param name="roles">The roles that were requested; empty to keep the existing roles.</param>
+    /// <param name="hosts">The hosts that were requested; empty to keep the existing hosts.</param>
+    /// <exception cref="InvalidOperationException">No role was requested, and the existing certificate does not show its roles.</exception>
+    public (CertificateSubject Subject, ImmutableArray<string> Hosts) Complete(string name, ImmutableArray<string> roles, ImmutableArray<string> hosts)
+    {
+        var files = new[] { From.Directory, To }.Select(directory => TlsFiles.In(directory, name).Certificate).Where(File.Exists).ToArray();
+        var existing = files.Select(FindOwn).FirstOrDefault(certificate => certificate is not null);
+        if (existing is null && files.Length > 0 && roles.IsEmpty)
+        {
+            throw new InvalidOperationException($"Cannot renew {files[0]}, because its roles cannot be read. Pass the roles with --role.");
+        }
+
+        var knownRoles = existing is null ? [Roles.Node] : CertificateSubject.Of(existing)!.Roles;
+        return (new(name, roles.IsEmpty ? knownRoles : roles), hosts.IsEmpty && existing is not null ? GetHosts(existing) : hosts);
+    }
+
     /// <summary>Ensures that the target directory contains a valid certificate and the current authorities.</summary>
     /// <returns>The certificate's files, its expiration time, and whether this call issued it.</returns>
     /// <exception cref="InvalidOperationException">The source folder does not contain an authority with its key.</exception>
@@ -46,6 +65,28 @@ internal sealed record CertificateSupply(CertificateFolder From, string To, Time
 
         return (files, until, true);
     }
+
+    /// <summary>Returns the certificate in a file that names a node or a user; null if the file has none, or is damaged.</summary>
+    private static X509Certificate2? FindOwn(string file)
+    {
+        var certificates = new X509Certificate2Collection();
+        try
+        {
+            certificates.ImportFromPemFile(file);
+        }
+        catch (CryptographicException)
+        {
+            return null;
+        }
+
+        return certificates.FirstOrDefault(certificate => CertificateSubject.Of(certificate) is not null);
+    }
+
+    private static ImmutableArray<string> GetHosts(X509Certificate2 certificate) =>
+    [
+        .. certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+            .SelectMany(names => names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(address => address.ToString()))),
+    ];
 
     private bool BringAuthorities(string file)
     {

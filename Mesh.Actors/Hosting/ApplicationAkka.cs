@@ -23,9 +23,6 @@ internal sealed class ApplicationAkka(Action<AkkaConfigurationBuilder, IServiceP
     /// <summary>The application's cluster roles, which the node has in addition to <c>mesh.node.roles</c>.</summary>
     public ImmutableArray<string> Roles => [.. Settings.GetStringList(ControlledSettings.Roles, [])];
 
-    /// <summary>The settings that select a dispatcher whose actors can see the request context of an earlier sender.</summary>
-    public IEnumerable<string> ContextSharingSettings => DispatcherCheck.FindContextSharing(MergedConfig.Create(deployment.Hocon, Settings));
-
     /// <exception cref="MeshConfigurationException">The application has set something that Mesh controls.</exception>
     public void Configure(AkkaConfigurationBuilder akka, IServiceProvider provider)
     {
@@ -39,6 +36,7 @@ internal sealed class ApplicationAkka(Action<AkkaConfigurationBuilder, IServiceP
             .. ControlledSettings.FindConflicts(before, after, AkkaConfig.Build(options, [], AnyDataPort, after)),
             .. ControlledSettings.CheckProvider(akka.ActorRefProvider.GetOrElse(ProviderSelection.Cluster.Instance)),
             .. ControlledSettings.CheckLease(options.Lease, MergedConfig.Create(deployment.Hocon, after)),
+            .. DispatcherCheck.FindContextSharing(MergedConfig.Create(deployment.Hocon, after)),
         ];
         if (!errors.IsEmpty)
         {

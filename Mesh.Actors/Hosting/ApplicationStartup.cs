@@ -38,11 +38,6 @@ internal sealed class ApplicationStartup(MeshRuntime runtime, ApplicationAkka ap
             runtime.Node.Log.ApplicationActorsOnReplica();
         }
 
-        foreach (var setting in application.ContextSharingSettings)
-        {
-            runtime.Node.Log.DispatcherSharesContexts(setting);
-        }
-
         // The host reads its timeout when it stops, and the phases are known only now.
         var (host, shutdown) = (provider.GetRequiredService<IOptions<HostOptions>>().Value, CoordinatedShutdown.Get(system));
         var needed = ApplicationDefaults.GetHostTimeout(system.Settings.Config, shutdown);

@@ -25,12 +25,4 @@ internal static partial class CoexistenceLog
         "This node runs the application's Akka.NET actors in replica mode. Cluster Singleton and Cluster Sharding need seed mode. A node "
         + "refuses those that ConfigureAkka starts, but may not see one that starts later, or deep in a hierarchy.")]
     public static partial void ApplicationActorsOnReplica(this ILogger log);
-
-    [LoggerMessage(
-        2954,
-        LogLevel.Warning,
-        "Dispatcher shares request contexts: with {Setting}, an actor handles the messages of later senders in the request context of the "
-        + "sender that has woken it. Its calls through IMesh or PipeTo can then act as another user. Remove the setting, unless no actor of "
-        + "that dispatcher calls a service.")]
-    public static partial void DispatcherSharesContexts(this ILogger log, string setting);
 }

@@ -234,17 +234,28 @@ public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.tes
     }
 
     [Theory]
-    [InlineData("shop-dispatcher.executor = channel-executor", true)]
-    [InlineData("shop-dispatcher.executor = task-executor", true)]
-    [InlineData("shop-dispatcher.type = TaskDispatcher", true)]
-    [InlineData("shop-dispatcher.executor = fork-join-executor", false)]
-    public async Task ConfigureAkka_Dispatcher_WarnsOnlyIfItSharesRequestContexts(string setting, bool sharesContexts)
+    [InlineData("shop-dispatcher.executor = channel-executor")]
+    [InlineData("shop-dispatcher.executor = task-executor")]
+    [InlineData("shop-dispatcher.type = TaskDispatcher")]
+    public async Task ConfigureAkka_DispatcherSharesRequestContexts_FailsAtStartup(string setting)
+    {
+        await using var nodes = new RealNodes();
+        using var host = nodes.CreateBuilder().AddMesh(mesh => mesh.ConfigureAkka(akka => akka.AddHocon(setting, HoconAddMode.Prepend))).Build();
+
+        var exception = await Assert.ThrowsAsync<MeshConfigurationException>(() => host.StartAsync());
+
+        Mentions.All(exception.Message, setting, "fork-join-executor");
+    }
+
+    [Fact]
+    public async Task ConfigureAkka_DispatcherWithItsOwnThreads_IsAccepted()
     {
         await using var nodes = new RealNodes();
 
-        await nodes.StartAsync(mesh => mesh.ConfigureAkka(akka => akka.AddHocon(setting, HoconAddMode.Prepend)));
+        var host = await nodes.StartAsync(mesh => mesh.ConfigureAkka(
+            akka => akka.AddHocon("shop-dispatcher.executor = fork-join-executor", HoconAddMode.Prepend)));
 
-        Assert.Equal(sharesContexts ? [true] : [], nodes.GetLog(2954).Select(line => line.Contains(setting, StringComparison.Ordinal)));
+        Assert.Equal("fork-join-executor", host.Services.GetRequiredService<ActorSystem>().Settings.Config.GetString("shop-dispatcher.executor"));
     }
 
     [Fact]

@@ -46,12 +46,19 @@ internal sealed record CommandFile(string Argument, string Text)
             }
         }
 
-        return lines is { } one ? PartsOf(one.Path).Select(part => (IReadOnlyList<CommandFile>)[.. files, new(one.Argument, part)]) : [files];
+        if (lines is not { } source)
+        {
+            return [files];
+        }
+
+        var replaces = request.Arguments.Any(argument => argument.Name == "replace");
+        return PartsOf(source.Path, replaces).Select(part => (IReadOnlyList<CommandFile>)[.. files, new(source.Argument, part)]);
     }
 
-    private static IEnumerable<string> PartsOf(string path)
+    /// <summary>A node sees one part at a time, so only the client can refuse a truncated export before its first part replaces data.</summary>
+    private static IEnumerable<string> PartsOf(string path, bool mustBeComplete)
     {
-        using var file = Open(path);
+        using var file = mustBeComplete ? Guard(path, () => CompleteExport.Open(path, StrictUtf8)) : Open(path);
         using var parts = LineParts.Of(file, path).GetEnumerator();
         while (Guard(path, parts.MoveNext))
         {

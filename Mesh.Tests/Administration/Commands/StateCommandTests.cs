@@ -145,6 +145,23 @@ public sealed class StateCommandTests : IAsyncLifetime
         Assert.Equal(WithoutVersions(all), WithoutVersions(await OutputAsync("export")));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(5)] // several parts
+    public async Task Import_ReplaceWithATruncatedExport_ChangesNothing(int keys)
+    {
+        await FillAsync();
+        var before = await OutputAsync("export");
+        var state = new string('x', 1_000_000);
+        var names = Enumerable.Range(1, keys - 1).Select(number => $"k{number}").Prepend("anna");
+        using var file = new TemporaryFile(
+            string.Concat(names.Select(name => $$$"""{"service":"account","key":"{{{name}}}","state":{"text":"{{{state}}}"}}""" + "\n")));
+
+        (await RunAsync($"import {file.Path} --replace")).AssertFailed(2, "incomplete", "Nothing was imported");
+
+        Assert.Equal(before, await OutputAsync("export"));
+    }
+
     [Fact]
     public async Task Import_FileIsNotUtf8_IsRefused()
     {

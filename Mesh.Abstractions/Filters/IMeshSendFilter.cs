@@ -16,8 +16,8 @@ public interface IMeshSendFilter : IMeshFilter
     /// then parks the message.
     /// </para>
     /// <para>
-    /// A workflow's <c>WaitForEndAsync</c> is a message with the method <c>$awaitEnd</c>. The run of a schedule is a message too, but its
-    /// refusal is only logged.
+    /// A workflow's <c>WaitForEndAsync</c> is a message with the method <c>$awaitEnd</c>. The run of a schedule is a message too. For a
+    /// schedule without a context, this method also runs once at startup.
     /// </para>
     /// </remarks>
     /// <param name="send">The operation.</param>
@@ -34,7 +34,7 @@ public interface IMeshSendFilter : IMeshFilter
     /// only if a filter implements this method. Return an empty string if all callers may share IDs.
     /// </para>
     /// <para>
-    /// It also runs for each run of a schedule, with the schedule's context. If it then returns null or throws, the prefix is
+    /// It also runs for each run of a schedule, with the schedule's context. If it then returns null, the prefix is
     /// <c>mesh:no-tenant/</c>.
     /// </para>
     /// </remarks>

@@ -1,10 +1,12 @@
+using Mesh.Configuration;
 using Mesh.Invoking;
+using Mesh.Schedules;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Hosting;
 
-/// <summary>Creates a node's filters at startup, and checks that the policies of its services exist.</summary>
+/// <summary>Creates a node's filters at startup, and checks that the policies of its services exist and its schedules can run.</summary>
 internal static class FilterCheck
 {
     /// <summary>Returns an error for each problem.</summary>
@@ -24,7 +26,15 @@ internal static class FilterCheck
             return [$"Cannot create a filter: {exception.Message}"];
         }
 
-        return await ValidatePoliciesAsync(provider).ConfigureAwait(false);
+        return [.. await ValidatePoliciesAsync(provider).ConfigureAwait(false), .. ValidateSchedules(provider)];
+    }
+
+    private static IEnumerable<string> ValidateSchedules(IServiceProvider provider)
+    {
+        var (keys, now) = (provider.GetRequiredService<RunKeys>(), provider.GetRequiredService<TimeProvider>().GetUtcNow());
+        return provider.GetRequiredService<MeshOptions>().Schedules
+            .Select(schedule => keys.FindMissingCaller(schedule.Key, schedule.Value, now))
+            .OfType<string>();
     }
 
     private static async Task<IReadOnlyList<string>> ValidatePoliciesAsync(IServiceProvider provider)

@@ -19,8 +19,8 @@ public sealed partial class MeshBuilder
     /// <remarks>
     /// <para>
     /// Each occurrence sends the call as a message to the key <c>NAME/DUE-TIME</c>. The job reads the due time from
-    /// <see cref="IMeshOperation.DueTime"/>. <see cref="IMeshSendFilter.GetJobKeyPrefix"/> can put a tenant in front of the key. Only an
-    /// incoming filter can refuse the message, and <c>[Authorize]</c> does not apply.
+    /// <see cref="IMeshOperation.DueTime"/>. <see cref="IMeshSendFilter.GetJobKeyPrefix"/> can put a tenant in front of the key. Filters
+    /// can refuse the message, but <c>[Authorize]</c> does not apply.
     /// </para>
     /// <para>
     /// A changed schedule takes effect when the last node with the old definition has left. An invalid expression, time zone or call fails

@@ -193,19 +193,29 @@ internal sealed class ScheduleService(
     private ScheduleState Start(DateTimeOffset dueTime, string? manualId)
     {
         var definition = state.Value.Definition!;
-        var (runKey, filterError) = runKeys.Choose(Name, definition, dueTime, manualId);
+        var runKey = ChooseRunKey(definition, dueTime, manualId);
         commit.Send(definition.CreateMessage(runKey, dueTime));
-        if (filterError is not null)
-        {
-            commit.OnCommitted(() => schedules.Node.ThrottledLog.Of(Name).ScheduledRunNotAdmitted(Name, definition.Service, runKey, filterError));
-        }
-
         if (!schedules.GetView().Members.Any(member => member.Services.Contains(definition.Service)))
         {
             commit.OnCommitted(() => schedules.Node.ThrottledLog.Of(Name).ScheduledServiceNotOffered(Name, definition.Service));
         }
 
         return ScheduleRules.Start(state.Value, runKey, dueTime, _now);
+    }
+
+    /// <summary>If a send filter throws, a trigger is refused. An occurrence fails, so that its reminder is retried.</summary>
+    private string ChooseRunKey(ScheduleDefinition definition, DateTimeOffset dueTime, string? manualId)
+    {
+        try
+        {
+            return runKeys.Choose(Name, definition, dueTime, manualId);
+        }
+        catch (Exception exception) // filters may throw anything
+        {
+            var message = $"Cannot start a run of the schedule '{Name}', because a send filter has failed. Correct the filter, or the "
+                + $"schedule's context. Cause: {exception.ReadMessage()}";
+            throw manualId is null ? new InvalidOperationException(message, exception) : MeshException.Forbidden(message);
+        }
     }
 
     /// <summary>Holds a due occurrence that no member defines. Its nodes may be restarting, or may be about to declare a new definition.</summary>

@@ -57,13 +57,6 @@ internal static partial class ScheduleLog
     public static partial void ScheduleCorrected(this ILogger log, string schedule, DateTimeOffset storedTime, DateTimeOffset dueTime);
 
     [LoggerMessage(
-        2910,
-        LogLevel.Warning,
-        "Scheduled run not admitted: a send filter has failed for the schedule '{Schedule}'. The run starts anyway, with the key '{Key}' of "
-        + "{Service}. Give the schedule a caller with WithContext, and let GetJobKeyPrefix return the caller's tenant. Cause: {Why}")]
-    public static partial void ScheduledRunNotAdmitted(this ILogger log, string schedule, string service, string key, string why);
-
-    [LoggerMessage(
         2911,
         LogLevel.Warning,
         "Ambiguous cron expression: {Owner} has \"{Expression}\", and runs next at {Occurrences}. {Why}")]

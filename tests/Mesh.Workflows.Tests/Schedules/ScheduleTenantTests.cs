@@ -8,10 +8,11 @@ namespace Mesh.Workflows.Tests.Cron;
 public sealed class ScheduleTenantTests(ITestOutputHelper output) : ScheduleTest(output)
 {
     private const string Due = "2030-01-01T01:00:00Z";
-    private const string NotAdmitted = "Scheduled run not admitted";
 
     private static readonly Caller Acme = new("acme");
     private static readonly Caller Application = new("", HasAllTenants: true);
+
+    private readonly RefusingFilter _refusingFilter = new();
 
     [MeshService("report")]
     public interface IReport : IWorkflow<string, string>;
@@ -30,15 +31,22 @@ public sealed class ScheduleTenantTests(ITestOutputHelper output) : ScheduleTest
         Assert.StartsWith("acme/report/2030-", key, StringComparison.Ordinal);
         Assert.Equal("db-acme", await ReadAsync(Acme, key));
         Assert.Equal("forbidden", await ReadAsync(new("report"), key));
-        Assert.Empty(FindLines(NotAdmitted));
     }
 
-    [Theory]
-    [InlineData(false, 1)]
-    [InlineData(true, 0)]
-    public async Task Run_WithoutATenant_RunsAndBelongsToNoTenant(bool hasAllTenants, int warnings)
+    [Fact]
+    public async Task Startup_FilterRefusesAScheduleWithoutACaller_FailsWithTheRemedy()
     {
-        await StartAsync(mesh => AddReport(mesh.AddFilter<TenantFilter>(), hasAllTenants ? Application : null));
+        var error = await Assert.ThrowsAsync<MeshConfigurationException>(
+            () => StartAsync(mesh => AddReport(mesh.AddFilter<TenantFilter>(), caller: null)));
+
+        Assert.Contains("The schedule 'report' has no caller", error.Message, StringComparison.Ordinal);
+        Assert.Contains("WithContext", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Run_ForAllTenants_RunsAndBelongsToNoTenant()
+    {
+        await StartAsync(mesh => AddReport(mesh.AddFilter<TenantFilter>(), Application));
 
         await AdvanceAsync(1);
 
@@ -46,7 +54,6 @@ public sealed class ScheduleTenantTests(ITestOutputHelper output) : ScheduleTest
         Assert.Equal($"mesh:no-tenant/report/{Due}", key);
         Assert.Equal("db-mesh:no-tenant", await ReadAsync(Application, key));
         Assert.Equal("forbidden", await ReadAsync(new("report"), key));
-        Assert.Equal(warnings, FindLines(NotAdmitted).Length);
     }
 
     [Fact]
@@ -57,45 +64,50 @@ public sealed class ScheduleTenantTests(ITestOutputHelper output) : ScheduleTest
             AddChores(mesh).AddContext<Tenants.Caller>().AddFilter<Tenants.TenantFilter>();
             Add("acme", new("acme", "anna"));
             Add("all", Tenants.Caller.Application);
-            Add("none", caller: null);
             Add("one", new("acme", "anna"));
 
-            void Add(string name, Tenants.Caller? caller) => mesh.AddSchedule<IChores>(
-                name, Hourly, "UTC", chores => chores.Sweep(name), caller is null ? null : options => options.WithContext(caller));
+            void Add(string name, Tenants.Caller caller) => mesh.AddSchedule<IChores>(
+                name, Hourly, "UTC", chores => chores.Sweep(name), options => options.WithContext(caller));
         });
 
         await AdvanceAsync(1);
 
         Assert.Equal(
-            [$"acme/{Due}", $"mesh:no-tenant/all/{Due}", $"mesh:no-tenant/none/{Due}", $"acme/one/{Due}"],
+            [$"acme/{Due}", $"mesh:no-tenant/all/{Due}", $"acme/one/{Due}"],
             (await Cluster.Background.ListSchedulesAsync()).Select(schedule => schedule.LastRunKey));
-        Assert.Equal(["acme 01T01:00", "all 01T01:00", "none 01T01:00", "one 01T01:00"], Runs.Order(StringComparer.Ordinal));
+        Assert.Equal(["acme 01T01:00", "all 01T01:00", "one 01T01:00"], Runs.Order(StringComparer.Ordinal));
     }
 
     [Fact]
-    public async Task Run_RefusedByAFilterWithoutPrefixes_KeepsItsKeyAndIsReported()
+    public async Task Run_RefusedByASendFilter_WaitsUntilTheFilterAcceptsIt()
     {
         await StartAsync(mesh => Sweep(Hourly)(mesh.AddFilter<RefusingFilter>()));
+        _refusingFilter.Refuses = true;
 
+        var refusal = await Assert.ThrowsAsync<MeshException>(async () => await Cluster.TriggerAsync("sweep"));
         await AdvanceAsync(1);
 
-        Assert.Equal($"sweep/{Due}", (await GetScheduleAsync()).LastRunKey);
-        Assert.Single(Runs);
-        Assert.Contains($"Refused sweep/{Due}.", Assert.Single(FindLines(NotAdmitted)), StringComparison.Ordinal);
+        Assert.Equal("forbidden", refusal.Code);
+        Assert.Empty(Runs);
+        Assert.NotEmpty(FindLines($"Refused sweep/{Due}."));
+
+        _refusingFilter.Refuses = false;
+        await AdvanceAsync(0.1);
+
+        Assert.Equal(["hall 01T01:00"], Runs);
     }
 
     [Theory]
-    [InlineData(0, "")]
-    [InlineData(2_000, "mesh:no-tenant/")]
-    public async Task Run_WithAnEmptyOrInvalidPrefix_StillRuns(int length, string expected)
+    [InlineData(0, $"sweep/{Due}")]
+    [InlineData(2_000, null)]
+    public async Task Run_WithAnEmptyOrInvalidPrefix_StartsOnlyWithAValidKey(int length, string? expected)
     {
         await StartAsync(mesh => AddChores(mesh).AddFilter<BranchPrefixFilter>().AddSchedule<IChores>(
             "sweep", Hourly, "UTC", chores => chores.Sweep("hall"), options => options.WithContext(new Branch(new('x', length)))));
 
         await AdvanceAsync(1);
 
-        Assert.Equal($"{expected}sweep/{Due}", (await GetScheduleAsync()).LastRunKey);
-        Assert.Single(Runs);
+        Assert.Equal((expected, expected is null ? 0 : 1), ((await GetScheduleAsync()).LastRunKey, Runs.Length));
     }
 
     /// <summary>A node without the filter chooses the same keys as release 1.7.</summary>
@@ -131,7 +143,8 @@ public sealed class ScheduleTenantTests(ITestOutputHelper output) : ScheduleTest
         }
     }
 
-    protected override void AddServices(IServiceCollection services) => services.AddScoped<CurrentTenant>().AddScoped<TenantDatabase>();
+    protected override void AddServices(IServiceCollection services) =>
+        services.AddScoped<CurrentTenant>().AddScoped<TenantDatabase>().AddSingleton(_refusingFilter);
 
     private static void AddReport(MeshBuilder mesh, Caller? caller) => mesh
         .AddContext<Caller>()
@@ -154,9 +167,17 @@ public sealed class ScheduleTenantTests(ITestOutputHelper output) : ScheduleTest
 
     public sealed class RefusingFilter : IMeshSendFilter
     {
+        public bool Refuses { get; set; }
+
         public ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next) => next(call);
 
-        public void OnSend(MeshSend send) => throw MeshException.Forbidden($"Refused {send.Key}.");
+        public void OnSend(MeshSend send)
+        {
+            if (Refuses)
+            {
+                throw MeshException.Forbidden($"Refused {send.Key}.");
+            }
+        }
     }
 
     public sealed class BranchPrefixFilter(IMeshContext<Branch> branch) : IMeshSendFilter

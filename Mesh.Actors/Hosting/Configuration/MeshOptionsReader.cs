@@ -3,7 +3,6 @@ using System.Net;
 using Akka.Configuration;
 using Mesh.Administration;
 using Mesh.Hosting;
-using Mesh.MailDelivery;
 using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Upstreams;

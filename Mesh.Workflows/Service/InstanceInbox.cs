@@ -82,6 +82,12 @@ internal readonly struct InstanceInbox(WorkflowEngine engine, string key, Instan
         {
             instance = store.CreateRun(input);
         }
+        else if (instance.EndedAt is not null && !HasWaitingSender(method, request))
+        {
+            // The sender would never see a refusal, and no retry could succeed.
+            ReportDropped(method);
+            return;
+        }
         else if (delivery.Restart != WorkflowRestart.Never && HasWaitingSender(method, request))
         {
             life.ThrowIfBeingCancelled();

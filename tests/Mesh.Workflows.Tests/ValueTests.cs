@@ -90,7 +90,7 @@ public sealed class ValueTests(ITestOutputHelper output) : WorkflowTest(output)
     }
 
     [Fact]
-    public async Task Signal_SentAsAMessageAfterTheEnd_IsParkedAndACallIsRefused()
+    public async Task Signal_SentAsAMessageAfterTheEnd_IsDroppedAndACallIsRefused()
     {
         await StartClusterAsync(async run =>
         {
@@ -107,8 +107,8 @@ public sealed class ValueTests(ITestOutputHelper output) : WorkflowTest(output)
         await Cluster.Get<IJob>("sender").StartAsync("late");
 
         Assert.Equal("already-ended", (await Cluster.RunToEnd(Cluster.Get<IJob>("sender"))).Error?.Code);
-        await Cluster.AdvanceAsync(TimeSpan.FromHours(1));
-        Assert.True(Assert.Single(Cluster.Database.Tables.AllMail) is ({ Key: Key }, { IsParked: true, Due: null }));
+        Assert.Empty(Cluster.Database.Tables.AllMail);
+        Assert.True(IsLogged("Signal dropped", "'pay'", "'42'"));
     }
 
     internal sealed record Charge(int Cents);

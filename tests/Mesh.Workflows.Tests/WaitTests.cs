@@ -77,7 +77,7 @@ public sealed class WaitTests(ITestOutputHelper output) : WorkflowTest(output)
         await AssertRefusedAsync("bad-arguments", () => Job.StartAsync(null!));
         await Job.StartAsync("input");
         await AssertRefusedAsync("already-ended", () => Job.Pay(new(1)));
-        await AssertRefusedAsync("already-ended", () => Job.OnDelivered(new("a late event")));
+        await Job.OnDelivered(new("an event, which is dropped"));
         await Job.CancelAsync();
         Assert.Equal("input", await Job.GetResultAsync());
     }

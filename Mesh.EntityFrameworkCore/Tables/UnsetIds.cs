@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Mesh.Capabilities;
+using Mesh.Contracts;
 using Mesh.Storage;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
@@ -28,7 +29,7 @@ internal sealed partial class UnsetIds
     /// <exception cref="InvalidOperationException">The call has an unset ID, and the context has an added row without a key.</exception>
     public void ThrowIfInSend(DbContext context, DurableKey to, StoredCall call)
     {
-        if (_scanned == context.ContextId || !AppearIn(to.Key, Encoding.UTF8.GetString(call.Arguments)))
+        if (_scanned == context.ContextId || !AppearIn(IsOwn(to.Key) ? "" : to.Key, Encoding.UTF8.GetString(call.Arguments)))
         {
             return;
         }
@@ -47,6 +48,10 @@ internal sealed partial class UnsetIds
         context.SavedChanges -= OnSaved;
         context.SavedChanges += OnSaved;
     }
+
+    /// <summary>The key of the running method, such as the product "tea-0", comes from its caller. A topic's key begins with the topic.</summary>
+    private static bool IsOwn(string key) =>
+        RunningCall.Own?.Key is { } own && (key == own || key.EndsWith($"/{own}", StringComparison.Ordinal));
 
     private static bool LacksKey(EntityEntry entry) => entry.State == EntityState.Added && entry.Properties.Any(property => property.IsTemporary);
 

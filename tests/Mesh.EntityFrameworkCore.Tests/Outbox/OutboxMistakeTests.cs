@@ -128,6 +128,25 @@ public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<
     }
 
     [PostgresFact]
+    public async Task Send_OwnKeyEndsWithZero_IsAccepted()
+    {
+        await using var stock = await StockCluster.StartAsync(await postgres.CreateDatabaseAsync());
+        var key = stock.Scripts.Add(
+            run =>
+            {
+                run.Db.Add(new Line { Key = run.Key });
+                run.Messages.To<IMisspelled>(run.Key).Send(journal => journal.Add("1"));
+                run.Db.Messages().Publish(run.Key, new OrderPlaced("tea"));
+                return Task.CompletedTask;
+            },
+            "tea-0");
+
+        await stock.Get(key).Change();
+
+        Assert.Equal(1, await stock.QueryAsync<long>("select count(*) from runtime.mesh_message where key = 'tea-0'"));
+    }
+
+    [PostgresFact]
     public async Task Send_ManyMessagesHaveAnIntendedZero_ScansTheContextOnce()
     {
         await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());

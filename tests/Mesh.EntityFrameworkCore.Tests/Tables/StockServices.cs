@@ -88,9 +88,10 @@ public sealed class Scripts
     private readonly ConcurrentDictionary<string, int> _attempts = new();
 
     /// <summary>Returns a new key whose methods run the script.</summary>
-    public string Add(Func<Run, Task> script)
+    public string Add(Func<Run, Task> script) => Add(script, Guid.NewGuid().ToString("N"));
+
+    public string Add(Func<Run, Task> script, string key)
     {
-        var key = Guid.NewGuid().ToString("N");
         _scripts[key] = script;
         return key;
     }

@@ -71,7 +71,7 @@ public sealed class UserFacingNode : IAsyncLifetime
         _app = builder.Build();
         _app.Use(AuthenticateAsync);
         _app.MapMesh();
-        _app.MapMeshServices("/api").AllowAnonymous().WithUser().WithTopics(typeof(Orders));
+        _app.MapMeshServices("/api").AllowAnonymous().WithUser().WithTopics(typeof(Orders), typeof(Touched));
         await Task.Run(() => _app.StartAsync()).WaitAsync(Patience);
         await _app.Services.GetRequiredService<IMeshState>().WaitUntilReadyAsync().WaitAsync(Patience);
         Http.BaseAddress = new(Url);

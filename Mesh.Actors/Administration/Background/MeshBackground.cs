@@ -137,7 +137,8 @@ internal sealed class MeshBackground(
         {
             throw new InvalidOperationException(
                 $"Cannot use IMeshBackground.{operation} in the stateful service '{call.Service}': the change would stay even if the method "
-                + "fails. Enqueue a job of a stateless service with IMessages, and make the change in that job.");
+                + "fails. Enqueue a job of a stateless service with IMessages, and make the change in that job. If the change must "
+                + "survive a failure of the method, call a stateless service that makes it.");
         }
 
         if (CallersTransaction.IsVisible() || OpenTransactions.Exist)

@@ -33,6 +33,18 @@ internal static class InitialValues
     /// <summary>Whether JSON leaves a member out if it has the default of its type.</summary>
     public static bool MayBeLeftOut(JsonPropertyInfo member) => IsConditional(member) && member.ShouldSerialize != Always;
 
+    /// <summary>Whether this build itself can write JSON without a member, because of a condition or of a resolver's predicate.</summary>
+    public static bool CanBeOmitted(JsonPropertyInfo member)
+    {
+        if (!IsConditional(member))
+        {
+            return member.ShouldSerialize is not null && ConditionOf(member) is null;
+        }
+
+        var omitsOnlyNull = (ConditionOf(member) ?? member.Options.DefaultIgnoreCondition) == JsonIgnoreCondition.WhenWritingNull;
+        return MayBeLeftOut(member) && (!omitsOnlyNull || DefaultOf(member.PropertyType) is null);
+    }
+
     /// <summary>Creates an object as deserializing empty JSON would; null if its constructor rejects default arguments.</summary>
     public static object? Create(JsonTypeInfo type)
     {

@@ -27,9 +27,9 @@ internal static class KeyComponents
     {
         // Capabilities
         services.AddSingleton<ActiveIndexes>();
-        services.AddSingleton<StoredValueCheck>();
+        services.AddSingleton<EntryKeyCheck>();
         services.AddSingleton<FailingReminders>();
-        services.AddSingleton(provider => new StateWarnings(GetNode(provider), bindView(provider)));
+        services.AddSingleton<StateWarnings>();
         services.AddSingleton(CreateOutboxSettings);
 
         // Persistence

@@ -66,6 +66,7 @@ public static class MeshHosting
     internal static IServiceCollection AddProcess(this IServiceCollection services)
     {
         ExitCodeOnFault.Register();
+        StoredDataCommand.AddIfRequested(services);
         return services
             .AddSingleton<PortGuard>()
             .AddSingleton<HeldPorts>()
@@ -103,7 +104,8 @@ public static class MeshHosting
         }
 
         var options = (read! with { State = builder.State ?? read.State, Json = builder.Json, HasApplicationActors = builder.AkkaCallbacks is not null })
-            .WithServices(builder.Services).WithTopics(builder.Typed).WithTransientTopics(builder).WithSchedules(builder).WithStore();
+            .WithServices(builder.Services).WithCollections(builder.Typed)
+            .WithTopics(builder.Typed).WithTransientTopics(builder).WithSchedules(builder).WithStore();
 
         ImmutableArray<string> unfit =
         [
@@ -210,6 +212,11 @@ public static class MeshHosting
         builder.Calls.AddTo(services, options.Json);
         services.AddTypedServices(builder.Typed, options, builder.Features);
         services.AddStatefulKeys(builder.Postgres);
+        services.AddSingleton(provider => new StoredDataCheck(
+            options,
+            builder.Typed,
+            builder.Calls.CreateContextTypes(options.Json),
+            (builder.Postgres ?? new()).ApplyTo(options.State, provider).Provider));
         services.AddNodeSending(builder);
         services.AddSchedules(options, builder.RunsSchedules);
         services.AddListeners();

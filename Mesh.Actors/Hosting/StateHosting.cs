@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Mesh.Administration;
 using Mesh.Capabilities;
 using Mesh.Configuration;
@@ -21,6 +22,17 @@ internal static class StateHosting
 {
     /// <summary>How long to wait for a key that was notified of its mail. A key that takes longer continues its work.</summary>
     private static readonly TimeSpan NotifyDeadline = TimeSpan.FromSeconds(2);
+
+    /// <summary>Adds the value types of the services' collections.</summary>
+    internal static MeshOptions WithCollections(this MeshOptions options, IEnumerable<ServiceClass> services) => options with
+    {
+        EntryTypes = services.ToImmutableDictionary(
+            service => service.Contract.Name,
+            service => CollectionParameter.FindAll(service.Parameters)
+                .OrderBy(collection => collection.Name, StringComparer.Ordinal)
+                .Select(collection => collection.ValueType)
+                .ToArray()),
+    };
 
     /// <summary>Returns the options of a node whose typed services keep their state in its store, if it has one.</summary>
     internal static MeshOptions WithStore(this MeshOptions options)

@@ -51,8 +51,7 @@ internal static class TypedServiceHosting
             var runtime = provider.GetRequiredService<MeshRuntime>();
             var connection = provider.GetRequiredService<StoreConnection>();
             var subscribers = provider.GetRequiredService<SubscriberDirectory>();
-            var state = provider.GetRequiredService<StateWarnings>();
-            var storedValues = provider.GetRequiredService<StoredValueCheck>();
+            var entryKeys = provider.GetRequiredService<EntryKeyCheck>();
             var calls = provider.GetRequiredService<CallWarnings>();
             var abandonedData = new AbandonedData(connection, subscribers, runtime.Node, () => runtime.State.View);
             return new VersionWatch(connection, abandonedData, runtime.Node, ReviewWarnings, () => runtime.State.View);
@@ -60,8 +59,7 @@ internal static class TypedServiceHosting
             void ReviewWarnings()
             {
                 calls.Review();
-                state.Review();
-                storedValues.Review();
+                entryKeys.Review();
             }
         });
     }

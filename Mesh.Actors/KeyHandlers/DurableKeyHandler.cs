@@ -16,11 +16,11 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     private readonly RequestProcessor<TState> _requests;
     private readonly ReadProcessor<TState> _reads;
 
-    public DurableKeyHandler(DurableKeyContext<TState> context, MailboxFactory mailboxes, StoredValueCheck storedValues)
+    public DurableKeyHandler(DurableKeyContext<TState> context, MailboxFactory mailboxes)
     {
         _context = context;
         _mailbox = new(context, mailboxes);
-        _requests = new(context, new(context, _mailbox, storedValues));
+        _requests = new(context, new(context, _mailbox));
         _reads = new(context);
     }
 

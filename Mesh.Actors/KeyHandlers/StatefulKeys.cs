@@ -14,14 +14,12 @@ namespace Mesh.KeyHandlers;
 internal sealed class StatefulKeys(
     DurableKeyContextFactory contexts,
     MailboxFactory mailboxes,
-    StoredValueCheck storedValues,
     NodeTopics topics,
     OutboxSettings outbox,
     KeySettings settings,
     IStateAuthority authority,
     KeyContextSupport support,
     ServiceVersions versions,
-    StateWarnings warnings,
     NodeContext node)
 {
     /// <summary>Returns the factory for the keys of a typed service.</summary>
@@ -60,7 +58,7 @@ internal sealed class StatefulKeys(
     /// <summary>Creates the handler of a stored key, without timers and hooks.</summary>
     public DurableKeyHandler<TState> CreateDurable<TState>(
         IKeyRequests requests, DurableKey key, ServedKey served, CancellationToken stopping)
-        where TState : class, new() => new(contexts.Create<TState>(requests, key, served, stopping), mailboxes, storedValues);
+        where TState : class, new() => new(contexts.Create<TState>(requests, key, served, stopping), mailboxes);
 
     private IKeyHandler CreateHandler<TState>(IKeyRequests requests, bool isDurable, Activation activation, ServedKey served)
         where TState : class, new()
@@ -79,7 +77,7 @@ internal sealed class StatefulKeys(
     private RowReader<TState>? CreateRowReader<TState>(ServiceDefinition definition, TypedService service)
         where TState : class, new() =>
         definition is { IsDurable: true, RowReads: not RowReads.Off } && authority is DatabaseAuthority database
-            ? new(definition, service, database, support, versions, warnings)
+            ? new(definition, service, database, support, versions)
             : null;
 
     private sealed class Factory<TState>(StatefulKeys keys, TypedService service, ServiceDefinition definition) : IKeyHandlerFactory

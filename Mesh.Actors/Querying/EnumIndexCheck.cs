@@ -103,7 +103,7 @@ internal sealed class EnumIndexCheck(
     {
         try
         {
-            return !member.GetValue(indexes.ReadState(key.State)).AsSpan().SequenceEqual(key.Position.Value);
+            return !member.GetValue(indexes.ReadState(key.State, member)).AsSpan().SequenceEqual(key.Position.Value);
         }
         catch (Exception exception) when (!LackOfMemory.Caused(exception)) // constructors and getters may throw anything
         {

@@ -224,7 +224,7 @@ internal sealed class IndexBuilder(
         {
             try
             {
-                return member.GetValue(indexes.ReadState(source.State));
+                return member.GetValue(indexes.ReadState(source.State, member));
             }
             catch (Exception exception) when (!LackOfMemory.Caused(exception)) // constructors and getters may throw anything
             {

@@ -17,8 +17,7 @@ internal sealed class ServiceQueries(
     KeySettings settings,
     StoreConnection connection,
     IStateAuthority authority,
-    ActiveIndexes activeIndexes,
-    StateWarnings warnings)
+    ActiveIndexes activeIndexes)
 {
     private const int MaxPageBytes = 512 * 1024;
 
@@ -39,9 +38,12 @@ internal sealed class ServiceQueries(
     public IndexBuilder Builder { get; } = new(service, indexes, activeIndexes, connection, node.RequestClock, node.ThrottledLog);
 
     /// <summary>Returns a page or a count as JSON.</summary>
+    /// <param name="document">The query.</param>
+    /// <param name="cancellationToken">Cancels the query.</param>
+    /// <param name="includesUnreadable">Whether a page may have unreadable state. Operators need such state to repair it.</param>
     /// <exception cref="MeshException">The query is refused.</exception>
     /// <exception cref="StoreUnavailableException">The store did not answer in time.</exception>
-    public async Task<byte[]> RunAsync(QueryDocument document, CancellationToken cancellationToken)
+    public async Task<byte[]> RunAsync(QueryDocument document, CancellationToken cancellationToken, bool includesUnreadable = false)
     {
         var query = new BoundQuery(service, indexes, document);
         if (connection.Store.CollectionTablesError is { } error)
@@ -53,7 +55,8 @@ internal sealed class ServiceQueries(
         var statuses = Builder.Statuses;
         for (var step = 0; step <= MaxBuildSteps; step++)
         {
-            if (await TryRunAsync(query, document.Count, statuses, cancellationToken).ConfigureAwait(false) is { } result)
+            if (await TryRunAsync(query, document.Count, includesUnreadable, statuses, cancellationToken).ConfigureAwait(false)
+                is { } result)
             {
                 return result;
             }
@@ -108,25 +111,15 @@ internal sealed class ServiceQueries(
         json.WriteString("continuationToken", token);
     }
 
-    /// <summary>Reports the unknown members of a key's state. Queries also read keys that are never loaded.</summary>
-    private void InspectState(FoundKey key)
+    private void ThrowIfUnreadable(BoundQuery query, KeyPage page)
     {
-        if (indexes.State == typeof(NoState))
+        var usesView = query.Members.Any(member => member.IsOfView);
+        foreach (var key in page.Keys)
         {
-            return; // an operator lists a service that this node does not offer
-        }
-
-        try
-        {
-            var type = indexes.Json.GetTypeInfo(indexes.State);
-            if (UnknownMembers.AreIn(key.State, type))
+            if (indexes.FindRename(key.State, usesView) is { } rename)
             {
-                warnings.OnUnknownMembers(new(service, key.Position.Key), key.State, type);
+                throw MeshException.Refused("state-unreadable", $"Cannot read the state of key '{key.Position.Key}' in a query: {rename}");
             }
-        }
-        catch (Exception exception) when (!LackOfMemory.Caused(exception)) // converters may throw anything
-        {
-            // The caller reports state that it cannot read.
         }
     }
 
@@ -140,7 +133,8 @@ internal sealed class ServiceQueries(
     });
 
     /// <summary>Runs a query once. Returns null if an index is not complete.</summary>
-    private async Task<byte[]?> TryRunAsync(BoundQuery query, bool isCount, IReadOnlyList<IndexStatus> statuses, CancellationToken cancellationToken)
+    private async Task<byte[]?> TryRunAsync(
+        BoundQuery query, bool isCount, bool includesUnreadable, IReadOnlyList<IndexStatus> statuses, CancellationToken cancellationToken)
     {
         KeyQuery? keys;
         try
@@ -169,9 +163,9 @@ internal sealed class ServiceQueries(
 
             var maxBytes = Math.Min(MaxPageBytes, settings.MaxPayloadBytes / 2);
             var page = await connection.Store.Indexes.QueryAsync(keys, query.Limit, maxBytes, cancellationToken).ConfigureAwait(false);
-            if (page?.Keys is [var first, ..])
+            if (page is not null && !includesUnreadable)
             {
-                InspectState(first);
+                ThrowIfUnreadable(query, page);
             }
 
             return page is null ? null : Write(json => WritePage(json, query, page));
@@ -232,7 +226,7 @@ internal sealed class ServiceQueries(
         {
             try
             {
-                return member.Read(indexes.ReadState(key.State)) is DateTime { Kind: DateTimeKind.Local };
+                return member.Read(indexes.ReadState(key.State, member)) is DateTime { Kind: DateTimeKind.Local };
             }
             catch (Exception exception) when (!LackOfMemory.Caused(exception)) // constructors and getters may throw anything
             {

@@ -10,9 +10,8 @@ internal sealed class ServiceQueriesFactory(
     KeySettings settings,
     StoreConnection connection,
     IStateAuthority authority,
-    ActiveIndexes activeIndexes,
-    StateWarnings warnings)
+    ActiveIndexes activeIndexes)
 {
     public ServiceQueries Create(string service, Type state) =>
-        new(service, StateIndexes.Get(state, settings.Json), node, settings, connection, authority, activeIndexes, warnings);
+        new(service, StateIndexes.Get(state, settings.Json), node, settings, connection, authority, activeIndexes);
 }

@@ -18,6 +18,9 @@ internal sealed record NodeArguments(
     /// <summary>What to copy between the configured store and a file, in the place of running nodes; null for nothing.</summary>
     public StateTransferArguments? Transfer { get; init; }
 
+    /// <summary>Whether only to list the stored values that the services would refuse.</summary>
+    public bool CheckStoredData { get; init; }
+
     /// <summary>Maximum number of nodes in one process: their ports are ten apart, those of their gateways one.</summary>
     internal const int MaxNodes = 9;
 }

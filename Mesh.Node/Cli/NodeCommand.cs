@@ -42,7 +42,7 @@ internal static class NodeCommand
         var files = arguments.Files.IsEmpty ? [DefaultFile] : arguments.Files;
 
         // From the beginning, since SIGHUP would end the process.
-        using var reload = arguments is { Health: false, CheckConfig: false, Transfer: null }
+        using var reload = arguments is { Health: false, CheckConfig: false, CheckStoredData: false, Transfer: null }
             ? new Reload(() => ReadPlans(files, arguments.Nodes, around))
             : null;
         var (sources, faults) = ReadFiles(files);
@@ -55,6 +55,11 @@ internal static class NodeCommand
         if (faults.IsEmpty)
         {
             (plans, faults) = NodePlans.Read(arguments.Nodes, sources, around.Environment);
+        }
+
+        if (arguments.CheckStoredData)
+        {
+            return faults.IsEmpty ? await CheckStoredDataAsync(plans[0], around, extras).ConfigureAwait(false) : Refuse(faults, around);
         }
 
         if (faults.IsEmpty && arguments.Transfer is { } transfer)
@@ -110,6 +115,15 @@ internal static class NodeCommand
         return arguments.CheckConfig
             ? Report(plans, files, around)
             : await NodeGroup.RunAsync(plans, reload, around.Out, around.Error, extras).ConfigureAwait(false);
+    }
+
+    private static async Task<int> CheckStoredDataAsync(NodePlan plan, CommandEnvironment around, NodeCustomization? extras)
+    {
+        var host = new NodeHost(plan, extras);
+        await using (host.ConfigureAwait(false))
+        {
+            return await host.Services.GetRequiredService<StoredDataCheck>().RunAsync(around.Out, around.Error).ConfigureAwait(false);
+        }
     }
 
     private static async Task<ImmutableArray<string>> ServiceFaultsAsync(NodePlan plan, NodeCustomization? extras)

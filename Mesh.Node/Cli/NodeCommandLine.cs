@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Mesh.Hosting;
 using Mesh.Storage.Postgres;
 
 namespace Mesh.Node.Cli;
@@ -58,14 +59,21 @@ internal sealed class NodeCommandLine
         HelpName = "FILE",
     };
 
+    private readonly Option<bool> _checkData = new(StoredDataCheck.Option)
+    {
+        Description = "List the stored values that the services would refuse, and exit. Only reads the store.",
+    };
+
     internal NodeCommandLine(Func<NodeArguments, Task<int>> run)
     {
         _nodes.Validators.Add(NodesInRange);
         _import.Validators.Add(result => NotWith(_export, result));
         _import.Validators.Add(result => NotWith(_check, result));
+        _checkData.Validators.Add(result => NotWith(_import, result));
+        _checkData.Validators.Add(result => NotWith(_export, result));
         Root = new RootCommand("Runs one node of a Mesh cluster, or several nodes for local experiments.")
         {
-            _nodes, _files, _check, _health, _schema, _export, _import,
+            _nodes, _files, _check, _health, _schema, _export, _import, _checkData,
         };
         Root.SetAction(result => result.GetValue(_schema) ? PrintSchemaAsync(result) : run(Read(result)));
     }
@@ -79,6 +87,7 @@ internal sealed class NodeCommandLine
         result.GetResult(_health) is not null,
         result.GetValue(_health))
     {
+        CheckStoredData = result.GetValue(_checkData),
         Transfer = result.GetValue(_export) is { } export ? new(IsImport: false, export)
             : result.GetValue(_import) is { } import ? new(IsImport: true, import)
             : null,
@@ -109,7 +118,7 @@ internal sealed class NodeCommandLine
 
     private static void NotWith(Option other, OptionResult result)
     {
-        if (result.GetResult(other) is { Implicit: false })
+        if (!result.Implicit && result.GetResult(other) is { Implicit: false })
         {
             result.AddError($"{other.Name} and {result.Option.Name} cannot be used together.");
         }

@@ -20,7 +20,7 @@ public sealed class FakeStateMap<TKey, TValue> : IStateMap<TKey, TValue>
     private const string Name = "fake";
 
     private readonly ValueJson<TValue> _json;
-    private readonly StoredValueCheck _check = new(new(Name, TimeProvider.System, NullLogger.Instance));
+    private readonly EntryKeyCheck _check = new(new(Name, TimeProvider.System, NullLogger.Instance));
     private CollectionChanges _entries = CollectionChanges.AllCleared;
 
     /// <summary>Creates an empty collection.</summary>

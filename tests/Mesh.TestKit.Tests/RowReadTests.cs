@@ -98,15 +98,16 @@ public sealed class RowReadTests(ITestOutputHelper output) : ClusterTest(output)
     }
 
     [Fact]
-    public async Task Read_StateHasARenamedMember_RaisesTheAlarm()
+    public async Task Read_StateHasARenamedMember_IsRefused()
     {
         await using var cluster = await StartAsync<Pad>();
         var (store, key) = (GetOther(cluster).Services.GetRequiredService<StoreConnection>().Store, new DurableKey(Service, Key));
         var claim = await store.ClaimAsync(key, default);
         await store.CommitAsync(new() { Before = new(key, claim.Claim, 0), State = """{"content":"tea"}"""u8.ToArray() }, default);
 
-        Assert.Equal(("", "Read 1"), (await GetPad(cluster).Read(), DescribeRowReads(cluster)));
-        Assert.Contains(GetOther(cluster).State.Alarms, alarm => alarm.Kind == "state-members-unknown");
+        var refusal = await Assert.ThrowsAnyAsync<MeshException>(GetPad(cluster).Read);
+
+        Assert.Equal(("state-unreadable", "Unreadable 1"), (refusal.Code, DescribeRowReads(cluster)));
     }
 
     [Fact]

@@ -36,7 +36,8 @@ internal sealed class OperatorQueries(QueryDispatcher dispatcher, ServiceQueries
 
         queries ??= factory.Create(service, typeof(NoState));
         using var deadline = new StoreDeadline(node.RequestClock, Timeout, cancellationToken);
-        var json = await queries.RunAsync(query with { Where = ConditionText.Parse(conditions, queries.Indexes) }, deadline.OrStopped);
+        query = query with { Where = ConditionText.Parse(conditions, queries.Indexes) };
+        var json = await queries.RunAsync(query, deadline.OrStopped, includesUnreadable: true);
         return JsonElement.Parse(json, new JsonDocumentOptions { MaxDepth = StoredJson.Deep.MaxDepth + 3 });
     }
 }

@@ -16,6 +16,8 @@ internal sealed class CollectionParameter(ParameterInfo info)
 
     public Type Type => info.ParameterType;
 
+    public Type ValueType => Type.GenericTypeArguments[1];
+
     /// <summary>Returns the collections that a service and its dependencies take.</summary>
     public static IReadOnlyList<CollectionParameter> FindAll(ServiceParameters service) =>
         [.. service.All.Where(parameter => IsCollection(parameter.ParameterType)).Select(parameter => new CollectionParameter(parameter))];
@@ -47,7 +49,7 @@ internal sealed class CollectionParameter(ParameterInfo info)
             yield return $"the collection '{Name}' has keys of the type {TypeNames.Of(Type.GenericTypeArguments[0])}. Use {EntryKeys.SupportedTypes}.";
         }
 
-        foreach (var error in check.FaultsOf(Type.GenericTypeArguments[1], $"an entry of '{Name}'"))
+        foreach (var error in check.FaultsOf(ValueType, $"an entry of '{Name}'"))
         {
             yield return error;
         }

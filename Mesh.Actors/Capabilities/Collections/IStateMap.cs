@@ -65,6 +65,7 @@ public interface IStateMap<TKey, TValue>
         Entries(range, descending, limit, cancellationToken).Select(entry => entry.Value);
 
     /// <summary>Adds or replaces an entry. The value is serialized now, so later changes to the object are not stored.</summary>
+    /// <remarks>If the request has read the entry, the entry keeps the stored members that <typeparamref name="TValue"/> lacks.</remarks>
     /// <param name="key">The entry's key.</param>
     /// <param name="value">The value.</param>
     /// <exception cref="MeshException">The entry is too large, or the request has changed more than 10,000 entries or 4 MiB.</exception>

@@ -15,14 +15,18 @@ internal sealed class RequestCollections(RequestAccess access, ICommittedEntries
     private readonly Lock _lock = new();
     private readonly CollectionChanges _before = before;
     private volatile CollectionChanges _changes = before;
+    private ExtendedEntries? _extended; // null until the request has read an entry with unknown members
 
     public ICommittedEntries Committed => committed;
 
     /// <summary>The key that the collections belong to.</summary>
     public DurableKey Key { get; init; }
 
-    /// <summary>Reports entries that do not match their types.</summary>
-    public required StoredValueCheck Check { get; init; }
+    /// <summary>Reports keys that do not match their type.</summary>
+    public required EntryKeyCheck Check { get; init; }
+
+    /// <summary>Tells whether a newer version of a service is in the cluster. See <see cref="UnknownMembers.Keep"/>.</summary>
+    public Func<string, bool> HasNewerVersion { get; init; } = static _ => false;
 
     /// <summary>All uncommitted changes, including those of earlier requests.</summary>
     public CollectionChanges Changes => _changes;
@@ -48,6 +52,36 @@ internal sealed class RequestCollections(RequestAccess access, ICommittedEntries
                 $"The request has changed {writes} entries with {bytes} bytes; the maximum is {CollectionChanges.MaxWrites} entries and "
                 + $"{CollectionChanges.MaxBytes} bytes. Continue in another request, for example by sending a message to the same key.");
         });
+    }
+
+    /// <summary>Records that the request has read an entry with members that its type does not have.</summary>
+    public void OnUnknownMembersRead(string name, string key, byte[] value)
+    {
+        if (access.IsReadOnly)
+        {
+            return;
+        }
+
+        lock (_lock)
+        {
+            (_extended ??= new()).Add(name, key, value);
+        }
+    }
+
+    /// <summary>Returns the current value of an entry in which the request has read unknown members; otherwise null.</summary>
+    /// <exception cref="MeshException">The value is no longer in memory.</exception>
+    public byte[]? FindWithUnknownMembers(string name, string key)
+    {
+        lock (_lock)
+        {
+            if (_extended is null || !_extended.Contains(name, key))
+            {
+                return null;
+            }
+
+            var pending = GetPending(name);
+            return pending.Entries.TryGetValue(key, out var changed) || pending.IsCleared ? changed : _extended.Get(name, key);
+        }
     }
 
     public void Clear(string name) => Change(changes => changes.Clear(name));

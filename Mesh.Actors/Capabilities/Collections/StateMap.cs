@@ -31,12 +31,22 @@ internal sealed class StateMap<TKey, TValue>(RequestCollections collections, str
     public void Set(TKey key, TValue value)
     {
         ArgumentNullException.ThrowIfNull(value);
-        collections.Write(name, EntryKeys.ToText(key), json.Write(value, "the entry"));
+        var text = EntryKeys.ToText(key);
+        var written = json.Write(value, "the entry");
+        if (collections.FindWithUnknownMembers(name, text) is { } stored)
+        {
+            var type = JsonMembers.TypeOf(json.Type.Options, typeof(TValue));
+            written = UnknownMembers.Keep(stored, written, type, HasNewerVersion);
+        }
+
+        collections.Write(name, text, written);
     }
 
     public void Remove(TKey key) => collections.Write(name, EntryKeys.ToText(key), value: null);
 
     public void Clear() => collections.Clear(name);
+
+    private bool HasNewerVersion() => collections.HasNewerVersion(collections.Key.Service);
 
     private async ValueTask<byte[]?> FindAsync(string key, CancellationToken cancellationToken)
     {
@@ -60,9 +70,9 @@ internal sealed class StateMap<TKey, TValue>(RequestCollections collections, str
         try
         {
             var read = json.Read(value, out var isExactMatch) ?? throw new JsonException("The stored value is null.");
-            if (!isExactMatch)
+            if (!isExactMatch && StoredMembers.Check(value, json.Type))
             {
-                collections.Check.InspectEntry(collections.Key, name, json.Type, value);
+                collections.OnUnknownMembersRead(name, key, value);
             }
 
             return new(EntryKeys.Parse<TKey>(key), read);
@@ -70,9 +80,10 @@ internal sealed class StateMap<TKey, TValue>(RequestCollections collections, str
         catch (Exception exception) when (exception is JsonException or NotSupportedException or FormatException or OverflowException
             && !LackOfMemory.Caused(exception))
         {
+            var problem = StoredMembers.FindRename(value, json.Type)
+                ?? $"{exception.ReadMessage()} Restore the types that wrote the entry, or use a collection with another name.";
             throw IncompatibleStateException.ForUnreadable(
-                $"Cannot read the entry '{key}' of the collection '{name}' as {TypeNames.Of(typeof(IStateMap<TKey, TValue>))}: {exception.ReadMessage()} "
-                + "Restore the types that wrote the entry, or use a collection with another name.",
+                $"Cannot read the entry '{key}' of the collection '{name}' as {TypeNames.Of(typeof(IStateMap<TKey, TValue>))}: {problem}",
                 exception);
         }
     }

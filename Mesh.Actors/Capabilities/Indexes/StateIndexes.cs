@@ -4,6 +4,7 @@ using System.IO.Hashing;
 using System.Linq.Expressions;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using Mesh.Storage;
 using Mesh.TypedServices;
@@ -52,8 +53,27 @@ internal sealed class StateIndexes
         : ValidateMembers(state, MaxCount);
 
     /// <summary>Reads stored state. Constructors and converters may throw anything.</summary>
-    public object ReadState(byte[] json) =>
-        JsonSerializer.Deserialize(json, Json.GetTypeInfo(State)) ?? throw new JsonException("The stored state is null.");
+    /// <param name="json">The state.</param>
+    /// <param name="member">The member that the caller needs.</param>
+    public object ReadState(byte[] json, IndexedMember member) => FindRename(json, member.IsOfView) is { } rename
+        ? throw new JsonException(rename)
+        : JsonSerializer.Deserialize(json, Json.GetTypeInfo(State)) ?? throw new JsonException("The stored state is null.");
+
+    /// <summary>Returns why stored state must not be indexed or returned by a query; null if it has no renamed member.</summary>
+    /// <param name="json">The state.</param>
+    /// <param name="usesView">Whether the reader also needs the view in the state of a workflow.</param>
+    public string? FindRename(byte[] json, bool usesView)
+    {
+        if (!usesView || ViewReader.FindType(State) is not { } view)
+        {
+            return StoredMembers.FindRename(json, Json.GetTypeInfo(State));
+        }
+
+        using var document = JsonDocument.Parse(json, new() { MaxDepth = int.MaxValue });
+        return document.RootElement.TryGetProperty(QueryView.Member, out var value)
+            ? MemberComparison.CompareValue(Json.GetTypeInfo(view), JsonMarshal.GetRawUtf8Value(value).ToArray()).Rename?.Describe()
+            : null;
+    }
 
     /// <summary>Finds a member by its name in JSON, in any case.</summary>
     public IndexedMember? Find(string name) =>

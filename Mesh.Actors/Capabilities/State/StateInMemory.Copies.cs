@@ -12,8 +12,8 @@ internal sealed partial class StateInMemory<T>
     /// <summary>Why this version cannot read the state; null if the state is readable. Unreadable state is kept unchanged.</summary>
     public string? ReadError => (_current as UnreadableState)?.ToException().Message;
 
-    /// <summary>The stored JSON if it has members that <typeparamref name="T"/> does not have; otherwise null.</summary>
-    public byte[]? JsonWithUnknownMembers => _fullJson;
+    /// <summary>Whether the stored JSON has members that <typeparamref name="T"/> does not have.</summary>
+    public bool HasUnknownMembers => _fullJson is not null;
 
     /// <summary>Reads state that <see cref="ToJson"/> has written, possibly for another version of its type.</summary>
     /// <param name="key">The key.</param>
@@ -34,7 +34,7 @@ internal sealed partial class StateInMemory<T>
             return new(codec)
             {
                 _current = IsImmutable ? state : codec.Write(state), // as this version writes it, so that changes are detected
-                _fullJson = UnknownMembers.AreIn(json, codec.Type) ? json : null,
+                _fullJson = StoredMembers.Check(json, codec.Type) ? json : null,
                 _hasNewerNodes = hasNewerNodes,
             };
         }

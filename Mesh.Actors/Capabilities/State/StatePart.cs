@@ -68,12 +68,6 @@ internal sealed class StatePart
     public static StatePart? Create(JsonElement json, JsonTypeInfo type, bool isStored) =>
         JsonMembers.IsKnown(json, type) ? new(json, type, null, "", 0, isStored) : null;
 
-    /// <summary>
-    /// Whether a member can have members that this build does not know: not if it is a single value, computed, or has a converter.
-    /// </summary>
-    public static bool MayHaveParts(JsonElement value, JsonPropertyInfo member) =>
-        value.ValueKind is JsonValueKind.Object or JsonValueKind.Array && member.CustomConverter is null && JsonMembers.IsRead(member);
-
     /// <summary>Whether two parts may be the same object, judging only by their types.</summary>
     public bool IsRelatedTo(StatePart other) => Type.Type == other.Type.Type || _declared.Type == other._declared.Type
         || Type.Type.IsAssignableTo(other.Type.Type) || other.Type.Type.IsAssignableTo(Type.Type);
@@ -101,7 +95,7 @@ internal sealed class StatePart
             }
             else if (JsonMembers.Find(Type, member, ref next) is { } known)
             {
-                if (MayHaveParts(member.Value, known))
+                if (StoredMembers.MayHaveParts(member.Value, known))
                 {
                     Add(member.Value, JsonMembers.TypeOf(Type.Options, known.PropertyType), known.Name);
                 }

@@ -6,13 +6,6 @@ namespace Mesh.Capabilities;
 internal static partial class StoredValueLog
 {
     [LoggerMessage(
-        2670,
-        LogLevel.Warning,
-        "Stored value does not match its type: {Value} of key '{Key}' of '{Service}' is read with default values. {Differences} "
-        + "If a member was renamed, restore its JSON name with [JsonPropertyName]")]
-    public static partial void StoredValueMismatch(this ILogger log, string value, string key, string service, string differences);
-
-    [LoggerMessage(
         2671,
         LogLevel.Warning,
         "Stored entries have keys of another type: the collection '{Collection}' of key '{Key}' of '{Service}' has entries that no key of "

@@ -19,10 +19,13 @@ internal sealed class UnreadableState(DurableKey key, byte[] json, JsonTypeInfo 
     /// <summary>
     /// Returns the exception for a method that reads the state: a new one each time, since throwing modifies an exception.
     /// </summary>
-    public IncompatibleStateException ToException() => IncompatibleStateException.ForUnreadable(
-        $"Cannot read the stored state as {TypeNames.Of(type.Type)}: {JsonMismatch.Describe(json, type, cause)} Deploy the version that "
-        + $"wrote the state. To discard the state, assign or clear it in a method without reading it, or run \"{DropCommand}\".",
-        cause);
+    public IncompatibleStateException ToException()
+    {
+        var problem = StoredMembers.FindRename(json, type)
+            ?? $"{JsonMismatch.Describe(json, type, cause)} Deploy the version that wrote the state. To discard the state, assign or clear "
+            + $"it in a method without reading it, or run \"{DropCommand}\".";
+        return IncompatibleStateException.ForUnreadable($"Cannot read the stored state as {TypeNames.Of(type.Type)}: {problem}", cause);
+    }
 
     private string DropCommand => key.Key.Length <= MaxKeyLength ? $"pbm state drop {key.Service} {key.Key}" : "pbm state drop SERVICE KEY";
 

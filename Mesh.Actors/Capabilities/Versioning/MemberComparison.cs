@@ -7,7 +7,8 @@ namespace Mesh.Capabilities;
 /// <summary>Compares JSON that other code has written with this build's types, to detect renamed members and parameters.</summary>
 /// <remarks>
 /// An added member is only missing from the JSON, and a removed member is only unknown. A renamed member is both, in the same object. So is
-/// a release that adds one member and removes another, which is why a missing member with a default value never counts as renamed.
+/// a release that adds one member and removes another. In a call, a default value tells the two apart. State has a default for every member,
+/// so only the types of the two members decide there.
 /// </remarks>
 internal sealed class MemberComparison
 {
@@ -16,16 +17,27 @@ internal sealed class MemberComparison
     private readonly List<string> _missing = [];
     private readonly List<string> _unknown = [];
 
-    /// <summary>
-    /// Whether the JSON is an event. A subscriber may declare its own copy of an event, with nullable members that the publisher never
-    /// sends.
-    /// </summary>
-    private readonly bool _isEvent;
+    private readonly Source _source;
 
-    private MemberComparison(bool isEvent) => _isEvent = isEvent;
+    private MemberComparison(Source source) => _source = source;
+
+    private enum Source
+    {
+        /// <summary>The arguments or the context of a call, or a value that a workflow has recorded.</summary>
+        Call,
+
+        /// <summary>A subscriber may declare its own copy of an event, with nullable members that the publisher never sends.</summary>
+        Event,
+
+        /// <summary>State, an entry of a collection, or a stored reply.</summary>
+        State,
+    }
 
     private enum Need
     {
+        /// <summary>This build also writes JSON without the member, so its absence says nothing about the writer.</summary>
+        MayBeOmitted,
+
         /// <summary>The declaration says which value to use if the JSON has none.</summary>
         HasDefault,
 
@@ -45,6 +57,9 @@ internal sealed class MemberComparison
     /// <summary>Whether reading the JSON would drop a value, and leave the member that probably replaces it empty.</summary>
     public bool HasRenamedMembers { get; private set; }
 
+    /// <summary>The first unknown member whose value a missing member could hold; null if there is none.</summary>
+    public MemberRename? Rename { get; private set; }
+
     /// <summary>Whether a required member is missing, even if no member is unknown.</summary>
     public bool LacksRequiredMembers { get; private set; }
 
@@ -54,7 +69,7 @@ internal sealed class MemberComparison
     /// <summary>Compares the arguments of a call with the parameters of a method. JSON that is not an object has no differences.</summary>
     public static MemberComparison CompareArguments(ContractMethod method, ReadOnlyMemory<byte> json)
     {
-        var comparison = new MemberComparison(isEvent: method.On is not null);
+        var comparison = new MemberComparison(method.On is null ? Source.Call : Source.Event);
         using var document = TryParse(json, method.Json);
         if (document?.RootElement.ValueKind == JsonValueKind.Object)
         {
@@ -66,17 +81,20 @@ internal sealed class MemberComparison
     }
 
     /// <summary>Compares an event with a subscriber's type.</summary>
-    public static MemberComparison CompareEvent(JsonTypeInfo type, ReadOnlyMemory<byte> json) => CompareRoot(type, json, isEvent: true);
+    public static MemberComparison CompareEvent(JsonTypeInfo type, ReadOnlyMemory<byte> json) => CompareRoot(type, json, Source.Event);
 
-    /// <summary>Compares a stored value with the type that reads it.</summary>
-    public static MemberComparison CompareValue(JsonTypeInfo type, ReadOnlyMemory<byte> json) => CompareRoot(type, json, isEvent: false);
+    /// <summary>Compares a context value, or a value that a workflow has recorded, with the type that reads it.</summary>
+    public static MemberComparison CompareValue(JsonTypeInfo type, ReadOnlyMemory<byte> json) => CompareRoot(type, json, Source.Call);
+
+    /// <summary>Compares state, an entry or a stored reply with the type that reads it.</summary>
+    public static MemberComparison CompareState(JsonTypeInfo type, ReadOnlyMemory<byte> json) => CompareRoot(type, json, Source.State);
 
     /// <summary>Lists the missing and the unknown members, in two sentences.</summary>
     public override string ToString() => $"Missing: {Join(_missing)}. Unknown: {Join(_unknown)}.";
 
-    private static MemberComparison CompareRoot(JsonTypeInfo type, ReadOnlyMemory<byte> json, bool isEvent)
+    private static MemberComparison CompareRoot(JsonTypeInfo type, ReadOnlyMemory<byte> json, Source source)
     {
-        var comparison = new MemberComparison(isEvent);
+        var comparison = new MemberComparison(source);
         using var document = TryParse(json, type.Options);
         if (document is not null)
         {
@@ -131,7 +149,12 @@ internal sealed class MemberComparison
             return Need.Required;
         }
 
-        if (property.AssociatedParameter is { HasDefaultValue: true } || InitialValues.MayBeLeftOut(property))
+        if (InitialValues.CanBeOmitted(property))
+        {
+            return Need.MayBeOmitted;
+        }
+
+        if (property.AssociatedParameter is { HasDefaultValue: true })
         {
             return Need.HasDefault;
         }
@@ -239,15 +262,30 @@ internal sealed class MemberComparison
 
         LacksRequiredMembers |= lacksRequired;
         HasReplacedMembers |= isReplaced;
-        HasRenamedMembers = HasRenamedMembers || (isReplaced && (lacksRequired || MatchesByType(missing, unknown)));
+        Rename ??= FindRename(missing, unknown, path);
+        HasRenamedMembers |= Rename is not null || (isReplaced && lacksRequired && _source != Source.State);
         missing.ForEach(member => AddName(_missing, path, member.Name));
         unknown.ForEach(property => AddName(_unknown, path, property.Name));
     }
 
-    private bool MatchesByType(List<Member> missing, List<JsonProperty> unknown) =>
-        missing.Exists(member => MayBeRenamed(member) && unknown.Exists(property => CanRead(property.Value, member.Type)));
+    private MemberRename? FindRename(List<Member> missing, List<JsonProperty> unknown, string path)
+    {
+        var renames =
+            from member in missing
+            where MayBeRenamed(member)
+            from property in unknown
+            where CanRead(property.Value, member.Type)
+            select new MemberRename(property.Name, Combine(path, property.Name), Combine(path, member.Name));
+        return renames.FirstOrDefault();
+    }
 
-    private bool MayBeRenamed(Member member) => member.Need == Need.MayBeAbsent || (member.Need == Need.Nullable && !_isEvent);
+    private bool MayBeRenamed(Member member) => member.Need switch
+    {
+        Need.MayBeOmitted => false,
+        Need.HasDefault => _source == Source.State,
+        Need.Nullable => _source != Source.Event,
+        _ => true,
+    };
 
     /// <param name="Name">The name in JSON.</param>
     /// <param name="Type">Null if the member has its own converter, or is not read.</param>

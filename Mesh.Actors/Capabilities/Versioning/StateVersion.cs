@@ -8,7 +8,7 @@ using Mesh.TypedServices;
 namespace Mesh.Capabilities;
 
 /// <summary>
-/// Identifies a version of a state type, and tells which of two versions may be newer. Each node publishes its version in a role, so that a
+/// Identifies a version of a service's stored types, and tells which of two versions may be newer. Each node publishes its version in a role, so that a
 /// node can tell whether another node needs the members that it does not know.
 /// </summary>
 /// <param name="Built">When the type's assembly was built, in minutes since 1970; 0 if that is not known.</param>
@@ -18,19 +18,24 @@ internal readonly record struct StateVersion(long Built, uint Members)
     /// <summary>Returns the version of a type in this process.</summary>
     /// <param name="state">The type.</param>
     /// <param name="json">The JSON options for the state; null for the default.</param>
-    public static StateVersion Compute(Type state, JsonSerializerOptions? json = null)
+    /// <param name="entries">The value types of the service's collections; null for none.</param>
+    public static StateVersion Compute(Type state, JsonSerializerOptions? json = null, IEnumerable<Type>? entries = null)
     {
+        Type[] types = [state, .. entries ?? []];
         var (names, visited) = (new StringBuilder(), new HashSet<Type>());
         try
         {
-            AddNames(JsonMembers.TypeOf(json ?? ContractJson.Options, state), names, visited);
+            foreach (var type in types)
+            {
+                AddNames(JsonMembers.TypeOf(json ?? ContractJson.Options, type), names, visited);
+            }
         }
         catch (Exception exception) when (exception is NotSupportedException or InvalidOperationException)
         {
             // The validation of the type reports the error, and the node does not start.
         }
 
-        return new(GetBuildTime(state), XxHash32.HashToUInt32(Encoding.UTF8.GetBytes(names.ToString())));
+        return new(types.Max(GetBuildTime), XxHash32.HashToUInt32(Encoding.UTF8.GetBytes(names.ToString())));
     }
 
     /// <summary>Parses the result of <see cref="ToString"/>; null if the text is invalid.</summary>

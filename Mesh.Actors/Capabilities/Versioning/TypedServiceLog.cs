@@ -19,9 +19,6 @@ internal static partial class TypedServiceLog
         + "version has no such parameter. Deploy a new parameter to all nodes before you send it. If you have removed it, no action is needed.")]
     public static partial void ArgumentIgnored(this ILogger log, string method, string service, string key, string argument);
 
-    [LoggerMessage(2361, LogLevel.Warning, "Stored state has unknown members: {Details}")]
-    public static partial void StateMembersUnknown(this ILogger log, string details);
-
     [LoggerMessage(
         2362,
         LogLevel.Warning,

@@ -156,7 +156,8 @@ public static class AkkaConfig
             .. receiving.Select(service => NodeRoles.MailPrefix + service),
             .. durable.Select(service => (Name: service, State: DurableServices.FindStateType(options.DefinitionOf(service))))
                 .Where(service => service.State is not null)
-                .Select(service => $"{NodeRoles.StatePrefix}{service.Name}:{StateVersion.Compute(service.State!, options.Json)}"),
+                .Select(service => $"{NodeRoles.StatePrefix}{service.Name}:"
+                    + StateVersion.Compute(service.State!, options.Json, options.EntryTypes.GetValueOrDefault(service.Name))),
             .. options.Subscriptions.Select(subscription => subscription.ToRole()),
             .. options.TransientTopics.Select(topic => NodeRoles.TransientTopicPrefix + topic),
             .. options.Schedules.Select(schedule => ScheduleRoles.Create(schedule.Key, schedule.Value.Hash)),

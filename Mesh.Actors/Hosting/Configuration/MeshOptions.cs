@@ -169,4 +169,7 @@ internal sealed record MeshOptions(
             .. added.Select(service => DefinitionOf(service.Key) with { Type = service.Value }),
         ],
     };
+
+    /// <summary>The value types of each service's collections, in the order of the collections' names.</summary>
+    internal ImmutableDictionary<string, Type[]> EntryTypes { get; init; } = ImmutableDictionary<string, Type[]>.Empty;
 }

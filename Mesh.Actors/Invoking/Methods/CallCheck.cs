@@ -155,20 +155,17 @@ internal sealed class CallCheck(ServiceClass service, ContextTypes contextTypes,
         foreach (var value in request.Context!.Values)
         {
             // Mesh keeps its own types compatible.
-            if (contextTypes.Find(value.Name) is not { } type || type.Type.Assembly == typeof(CallCheck).Assembly
-                || StoredValueCheck.Compare(type.JsonType, value.Json.ToArray()) is not { } comparison)
+            if (contextTypes.Find(value.Name) is not { } type || type.Type.Assembly == typeof(CallCheck).Assembly)
             {
                 continue;
             }
 
-            if (value.IdentifiesCaller && comparison.HasRenamedMembers)
+            if (MemberComparison.CompareValue(type.JsonType, value.Json.ToArray()) is { HasRenamedMembers: true } comparison)
             {
                 return $"the context value '{value.Name}' does not match this version of {TypeNames.Of(type.Type)}, so the call waits. "
                     + $"{comparison} Restore a renamed member's JSON name with [JsonPropertyName]. "
                     + "If the missing values are new, give them default values.";
             }
-
-            warnings.OnContextReplaced(Contract.Name, request.Key, value.Name, comparison);
         }
 
         return null;

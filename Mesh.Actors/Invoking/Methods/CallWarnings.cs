@@ -44,11 +44,6 @@ internal sealed class CallWarnings(NodeContext node)
     public void OnArgumentIgnored(string service, string? key, ContractMethod method, string argument) =>
         node.ThrottledLog.Of($"{service} {method.Name} argument").ArgumentIgnored(method.Name, service, key ?? "", argument);
 
-    /// <summary>Logs that a call runs, although a value in its stored context has both missing and unknown members.</summary>
-    public void OnContextReplaced(string service, string? key, string name, MemberComparison comparison) =>
-        node.ThrottledLog.Of($"{service} context {name}")
-            .StoredValueMismatch($"the context value '{name}' of a call", key ?? "", service, comparison.ToString());
-
     public void OnRestartRequired(Type changedType) => node.ThrottledLog.Of("hot reload").RestartRequired(TypeNames.Of(changedType));
 
     /// <summary>Ends the alarms of services whose calls have stopped waiting. Called periodically.</summary>

@@ -5,6 +5,7 @@ using Mesh.MailDelivery;
 using Mesh.Persistence;
 using Mesh.Services;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
 namespace Mesh.KeyHandlers;
 
@@ -13,8 +14,7 @@ namespace Mesh.KeyHandlers;
 /// </summary>
 /// <param name="context">The key.</param>
 /// <param name="mailbox">Runs a reminder that is already due when a request commits it.</param>
-/// <param name="storedValues">Reports a stored reply that does not match its type.</param>
-internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, MailboxProcessor<TState> mailbox, StoredValueCheck storedValues)
+internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, MailboxProcessor<TState> mailbox)
     where TState : class, new()
 {
     /// <summary>Whether the store must be asked for the reply of an earlier attempt before the method runs.</summary>
@@ -48,12 +48,9 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
             }
 
             var reply = StoredReplyFormat.Read(stored.Answer);
-            if (reply.Reason == Reason.None && context.Service.Class is { } service)
-            {
-                storedValues.InspectReply(context.Key, service.Contract, request.Payload.Span, reply.Payload);
-            }
-
-            return reply;
+            return reply.Reason == Reason.None && FindRename(request.Payload.Span, reply.Payload) is { } rename
+                ? StoreReplies.ReplyUnreadable(rename)
+                : reply;
         }
         catch (Exception exception) when (exception is StoreRefusedException or StoreUnavailableException)
         {
@@ -213,4 +210,11 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
             return context.Stopping.IsCancellationRequested ? StoreReplies.ClaimLost : context.HandleStoreFailure(exception);
         }
     }
+
+    /// <summary>Applies <see cref="StoredMembers"/> to the stored result of a call.</summary>
+    private string? FindRename(ReadOnlySpan<byte> call, ReadOnlyMemory<byte> result) =>
+        TypedCall.TryRead(call, out var name, out var format, out _) && format.IsEmpty
+        && context.Service.Class?.Contract.Find(name) is { IsStream: false, ResultType: { } resultType } method
+            ? StoredMembers.FindRename(result, method.Json.GetTypeInfo(resultType))
+            : null;
 }

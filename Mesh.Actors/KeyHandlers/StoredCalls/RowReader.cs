@@ -20,8 +20,7 @@ internal sealed class RowReader<TState>(
     TypedService service,
     DatabaseAuthority database,
     KeyContextSupport support,
-    ServiceVersions versions,
-    StateWarnings warnings)
+    ServiceVersions versions)
     : IRowReader
     where TState : class, new()
 {
@@ -103,14 +102,9 @@ internal sealed class RowReader<TState>(
         try
         {
             var loaded = LoadedState<TState>.Parse(key, new ClaimedKey(0, stored), check: default, hasNewerNodes: static () => false, support.Settings.Json);
-            if (loaded.State.JsonWithUnknownMembers is { } json)
+            if (loaded.State.HasUnknownMembers && versions.HasNewerVersion(key.Service))
             {
-                if (versions.HasNewerVersion(key.Service))
-                {
-                    return null;
-                }
-
-                warnings.OnUnknownMembers(key, json, support.Settings.Json.TypeOf<TState>()); // the owner may never load this key
+                return null;
             }
 
             return loaded.State.ReadError is null ? loaded : null;

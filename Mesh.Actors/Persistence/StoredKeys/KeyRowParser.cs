@@ -1,12 +1,11 @@
 using Mesh.Capabilities;
 using Mesh.Storage;
 using Mesh.Telemetry;
-using Mesh.TypedServices;
 
 namespace Mesh.Persistence;
 
 /// <summary>Parses the stored row of a key, and reports state that does not match its type. Thread-safe.</summary>
-internal sealed class KeyRowParser(KeySettings settings, ServiceVersions versions, StateWarnings warnings, NodeContext node)
+internal sealed class KeyRowParser(KeySettings settings, ServiceVersions versions, NodeContext node)
 {
     /// <exception cref="IncompatibleStateException">The stored reminders cannot be read.</exception>
     public LoadedState<T> Parse<T>(DurableKey key, ClaimedKey claimed, in StoreCheck check)
@@ -17,11 +16,6 @@ internal sealed class KeyRowParser(KeySettings settings, ServiceVersions version
         if (loaded.State.ReadError is { } error)
         {
             node.ThrottledLog.Of($"{service} misfit").StateUnreadable(service, error);
-        }
-
-        if (loaded.State.JsonWithUnknownMembers is { } json)
-        {
-            warnings.OnUnknownMembers(key, json, settings.Json.TypeOf<T>());
         }
 
         return loaded;

@@ -20,6 +20,10 @@ internal static class StoreReplies
     public static Reply RequestIdReused { get; } = Reply.Rejected(
         Reason.RequestIdReused, "the request ID was already used with a different payload or caller. Use a new ID for each request.");
 
+    /// <summary>The request has taken effect, so its outcome must not be a refusal or a rejection.</summary>
+    public static Reply ReplyUnreadable(string problem) => Reply.Unknown(
+        Reason.Unprocessable, ErrorText.Join("state-unreadable", $"The request has run, but its stored reply cannot be read: {problem}"));
+
     public static Reply Unavailable(string detail) => Reply.Rejected(Reason.StoreUnavailable, detail, RetryAfter);
 
     public static Reply MailboxFull(string detail) => Reply.Rejected(Reason.Overloaded, detail, RetryAfter);

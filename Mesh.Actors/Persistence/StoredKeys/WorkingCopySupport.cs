@@ -11,8 +11,11 @@ internal sealed class WorkingCopySupport(
     OutboxSettings outbox,
     StoreConnection connection,
     ActiveIndexes activeIndexes,
-    StoredValueCheck storedValues)
+    EntryKeyCheck entryKeys,
+    ServiceVersions versions)
 {
+    private readonly Func<string, bool> _hasNewerVersion = versions.HasNewerVersion;
+
     public OutboxSettings Outbox => outbox;
 
     public IReadOnlyList<IndexValue> GetIndexValues<T>(string service, T state)
@@ -22,5 +25,5 @@ internal sealed class WorkingCopySupport(
         prototype.Begin(access, before, version, node.RequestClock, settings.MaxPayloadBytes, connection.Store.NewId);
 
     public RequestCollections BeginCollections(RequestAccess access, DurableKey key, StoredEntries entries, CollectionChanges changes) =>
-        new(access, entries, changes) { Key = key, Check = storedValues };
+        new(access, entries, changes) { Key = key, Check = entryKeys, HasNewerVersion = _hasNewerVersion };
 }

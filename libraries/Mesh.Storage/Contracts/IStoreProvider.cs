@@ -40,4 +40,11 @@ internal interface IStoreProvider
     /// <param name="mustExist">Whether to refuse a store that no node of Mesh 2 has used, instead of creating or upgrading it.</param>
     /// <exception cref="StoreRefusedException">The settings are invalid, or the store does not exist.</exception>
     IStateDatabase CreateDatabase(bool mustExist);
+
+    /// <summary>
+    /// Reads the keys, messages and entries of a store of any release, without their stored replies. Changes nothing, and does not disturb
+    /// the nodes that use the store. The result is not a snapshot.
+    /// </summary>
+    /// <exception cref="StoreRefusedException">The settings are invalid, or the store does not exist.</exception>
+    IAsyncEnumerable<StoredItem> ScanAsync();
 }

@@ -21,4 +21,7 @@ internal sealed class MemoryStoreProvider(IStateDatabase database) : IStoreProvi
 
     /// <inheritdoc/>
     public IStateDatabase CreateDatabase(bool mustExist) => database;
+
+    /// <inheritdoc/>
+    public IAsyncEnumerable<StoredItem> ScanAsync() => throw new StoreRefusedException("the store is in memory.");
 }

@@ -1,3 +1,5 @@
+using Mesh.Storage.Queries;
+
 namespace Mesh.Storage.Postgres;
 
 /// <summary>A store in PostgreSQL.</summary>
@@ -27,6 +29,17 @@ internal sealed class PostgresStoreProvider(Func<PostgresTarget> chooseTarget) :
 
     public IStateDatabase CreateDatabase(bool mustExist) =>
         new PostgresDatabase(ConnectionString, _access ??= _target.Value.Access.SharePasswords()) { MustExist = mustExist };
+
+    public async IAsyncEnumerable<StoredItem> ScanAsync()
+    {
+        await using var connections = new PostgresConnections(ConnectionString, _target.Value.Access);
+        await using var connection = await connections.ConnectAsync(CancellationToken.None).ConfigureAwait(false);
+        var scan = new StoreScan(connection, $"select ({PostgresCollectionSchema.Exists})::integer", namesParameters: false);
+        await foreach (var item in scan.ReadAsync().ConfigureAwait(false))
+        {
+            yield return item;
+        }
+    }
 }
 
 /// <summary>A database, and the way to connect to it.</summary>

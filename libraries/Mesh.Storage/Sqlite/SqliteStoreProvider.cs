@@ -1,3 +1,6 @@
+using Mesh.Storage.Queries;
+using Microsoft.Data.Sqlite;
+
 namespace Mesh.Storage.Sqlite;
 
 /// <summary>A store in an SQLite file.</summary>
@@ -35,13 +38,36 @@ internal sealed class SqliteStoreProvider(string directory, bool syncs = true) :
     /// <inheritdoc/>
     public IStateDatabase CreateDatabase(bool mustExist)
     {
-        var fullPath = Path.GetFullPath(directory);
-        if (mustExist && !File.Exists(Path.Combine(fullPath, SqliteDatabase.FileName)))
+        if (mustExist)
+        {
+            ThrowIfMissing();
+        }
+
+        return new SqliteDatabase(Path.GetFullPath(directory), syncs) { MustExist = mustExist };
+    }
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<StoredItem> ScanAsync()
+    {
+        ThrowIfMissing();
+        var settings = new SqliteConnectionStringBuilder { DataSource = FilePath, Mode = SqliteOpenMode.ReadOnly, Pooling = false };
+        using var connection = new SqliteConnection(settings.ConnectionString);
+        await connection.OpenAsync().ConfigureAwait(false);
+        var scan = new StoreScan(connection, SqliteCollectionSchema.Exists, namesParameters: true);
+        await foreach (var item in scan.ReadAsync().ConfigureAwait(false))
+        {
+            yield return item;
+        }
+    }
+
+    private string FilePath => Path.Combine(Path.GetFullPath(directory), SqliteDatabase.FileName);
+
+    private void ThrowIfMissing()
+    {
+        if (!File.Exists(FilePath))
         {
             throw new StoreRefusedException(
                 $"the directory {directory} does not contain {SqliteDatabase.FileName}. Check mesh.state.directory.");
         }
-
-        return new SqliteDatabase(fullPath, syncs) { MustExist = mustExist };
     }
 }

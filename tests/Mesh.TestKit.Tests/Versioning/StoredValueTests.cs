@@ -30,28 +30,6 @@ public sealed class StoredValueTests(ITestOutputHelper output) : IAsyncLifetime
     public Task DisposeAsync() => _test.StopAsync();
 
     [Fact]
-    public async Task Entry_MemberRenamed_IsLoggedAndRaisesAnAlarm()
-    {
-        await _test.Cluster.Get<ILedger<Booking>>("a").Book(new("rent", 500));
-        await _test.RedeployAsync(Add<long, RenamedBooking, Tenant>);
-
-        await _test.Cluster.Get<ILedger<RenamedBooking>>("a").Find();
-
-        Mentions.Any(_test.Log, "Stored value does not match", "'default'", "'ledger'", "Missing: cents", "Unknown: amount");
-        await _test.AdvanceUntilAsync(() => AlarmKinds.Contains("entries-incompatible"), TimeSpan.Zero);
-    }
-
-    [Fact]
-    public async Task Entry_MemberOnlyRemoved_IsNotReported()
-    {
-        await _test.Cluster.Get<ILedger<Booking>>("a").Book(new("rent", 500));
-        await _test.RedeployAsync(Add<long, ShortBooking, Tenant>);
-
-        Assert.Equal("ShortBooking { Text = rent }", await _test.Cluster.Get<ILedger<ShortBooking>>("a").Find());
-        Assert.False(_test.HasLogged("Stored value does not match"));
-    }
-
-    [Fact]
     public async Task Entry_KeyTypeChanged_IsLoggedAndRaisesAnAlarm()
     {
         await _test.Cluster.Get<ILedger<Booking>>("a").Book(new("rent", 500));
@@ -64,26 +42,27 @@ public sealed class StoredValueTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task StoredReply_MemberRenamed_IsLogged()
+    public async Task StoredReply_MemberRenamed_FailsAsUnknown()
     {
         var options = new RequestOptions { RequestId = "first" };
         await _test.Cluster.Get<ILedger<Booking>>("a", options).Book(new("rent", 500));
         await _test.RedeployAsync(Add<long, RenamedBooking, Tenant>);
 
-        await _test.Cluster.Get<ILedger<Booking>>("a", options).Book(new("rent", 500));
+        var failure = await Assert.ThrowsAnyAsync<MeshException>(
+            () => _test.Cluster.Get<ILedger<Booking>>("a", options).Book(new("rent", 500)).AsTask());
 
-        Mentions.Any(_test.Log, "stored reply of book", "Missing: cents", "Unknown: amount");
+        Assert.Equal(Outcome.Unknown, failure.Outcome);
+        Mentions.All(failure.Message, "state-unreadable", "has run", "[JsonPropertyName(\"amount\")]");
     }
 
     [Fact]
-    public async Task Query_MemberOfStateRenamed_IsLoggedWithoutLoadingTheKey()
+    public async Task StoredReply_MemberOnlyRemoved_IsReturned()
     {
-        await _test.Cluster.Get<ILedger<Booking>>("a").Book(new("rent", 500));
-        await _test.RedeployAsync(Add<long, RenamedBooking, Tenant>);
+        var options = new RequestOptions { RequestId = "first" };
+        await _test.Cluster.Get<ILedger<Booking>>("a", options).Book(new("rent", 500));
+        await _test.RedeployAsync(Add<long, ShortBooking, Tenant>);
 
-        await _test.Cluster.Query<ILedger<RenamedBooking>, Ledger<RenamedBooking>>().GetPageAsync();
-
-        Mentions.Any(_test.Log, "Stored state has unknown members", "RenamedBooking.amount");
+        Assert.Equal(new("rent", 500), await _test.Cluster.Get<ILedger<Booking>>("a", options).Book(new("rent", 500)));
     }
 
     [Fact]
@@ -102,16 +81,17 @@ public sealed class StoredValueTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Reminder_MemberOfOtherContextValueRenamed_RunsAndIsLogged()
+    public async Task Reminder_MemberOfOtherContextValueRenamed_Waits()
     {
         await _test.RedeployAsync(mesh => Add<long, Booking, Tenant>(mesh, identifiesCaller: false));
         var redeployed = _test.Cluster.Nodes.Single().Services.GetRequiredService<IMesh>(); // the cluster's client has the first settings
         await redeployed.WithContext(new Tenant("acme")).Get<ILedger<Booking>>("a").Remind();
 
         await _test.RedeployAsync(mesh => Add<long, Booking, RenamedTenant>(mesh, identifiesCaller: false));
-        await _test.AdvanceUntilAsync(() => !_test.Calls.Received.IsEmpty, Minute);
+        await _test.AdvanceUntilAsync(
+            () => _test.HasLogged("'tenant'", "Missing: name", "Unknown: id") || !_test.Calls.Received.IsEmpty, Minute);
 
-        Mentions.Any(_test.Log, "context value 'tenant'", "Missing: name", "Unknown: id");
+        Assert.Empty(_test.Calls.Received);
     }
 
     private static void Add<TKey, TValue, TTenant>(MeshBuilder mesh)

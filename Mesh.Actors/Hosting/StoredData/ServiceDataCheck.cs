@@ -1,0 +1,99 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Mesh.Capabilities;
+using Mesh.Contracts;
+using Mesh.Invoking;
+using Mesh.Storage;
+using Mesh.TypedServices;
+
+namespace Mesh.Hosting;
+
+/// <summary>Finds the stored values of one service that a node would refuse. It uses the node's own rules, and runs no method.</summary>
+/// <param name="state">The type of the service's state; null without state.</param>
+/// <param name="service">The service's class; null if the service is not typed.</param>
+/// <param name="calls">The check for the calls of a typed service.</param>
+/// <param name="json">The application's JSON options.</param>
+internal sealed class ServiceDataCheck(Type? state, ServiceClass? service, CallCheck? calls, JsonSerializerOptions json)
+{
+    private readonly IReadOnlyList<CollectionParameter> _collections = service is null ? [] : CollectionParameter.FindAll(service.Parameters);
+
+    /// <summary>Returns the name of each refused value of an item, with the problem and its remedy.</summary>
+    public IEnumerable<(string Value, string Problem)> FindProblems(StoredItem item) =>
+        from value in Check(item)
+        where value.Problem is not null
+        select (value.Name, value.Problem);
+
+    private static string? CheckValue(byte[] value, JsonTypeInfo type)
+    {
+        if (StoredMembers.FindRename(value, type) is { } rename)
+        {
+            return rename;
+        }
+
+        try
+        {
+            return JsonSerializer.Deserialize(value, type) is null ? "the stored value is null." : null;
+        }
+        catch (Exception exception) when (!LackOfMemory.Caused(exception)) // constructors and converters may throw anything
+        {
+            return $"{JsonMismatch.Describe(value, type, exception)} Restore the type that wrote the value.";
+        }
+    }
+
+    private IEnumerable<(string Name, string? Problem)> Check(StoredItem item) => item switch
+    {
+        KeyItem key => [("state", CheckState(key.Stored.State)), .. CheckReminders(key)],
+        EntryItem entry => [($"entry '{entry.Entry.Key}' of '{entry.Collection}'", CheckEntry(entry))],
+        MessageItem { Message: var message } =>
+            [($"message {message.Seq}", CheckCall(item.Key, StoredCall.Parse(message.Method, message.Body), RequestKind.Message))],
+        _ => [],
+    };
+
+    private string? CheckState(byte[]? value) => state is null || value is null
+        ? null
+        : CheckValue(value, json.GetTypeInfo(state)) ?? StateIndexes.Get(state, json).FindRename(value, usesView: true);
+
+    private string? CheckEntry(EntryItem entry) => _collections.FirstOrDefault(collection => collection.Name == entry.Collection) is { } found
+        ? CheckValue(entry.Entry.Value, json.GetTypeInfo(found.ValueType))
+        : null;
+
+    private IEnumerable<(string Name, string? Problem)> CheckReminders(KeyItem key)
+    {
+        try
+        {
+            return ReminderColumn.Parse(key.Stored.Reminders).Reminders.All
+                .Select(reminder => ($"reminder '{reminder.Key}'", CheckCall(key.Key, reminder.Value.ParseCall(), RequestKind.Reminder)));
+        }
+        catch (JsonException exception)
+        {
+            return [("reminders", exception.Message)];
+        }
+    }
+
+    /// <summary>Skips Mesh's own calls, and the calls of methods that the contract lacks.</summary>
+    private string? CheckCall(DurableKey key, StoredCall? stored, RequestKind kind)
+    {
+        if (calls is null || stored is not { } call || service?.FindCalledMethod(call.Method) is not { } method)
+        {
+            return null;
+        }
+
+        ReadOnlyMemory<byte> arguments = call.Arguments;
+        if (EventMethod.TopicOf(call.Method) is not null)
+        {
+            (kind, arguments) = (RequestKind.Event, method.On!.ArgumentsOf(method.Parameters[0], arguments));
+        }
+
+        var request = new Request(key.Service, key.Key, Payload: default, TimeSpan.Zero)
+        {
+            Kind = kind,
+            Metadata = RequestMetadata.Create(context: call.Context),
+        };
+        if (calls.FindRejection(request, method, formatName: default) is { } rejection)
+        {
+            return rejection.Detail;
+        }
+
+        return calls.ReadArguments(request, method, arguments, isJson: true, out rejection) is null ? rejection.Detail : null;
+    }
+}

@@ -96,8 +96,8 @@ public static class MeshHosting
         AkkaHostCheck.ThrowIfAkkaWasAdded(services, allowedCalls: 0);
         builder.UseRegistrations(new ServiceRegistrations(services));
         var hocon = deployment.Hocon;
-        var (read, faults) = MeshOptionsReader.Read(
-            hocon, Environment.GetEnvironmentVariable, NodeEnvironment.OfThisMachine with { NameSuffix = builder.NameSuffix });
+        var machine = NodeEnvironment.OfThisMachine with { NameSuffix = builder.NameSuffix, IsDevelopment = IsDevelopment(services) };
+        var (read, faults) = MeshOptionsReader.Read(hocon, Environment.GetEnvironmentVariable, machine);
         if (!faults.IsEmpty || builder.Faults.Count > 0)
         {
             throw new MeshConfigurationException([.. faults, .. builder.Faults]);
@@ -225,6 +225,11 @@ public static class MeshHosting
         services.AddHostedService<LeaveOnStop>();
         return services;
     }
+
+    /// <summary>Every host builder registers its environment as an instance, before the application's services.</summary>
+    private static bool IsDevelopment(IServiceCollection services) =>
+        services.LastOrDefault(service => service.ServiceType == typeof(IHostEnvironment) && !service.IsKeyedService)?.ImplementationInstance
+            is IHostEnvironment environment && environment.IsDevelopment();
 
     /// <summary>Reads the voters that the node has stored, if they have changed.</summary>
     private static NodeOptions WithStoredVoters(NodeOptions node)

@@ -45,14 +45,14 @@ internal static class StateHosting
             return options with { State = StateOptions.InMemory };
         }
 
-        options = options with { State = options.State.FallBackToMemory() };
+        options = options with { State = options.State.DropIfUnusable() };
         return options.State.Provider is null
             ? options
             : options with { Services = [.. options.Services.Select(DurableServices.Store)] };
     }
 
-    /// <summary>Falls back to memory if the default store cannot be used.</summary>
-    private static StateOptions FallBackToMemory(this StateOptions state) =>
+    /// <summary>Returns options without a store if the default store cannot be used.</summary>
+    private static StateOptions DropIfUnusable(this StateOptions state) =>
         state is { IsDefault: true, Provider: SqliteStoreProvider { Directory: var directory } }
         && WritableFolder.FaultOf(directory, () => ThrowIfOnNetworkDrive(directory)) is { } error
             ? StateOptions.Without($"the directory {directory} cannot be used: {error}")
@@ -67,9 +67,34 @@ internal static class StateHosting
         }
     }
 
-    /// <summary>Returns an error for each service that lacks the store that it needs.</summary>
+    /// <summary>Returns an error if the node would lose what it must store, and otherwise for each service that lacks its store.</summary>
     internal static IEnumerable<string> ValidateStores(this MeshOptions options, IEnumerable<ServiceClass> services) =>
-        services.Select(options.FindMissingStore).OfType<string>();
+        options.FindDataLoss(services) is { } error ? [error] : services.Select(options.FindMissingStore).OfType<string>();
+
+    private static string? FindDataLoss(this MeshOptions options, IEnumerable<ServiceClass> services)
+    {
+        if (options.State.WhyMissing is not { } why)
+        {
+            return null;
+        }
+
+        // A service that only has live objects or timers has nothing to store. Events are the state of the service for topics.
+        var needStore = services.Where(service => service.NeedsStore).Select(service => service.Contract.Name).ToHashSet();
+        var names = options.Services
+            .Where(service => DurableServices.HasState(service)
+                && (DurableServices.FindStateType(service) != typeof(NoState) || needStore.Contains(service.Name)))
+            .Select(service => $"'{service.Name}'")
+            .ToArray();
+        if (names.Length == 0 && !options.AlwaysOpensStore)
+        {
+            return null;
+        }
+
+        var purpose = names.Length > 0 ? $"the data of {string.Join(", ", names)}" : "mesh.state.always-open";
+        var memory = needStore.Count == 0 ? " To lose all state whenever a node stops, set mesh.state.store = memory." : "";
+        return $"No store is configured for {purpose}, and there is no default store: {why}. Set {StoreSettings.Postgres}. "
+            + $"If all nodes run on one machine, you can set mesh.state.directory to a directory that outlasts them, such as a volume.{memory}";
+    }
 
     private static string? FindMissingStore(this MeshOptions options, ServiceClass service)
     {

@@ -43,7 +43,7 @@ internal static class ConfigReport
     }
 
     private static string OfState(StateOptions state) =>
-        state.Provider?.DisplayName ?? (state.WhyInMemory is { } why ? $"in memory: {why}" : "in memory");
+        state.Provider?.DisplayName ?? (state.WhyMissing is { } why ? $"none: {why}" : "in memory");
 
     private static string OfService(ServiceDefinition service) =>
         $"{service.Name} ({service.Type?.FullName ?? "offered elsewhere"})";

@@ -43,7 +43,7 @@ spec:
               value: $(MESH_NODE_NAME).mesh
             - name: MESH_SEEDS # the voters; use the same list on all nodes, even if you add replicas
               value: mesh-0.mesh:4053,mesh-1.mesh:4053,mesh-2.mesh:4053
-            - name: MESH_STATE_STORE # makes an empty connection string an error, so that the node does not fall back to memory
+            - name: MESH_STATE_STORE # makes an empty connection string an error, also for a node without stateful services
               value: postgres
             - name: MESH_STATE_POSTGRES
               valueFrom: { secretKeyRef: { name: mesh-postgres, key: connection } }

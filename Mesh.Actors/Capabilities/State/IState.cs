@@ -11,11 +11,10 @@ namespace Mesh;
 /// </para>
 /// <para>
 /// With a store (<c>mesh.state</c>), state survives the loss of a node, because Mesh commits the changes before it replies to the caller.
-/// Nodes that are reachable only from their own machine use an SQLite store by default. That default store can lose the last minute of
-/// changes in a power failure. To prevent that, set <c>mesh.state.store = sqlite</c>, or use PostgreSQL.
+/// Nodes that are reachable only from their own machine use an SQLite store by default. A node that has state and no store does not start.
 /// </para>
 /// <para>
-/// Without a store, state is in the memory of the node that owns the key. The state is lost when that node stops, and when the key moves
+/// With <c>mesh.state.store = memory</c>, state is in the memory of the key's owner. The state is lost when that node stops, and when the key moves
 /// because nodes join or leave. The state is not lost merely because the node cannot reach other nodes. It stays in memory until you call
 /// <see cref="Clear"/>, or until the key has had no request for the service's <c>forget-after</c> time.
 /// </para>

@@ -1,4 +1,3 @@
-using Mesh.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace Mesh.Capabilities;
@@ -73,13 +72,6 @@ internal static partial class StateLog
         "Reminders or messages of '{Service}' are overdue, so this node takes over the search for due work. A backlog, a hung key, or "
         + "a node that has lost its connection to the store can cause this")]
     public static partial void SweepsInstead(this ILogger log, string service);
-
-    [LoggerMessage(
-        2310,
-        LogLevel.Warning,
-        "State is kept in memory, and is lost when its node stops: {Why}. To store state, set " + StoreSettings.Postgres
-        + ". If losing state is acceptable, set mesh.state.store = memory")]
-    public static partial void StateInMemory(this ILogger log, string why);
 
     [LoggerMessage(
         2312,

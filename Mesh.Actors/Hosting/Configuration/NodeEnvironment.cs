@@ -33,6 +33,9 @@ internal sealed record NodeEnvironment(string HostName, Func<IPAddress, bool> Is
     /// <summary>The program that is configured.</summary>
     internal RunningProgram Program { get; init; } = RunningProgram.Current;
 
+    /// <summary>Whether the host's environment is Development.</summary>
+    internal bool IsDevelopment { get; init; }
+
     /// <summary>Whether the machine runs Windows.</summary>
     internal bool IsWindows { get; init; }
 

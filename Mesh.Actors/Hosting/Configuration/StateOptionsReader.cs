@@ -55,13 +55,28 @@ internal static class StateOptionsReader
     }
 
     /// <summary>A file on this machine, if all nodes of the cluster are there, and their next start finds it. Tests begin with nothing.</summary>
-    private static StateOptions ByDefault(NodeOptions node, Func<string, string?> environment, NodeEnvironment machine) =>
-        machine.Program.IsTest ? StateOptions.InMemory
-        : !NodeOptionsReader.IsLoopback(node.Hostname) ? StateOptions.Without(NeedDatabase)
-        : NodeEnvironment.IsContainer(environment) ? StateOptions.Without("files in a container are lost when the container is removed")
-        : FindSharedDirectories(node, environment, machine) is [var directory, .. var others]
-            ? StateOptions.ByDefault(directory, others.FirstOrDefault())
-        : StateOptions.Without($"there is no default directory for the state file, because {NoHome}");
+    /// <remarks>In Development, speed and a first run without settings count for more than a power cut or the removal of a container.</remarks>
+    private static StateOptions ByDefault(NodeOptions node, Func<string, string?> environment, NodeEnvironment machine)
+    {
+        if (machine.Program.IsTest)
+        {
+            return StateOptions.InMemory;
+        }
+
+        if (!NodeOptionsReader.IsLoopback(node.Hostname))
+        {
+            return StateOptions.Without(NeedDatabase);
+        }
+
+        if (NodeEnvironment.IsContainer(environment) && !machine.IsDevelopment)
+        {
+            return StateOptions.Without("files in a container are lost when the container is removed");
+        }
+
+        return FindSharedDirectories(node, environment, machine) is [var directory, .. var others]
+            ? StateOptions.ByDefault(directory, syncs: !machine.IsDevelopment, others.FirstOrDefault())
+            : StateOptions.Without($"there is no default directory for the state file, because {NoHome}");
+    }
 
     /// <summary>Whether all that this node knows of its cluster is on its machine.</summary>
     private static bool IsOnOneMachine(NodeOptions node) =>

@@ -73,11 +73,6 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node) : 
     /// <exception cref="StoreRefusedException">The store cannot be used.</exception>
     public async Task OpenAsync(TableMembership membership, Action<string> onWaiting, CancellationToken cancellationToken)
     {
-        if (options.WhyInMemory is { } why)
-        {
-            node.Log.StateInMemory(why);
-        }
-
         if (Provider is not { } provider)
         {
             return;

@@ -42,7 +42,7 @@ public sealed class StateOptionsTests
     {
         var state = StateOf($"mesh.node.{hocon}", Machine);
 
-        Assert.Equal(whyNot, state.WhyInMemory);
+        Assert.Equal(whyNot, state.WhyMissing);
         Assert.Equal(whyNot is null ? typeof(SqliteStoreProvider) : null, state.Provider?.GetType());
     }
 
@@ -64,22 +64,33 @@ public sealed class StateOptionsTests
         var state = StateOf(hocon, Machine, [.. variables]);
 
         Assert.Equal((kind, location, false), (state.Provider?.GetType().Name ?? Memory, state.GetLocation(), state.IsDefault));
-        Assert.Equal(kind == Memory, state.WhyInMemory is not null);
+        Assert.Equal(kind == Memory, state.WhyMissing is not null);
     }
 
     [Fact]
     public void AContainerHasNoneNorATest()
     {
-        Assert.Equal("files in a container are lost when the container is removed", StateOf("", Machine, ("DOTNET_RUNNING_IN_CONTAINER", "true")).WhyInMemory);
+        Assert.Equal("files in a container are lost when the container is removed", StateOf("", Machine, ("DOTNET_RUNNING_IN_CONTAINER", "true")).WhyMissing);
 
         var test = StateOf("", Machine with { Program = Machine.Program with { IsTest = true } });
-        Assert.Equal((null, null), (test.Provider, test.WhyInMemory));
+        Assert.Equal((null, null), (test.Provider, test.WhyMissing));
         Assert.True(RunningProgram.Current.IsTest);
     }
 
+    [Theory]
+    [InlineData(false, null, true)]
+    [InlineData(true, null, false)]
+    [InlineData(true, "true", false)]
+    public void Default_InAnEnvironment_WaitsForTheDiskOutsideDevelopment(bool isDevelopment, string? container, bool syncs)
+    {
+        var state = StateOf("", Machine with { IsDevelopment = isDevelopment }, ("DOTNET_RUNNING_IN_CONTAINER", container));
+
+        Assert.Equal(new SqliteStoreProvider(state.GetLocation(), syncs).SharingKey, state.Provider!.SharingKey);
+    }
+
     [Fact]
-    public void WithoutAHomeStateIsInMemory() =>
-        Assert.StartsWith("there is no default directory for the state file", StateOf("", Machine, ("HOME", null)).WhyInMemory, StringComparison.Ordinal);
+    public void Default_WithoutAHome_IsMissing() =>
+        Assert.StartsWith("there is no default directory for the state file", StateOf("", Machine, ("HOME", null)).WhyMissing, StringComparison.Ordinal);
 
     [Theory]
     [InlineData("port = 4063, seeds = [\"127.0.0.1:4053\", \"127.0.0.1:4063\", \"127.0.0.1:4073\"]", "127.0.0.1-4053")]

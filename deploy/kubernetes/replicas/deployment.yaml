@@ -40,7 +40,7 @@ spec:
           env:
             - name: MESH_CLUSTER_POSTGRES # the whole configuration of the cluster
               valueFrom: { secretKeyRef: { name: mesh-postgres, key: connection } }
-            - name: MESH_STATE_STORE # makes an empty connection string an error, so that the node does not fall back to memory
+            - name: MESH_STATE_STORE # makes an empty connection string an error, also for a node without stateful services
               value: postgres
           ports:
             - { name: control, containerPort: 4053 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Net;
 using Mesh.Faults.Networks;
 
 namespace Mesh.Faults.Processes;
@@ -87,6 +88,11 @@ internal sealed record NodeSetup(string Folder, string Seeds, string Without)
 
         environment["MESH_SEEDS"] = Seeds;
         environment["XDG_STATE_HOME"] = State; // what a run stores is not for the next
+        if (!IPAddress.IsLoopback(IPAddress.Parse(address.Host)) && !IsReplica && !Variables.ContainsKey(PostgresVariable))
+        {
+            environment["MESH_STATE_STORE"] = "memory"; // such a node has no default store
+        }
+
         environment[RecordVariable] = record;
         environment["MESH_FAULTS_WITHOUT"] = Without;
         Clock?.Apply(environment);

@@ -37,6 +37,14 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
         return faults;
     }
 
+    /// <summary>Also finds the comparers that a new state or entry would lose.</summary>
+    /// <inheritdoc cref="FaultsOf"/>
+    public IEnumerable<string> ValidateStored(Type type, string what)
+    {
+        var faults = FaultsOf(type, what).ToArray();
+        return faults.Length == 0 && ComparerCheck.FindErrorOfInitialValue(options.GetTypeInfo(type)) is { } error ? [error] : faults;
+    }
+
     /// <param name="declared">The type.</param>
     /// <param name="what">What has this type.</param>
     /// <param name="faults">Receives the faults.</param>

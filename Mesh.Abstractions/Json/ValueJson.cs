@@ -6,8 +6,12 @@ namespace Mesh.TypedServices;
 /// <summary>
 /// Writes and reads a whole result or state: by its <see cref="JsonCodec"/> where that can, otherwise by the serializer. Thread-safe.
 /// </summary>
-internal sealed class ValueJson<T>(JsonSerializerOptions options)
+/// <param name="options">The serializer's options.</param>
+/// <param name="isStored">Whether the values are state or entries, which must come back with their comparers.</param>
+internal sealed class ValueJson<T>(JsonSerializerOptions options, bool isStored = false)
 {
+    private readonly Lazy<ComparerCheck?>? _comparers = isStored ? new(() => ComparerCheck.Create(options.TypeOf<T>())) : null;
+
     // Compiled at its first use, so that the start of a node does not wait for it.
     private readonly Lazy<JsonCodec<T>?> _codec = new(() => (JsonCodec<T>?)JsonCodecs.Of(options.TypeOf<T>()));
 
@@ -17,7 +21,16 @@ internal sealed class ValueJson<T>(JsonSerializerOptions options)
     /// <param name="value">The value.</param>
     /// <param name="what">What it is, in case that it can't be written.</param>
     /// <exception cref="MeshException">JSON has no place for something in it; says for what.</exception>
-    public byte[] Write(T value, string what = "the state") => Serialize(value, what).Return();
+    public byte[] Write(T value, string what = "the state")
+    {
+        var json = Serialize(value, what).Return();
+        if (_comparers?.Value?.FindError(value) is { } error)
+        {
+            throw new MeshException("unwritable-value", $"{what} cannot be stored: {error}", Outcome.HandlerFailed, Reason.HandlerThrew);
+        }
+
+        return json;
+    }
 
     /// <summary>Whether a value has certain JSON.</summary>
     /// <inheritdoc cref="Write"/>

@@ -25,7 +25,7 @@ public sealed class FakeState<T> : IState<T>
     public FakeState(T? value = null, Action<JsonSerializerOptions>? configureJson = null)
     {
         var json = configureJson is null ? ContractJson.Options : ContractJson.With(configureJson);
-        if (new JsonTypeCheck(json).FaultsOf(typeof(T), "the state").ToArray() is { Length: > 0 } faults)
+        if (new JsonTypeCheck(json).ValidateStored(typeof(T), "the state").ToArray() is { Length: > 0 } faults)
         {
             throw new ArgumentException(string.Join(Environment.NewLine, faults));
         }

@@ -45,12 +45,12 @@ public sealed class FakeStateMap<TKey, TValue> : IStateMap<TKey, TValue>
             throw new ArgumentException($"The keys of a collection must be {EntryKeys.SupportedTypes}.");
         }
 
-        if (new JsonTypeCheck(json).FaultsOf(typeof(TValue), "an entry").ToArray() is { Length: > 0 } errors)
+        if (new JsonTypeCheck(json).ValidateStored(typeof(TValue), "an entry").ToArray() is { Length: > 0 } errors)
         {
             throw new ArgumentException(string.Join(Environment.NewLine, errors));
         }
 
-        _json = new(json);
+        _json = new(json, isStored: true);
     }
 
     /// <summary>A copy of all entries, in the order of their keys.</summary>

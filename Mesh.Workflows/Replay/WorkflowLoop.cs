@@ -73,7 +73,7 @@ internal sealed class WorkflowLoop<TState>(Execution execution, string name, Fun
             throw Replayer.CreateMismatch([], [unused], isSameBuild: false);
         }
 
-        var value = Values.WriteChecked(state, "The state of", name);
+        var value = Values.WriteLoopState(state, name);
         execution.CloseFailures(prefix);
         execution.Signals.Close(prefix);
         execution.Signals.Cause = _causeAtStart; // a replay does not know the signals of finished rounds

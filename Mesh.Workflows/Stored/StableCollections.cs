@@ -4,6 +4,7 @@ using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
 
@@ -71,7 +72,7 @@ internal sealed class StableCollections : JsonConverterFactory
     }
 
     /// <summary>Running instances depend on the order that this hash code gives, so it must never change.</summary>
-    private sealed class StableComparer : IEqualityComparer<string>
+    private sealed class StableComparer : IOrdinalComparer
     {
         public static StableComparer Instance { get; } = new();
 

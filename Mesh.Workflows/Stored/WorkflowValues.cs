@@ -11,6 +11,7 @@ internal sealed class WorkflowValues(JsonSerializerOptions json)
     public const int MaxBytes = WorkflowArguments.MaxBytes;
 
     private readonly ConcurrentDictionary<Type, string?> _typeErrors = new();
+    private readonly ConcurrentDictionary<Type, ComparerCheck?> _comparers = new();
 
     /// <summary>A converter cannot take part in the resolution of references.</summary>
     private readonly JsonSerializerOptions _stable = json.ReferenceHandler is null
@@ -59,6 +60,17 @@ internal sealed class WorkflowValues(JsonSerializerOptions json)
 
         return Validate(written, maxBytes) is { } error
             ? throw new WorkflowFaultException("value-too-large", $"{what} '{name}' {error}")
+            : written;
+    }
+
+    /// <summary>Serializes the state of a loop, which must come back with its comparers.</summary>
+    /// <exception cref="WorkflowFaultException">The value cannot be stored.</exception>
+    public RawJson? WriteLoopState<T>(T state, string loop)
+    {
+        var written = WriteChecked(state, "The state of", loop);
+        var check = _comparers.GetOrAdd(typeof(T), static (type, json) => ComparerCheck.Create(json.GetTypeInfo(type)), json);
+        return check?.FindError(state) is { } error
+            ? throw new WorkflowFaultException("unwritable-value", $"The state of '{loop}' cannot be stored: {error}")
             : written;
     }
 

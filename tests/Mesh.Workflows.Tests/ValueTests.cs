@@ -58,6 +58,24 @@ public sealed class ValueTests(ITestOutputHelper output) : WorkflowTest(output)
     }
 
     [Fact]
+    public async Task Loop_WhoseStateWouldLoseItsComparer_Blocks()
+    {
+        await StartAsync(async run => string.Concat(await run.Context.LoopAsync(
+            "codes", ImmutableHashSet.Create<string>(StringComparer.OrdinalIgnoreCase), codes => codes.IsEmpty, (_, codes) => Task.FromResult(codes.Add("A")))));
+
+        AssertBlocked(await SettleAsync(), "unwritable-value", "'codes'", "JSON does not store comparers");
+    }
+
+    [Fact]
+    public async Task Loop_WhoseStateHasMeshsStableComparer_Continues()
+    {
+        await StartAsync(async run => $"{(await run.Context.LoopAsync(
+            "codes", ImmutableHashSet<string>.Empty, codes => codes.Count < 3, (_, codes) => Task.FromResult(codes.Add($"{codes.Count}")))).Count}");
+
+        Assert.Equal("3", await CompleteAsync());
+    }
+
+    [Fact]
     public async Task Start_WithTheSameSetsAndDictionariesInAnotherOrder_IsRecognized()
     {
         await using var cluster = await MeshTestCluster.StartAsync(

@@ -29,7 +29,7 @@ internal sealed class CollectionFeature : IKeyFeature
         where TValue : notnull
     {
         var name = GetName(site);
-        var json = new ValueJson<TValue>(site.Service.Json);
+        var json = new ValueJson<TValue>(site.Service.Json, isStored: true);
         return (in call) => new StateMap<TKey, TValue>(CollectionPart.Get(call.Work).Collections, name, json);
     }
 

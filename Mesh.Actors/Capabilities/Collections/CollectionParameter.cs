@@ -49,7 +49,7 @@ internal sealed class CollectionParameter(ParameterInfo info)
             yield return $"the collection '{Name}' has keys of the type {TypeNames.Of(Type.GenericTypeArguments[0])}. Use {EntryKeys.SupportedTypes}.";
         }
 
-        foreach (var error in check.FaultsOf(ValueType, $"an entry of '{Name}'"))
+        foreach (var error in check.ValidateStored(ValueType, $"an entry of '{Name}'"))
         {
             yield return error;
         }

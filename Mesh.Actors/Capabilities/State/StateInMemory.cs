@@ -38,7 +38,7 @@ internal sealed partial class StateInMemory<T> : KeyState
     public bool Prefetch() => _current is byte[];
 
     private static ValueJson<T> GetCodec(JsonSerializerOptions? json) =>
-        Codecs.GetValue(json ?? ContractJson.Options, static json => new(json));
+        Codecs.GetValue(json ?? ContractJson.Options, static json => new(json, isStored: true));
 
     private T Read(object? current) => current switch
     {

@@ -23,7 +23,7 @@ internal static class StateParameters
         }
 
         foreach (var error in states.SelectMany(state =>
-            new JsonTypeCheck(json, owner.Assembly).FaultsOf(state, "the state").Concat(StateIndexes.Validate(state))))
+            new JsonTypeCheck(json, owner.Assembly).ValidateStored(state, "the state").Concat(StateIndexes.Validate(state))))
         {
             yield return $"{TypeNames.Of(owner)}: {error}";
         }

@@ -42,10 +42,25 @@ internal static class HiddenFields
     /// Whether an attribute explicitly includes or ignores a member. A conditional ignore doesn't count: the other values are not
     /// serialized either.
     /// </summary>
-    public static bool IsMarked(MemberInfo member) =>
-        member.IsDefined(typeof(JsonIncludeAttribute))
-        || member.GetCustomAttribute<JsonIgnoreAttribute>() is
-        { Condition: not (JsonIgnoreCondition.Never or JsonIgnoreCondition.WhenWritingDefault or JsonIgnoreCondition.WhenWritingNull) };
+    public static bool IsMarked(MemberInfo member) => member.IsDefined(typeof(JsonIncludeAttribute)) || IsIgnored(member);
+
+    /// <summary>Returns the name of a field or an auto-property that <c>[JsonIgnore]</c> keeps out of JSON; null if there is none.</summary>
+    public static string? FindIgnored(Type type)
+    {
+        for (var owner = type; owner is not null && !JsonMembers.IsOfFramework(owner); owner = owner.BaseType)
+        {
+            var members = owner.GetFields(Declared).Select(field => PropertyOf(field) ?? (MemberInfo)field);
+            if (members.FirstOrDefault(IsIgnored) is { } ignored)
+            {
+                return ignored.Name;
+            }
+        }
+
+        return null;
+    }
+
+    private static bool IsIgnored(MemberInfo member) => member.GetCustomAttribute<JsonIgnoreAttribute>() is
+    { Condition: not (JsonIgnoreCondition.Never or JsonIgnoreCondition.WhenWritingDefault or JsonIgnoreCondition.WhenWritingNull) };
 
     /// <summary>The auto-property that a field backs; null for none.</summary>
     private static PropertyInfo? PropertyOf(FieldInfo field) =>

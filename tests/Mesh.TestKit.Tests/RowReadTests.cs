@@ -1,4 +1,7 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.TestKit.Tests.Background;
@@ -174,6 +177,50 @@ public sealed class RowReadTests(ITestOutputHelper output) : ClusterTest(output)
     }
 
     [Fact]
+    public async Task Read_StateHasAnIgnoredMember_ReadsNoRow()
+    {
+        await using var cluster = await StartAsync<PadWith<ImmutableList<Cached>>>();
+
+        await AssertOwnerAnswersAsync(cluster, "Cached.Total");
+    }
+
+    [Fact]
+    public async Task Read_StateIsOrderedByHashCodes_ReadsNoRow()
+    {
+        await using var cluster = await StartAsync<PadWith<ImmutableHashSet<string>>>();
+
+        await AssertOwnerAnswersAsync(cluster, "in its own order");
+    }
+
+    [Fact]
+    public async Task Read_StateHasAConverter_ReadsNoRow()
+    {
+        await using var cluster = await StartAsync<PadWith<Initial?>>();
+
+        await AssertOwnerAnswersAsync(cluster, "converter");
+    }
+
+    [Fact]
+    public async Task Read_StateIsOrderedByHashCodesWithRowReadsOn_IsAnsweredFromTheRow()
+    {
+        await using var cluster = await StartAsync<PadWith<ImmutableHashSet<string>>>("mesh.services.pads.row-reads = on");
+
+        await GetPad(cluster).Read();
+
+        Assert.Equal("Read 1", DescribeRowReads(cluster));
+    }
+
+    [Fact]
+    public async Task Read_StateIsTheSameInEveryProcess_IsAnsweredFromTheRow()
+    {
+        await using var cluster = await StartAsync<PadWith<Portable>>();
+
+        await GetPad(cluster).Read();
+
+        Assert.Equal("Read 1", DescribeRowReads(cluster));
+    }
+
+    [Fact]
     public async Task Read_FilterRefuses_RunsNoMethod()
     {
         await using var cluster = await StartAsync<Pad>(configure: mesh => mesh.AddFilter<RefusingFilter>());
@@ -256,6 +303,50 @@ public sealed class RowReadTests(ITestOutputHelper output) : ClusterTest(output)
     private sealed record Page
     {
         public string Text { get; init; } = "";
+    }
+
+    private sealed record Page<T>
+    {
+        public string Text { get; init; } = "";
+
+        public T? Extra { get; init; }
+    }
+
+    private sealed record Cached(int Price)
+    {
+        [JsonIgnore]
+        public int Total { get; init; }
+    }
+
+    private sealed record Portable(
+        ImmutableHashSet<Guid> Ids, ImmutableSortedSet<string> Names, Dictionary<string, DayOfWeek?> Days, DateTimeOffset? At)
+    {
+        [JsonIgnore]
+        public int Count => Ids.Count;
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? Note { get; init; }
+    }
+
+    [JsonConverter(typeof(InitialConverter))]
+    private readonly record struct Initial(string Name);
+
+    private sealed class InitialConverter : JsonConverter<Initial>
+    {
+        public override Initial Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => new(reader.GetString()!);
+
+        public override void Write(Utf8JsonWriter writer, Initial value, JsonSerializerOptions options) => writer.WriteStringValue(value.Name[..1]);
+    }
+
+    private sealed class PadWith<T>(IState<Page<T>> state) : IPad
+    {
+        public Task Write(string text) => Task.FromResult(state.Value = new() { Text = text });
+
+        public Task<string> Read() => Task.FromResult(state.Value.Text);
+
+        public Task<string> ReadSlowly() => Read();
+
+        public IAsyncEnumerable<char> Spell() => state.Value.Text.ToAsyncEnumerable();
     }
 
     private class Pad(IState<Page> state, TimeProvider clock) : IPad

@@ -26,6 +26,12 @@ internal sealed class RowReader<TState>(
 {
     private static readonly Reply AskOwner = Reply.Rejected(Reason.Moved, "the key's row cannot answer this read, so the read goes to the key's owner.");
 
+    /// <summary>Why a row could give another answer than the owner's object; null if it cannot, or if the setting accepts that.</summary>
+    private readonly string? _difference =
+        definition.RowReads == RowReads.Auto && StateDifferences.Find(support.Settings.Json.TypeOf<TState>()) is { } cause
+            ? $"{cause}. If no read depends on that, set row-reads = on"
+            : null;
+
     private volatile PausedUntil? _pause;
 
     public bool IsStored => true;
@@ -34,7 +40,7 @@ internal sealed class RowReader<TState>(
 
     public string? FindObstacle()
     {
-        if (RowReadRules.FindExclusion(definition, service) is { } exclusion)
+        if ((RowReadRules.FindExclusion(definition, service) ?? _difference) is { } exclusion)
         {
             return exclusion;
         }

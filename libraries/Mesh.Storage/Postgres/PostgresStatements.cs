@@ -57,13 +57,9 @@ internal static class PostgresStatements
         + ", case when current_setting('enable_incremental_sort', true) is not null "
         + $"then set_config('enable_incremental_sort', 'off', {isLocal}) end, {SetSynchronousCommit(isLocal)}";
 
-    /// <summary>
-    /// Raises <c>off</c> to <c>local</c>. A level above <c>local</c> is set to itself, so that a reload of the server's configuration cannot
-    /// turn it off. <c>local</c> is left alone, so that a reload can make an open connection wait for a standby.
-    /// </summary>
+    /// <summary>Raises <c>off</c> to <c>local</c>. Any other level is set to itself, so that a reload of the server cannot turn it off.</summary>
     private static string SetSynchronousCommit(string isLocal) =>
-        "case when current_setting('synchronous_commit') <> 'local' then "
-        + $"set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'local'), {isLocal}) end";
+        $"set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'local'), {isLocal})";
 
     /// <summary>
     /// Claims keys, and makes rows that are missing. It syncs nothing: a claim that a crash undoes is found by the check after a lost

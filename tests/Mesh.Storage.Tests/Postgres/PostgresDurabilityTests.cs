@@ -30,15 +30,17 @@ public sealed class PostgresDurabilityTests(PgBouncer pooler)
     [PgBouncerFact]
     public Task Write_ThroughADataSource_RaisesOffToLocal() => AssertWritesWaitAsync(usesDataSource: true);
 
-    [PostgresFact]
-    public async Task Commit_ServerTurnsTheLevelOffLater_KeepsItsLevel()
+    [PostgresTheory]
+    [InlineData("on")]
+    [InlineData("local")]
+    public async Task Commit_ServerTurnsTheLevelOffLater_KeepsItsLevel(string level)
     {
         var server = new PostgresServer(["synchronous_standby_names="]);
         await server.InitializeAsync();
         try
         {
             var direct = server.ConnectionTo("public");
-            await ReloadAsync(direct, "on");
+            await ReloadAsync(direct, level);
             await using var store = await StateStore.OpenAsync(new PostgresDatabase(direct), new(), default);
             await QueryAsync(direct, Observe);
             await CommitAsync(store);
@@ -46,7 +48,7 @@ public sealed class PostgresDurabilityTests(PgBouncer pooler)
             await ReloadAsync(direct, "off");
             await CommitAsync(store);
 
-            Assert.Matches("^(local )?on$", (string?)await QueryAsync(direct, ReadLevels)); // a new connection has the level local
+            Assert.Matches($"^(local )?{level}$", (string?)await QueryAsync(direct, ReadLevels)); // a new connection has the level local
         }
         finally
         {

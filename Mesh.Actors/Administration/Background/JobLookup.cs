@@ -47,7 +47,8 @@ internal sealed class JobLookup(
             {
                 throw MeshException.Forbidden(
                     $"Cannot cancel the job '{key.Key}': the caller must pass the [Authorize] of its method, on a node that offers '{service}'. "
-                    + "On another node, send the cancellation with CancelJob or Job<T>(id).Cancel().");
+                    + "On another node, send the cancellation with CancelJob or Job<T>(id).Cancel(). Code that authorizes its callers "
+                    + "itself can use IMeshBackground.CancelJobAsync on any node.");
             }
         }
     }

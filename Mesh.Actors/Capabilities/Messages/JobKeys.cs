@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using Mesh.Contracts;
@@ -21,16 +22,18 @@ internal static class JobKeys
     private const int IdBytes = 16;
     private const int ServiceBytes = 2;
 
+    private static readonly ConcurrentDictionary<Type, bool> ChoosesPrefixesByType = new();
+
     /// <summary>Chooses new keys. They begin with the time, so that the store adds them at the end of its indexes.</summary>
     public static ChooseJobKey Unique { get; } = static (_, _, _) => $"{Prefix}{Guid.CreateVersion7():N}";
 
     /// <summary>Returns whether a filter implements <see cref="IMeshSendFilter.GetJobKeyPrefix"/>.</summary>
-    public static bool ChoosesPrefixes(IMeshSendFilter filter)
+    public static bool ChoosesPrefixes(IMeshSendFilter filter) => ChoosesPrefixesByType.GetOrAdd(filter.GetType(), static type =>
     {
-        var map = filter.GetType().GetInterfaceMap(typeof(IMeshSendFilter));
+        var map = type.GetInterfaceMap(typeof(IMeshSendFilter));
         var index = Array.FindIndex(map.InterfaceMethods, method => method.Name == nameof(IMeshSendFilter.GetJobKeyPrefix));
         return map.TargetMethods[index].DeclaringType != typeof(IMeshSendFilter);
-    }
+    });
 
     /// <summary>Returns the key of a job whose ID the application has chosen.</summary>
     /// <param name="id">The ID, with or without the prefix.</param>

@@ -130,7 +130,12 @@ internal static class StateHosting
         services.AddSingleton(CreateSweep);
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<PauseWatcher>(provider, BindView(provider)));
         services.AddSingleton(provider => new PauseControl(GetRuntime(provider).Connection, GetRuntime(provider).Node, provider));
-        services.AddSingleton<IMeshBackground, MeshBackground>();
+        services.AddSingleton<MeshBackground>();
+        services.AddTransient<IMeshBackground>(provider =>
+        {
+            provider.GetRequiredService<OpenTransactions>().OnResolved(provider);
+            return provider.GetRequiredService<MeshBackground>();
+        });
     }
 
     /// <summary>Gives each stateless service workers. With <c>mesh.state.hold-reminders</c>, the keys decide which jobs may run.</summary>

@@ -82,6 +82,7 @@ internal static class TypedServiceHosting
         services.AddScoped(provider => (MeshKey)provider.GetRequiredService<RequestScope>().Resolve(typeof(MeshKey)));
 
         // Transient, because singletons take IMesh too, and scope validation forbids them a scoped service.
+        services.AddSingleton<OpenTransactions>();
         services.AddSingleton<MeshResolver>();
         services.AddTransient(provider => provider.GetRequiredService<MeshResolver>().Resolve(provider));
 
@@ -116,10 +117,15 @@ internal static class TypedServiceHosting
     /// <summary>Chooses the request's <see cref="IMesh"/> in the scope of a request, and the node's everywhere else.</summary>
     /// <param name="root">The root provider, which is what the container gives to a singleton.</param>
     /// <param name="client">The node's client.</param>
-    private sealed class MeshResolver(IServiceProvider root, TypedClient client)
+    /// <param name="transactions">Learns the scope of the calling code.</param>
+    private sealed class MeshResolver(IServiceProvider root, TypedClient client, OpenTransactions transactions)
     {
-        public IMesh Resolve(IServiceProvider provider) => ReferenceEquals(provider, root)
-            ? client
-            : (IMesh?)provider.GetRequiredService<RequestScope>().Request?.Find(typeof(IMesh)) ?? client;
+        public IMesh Resolve(IServiceProvider provider)
+        {
+            transactions.OnResolved(provider);
+            return ReferenceEquals(provider, root)
+                ? client
+                : (IMesh?)provider.GetRequiredService<RequestScope>().Request?.Find(typeof(IMesh)) ?? client;
+        }
     }
 }

@@ -61,7 +61,7 @@ public static class MeshDbContextExtensions
     {
         ArgumentNullException.ThrowIfNull(context);
         var failed = $"Cannot send messages from {context.GetType().Name}";
-        var interceptor = IContextOutbox.Find(context) as OutboxInterceptor ?? throw new InvalidOperationException(
+        var interceptor = context.GetInfrastructure().GetService<OutboxInterceptor>() ?? throw new InvalidOperationException(
             $"{failed}, because its options lack the outbox. Call UseMeshOutbox() after UseNpgsql(…).");
         if (!ContextServices.IsNpgsql(context))
         {
@@ -69,8 +69,7 @@ public static class MeshDbContextExtensions
                 $"{failed}, because its provider is {context.Database.ProviderName}. The outbox needs Npgsql, and the node's database.");
         }
 
-        var services = context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.ApplicationServiceProvider;
-        var outbox = services?.GetService<MeshOutbox>() ?? throw new InvalidOperationException(
+        var outbox = ContextServices.FindProvider(context)?.GetService<MeshOutbox>() ?? throw new InvalidOperationException(
             $"{failed}, because it cannot find Mesh. Register the context in a host that calls AddMesh or AddMeshOutbox. If you build "
             + "the context's options yourself, call UseApplicationServiceProvider with that host's services.");
         return interceptor.CreateRecorder(context, outbox);

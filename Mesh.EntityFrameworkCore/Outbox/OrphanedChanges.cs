@@ -11,10 +11,11 @@ namespace Mesh.EntityFrameworkCore.Outbox;
 internal sealed class OrphanedChanges
 {
     private readonly Dictionary<object, OutgoingMessage> _lostByEntity = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<object> _detached = new(ReferenceEqualityComparer.Instance); // one by one, and not by ChangeTracker.Clear()
     private object[] _latestSave = []; // the changed entities of the latest save whose messages can be rolled back
 
     /// <summary>Records the changes that a save stores together with its messages.</summary>
-    public void OnSaving(DbContext context) => _latestSave = [.. EntitySnapshot.GetChanges(context).Select(entry => entry.Entity)];
+    public void OnSaving(DbContext context) => _latestSave = [.. ApplicationEntities.GetChanges(context).Select(entry => entry.Entity)];
 
     /// <summary>Records the changes that the discarded messages may belong to.</summary>
     /// <param name="context">The context.</param>
@@ -22,20 +23,22 @@ internal sealed class OrphanedChanges
     public void OnRolledBack(DbContext context, TrackedMessage last)
     {
         // A message that a save has seen belongs to the changes of that save. Any change may belong to another message.
-        var changed = EntitySnapshot.GetChanges(context).Select(entry => entry.Entity);
+        var changed = ApplicationEntities.GetChanges(context).Select(entry => entry.Entity);
         foreach (var entity in last.WasSeen ? changed.Intersect<object>(_latestSave, ReferenceEqualityComparer.Instance) : changed)
         {
             _lostByEntity[entity] = last.Message;
         }
 
         context.ChangeTracker.Tracked -= OnTracked;
-        context.ChangeTracker.Tracked += OnTracked; // EF Core removes the handler when a context returns to its pool
+        context.ChangeTracker.Tracked += OnTracked; // EF Core removes the handlers when a context returns to its pool
+        context.ChangeTracker.StateChanged -= OnStateChanged;
+        context.ChangeTracker.StateChanged += OnStateChanged;
     }
 
     /// <summary>Called before each save, even if the context has no messages.</summary>
     public void ThrowIfInSave(DbContext context)
     {
-        if (_lostByEntity.Count > 0 && EntitySnapshot.GetChanges(context).Find(change => _lostByEntity.ContainsKey(change.Entity)) is { } entry)
+        if (_lostByEntity.Count > 0 && ApplicationEntities.GetChanges(context).Find(change => _lostByEntity.ContainsKey(change.Entity)) is { } entry)
         {
             var lost = _lostByEntity[entry.Entity];
             throw new InvalidOperationException(
@@ -48,9 +51,24 @@ internal sealed class OrphanedChanges
     public void Clear()
     {
         _lostByEntity.Clear();
+        _detached.Clear();
         _latestSave = [];
     }
 
-    /// <summary>An entity that the application attaches again begins a new attempt.</summary>
-    private void OnTracked(object? sender, EntityTrackedEventArgs attached) => _lostByEntity.Remove(attached.Entry.Entity);
+    /// <summary>An entity that the application attaches after it has cleared the context begins a new attempt.</summary>
+    private void OnTracked(object? sender, EntityTrackedEventArgs attached)
+    {
+        if (!_detached.Remove(attached.Entry.Entity))
+        {
+            _lostByEntity.Remove(attached.Entry.Entity);
+        }
+    }
+
+    private void OnStateChanged(object? sender, EntityStateChangedEventArgs change)
+    {
+        if (change.NewState == EntityState.Detached && _lostByEntity.ContainsKey(change.Entry.Entity))
+        {
+            _detached.Add(change.Entry.Entity);
+        }
+    }
 }

@@ -19,7 +19,7 @@ namespace Mesh.EntityFrameworkCore.Outbox;
 /// </remarks>
 internal sealed class OutboxModel : IConventionSetPlugin, IModelFinalizingConvention
 {
-    public const string EntityName = EntitySnapshot.MessageEntity;
+    public const string EntityName = ApplicationEntities.MessageEntity;
 
     /// <summary>The view as EF Core writes it. The schema is a placeholder, because a model can be built before a node starts.</summary>
     private const string PlaceholderName = $"\"{PlaceholderSchema}\".{PostgresInboxSchema.View}";

@@ -17,7 +17,8 @@ internal sealed class OutboxOptionsExtension : IDbContextOptionsExtension
         services.AddSingleton<IConventionSetPlugin, OutboxModel>();
         services.AddSingleton<IInterceptor>(EnsureCreatedInterceptor.Instance);
         services.AddScoped<OutboxInterceptor>();
-        services.AddScoped<IContextOutbox>(provider => provider.GetRequiredService<OutboxInterceptor>());
+        services.AddScoped<IContextOutbox>(provider => provider.GetRequiredService<OutboxInterceptor>().Transactions);
+        services.AddScoped<IInterceptor>(provider => provider.GetRequiredService<OutboxInterceptor>().Transactions);
         services.AddScoped<IInterceptor>(provider => provider.GetRequiredService<OutboxInterceptor>());
 
         // The interceptor comes first, so that it still sees the change tracker of a context that returns to its pool.

@@ -1,3 +1,5 @@
+using Mesh.Capabilities;
+using Mesh.EntityFrameworkCore.Tables;
 using Mesh.MailDelivery;
 using Mesh.Storage;
 using Microsoft.EntityFrameworkCore;
@@ -30,4 +32,14 @@ internal sealed class TrackedMessage(DbSet<Dictionary<string, object>> rows, Dic
 
     /// <summary>Whether a save has written the message, and the context has accepted that.</summary>
     public bool WasSaved { get; set; }
+
+    /// <summary>Whether the message was unsaved at a rollback to a savepoint whose creation Mesh has not seen.</summary>
+    public bool IsInDoubt { get; set; }
+
+    /// <summary>Whether another message has the same receiver and method. Each job with a generated ID has its own key.</summary>
+    public bool HasSameTarget(TrackedMessage other) =>
+        Message.To.Service == other.Message.To.Service && pending.Call.Method == other.Pending.Call.Method
+        && (Message.To.Key == other.Message.To.Key || (JobRows.IsGeneratedKey(Message.To.Key) && JobRows.IsGeneratedKey(other.Message.To.Key)));
+
+    public override string ToString() => $"'{MessageCodec.ReadSentMethod(Message)}' to '{Message.To.Service}'";
 }

@@ -2,12 +2,10 @@ using System.Transactions;
 using Mesh.Capabilities;
 using Mesh.EntityFrameworkCore.Tables;
 using Mesh.MailDelivery;
-using Mesh.Persistence;
 using Mesh.Storage;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Update;
-using Microsoft.Extensions.Logging;
 
 namespace Mesh.EntityFrameworkCore.Outbox;
 
@@ -15,6 +13,7 @@ namespace Mesh.EntityFrameworkCore.Outbox;
 internal sealed class TrackedMessages
 {
     private readonly List<TrackedMessage> _messages = [];
+    private TrackedMessage[] _lost = [];
     private ObservedTransaction? _latest;
 
     public IReadOnlyList<TrackedMessage> All => _messages;
@@ -22,7 +21,7 @@ internal sealed class TrackedMessages
     /// <summary>The messages that no save has seen. They are at the end of the list.</summary>
     public List<TrackedMessage> Unseen => _messages[(_messages.FindLastIndex(message => message.WasSeen) + 1)..];
 
-    /// <summary>Has the log. Set before the first message is added.</summary>
+    /// <summary>Set before the first message is added.</summary>
     public MeshOutbox Outbox { get; set; } = null!;
 
     public CommittedMessages Committed { get; } = new();
@@ -34,12 +33,12 @@ internal sealed class TrackedMessages
     /// <summary>The transaction at the last call of <see cref="FollowTransaction"/>; null for none, and in a key's method.</summary>
     public ObservedTransaction? Latest => _latest;
 
-    /// <summary>A message that a rollback has undone, although it was sent before the savepoint. Its transaction must not commit.</summary>
-    public OutgoingMessage? Lost { get; private set; }
+    /// <summary>A message from before a savepoint that a rollback has undone, and no later save has replaced.</summary>
+    public TrackedMessage? Lost => _lost.FirstOrDefault();
 
+    /// <summary>Adds a message. Call <see cref="FollowTransaction"/> first.</summary>
     public void Add(DbContext context, Dictionary<string, object> row, PendingMessage pending)
     {
-        FollowTransaction(context);
         if (_latest is { Identity: Transaction ambient, HasUnsavedMessages: null } transaction)
         {
             var tracker = context.GetService<IUpdateAdapterFactory>().Create(); // works while the context is being disposed of
@@ -54,17 +53,17 @@ internal sealed class TrackedMessages
     }
 
     /// <inheritdoc cref="IContextOutbox.Mark"/>
-    public Action Mark(DbContext context, bool isNamed)
+    public Action Mark(DbContext context)
     {
         FollowTransaction(context);
         var (earlier, unsaved) = (_messages.ToArray(), _messages.FindAll(message => message.IsPending));
-        var (undoCommitted, undoSaves, lostEarlier) = (Committed.Mark(), Stale.Mark(), Lost);
+        var (undoCommitted, undoSaves, lostEarlier) = (Committed.Mark(), Stale.Mark(), _lost);
         return () =>
         {
             undoCommitted();
             undoSaves();
-            RollBack(context, _messages.Except(earlier), isNamed ? TableLog.SavepointDiscardedMessage : SendLog.MessageRolledBack);
-            Lost = lostEarlier ?? unsaved.Find(message => message.WasSaved || message.Row.State == EntityState.Unchanged)?.Message;
+            RollBack(context, _messages.Except(earlier));
+            _lost = [.. lostEarlier, .. unsaved.Where(message => message.WasSaved || message.Row.State == EntityState.Unchanged)];
         };
     }
 
@@ -73,6 +72,13 @@ internal sealed class TrackedMessages
     {
         RollBackEnded(context);
         Orphaned.ThrowIfInSave(context);
+        if (_messages.Find(message => message.IsInDoubt) is { } inDoubt)
+        {
+            throw new InvalidOperationException(
+                $"Cannot store the message {inDoubt}, because a rollback to a savepoint may cover it. Mesh cannot follow savepoints in a "
+                + "context that replaces IRelationalTransactionFactory. Call ChangeTracker.Clear() after the rollback, and send again.");
+        }
+
         MarkSeen(context, hasDetectedChanges: false);
         Committed.OnSaving();
     }
@@ -87,7 +93,7 @@ internal sealed class TrackedMessages
         if (!Equals(identity, _latest?.Identity))
         {
             _latest = identity is null ? null : new(identity);
-            Lost = null;
+            _lost = [];
             RollBackEnded(context);
         }
     }
@@ -121,7 +127,7 @@ internal sealed class TrackedMessages
     {
         var saved = _messages.ConvertAll(message => message.Message);
         Committed.OnSaved();
-        Stale.OnSaved(context);
+        _lost = _lost.Length == 0 ? _lost : [.. _lost.Where(lost => !_messages.Except(_lost).Any(lost.HasSameTarget))];
 
         // After SaveChanges(acceptAllChangesOnSuccess: false), a row stays tracked, and a retry saves it again.
         foreach (var message in _messages.Where(message => !message.IsPending))
@@ -149,17 +155,16 @@ internal sealed class TrackedMessages
         Committed.Clear();
         Orphaned.Clear();
         Stale = new();
-        (_latest, Lost) = (null, null);
+        (_latest, _lost) = (null, []);
     }
 
     private void RollBackEnded(DbContext context) => RollBack(
         context,
         _messages.Where(message => message.SentIn is { IsCommitted: false } sentIn
-            && (sentIn.Identity is Transaction ? sentIn.HasEnded : sentIn != _latest)),
-        SendLog.MessageRolledBack);
+            && (sentIn.Identity is Transaction ? sentIn.HasEnded : sentIn != _latest)));
 
     /// <summary>Discards the unsaved messages of a rollback. Also forgets the rows that the application has detached.</summary>
-    private void RollBack(DbContext context, IEnumerable<TrackedMessage> messages, Action<ILogger, string, string> log)
+    private void RollBack(DbContext context, IEnumerable<TrackedMessage> messages)
     {
         var pending = messages.Where(message => message.IsPending).ToList();
         if (pending is [.., var last])
@@ -170,7 +175,7 @@ internal sealed class TrackedMessages
         foreach (var message in pending)
         {
             message.Row.State = EntityState.Detached;
-            log(Outbox.Messages.GetLog(message.Message), MessageCodec.ReadSentMethod(message.Message), message.Message.To.Service);
+            Outbox.Messages.GetLog(message.Message).MessageRolledBack(MessageCodec.ReadSentMethod(message.Message), message.Message.To.Service);
         }
 
         _messages.RemoveAll(message => message.Row.State == EntityState.Detached);

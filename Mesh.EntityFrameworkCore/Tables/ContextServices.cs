@@ -29,6 +29,10 @@ internal static class ContextServices
         return true;
     }
 
+    /// <summary>Returns the application's provider that has created the context's options; null if the application has built them.</summary>
+    public static IServiceProvider? FindProvider(DbContext context) =>
+        context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.ApplicationServiceProvider;
+
     /// <summary>Returns the current transaction of a context that has no <see cref="DbContextSession"/>; null if there is none.</summary>
     public static IDbContextTransaction? FindTransaction(DbContext context) =>
         context.GetService<IDbContextTransactionManager>().CurrentTransaction;

@@ -92,6 +92,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
     /// <summary>Begins the transaction before EF Core looks for it, so that a failed save rolls back to a savepoint.</summary>
     public async ValueTask OnSavingAsync(CancellationToken cancellationToken)
     {
+        Transactions.OnSaving();
         if (_beginsWithCommand || !HasChanges)
         {
             return;

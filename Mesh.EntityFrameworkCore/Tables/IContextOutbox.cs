@@ -18,9 +18,7 @@ internal interface IContextOutbox
     static IContextOutbox? Find(DbContext context) => context.GetInfrastructure().GetService<IContextOutbox>();
 
     /// <summary>Returns the action for a rollback to a new savepoint.</summary>
-    /// <param name="context">The context.</param>
-    /// <param name="isNamed">Whether <c>CreateSavepoint</c> has created the savepoint.</param>
-    Action Mark(DbContext context, bool isNamed);
+    Action Mark(DbContext context);
 
     /// <summary>Refuses a commit after a rollback has undone a message that was sent before the savepoint of that rollback.</summary>
     void ThrowIfMessageIsLost(DbContext context);
@@ -28,6 +26,6 @@ internal interface IContextOutbox
     /// <summary>Called when a key's method has committed its own transaction.</summary>
     void OnSavepointCommitted();
 
-    /// <summary>Tells <c>SendAsync</c> in the caller's flow about the transaction that a task begins.</summary>
+    /// <summary>Tells <c>SendAsync</c> and <see cref="IMeshBackground"/> about the transaction that a task begins.</summary>
     void Watch(DbContext context, Task<IDbContextTransaction> begun);
 }

@@ -24,9 +24,8 @@ namespace Mesh;
 /// A rollback restores the key's state. To keep the state instead, set <see cref="ServiceSettings.OnRollback"/>.
 /// </para>
 /// <para>
-/// After a rollback, Mesh's final save ignores the entities that the context tracked then. After <c>RollbackToSavepoint</c>, unsaved
-/// rows stay in the context, and Mesh's final save stores them. If the rollback has discarded an unsaved message, that save fails
-/// instead. To continue after a constraint error, remove the failed entities from the change tracker.
+/// Call <c>ChangeTracker.Clear()</c> after a rollback, also to a savepoint. The call fails if the method returns while the context has a
+/// rolled-back change. To continue after a constraint error, remove the failed entities from the change tracker.
 /// </para>
 /// <para>
 /// To continue after a raw SQL statement has failed, roll back to a savepoint first.

@@ -75,7 +75,7 @@ internal sealed class MeshTransaction(
         var context = Connection.Context;
         var session = MeshExecutionStrategy.Find(context)?.Session is { Part.CanWrite: true } writing ? writing : null;
         var undoCall = session?.Transactions.Mark();
-        var undoSends = IContextOutbox.Find(context)?.Mark(context, isNamed: name != SavepointTransaction.Name);
+        var undoSends = IContextOutbox.Find(context)?.Mark(context);
         _savepoints.Add((name, Undo));
 
         void Undo()

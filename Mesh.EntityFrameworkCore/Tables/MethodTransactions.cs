@@ -5,7 +5,6 @@ using Mesh.Contracts;
 using Mesh.Persistence;
 using Mesh.Storage;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 
@@ -16,12 +15,11 @@ namespace Mesh.EntityFrameworkCore.Tables;
 internal sealed class MethodTransactions(DbContext context, TablePart part)
 {
     private readonly List<TransactionEvents> _undecided = [];
-    private readonly UndoneRows _undoneRows = new(context);
+    private readonly StaleEntities _stale = new();
     private TransactionEvents? _implicit;
     private IDbContextTransaction? _readOnly;
     private MeshTransaction? _ofKey;
     private bool _hasBegunSavepoint;
-    private int _sentAtRollback = int.MaxValue; // the fewest messages that the call has had after a rollback
 
     /// <summary>The application's open transaction; null if there is none.</summary>
     public SavepointTransaction? Current { get; private set; }
@@ -45,26 +43,16 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
     /// <inheritdoc cref="UnitOfWork.Mark"/>
     public Undo Mark()
     {
-        if (FindRolledBackChange() is null)
-        {
-            _sentAtRollback = int.MaxValue; // the sends so far cannot belong to a change that a later rollback undoes
-        }
-
-        var (undo, unsaved, undoRows) = (part.MarkCall(), EntitySnapshot.GetChanges(context), _undoneRows.Mark());
+        var (undo, undoSaves) = (part.MarkCall(), _stale.Mark());
         return () =>
         {
-            undoRows();
-
-            // An entry keeps its state after ChangeTracker.Clear, so a cleared change does not count.
-            if (unsaved.Find(entry => entry.State is EntityState.Unchanged or EntityState.Detached) is { } saved)
-            {
-                part.OnEarlierRowRolledBack(saved.Metadata.DisplayName());
-            }
-
+            undoSaves();
+            RolledBack.Add(ApplicationEntities.GetChanges(context));
             undo();
-            _sentAtRollback = Math.Min(_sentAtRollback, part.SentCount);
         };
     }
+
+    public void OnSaving() => _stale.OnSaving(context, HasSavepoints ? ObservedTransaction.OnlySavepoints : null);
 
     public async Task<IDbContextTransaction> BeginAsync(IsolationLevel isolationLevel, bool isAsync, CancellationToken cancellationToken)
     {
@@ -93,7 +81,6 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
         await events.OnStartedAsync(cancellationToken).ConfigureAwait(false);
         await transaction.SaveAsync(SavepointTransaction.Name, cancellationToken).ConfigureAwait(false);
         KeyTransaction.OnCreated(SavepointTransaction.Name);
-        RolledBack.OnBegun();
         return Current = new(KeyTransaction, events, part, OnEnded);
 
         void OnEnded(bool isCommitted)
@@ -106,7 +93,7 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
                 return;
             }
 
-            RolledBack.OnRolledBack();
+            RolledBack.Add(ApplicationEntities.GetEntries(context));
         }
     }
 
@@ -127,31 +114,16 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
     public ValueTask CloseAsync() => (Current ?? _readOnly)?.DisposeAsync() ?? default;
 
     /// <summary>Keeps the entities of a rollback out of Mesh's final save.</summary>
-    /// <remarks>Mesh cannot see an assignment of the same value, so it reports or refuses each change that is not stored.</remarks>
+    /// <remarks>An assignment of the same value leaves no trace, so Mesh cannot know whether the method has repeated a change.</remarks>
     public void DiscardRolledBackChanges()
     {
-        var notStored = FindRolledBackChange();
-        if (!RolledBack.TryDiscard())
+        if ((_stale.FindTracked(context) ?? RolledBack.Discard()) is { } entry)
         {
             throw part.Refuse(
-                "Cannot save the context of IMeshDb, because it mixes unsaved changes with the entities of a transaction that was rolled "
-                + "back. Call SaveChanges before BeginTransaction, and ChangeTracker.Clear() after the rollback.");
+                $"Cannot store the method's changes, because its context may still have a rolled-back change of {entry.Metadata.DisplayName()}. "
+                + "Call ChangeTracker.Clear() after the rollback, and load the entity again to repeat the change. To keep a change that "
+                + "was never saved, call SaveChanges in the method.");
         }
-
-        if (notStored is null)
-        {
-            return;
-        }
-
-        var hasSentSinceRollback = part.SentCount > _sentAtRollback || IContextOutbox.Find(context) is { HasUnsavedMessages: true };
-        if (hasSentSinceRollback)
-        {
-            throw part.Refuse(
-                $"Cannot store the method's messages, because its context still has a rolled-back change of {notStored.Metadata.DisplayName()}, "
-                + "which is not stored. Call ChangeTracker.Clear() after the rollback. To repeat the change, load the entity again.");
-        }
-
-        part.OnChangeNotStored(notStored.Metadata.DisplayName());
     }
 
     /// <summary>Called after Mesh's final save. Returns whether an interceptor has sent messages, which need another save.</summary>
@@ -190,8 +162,6 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
             await (outcome == CommitOutcome.Committed ? events.OnCommittedAsync() : events.OnRolledBackAsync()).ConfigureAwait(false);
         }
     }
-
-    private EntityEntry? FindRolledBackChange() => RolledBack.FindUnsaved() ?? _undoneRows.FindTracked();
 
     /// <summary>A read-only method or a hook has no transaction of its key, so it gets a real transaction that cannot write.</summary>
     private async Task<IDbContextTransaction> BeginReadOnlyAsync(IsolationLevel level, bool isAsync, CancellationToken cancellationToken)

@@ -13,6 +13,12 @@ internal sealed class ServiceRegistrations(IServiceCollection services)
     /// <summary>Returns the registration that the container uses for a type; null if there is none.</summary>
     public ServiceDescriptor? Find(Type type) => services.LastOrDefault(service => service.ServiceType == type && !service.IsKeyedService);
 
+    /// <summary>Returns the other types for which each scope creates an object of a class.</summary>
+    public IEnumerable<Type> FindScopedAliases(Type implementation) => services
+        .Where(service => service is { IsKeyedService: false, Lifetime: ServiceLifetime.Scoped } && service.ImplementationType == implementation)
+        .Select(service => service.ServiceType)
+        .Where(type => type != implementation);
+
     /// <summary>Whether a type, or its generic definition, is registered as a singleton.</summary>
     public bool IsSingleton(Type type)
     {

@@ -14,11 +14,6 @@ internal static partial class SendLog
         + "operation was abandoned on purpose")]
     public static partial void MessagesNotSaved(this ILogger log, int count, string method, string service);
 
-    [LoggerMessage(2762, LogLevel.Warning, "Sending after a failed save: the DbContext still holds the earlier messages, and "
-        + "the next SaveChanges stores them together with '{Method}' to '{Service}'. To discard them, call ChangeTracker.Clear() or use a "
-        + "new context")]
-    public static partial void SentAfterFailedSave(this ILogger log, string method, string service);
-
     [LoggerMessage(2764, LogLevel.Information, "Message discarded: '{Method}' to '{Service}' was sent in a transaction that was not "
         + "committed")]
     public static partial void MessageRolledBack(this ILogger log, string method, string service);

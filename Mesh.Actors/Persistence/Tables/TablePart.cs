@@ -59,9 +59,6 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// </summary>
     public bool CanWrite => !_work.Access.IsReadOnly && _kind != MeshCallKind.Hook;
 
-    /// <summary>The number of messages that the call has sent with <see cref="IMessages"/>, or has saved with its context.</summary>
-    public int SentCount => (_work.FindPart<MessagePart>()?.Messages.Count ?? 0) + _inserted.Count;
-
     public DurableKey Key => new(_work.Contract.Name, _work.Key);
 
     /// <inheritdoc/>
@@ -145,14 +142,6 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
 
     /// <summary>Creates a savepoint of the call. The service's <c>on-rollback</c> decides whether the savepoint covers the key's state.</summary>
     public Undo MarkCall() => _work.Mark(keepsState: Services.GetRequiredService<KeySettings>().KeepStateServices.Contains(_work.Contract.Name));
-
-    /// <summary>Reports that a rollback has undone a row that was unsaved when the savepoint was created.</summary>
-    public void OnEarlierRowRolledBack(string entity) =>
-        _node.ThrottledLog.Of($"{_work.Contract.Name} {entity}").EarlierChangeRolledBack(entity, _work.Contract.Name);
-
-    /// <summary>Reports that the context still shows a change of an entity that the commit does not store.</summary>
-    public void OnChangeNotStored(string entity) =>
-        _node.ThrottledLog.Of($"{_work.Contract.Name} {entity}").RolledBackChangeNotStored(entity, _work.Contract.Name);
 
     /// <inheritdoc/>
     public override Undo MarkSends()

@@ -1,3 +1,4 @@
+using System.Text;
 using Mesh.EntityFrameworkCore.Tables;
 using Mesh.EntityFrameworkCore.Tests.Rollbacks;
 using Mesh.EntityFrameworkCore.Tests.Support;
@@ -7,23 +8,22 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.EntityFrameworkCore.Tests.Outbox;
 
-/// <summary>Mistakes that lose or falsify a message are reported, and similar correct code is not.</summary>
+/// <summary>Mistakes that lose or falsify a message are refused or reported, and similar correct code is not.</summary>
 public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     private const string NeverSaved = "Messages were never saved";
-    private const string AfterFailure = "Sending after a failed save";
 
     [Theory]
-    [InlineData("0", "{}", true)]
-    [InlineData("order-0", "{}", true)]
-    [InlineData("a8-0", "{}", false)]
-    [InlineData("3f2a-0", "{}", false)]
-    [InlineData("acme/0", "{}", true)]
-    [InlineData("a", """{"order":{"id":0,"name":"a"}}""", true)]
-    [InlineData("a", """{"orderId":"00000000-0000-0000-0000-000000000000"}""", true)]
-    [InlineData("10", """{"orderId":10,"paid":0,"zipId":"01234"}""", false)]
-    public void UnsetIds_KeyAndJson_AreRecognized(string key, string json, bool expected) =>
-        Assert.Equal(expected, UnsetIds.AppearIn(key, json));
+    [InlineData("0", "{}", "")]
+    [InlineData("order-0", "{}", "order")]
+    [InlineData("a8-0", "{}", null)]
+    [InlineData("3f2a-0", "{}", null)]
+    [InlineData("acme/0", "{}", "")]
+    [InlineData("a", """{"order":{"id":0,"name":"a"}}""", "")]
+    [InlineData("a", """{"orderId":"00000000-0000-0000-0000-000000000000"}""", "")]
+    [InlineData("10", """{"orderId":10,"paid":0,"zipId":"01234"}""", null)]
+    public void UnsetIds_KeyAndJson_AreRecognized(string key, string json, string? expected) =>
+        Assert.Equal(expected, UnsetIds.FindEntity(key, Encoding.UTF8.GetBytes(json)));
 
     [PostgresFact]
     public async Task Dispose_WithoutASaveAfterTheSend_WarnsWithAndWithoutAPool()
@@ -153,9 +153,9 @@ public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<
         var (db, scans) = (app.CreateContext(), 0);
         db.ChangeTracker.DetectingAllChanges += (_, _) => scans++;
 
-        for (var id = 1; id <= 100; id++)
+        for (var count = 0; count < 100; count++)
         {
-            db.Orders.Add(new() { Id = id });
+            db.Orders.Add(new());
             db.Messages().To<IJournal>("shard-0").Send(journal => journal.Add("1"));
         }
 
@@ -163,7 +163,7 @@ public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<
     }
 
     [PostgresFact]
-    public async Task Send_AfterAConcurrencyConflict_WarnsUnlessTheTrackerWasCleared()
+    public async Task Send_AfterAConcurrencyConflict_ThrowsUnlessTheTrackerWasCleared()
     {
         await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
         var db = app.CreateContext();
@@ -172,11 +172,15 @@ public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<
         db.ChangeTracker.Clear();
         Send(db, "second");
         await FailAsync();
-        Assert.Equal(0, CountWarnings(app, AfterFailure));
 
-        Send(db, "third");
+        var refusal = Assert.Throws<InvalidOperationException>(() => Send(db, "third"));
+        db.Entry(db.Orders.Local.Single()).State = EntityState.Detached;
+        await db.SaveChangesAsync();
+        Send(db, "fourth");
+        await db.SaveChangesAsync();
 
-        Mentions.Any(app.Log, AfterFailure, "journal", "ChangeTracker.Clear()");
+        Mentions.All(refusal.Message, "journal", "failed save", "ChangeTracker.Clear()");
+        await app.ExpectAsync("a", "second fourth");
 
         Task FailAsync()
         {
@@ -200,11 +204,10 @@ public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<
         await db.SaveChangesAsync();
 
         await app.ExpectAsync("a", "before the transaction second attempt");
-        Assert.Equal(0, CountWarnings(app, AfterFailure));
     }
 
     [PostgresFact]
-    public async Task Save_InterceptorSends_DeliversWithoutAWarningAndRespectsAFullMailbox()
+    public async Task Save_InterceptorSends_DeliversAndRespectsAFullMailbox()
     {
         var connection = await postgres.CreateDatabaseAsync();
         var sender = new SendingInterceptor { Send = context => Send(context, "2") };
@@ -223,7 +226,7 @@ public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<
 
         var error = await Assert.ThrowsAsync<MeshException>(() => db.SaveChangesAsync());
 
-        Assert.Equal((Reason.Overloaded, 0, 0), (error.Reason, await db.Orders.CountAsync(), CountWarnings(app, AfterFailure)));
+        Assert.Equal((Reason.Overloaded, 0), (error.Reason, await db.Orders.CountAsync()));
     }
 
     private static void Send(DbContext db, string line) => db.Messages().To<IJournal>("a").Send(journal => journal.Add(line));

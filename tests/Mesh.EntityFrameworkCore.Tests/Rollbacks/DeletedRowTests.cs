@@ -74,7 +74,7 @@ public sealed class DeletedRowTests(SharedPostgres postgres) : IClassFixture<Sha
         var failure = await Assert.ThrowsAsync<MeshException>(async () => await stock.Get(key).Change());
         await stock.Get(key).Change();
 
-        Mentions.All(failure.Message, "Cannot store the method's messages", "ChangeTracker.Clear()");
+        Mentions.All(failure.Message, "rolled-back change of Line", "ChangeTracker.Clear()");
         await stock.AssertStoredAsync(key, count: 1, rows: 2);
     }
 

@@ -13,7 +13,7 @@ public sealed class GeneratedRollbackTests(RollbackChoiceTests.Clusters clusters
 {
     private static readonly int Seeds = int.TryParse(Environment.GetEnvironmentVariable("MESH_ROLLBACK_SEEDS"), out var seeds) ? seeds : 75;
 
-    private static readonly string[] Refusals = ["Cannot save the context", "Cannot store the method's messages", "Cannot save Line"];
+    private static readonly string[] Refusals = ["may still have a rolled-back change", "Cannot save Line"];
 
     private StockCluster Stock { get; set; } = null!;
 

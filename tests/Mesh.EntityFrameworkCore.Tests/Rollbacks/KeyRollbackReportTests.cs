@@ -1,15 +1,16 @@
 using Mesh.EntityFrameworkCore.Tests.Outbox;
 using Mesh.EntityFrameworkCore.Tests.Tables;
+using Microsoft.EntityFrameworkCore;
 
 namespace Mesh.EntityFrameworkCore.Tests.Rollbacks;
 
-/// <summary>What Mesh refuses, reports and accepts after a rollback in a key's method.</summary>
+/// <summary>What Mesh refuses and accepts after a rollback in a key's method.</summary>
 public sealed class KeyRollbackReportTests(StockFixture fixture) : IClassFixture<StockFixture>
 {
     private StockCluster Stock => fixture.Stock;
 
     [PostgresFact]
-    public async Task Rollback_UndoesAnEarlierRow_SucceedsAndWarns()
+    public async Task Rollback_UndoesAnEarlierRow_FailsUnlessTheContextIsCleared()
     {
         var key = Stock.Scripts.Add(async run =>
         {
@@ -17,12 +18,65 @@ public sealed class KeyRollbackReportTests(StockFixture fixture) : IClassFixture
             await using var transaction = await run.Db.Database.BeginTransactionAsync();
             await run.Db.SaveChangesAsync();
             await transaction.RollbackAsync();
+            if (run.Attempt == 2)
+            {
+                run.Db.ChangeTracker.Clear();
+            }
+        });
+
+        var failure = await Assert.ThrowsAsync<MeshException>(async () => await Stock.Get(key).Change());
+        await Stock.Get(key).Change();
+
+        Mentions.All(failure.Message, "rolled-back change of Line", "ChangeTracker.Clear()");
+        await Stock.AssertStoredAsync(key, count: 1, rows: 0);
+    }
+
+    [PostgresTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Retry_ClearsAndSendsBeforeEachTransaction_StoresOneMessageAndOneJob(bool failsTwice)
+    {
+        var key = Stock.Scripts.Add(async run =>
+        {
+            for (var left = failsTwice ? 2 : 1; left >= 0; left--)
+            {
+                run.Db.ChangeTracker.Clear();
+                Send(run);
+                run.Db.Messages().Enqueue<IMisspelled>(journal => journal.Add(run.Key));
+                await using var transaction = await run.Db.Database.BeginTransactionAsync();
+                await run.SaveLineAsync();
+                await (left == 0 ? transaction.CommitAsync() : transaction.RollbackAsync());
+            }
         });
 
         await Stock.Get(key).Change();
 
-        await Stock.AssertStoredAsync(key, count: 1, rows: 0);
-        Mentions.Any(Stock.Log, "Earlier row was rolled back", "'stock' changed Line");
+        await Stock.AssertStoredAsync(key, count: 1, rows: 1);
+        var jobs = await Stock.QueryAsync<int>("select count(*) from runtime.mesh_message where strpos(body::text, @key) > 0", new { key });
+        Assert.Equal((1, 1), (await CountMessagesAsync(key), jobs));
+    }
+
+    [PostgresFact]
+    public async Task Save_RowIsDetachedAndUpdatedAfterItsMessageWasDiscarded_IsRefused()
+    {
+        var key = Stock.Scripts.Add(async run =>
+        {
+            var line = run.Db.Add(new Line { Key = run.Key, Tags = ["new"] }).Entity;
+            await run.Db.SaveChangesAsync();
+            await using (await run.Db.Database.BeginTransactionAsync())
+            {
+                line.Tags![0] = "paid";
+                Send(run);
+            }
+
+            run.Db.Entry(line).State = EntityState.Detached;
+            run.Db.Update(line);
+        });
+
+        var failure = await Assert.ThrowsAsync<MeshException>(async () => await Stock.Get(key).Change());
+
+        Mentions.All(failure.Message, "Cannot save Line", "jornal", "ChangeTracker.Clear()");
+        await Stock.AssertStoredAsync(key, count: 0, rows: 0);
     }
 
     [PostgresTheory]
@@ -111,32 +165,26 @@ public sealed class KeyRollbackReportTests(StockFixture fixture) : IClassFixture
     }
 
     [PostgresFact]
-    public async Task RollbackToSavepoint_RowIsUnsaved_KeepsTheRowUnlessItHasAMessage()
+    public async Task RollbackToSavepoint_RowIsUnsaved_StoresTheRowOnlyIfTheMethodSavesIt()
     {
         var key = Stock.Scripts.Add(async run =>
         {
             await run.SaveLineAsync();
             await run.Db.Database.CurrentTransaction!.CreateSavepointAsync("item");
             run.AddLine();
-            if (run.Attempt == 1)
-            {
-                Send(run);
-            }
-
             await run.Db.Database.CurrentTransaction!.RollbackToSavepointAsync("item");
+            await (run.Attempt == 2 ? run.Db.SaveChangesAsync() : Task.CompletedTask);
         });
 
         var failure = await Assert.ThrowsAsync<MeshException>(async () => await Stock.Get(key).Change());
         await Stock.Get(key).Change();
 
-        Mentions.All(failure.Message, "Cannot save Line", "jornal");
+        Mentions.All(failure.Message, "rolled-back change of Line", "SaveChanges");
         await Stock.AssertStoredAsync(key, count: 1, rows: 2);
-        Assert.Equal(0, await CountMessagesAsync(key));
-        Mentions.Any(Stock.Log, "RollbackToSavepoint has discarded an unsaved message", "jornal");
     }
 
     [PostgresFact]
-    public async Task Send_BetweenTwoRollbacks_IsRefusedUnlessTheContextWasCleared()
+    public async Task Send_AfterARollback_IsRefusedUnlessTheContextWasCleared()
     {
         var key = Stock.Scripts.Add(async run =>
         {
@@ -148,13 +196,12 @@ public sealed class KeyRollbackReportTests(StockFixture fixture) : IClassFixture
 
             Send(run);
             await run.Db.SaveChangesAsync();
-            await RollBackARowAsync(run);
         });
 
         var failure = await Assert.ThrowsAsync<MeshException>(async () => await Stock.Get(key).Change());
         await Stock.Get(key).Change();
 
-        Mentions.All(failure.Message, "Cannot store the method's messages", "ChangeTracker.Clear()");
+        Mentions.All(failure.Message, "rolled-back change of Line", "ChangeTracker.Clear()");
         await Stock.AssertStoredAsync(key, count: 1, rows: 0);
         Assert.Equal(1, await CountMessagesAsync(key));
 

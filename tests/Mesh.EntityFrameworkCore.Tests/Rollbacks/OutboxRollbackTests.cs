@@ -4,6 +4,7 @@ using Mesh.EntityFrameworkCore.Tests.Outbox;
 using Mesh.EntityFrameworkCore.Tests.Support;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.EntityFrameworkCore.Tests.Rollbacks;
@@ -165,6 +166,29 @@ public sealed class OutboxRollbackTests(SharedPostgres postgres) : IClassFixture
         await app.ExpectAsync("a", "disposed committed");
         await app.ExpectAsync("b", "sent");
         Assert.Equal(0, await app.QueryAsync("select count(*) from mesh_message where service = 'receipts'"));
+    }
+
+    [PostgresFact]
+    public async Task SendAsync_AHelperHasBegunATransaction_IsRefusedOnlyInTheScopeOfThatContext()
+    {
+        await using var app = await StartAsync();
+        await using var own = app.Services.CreateAsyncScope();
+        await using var other = app.Services.CreateAsyncScope();
+        var mesh = own.ServiceProvider.GetRequiredService<IMesh>();
+
+        await using var ofOther = await BeginAsync(other);
+        await SendAsync(mesh, "beside");
+        await using var transaction = await BeginAsync(own);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => SendAsync(mesh, "refused"));
+        await app.Cluster.Get<IRelay>("b").Send("b");
+        await transaction.CommitAsync();
+        await SendAsync(mesh, "committed");
+
+        await app.ExpectAsync("a", "beside committed");
+        await app.ExpectAsync("b", "sent");
+
+        static async Task<IDbContextTransaction> BeginAsync(AsyncServiceScope scope) =>
+            await scope.ServiceProvider.GetRequiredService<ShopDb>().Database.BeginTransactionAsync();
     }
 
     [PostgresFact]

@@ -13,7 +13,6 @@ public sealed class RollbackChoiceTests(RollbackChoiceTests.Clusters clusters) :
     private const string Restore = "restore-state";
     private const string Keep = "keep-state";
     private const string Refused = "refused";
-    private const string NotStored = "A rolled-back change of an entity is not stored";
 
     [PostgresTheory]
     [InlineData(Restore, "count 0, rows '', messages 0")]
@@ -26,6 +25,7 @@ public sealed class RollbackChoiceTests(RollbackChoiceTests.Clusters clusters) :
             Send(run.Messages, run.Key);
             Send(run.Db.Messages(), run.Key);
             await run.SaveLineAsync();
+            run.Db.ChangeTracker.Clear();
         }));
 
     [PostgresTheory]
@@ -43,10 +43,9 @@ public sealed class RollbackChoiceTests(RollbackChoiceTests.Clusters clusters) :
         }));
 
     [PostgresTheory]
-    [InlineData(Restore, false)]
-    [InlineData(Restore, true)]
-    [InlineData(Keep, false)]
-    public async Task Rollback_UndoesAnEarlierMessage_FailsTheCall(string choice, bool clears)
+    [InlineData(Restore)]
+    [InlineData(Keep)]
+    public async Task Rollback_UndoesAnEarlierMessage_FailsTheCall(string choice)
     {
         var stock = clusters[choice];
         var key = stock.Scripts.Add(async run =>
@@ -57,10 +56,7 @@ public sealed class RollbackChoiceTests(RollbackChoiceTests.Clusters clusters) :
                 await run.SaveLineAsync();
             }
 
-            if (clears)
-            {
-                run.Db.ChangeTracker.Clear();
-            }
+            run.Db.ChangeTracker.Clear();
         });
 
         var failure = await Assert.ThrowsAsync<MeshException>(async () => await stock.Get(key).Change());
@@ -125,23 +121,18 @@ public sealed class RollbackChoiceTests(RollbackChoiceTests.Clusters clusters) :
         }));
     }
 
-    /// <summary>Each case has its own cluster, because the log throttles a repeated warning.</summary>
     [PostgresTheory]
     [InlineData(Restore, false, false)]
     [InlineData(Keep, false, false)]
     [InlineData(Keep, true, false)]
     [InlineData(Restore, true, true)]
-    public async Task Method_RepeatsARolledBackChange_FailsWithAMessageAndWarnsWithoutOne(string choice, bool saves, bool usesSavepoint)
+    public async Task Method_RepeatsARolledBackChange_FailsUnlessTheContextWasCleared(string choice, bool saves, bool usesSavepoint)
     {
-        await using var stock = await clusters.StartAsync(choice);
-
         Assert.Equal("count 0, rows 'paid', messages 1", await PayAsync(clears: true, sends: true));
         Assert.Equal(Refused, await PayAsync(clears: false, sends: true));
-        Assert.DoesNotContain(stock.Log, line => line.Contains(NotStored, StringComparison.Ordinal));
-        Assert.Equal("count 0, rows 'new', messages 0", await PayAsync(clears: false, sends: false));
-        Mentions.Any(stock.Log, NotStored, "stock", "Line", "ChangeTracker.Clear()");
+        Assert.Equal(Refused, await PayAsync(clears: false, sends: false));
 
-        Task<string> PayAsync(bool clears, bool sends) => RunAsync(stock, async run =>
+        Task<string> PayAsync(bool clears, bool sends) => RunAsync(choice, async run =>
         {
             var line = run.Db.Add(new Line { Key = run.Key, Tags = ["new"] }).Entity;
             await run.Db.SaveChangesAsync();

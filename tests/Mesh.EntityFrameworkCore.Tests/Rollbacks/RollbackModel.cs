@@ -53,7 +53,8 @@ internal sealed class RollbackModel(OnRollback rule, bool isInKey)
     private int _steps;
     private bool _hasDiscardedMessages; // since the context was cleared
     private bool _tracksUndoneRows; // since the context was cleared
-    private bool _hasRolledBackTransaction;
+    private bool _hasRolledBack;
+    private bool _hasSaveFailed; // since the latest send
 
     public int Depth => _frames.Count;
 
@@ -74,6 +75,9 @@ internal sealed class RollbackModel(OnRollback rule, bool isInKey)
     /// <summary>The commits that Mesh refuses outside a key for a lost message, by the index of their step, with what is stored then.</summary>
     public Dictionary<int, string> RefusedCommits { get; } = [];
 
+    /// <summary>Whether the context has messages of a failed save, so that Mesh refuses a send.</summary>
+    public bool HasFailedMessages => _hasSaveFailed && _messages.Count > 0;
+
     public void Apply(Step step)
     {
         switch (step.Operation)
@@ -84,6 +88,7 @@ internal sealed class RollbackModel(OnRollback rule, bool isInKey)
             case Operation.Send:
                 _tried.Remove(step.Id); // a retry sends the same message again
                 _messages.Add(step.Id);
+                _hasSaveFailed = false;
                 break;
             case Operation.SendFromKey or Operation.ChangeState:
                 _written.Add(step.Operation == Operation.ChangeState ? "state" : $"message{step.Id}");
@@ -108,7 +113,7 @@ internal sealed class RollbackModel(OnRollback rule, bool isInKey)
                 (_hasDiscardedMessages, _tracksUndoneRows) = (false, false);
                 break;
             case Operation.Begin or Operation.CreateSavepoint:
-                _frames.Add(new(_written.Count, [.. _rows.Keys], [.. _messages], HasLostMessage));
+                _frames.Add(new(_written.Count, [.. _messages], HasLostMessage));
                 break;
             case Operation.Commit or Operation.ReleaseSavepoint:
                 if (step.Operation == Operation.Commit && HasLostMessage && !isInKey)
@@ -128,14 +133,13 @@ internal sealed class RollbackModel(OnRollback rule, bool isInKey)
         _steps++;
     }
 
-    /// <summary>Applies Mesh's final save, which ignores the rows of a rolled-back transaction, and returns what is stored.</summary>
+    /// <summary>Applies Mesh's final save, which refuses the rows of a rollback, and returns what is stored.</summary>
     public string Finish()
     {
-        MayBeRefused = _tracksUndoneRows || ((_hasRolledBackTransaction || _hasDiscardedMessages) && _rows.Count > 0);
-        _rolledBackRows.ToList().ForEach(row => _rows.Remove(row));
-        var isOrphanSaved = _rowsWithoutMessages.Overlaps(_rows.Keys);
+        MayBeRefused = _tracksUndoneRows || (_hasRolledBack && _rows.Count > 0);
+        var hasRolledBackRows = _rolledBackRows.Overlaps(_rows.Keys);
         Save(accepts: true);
-        return isOrphanSaved || HasLostMessage ? "a refusal" : Format(_written);
+        return hasRolledBackRows || HasLostMessage ? "a refusal" : Format(_written);
     }
 
     private static string Format(List<string> written) => string.Join(' ', written.Order(StringComparer.Ordinal));
@@ -144,7 +148,8 @@ internal sealed class RollbackModel(OnRollback rule, bool isInKey)
     {
         _tried.UnionWith(_messages);
         _attempt = [.. _rows.Keys];
-        if (_rows.ContainsValue(Invalid) || _rows.Count + _messages.Count == 0)
+        _hasSaveFailed = _rows.ContainsValue(Invalid);
+        if (_hasSaveFailed || _rows.Count + _messages.Count == 0)
         {
             return;
         }
@@ -178,9 +183,9 @@ internal sealed class RollbackModel(OnRollback rule, bool isInKey)
             _messages.RemoveAll(later.Contains);
         }
 
-        _hasRolledBackTransaction |= isTransaction;
-        _rolledBackRows.UnionWith(isTransaction ? _rows.Keys.Except(frame.Rows) : []);
+        _hasRolledBack = true;
+        _rolledBackRows.UnionWith(_rows.Keys);
     }
 
-    private sealed record Frame(int Written, HashSet<int> Rows, HashSet<int> Messages, bool HasLostMessage);
+    private sealed record Frame(int Written, HashSet<int> Messages, bool HasLostMessage);
 }

@@ -194,6 +194,11 @@ internal sealed class RollbackScript
 
     private void Add(Operation operation, int id = 0, int version = 0)
     {
+        if (operation == Operation.Send && Model.HasFailedMessages)
+        {
+            return;
+        }
+
         _steps.Add(new(operation, id, version));
         Model.Apply(_steps[^1]);
         if (_clearsAfterRollbacks && operation is Operation.Rollback or Operation.Dispose or Operation.RollbackToSavepoint)

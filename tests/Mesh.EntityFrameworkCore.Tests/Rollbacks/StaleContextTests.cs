@@ -31,6 +31,21 @@ public sealed class StaleContextTests(SharedPostgres postgres) : IClassFixture<S
     }
 
     [PostgresFact]
+    public async Task Save_AfterARollbackToASavepointOfAForeignTransaction_Throws()
+    {
+        await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+        var (db, id) = await AddOrderAsync(app);
+        await db.Database.OpenConnectionAsync();
+        await using var foreign = await db.Database.GetDbConnection().BeginTransactionAsync();
+        await db.Database.UseTransactionAsync(foreign);
+        await PayAndRollBackAsync(db, id, "savepoint");
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => PayAsync(db, id, "a"));
+
+        Mentions.All(refusal.Message, "rolled-back change of Order");
+    }
+
+    [PostgresFact]
     public async Task Save_StrategyRetriesWithoutClearingTheContext_StoresNoJobWithoutItsRow()
     {
         var (connection, failure) = (await postgres.CreateDatabaseAsync(), new TransientFailure(FailingStep.Commit));
@@ -51,6 +66,26 @@ public sealed class StaleContextTests(SharedPostgres postgres) : IClassFixture<S
         Mentions.All(refusal.Message, "rolled-back change of Order", "ChangeTracker.Clear()");
         Assert.Equal("new", (await app.CreateContext().Orders.SingleAsync()).CustomerName);
         Assert.Equal(0, await app.QueryAsync("select count(*) from mesh_message"));
+    }
+
+    [PostgresTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Save_EarlierChangeWasAcceptedAfterItsSave_IsRefusedOnlyAfterARollback(bool commits)
+    {
+        await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+        var (db, id) = await AddOrderAsync(app);
+        await using (var transaction = await db.Database.BeginTransactionAsync())
+        {
+            db.Orders.Local.Single().CustomerName = "paid";
+            await db.SaveChangesAsync(acceptAllChangesOnSuccess: false);
+            db.ChangeTracker.AcceptAllChanges();
+            await (commits ? transaction.CommitAsync() : Task.CompletedTask);
+        }
+
+        var error = await Record.ExceptionAsync(() => PayAsync(db, id, "a"));
+
+        Assert.Equal(commits ? null : true, error?.Message.Contains("rolled-back change of Order", StringComparison.Ordinal));
     }
 
     [PostgresFact]

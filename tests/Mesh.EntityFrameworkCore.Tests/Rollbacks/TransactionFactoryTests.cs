@@ -27,7 +27,7 @@ public sealed class TransactionFactoryTests(SharedPostgres postgres) : IClassFix
         await transaction.RollbackToSavepointAsync("item");
     }
 
-    /// <summary>In a key, savepoints still cover messages. Elsewhere, Mesh reports that they do not.</summary>
+    /// <summary>In a key, savepoints still cover messages. Elsewhere, Mesh refuses to save those messages.</summary>
     private async Task AssertIsUsedAsync(Func<DbContextOptionsBuilder, DbContextOptionsBuilder> replace)
     {
         var connection = await postgres.CreateDatabaseAsync();
@@ -50,7 +50,8 @@ public sealed class TransactionFactoryTests(SharedPostgres postgres) : IClassFix
         await stock.AssertStoredAsync(key, count: 1, rows: 1);
         Assert.Equal(0, await stock.QueryAsync<int>("select count(*) from runtime.mesh_message"));
         Assert.IsType<OwnTransaction>(transaction);
-        Mentions.Any(stock.Log, "has kept an unsaved message", "IRelationalTransactionFactory");
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => db.SaveChangesAsync());
+        Mentions.All(refusal.Message, "jornal", "IRelationalTransactionFactory", "ChangeTracker.Clear()");
     }
 
     public sealed class OwnFactory(ISqlGenerationHelper sql) : IRelationalTransactionFactory

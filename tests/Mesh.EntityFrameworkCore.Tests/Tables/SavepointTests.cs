@@ -33,6 +33,7 @@ public sealed class SavepointTests(StockFixture fixture)
             }
 
             await BeginAndWriteAsync(run, receiver);
+            run.Db.ChangeTracker.Clear();
         });
 
         await Stock.Get(key).Change();
@@ -58,7 +59,7 @@ public sealed class SavepointTests(StockFixture fixture)
     }
 
     [PostgresFact]
-    public async Task Rollback_WithUnsavedChanges_FinalSaveStoresOnlyTheEarlierMessage()
+    public async Task Rollback_UnsavedChangesAreCleared_StoresOnlyTheEarlierMessage()
     {
         var receiver = Stock.Scripts.Add(run => run.SaveLineAsync());
         var key = Stock.Scripts.Add(async run =>
@@ -73,6 +74,8 @@ public sealed class SavepointTests(StockFixture fixture)
                 Send(run.Db.Messages(), receiver);
                 await Assert.ThrowsAnyAsync<Exception>(() => run.Db.Database.ExecuteSqlRawAsync("select 1 / 0"));
             }
+
+            run.Db.ChangeTracker.Clear();
         });
 
         await Stock.Get(key).Change();
@@ -82,46 +85,20 @@ public sealed class SavepointTests(StockFixture fixture)
     }
 
     [PostgresFact]
-    public async Task Rollback_EntityIsLoadedAfterward_FinalSaveSeesOnlyThatEntity()
+    public async Task Rollback_WithoutChangesAndEntityIsAttachedAfterward_FinalSaveSeesOnlyThatEntity()
     {
         var seen = -1;
         var key = Stock.Scripts.Add(async run =>
         {
             await run.SaveLineAsync();
-            run.Db.ChangeTracker.Clear();
-            await using (await run.Db.Database.BeginTransactionAsync())
-            {
-                run.AddLine();
-            }
-
-            await run.Db.Lines.OrderBy(line => line.Key).FirstAsync();
+            await (await run.Db.Database.BeginTransactionAsync()).RollbackAsync();
+            run.Db.Attach(new Line { Id = -1, Key = run.Key });
             run.Db.SavingChanges += (_, _) => seen = run.Db.Lines.Local.Count;
         });
 
         await Stock.Get(key).Change();
 
         Assert.Equal((1, 1), (seen, await Stock.CountRowsAsync(key)));
-    }
-
-    [PostgresFact]
-    public async Task Rollback_TwiceAfterAnUnsavedChange_IsRefusedUnlessTheTrackerIsCleared()
-    {
-        var key = Stock.Scripts.Add(async run =>
-        {
-            run.AddLine();
-            await RollBackAsync(run, run.AddLine);
-            if (run.Attempt == 2)
-            {
-                run.Db.ChangeTracker.Clear();
-            }
-
-            await RollBackAsync(run, run.AddLine);
-        });
-
-        await Assert.ThrowsAsync<MeshException>(async () => await Stock.Get(key).Change());
-        await Stock.Get(key).Change();
-
-        await Stock.AssertStoredAsync(key, count: 1, rows: 0);
     }
 
     [PostgresFact]
@@ -138,21 +115,6 @@ public sealed class SavepointTests(StockFixture fixture)
         await Stock.Get(key).Change();
 
         await Stock.AssertStoredAsync(key, count: 1, rows: 1);
-    }
-
-    [PostgresFact]
-    public async Task Rollback_ListIsChangedAfterward_IsRefused()
-    {
-        var key = Stock.Scripts.Add(async run =>
-        {
-            var line = new Line { Key = run.Key, Tags = [] };
-            await RollBackAsync(run, () => run.Db.Add(line));
-            line.Tags.Add("failed");
-        });
-
-        var failure = await Assert.ThrowsAsync<MeshException>(async () => await Stock.Get(key).Change());
-
-        Mentions.All(failure.Message, "rolled back");
     }
 
     [PostgresFact]
@@ -208,7 +170,7 @@ public sealed class SavepointTests(StockFixture fixture)
         var failure = await Assert.ThrowsAsync<MeshException>(async () => await Stock.Get(key).Change());
         await Stock.Get(key).Change();
 
-        Mentions.All(failure.Message, "rolled back", "ChangeTracker.Clear()");
+        Mentions.All(failure.Message, "rolled-back change", "ChangeTracker.Clear()");
         await Stock.AssertStoredAsync(key, count: 1, rows: 1);
     }
 

@@ -161,6 +161,7 @@ public sealed class TableHabitTests(StockFixture fixture)
         await run.SaveLineAsync();
         await Assert.ThrowsAnyAsync<Exception>(() => run.Db.Database.ExecuteSqlRawAsync("select 1 / 0"));
         await transaction.RollbackToSavepointAsync("attempt");
+        run.Db.ChangeTracker.Clear();
     });
 
     [PostgresFact]

@@ -9,8 +9,6 @@ namespace Mesh.EntityFrameworkCore.Tests.Tables;
 /// <summary>Application code that takes part in Mesh's save, or that saves outside of it.</summary>
 public sealed class TableSaveTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
-    private const string SecondContextWarning = "Table changes are outside of a key's commit";
-
     [PostgresFact]
     public async Task DomainEvent_RaisedAfterTheMethodsOwnSave_IsPublished()
     {
@@ -81,36 +79,19 @@ public sealed class TableSaveTests(SharedPostgres postgres) : IClassFixture<Shar
     }
 
     [PostgresFact]
-    public async Task SecondContext_WritesOnItsOwnConnection_LogsAWarning()
+    public async Task SecondContext_OfTheScopeOrOfAFactory_CanWriteOnlyIfAFactoryHasCreatedIt()
     {
         var database = await postgres.CreateDatabaseAsync();
         await using var stock = await StockCluster.StartAsync(
-            database, services => services.AddDbContextFactory<StockDb>(options => options.UseNpgsql(database)));
-        var factory = stock.Cluster.Nodes[0].Services.GetRequiredService<IDbContextFactory<StockDb>>();
-        var correct = stock.Scripts.Add(async run =>
-        {
-            await using var second = await factory.CreateDbContextAsync();
-            await second.Lines.CountAsync();
-            var transaction = await run.Transaction.GetAsync();
-            second.Database.SetDbConnection(transaction.Connection);
-            await second.Database.UseTransactionAsync(transaction);
-            await new LineRepository(second).AddAsync(run.Key);
-        });
-        var mistaken = stock.Scripts.Add(run => WriteAsync(run.Key));
+            database,
+            services => services.AddDbContextFactory<StockDb>(options => options.UseNpgsql(database)).AddScoped<DbContext, StockDb>(),
+            mesh => mesh.AddService<ITwice, TwiceService>());
 
-        await WriteAsync("outside of Mesh");
-        await stock.Get(correct).Change();
-        Assert.DoesNotContain(stock.Log, line => Mentions.Has(line, SecondContextWarning));
-        await stock.Get(mistaken).Change();
+        var failure = await Assert.ThrowsAsync<MeshException>(async () => await stock.Cluster.Get<ITwice>("scope").Write());
+        await stock.Cluster.Get<ITwice>("factory").Write();
 
-        Mentions.Any(stock.Log, SecondContextWarning, "stock", "StockDb");
-        await stock.AssertStoredAsync(mistaken, count: 1, rows: 1);
-
-        async Task WriteAsync(string key)
-        {
-            await using var second = await factory.CreateDbContextAsync();
-            await new LineRepository(second).AddAsync(key);
-        }
+        Mentions.All(failure.Message, "Cannot write through StockDb", "AddDbContext<DbContext, StockDb>");
+        Assert.Equal((0, 2), (await stock.CountRowsAsync("scope"), await stock.CountRowsAsync("factory")));
     }
 
     [PostgresFact]
@@ -127,6 +108,24 @@ public sealed class TableSaveTests(SharedPostgres postgres) : IClassFixture<Shar
     public interface IFailing
     {
         ValueTask Fail();
+    }
+
+    [MeshService("twice")]
+    public interface ITwice
+    {
+        ValueTask Write();
+    }
+
+    public sealed class TwiceService(IMeshDb<StockDb> db, DbContext ofScope, IDbContextFactory<StockDb> factory, MeshKey key) : ITwice
+    {
+        public async ValueTask Write()
+        {
+            db.Context.Add(new Line { Key = key.Value });
+            await using var ofFactory = await factory.CreateDbContextAsync();
+            var second = key.Value == "scope" ? ofScope : ofFactory;
+            second.Add(new Line { Key = key.Value });
+            await second.SaveChangesAsync();
+        }
     }
 
     public sealed class FailingService(SavingUnit unit, IMeshDb<StockDb> db, MeshKey key) : IFailing

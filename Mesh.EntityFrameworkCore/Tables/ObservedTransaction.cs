@@ -1,12 +1,15 @@
 using System.Transactions;
 
-namespace Mesh.EntityFrameworkCore.Outbox;
+namespace Mesh.EntityFrameworkCore.Tables;
 
-/// <summary>What the outbox knows about a transaction of the application. Fails a scope's commit if a message is unsaved.</summary>
+/// <summary>What Mesh knows about a transaction of the application. Fails a scope's commit if a message is unsaved.</summary>
 /// <param name="identity">EF Core's ID of the transaction, or the transaction of a <see cref="TransactionScope"/>.</param>
 internal sealed class ObservedTransaction(object identity) : IEnlistmentNotification
 {
     private bool _isWatching;
+
+    /// <summary>Stands for a transaction in which only the rollback to a savepoint matters.</summary>
+    public static ObservedTransaction OnlySavepoints { get; } = new(Guid.Empty) { IsCommitted = true };
 
     public object Identity => identity;
 

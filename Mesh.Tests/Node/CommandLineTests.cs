@@ -29,7 +29,9 @@ public sealed class CommandLineTests : IDisposable
     {
         var hocon = Path.Combine(AppContext.BaseDirectory, "hocon");
 
-        Assert.Equal(0, await Run("--check-config", "--config", Path.Combine(hocon, "node.conf"), "--config", Path.Combine(hocon, "compose.conf")));
+        Assert.Equal(0, await Run(
+            [("MESH_TLS_ALLOW_UNAUTHENTICATED_PEERS", "on")],
+            "--check-config", "--config", Path.Combine(hocon, "node.conf"), "--config", Path.Combine(hocon, "compose.conf")));
         Assert.Matches(@"listening on (0\.0\.0\.0|::)", _out.ToString()); // the second one where there is only IPv6
     }
 

@@ -12,7 +12,10 @@ internal static class TlsOptionsReader
     internal static TlsOptions Read(SettingsReader settings) => new(
         Files(settings),
         settings.Duration($"{Section}.reload", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)),
-        settings.Duration($"{Section}.warn-before", TimeSpan.FromHours(1), TimeSpan.FromDays(3_650)));
+        settings.Duration($"{Section}.warn-before", TimeSpan.FromHours(1), TimeSpan.FromDays(3_650)))
+    {
+        AllowsUnauthenticatedPeers = settings.Flag($"{Section}.allow-unauthenticated-peers"),
+    };
 
     private static TlsFiles? Files(SettingsReader settings)
     {

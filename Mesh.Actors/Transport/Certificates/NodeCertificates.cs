@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using System.Net;
 using Mesh.Configuration;
 using Mesh.Identity;
+using Mesh.Primitives;
 
 namespace Mesh.Transport;
 
@@ -12,7 +14,9 @@ internal static class NodeCertificates
     {
         if (tls.Files is not { } files)
         {
-            return (null, []);
+            // A replica creates its own certificate.
+            var isSafe = node.IsReplica || Loopback.Has(IPAddress.Parse(node.BindHostname));
+            return (null, isSafe || tls.AllowsUnauthenticatedPeers ? [] : [ExplainOpenPorts(node)]);
         }
 
         if (TlsPlatform.Current.Validate(node) is { } unsupported)
@@ -55,4 +59,12 @@ internal static class NodeCertificates
                 + "Create a certificate with that role, or remove the role.";
         }
     }
+
+    private static string ExplainOpenPorts(NodeOptions node) =>
+        $"mesh.tls is not configured, but the ports between nodes listen on {node.BindHostname} (mesh.node.hostname, "
+        + "mesh.node.bind-hostname), so anyone who can reach them could join the cluster. Choose a remedy: create certificates with "
+        + $"`pbm certs init -d certs` and `pbm certs node {node.Name} -d certs`, and set MESH_TLS_DIRECTORY=certs; use replica mode "
+        + "(MESH_CLUSTER_POSTGRES without seeds), which needs no certificate files; or listen on 127.0.0.1 (MESH_HOSTNAME=127.0.0.1). "
+        + "If only the nodes can reach these ports, you can set mesh.tls.allow-unauthenticated-peers = on "
+        + "(MESH_TLS_ALLOW_UNAUTHENTICATED_PEERS=on).";
 }

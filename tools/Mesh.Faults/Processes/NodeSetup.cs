@@ -77,6 +77,7 @@ internal sealed record NodeSetup(string Folder, string Seeds, string Without)
         environment["MESH_HOSTNAME"] = address.Host;
         environment["MESH_PORT"] = Text(address.Control);
         environment["MESH_DATA_PORT"] = Text(address.Data);
+        environment["MESH_TLS_ALLOW_UNAUTHENTICATED_PEERS"] = "on"; // the networks of the namespaces are private to the run
         environment["MESH_GATEWAY_HOST"] = address.Host;
         environment["MESH_GATEWAY_ANONYMOUS"] = "on"; // some nodes listen outside the loopback
         environment["MESH_GATEWAY_PORT"] = Text(address.GatewayPort);

@@ -62,6 +62,7 @@ internal sealed class OrderCallers : IAsyncDisposable
         builder.Logging.ClearProviders();
         builder.Services.AddMesh(ConfigurationFactory.ParseString(string.Create(CultureInfo.InvariantCulture, $$"""
             mesh.node { name = caller, hostname = "{{address.Host}}", port = {{address.Control}}, data-port = {{address.Data}}, seeds = [{{seeds}}] }
+            mesh.tls.allow-unauthenticated-peers = on
             petabridge.cmd.port = {{address.Pbm}}
             """)), null, Safeguards.All);
         var host = builder.Build();

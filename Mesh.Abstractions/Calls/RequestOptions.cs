@@ -66,6 +66,9 @@ public readonly record struct RequestOptions
     /// <summary>Whether the request comes from an HTTP caller.</summary>
     internal bool IsExternal { get; init; }
 
+    /// <summary>Whether the request comes from a user of the application, who may call only what a filter or an attribute admits.</summary>
+    internal bool NeedsAccessRule { get; init; }
+
     /// <summary>Whether the request must be sent only if it is idempotent, because the caller's earlier attempt may have run.</summary>
     internal bool RequiresIdempotence { get; init; }
 

@@ -11,12 +11,16 @@ internal record RequestMetadata(CallChain? Chain, RequestContext? Context, bool 
     /// <summary>Whether the request was sent in a <see cref="BackgroundFlow"/>.</summary>
     public bool IsBackground { get; init; }
 
+    /// <inheritdoc cref="RequestOptions.NeedsAccessRule"/>
+    public bool NeedsAccessRule { get; init; }
+
     /// <summary>Returns null if there is nothing to carry.</summary>
-    public static RequestMetadata? Create(CallChain? chain = null, RequestContext? context = null, bool isExternal = false, bool isBackground = false)
+    public static RequestMetadata? Create(
+        CallChain? chain = null, RequestContext? context = null, bool isExternal = false, bool isBackground = false, bool needsAccessRule = false)
     {
-        if (chain is not null || context is not null || isBackground)
+        if (chain is not null || context is not null || isBackground || needsAccessRule)
         {
-            return new(chain, context, isExternal) { IsBackground = isBackground };
+            return new(chain, context, isExternal) { IsBackground = isBackground, NeedsAccessRule = needsAccessRule };
         }
 
         return isExternal ? OnlyExternal : null;

@@ -45,7 +45,7 @@ internal sealed class QueryDispatcher(MeshClient client, TimeProvider clock, int
         }
 
         var timeLeft = options.Deadline ?? (options.CallersTimeLeft < DefaultDeadline ? options.CallersTimeLeft.Value : DefaultDeadline);
-        var incoming = new IncomingQuery(query, options.Context, options.IsExternal, timeLeft);
+        var incoming = new IncomingQuery(query, options.Context, options.IsExternal, timeLeft) { NeedsAccessRule = options.NeedsAccessRule };
         var running = CallersTransaction.IsVisible()
             ? HandleOnPoolAsync(handler, incoming, cancellationToken)
             : handler.HandleAsync(incoming, cancellationToken);
@@ -76,7 +76,10 @@ internal sealed class QueryDispatcher(MeshClient client, TimeProvider clock, int
             return false;
         }
 
-        var query = new IncomingQuery(request.Payload[^json.Length..], request.Metadata?.Context, isExternal, request.Deadline - clock.Monotonic());
+        var query = new IncomingQuery(request.Payload[^json.Length..], request.Metadata?.Context, isExternal, request.Deadline - clock.Monotonic())
+        {
+            NeedsAccessRule = request.Metadata is { NeedsAccessRule: true },
+        };
         WorkPool.Queue(state => _ = AnswerAsync(handler, query, request), 0, preferLocal: false); // filters must not block the link's thread
         return true;
     }

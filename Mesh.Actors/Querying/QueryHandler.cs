@@ -100,6 +100,11 @@ internal sealed class QueryHandler(
             throw MeshException.Forbidden($"The service '{service}' does not allow queries over HTTP. Add [AllowHttpQueries] to its contract or its class.");
         }
 
+        if (query.NeedsAccessRule && pipeline.Incoming is null && !AccessRule.IsDeclared(attributes))
+        {
+            throw AccessRule.CreateRefusal(service, node.Name);
+        }
+
         if (queries is null)
         {
             throw MeshException.Refused("not-queryable", $"Cannot query '{service}', because its state is not in a store. It must take IState, and use mesh.state.");
@@ -125,4 +130,8 @@ internal sealed class QueryHandler(
 /// <param name="Context">The request context.</param>
 /// <param name="IsExternal">Whether the query comes from an HTTP caller.</param>
 /// <param name="TimeLeft">The time to its deadline.</param>
-internal readonly record struct IncomingQuery(ReadOnlyMemory<byte> Json, RequestContext? Context, bool IsExternal, TimeSpan TimeLeft);
+internal readonly record struct IncomingQuery(ReadOnlyMemory<byte> Json, RequestContext? Context, bool IsExternal, TimeSpan TimeLeft)
+{
+    /// <inheritdoc cref="RequestOptions.NeedsAccessRule"/>
+    public bool NeedsAccessRule { get; init; }
+}

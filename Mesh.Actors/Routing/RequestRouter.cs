@@ -188,7 +188,8 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
             Calls: options.IsSystemRequest ? Uncounted : routes.Calls,
             IsPart: options.IsSystemRequest,
             Trace: TraceOf(service, trace),
-            Metadata: RequestMetadata.Create(chain, options.Context, options.IsExternal, !options.IsSystemRequest && BackgroundFlow.IsCurrent),
+            Metadata: RequestMetadata.Create(
+                chain, options.Context, options.IsExternal, !options.IsSystemRequest && BackgroundFlow.IsCurrent, options.NeedsAccessRule),
             IsReadOnly: options.IsReadOnly,
             MayHaveRun: earlierId is not null || caller is { MayHaveRun: true },
             PinnedTo: options.IsForOwner ? routes.FindMailboxOwner(key!) : options.PinnedTo);

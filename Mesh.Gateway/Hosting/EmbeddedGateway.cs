@@ -65,6 +65,7 @@ internal sealed class EmbeddedGateway(WebApplication gateway, bool servicesOnly)
         var context = new DefaultHttpContext(features);
         features.Set<IServiceProvidersFeature>(new RequestServicesFeature(context, _scopes));
         features.Set(host.GetEndpoint()?.Metadata.GetMetadata<ExposedTopics>() ?? (servicesOnly ? ExposedTopics.None : null));
+        features.Set(host.GetEndpoint()?.Metadata.GetMetadata<UserEndpoint>());
         if (host.Features.Get<IAuthenticateResultFeature>()?.AuthenticateResult?.Properties?.ExpiresUtc is { } expires)
         {
             features.Set(new HostAuthentication(expires));

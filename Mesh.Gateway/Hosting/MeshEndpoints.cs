@@ -114,8 +114,9 @@ public static class MeshEndpoints
     /// <returns>A builder for the single endpoint that covers these routes.</returns>
     /// <remarks>
     /// The endpoint uses your application's authentication, and ignores the gateway's tokens. It requires an authenticated user who passes
-    /// the application's fallback policy, unless you add another policy or <c>AllowAnonymous</c>. Such a user can call every method that is
-    /// not internal, for every key, unless a filter refuses the call. Users can listen only to the topics of <see cref="WithTopics"/>.
+    /// the application's fallback policy, unless you add another policy or <c>AllowAnonymous</c>. Users can listen only to the topics of
+    /// <see cref="WithTopics"/>. Unless the endpoint allows anonymous callers, each exposed method, query and topic needs an incoming filter,
+    /// <c>[Authorize]</c> or <c>[AllowAnonymous]</c>. Otherwise the application does not start.
     /// </remarks>
     /// <inheritdoc cref="MapMesh" path="/exception"/>
     public static IEndpointConventionBuilder MapMeshServices(this IEndpointRouteBuilder endpoints, string prefix)
@@ -128,20 +129,25 @@ public static class MeshEndpoints
         var route = Map(endpoints, prefix, new EmbeddedGateway(app, servicesOnly: true));
         route.Finally(endpoint =>
         {
-            if (endpoint.Metadata.Any(item => item is IAllowAnonymous or IAuthorizeData or AuthorizationPolicy))
+            if (endpoint.Metadata.Any(item => item is IAllowAnonymous))
             {
                 return;
             }
 
-            if (host.GetService<IAuthenticationSchemeProvider>() is null)
+            if (!endpoint.Metadata.Any(item => item is IAuthorizeData or AuthorizationPolicy))
             {
-                endpoint.RequestDelegate = RefuseWithoutAuthenticationAsync; // ASP.NET Core would answer 500, and a client would retry
-            }
-            else
-            {
+                if (host.GetService<IAuthenticationSchemeProvider>() is null)
+                {
+                    endpoint.RequestDelegate = RefuseWithoutAuthenticationAsync; // ASP.NET Core would answer 500, and a client would retry
+                    return;
+                }
+
                 endpoint.Metadata.Add(new AuthorizeAttribute()); // also makes the request fail if the authorization middleware has not run
                 AddFallbackPolicy(endpoint, host.GetRequiredService<IAuthorizationPolicyProvider>());
             }
+
+            endpoint.Metadata.Add(UserEndpoint.Instance);
+            ExposureCheck.ThrowIfUnguarded(host, prefix, endpoint.Metadata.OfType<ExposedTopics>().LastOrDefault() ?? ExposedTopics.None);
         });
         return route;
     }

@@ -1,5 +1,6 @@
 using Mesh.Configuration;
 using Mesh.Contracts;
+using Mesh.Gateway.Access;
 using Mesh.Gateway.Http;
 using Mesh.Querying;
 
@@ -28,7 +29,13 @@ internal static class QueryRequests
         }
 
         var service = (string)context.Request.RouteValues["service"]!;
-        var options = new RequestOptions { Deadline = headers.Deadline, IsExternal = true, Context = AmbientContext.Current };
+        var options = new RequestOptions
+        {
+            Deadline = headers.Deadline,
+            IsExternal = true,
+            NeedsAccessRule = UserEndpoint.Received(context),
+            Context = AmbientContext.Current,
+        };
         var result = await context.RequestServices.GetRequiredService<QueryDispatcher>().SendAsync(service, JsonText.Read(body), options, context.RequestAborted);
         if (!context.RequestAborted.IsCancellationRequested)
         {

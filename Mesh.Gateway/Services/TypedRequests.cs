@@ -2,6 +2,7 @@ using System.Text;
 using Mesh.Capabilities;
 using Mesh.Configuration;
 using Mesh.Contracts;
+using Mesh.Gateway.Access;
 using Mesh.Gateway.Http;
 using Mesh.Invoking;
 using Mesh.TypedServices;
@@ -146,7 +147,7 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
         }
 
         // Only the application's WithContext sets the ambient context. Nothing in the request can.
-        options = options with { IsExternal = true, Context = AmbientContext.Current };
+        options = options with { IsExternal = true, NeedsAccessRule = UserEndpoint.Received(context), Context = AmbientContext.Current };
         var cancellation = context.RequestAborted;
         var result = await send(service, key, TypedCall.ToPayload(method, arguments.Span), options, cancellation);
         if (!cancellation.IsCancellationRequested)

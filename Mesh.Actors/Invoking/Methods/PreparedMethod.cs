@@ -18,6 +18,7 @@ internal sealed class PreparedMethod
         Stream = method.IsStream ? StreamMethod.Create(method) : null;
         Attributes = service.GetAttributes(method);
         IsProtected = AttributePolicy.IsRequired(Attributes);
+        DeclaresAccess = service.Fake is not null || AccessRule.IsDeclared(Attributes); // a fake lacks the attributes of the real class
         _forwardsRefusals = Attributes.OfType<ForwardRefusalsAttribute>().Any();
     }
 
@@ -38,6 +39,9 @@ internal sealed class PreparedMethod
 
     /// <inheritdoc cref="AttributePolicy.IsRequired"/>
     public bool IsProtected { get; }
+
+    /// <inheritdoc cref="AccessRule.IsDeclared"/>
+    public bool DeclaresAccess { get; }
 
     /// <summary>Whether an exception is a regular answer to the caller, and not a failure of the method.</summary>
     public bool IsAnswer(Exception exception) =>

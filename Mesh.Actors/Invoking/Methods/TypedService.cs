@@ -86,6 +86,11 @@ internal sealed class TypedService(
             return HandleEventAsync(request, name, arguments, target, cancellation);
         }
 
+        if (request.Metadata is { NeedsAccessRule: true } && !_methods[method.Index].DeclaresAccess && instances.Pipeline.Incoming is null)
+        {
+            return new(Reply.Refusal(AccessRule.CreateRefusal(Contract.Name, node.Name), method.Json));
+        }
+
         if (check.FindRejection(request, method, formatName) is { } rejection)
         {
             return new(rejection);

@@ -10,17 +10,20 @@ internal static class MetadataBlock
     private const byte ContextTag = 1;
     private const byte ExternalTag = 2;
     private const byte BackgroundTag = 3;
+    private const byte AccessRuleTag = 4;
     private const int FieldHeaderBytes = 3;
 
     /// <summary>Whether there is anything to write. The call chain has its own field.</summary>
-    public static bool IsNeeded(RequestMetadata metadata) => metadata.Context is not null || metadata.IsExternal || metadata.IsBackground;
+    public static bool IsNeeded(RequestMetadata metadata) =>
+        metadata.Context is not null || metadata.IsExternal || metadata.IsBackground || metadata.NeedsAccessRule;
 
     /// <summary>Returns an upper bound of the block's length.</summary>
-    public static int SizeOf(RequestMetadata metadata) => 1 + (3 * FieldHeaderBytes) + (metadata.Context?.Json.Length ?? 0);
+    public static int SizeOf(RequestMetadata metadata) => 1 + (4 * FieldHeaderBytes) + (metadata.Context?.Json.Length ?? 0);
 
     public static void Write(ref EntryWriter writer, RequestMetadata metadata)
     {
-        writer.WriteByte((byte)((metadata.Context is null ? 0 : 1) + (metadata.IsExternal ? 1 : 0) + (metadata.IsBackground ? 1 : 0)));
+        var flags = (metadata.IsExternal ? 1 : 0) + (metadata.IsBackground ? 1 : 0) + (metadata.NeedsAccessRule ? 1 : 0);
+        writer.WriteByte((byte)((metadata.Context is null ? 0 : 1) + flags));
         if (metadata.Context is { } context)
         {
             WriteField(ref writer, ContextTag, context.Json);
@@ -35,26 +38,32 @@ internal static class MetadataBlock
         {
             WriteField(ref writer, BackgroundTag, default);
         }
+
+        if (metadata.NeedsAccessRule)
+        {
+            WriteField(ref writer, AccessRuleTag, default);
+        }
     }
 
     /// <exception cref="WireProtocolException">The block is incomplete, or its context is invalid.</exception>
-    public static (RequestContext? Context, bool IsExternal, bool IsBackground) Read(ref EntryReader entry)
+    public static (RequestContext? Context, bool IsExternal, bool IsBackground, bool NeedsAccessRule) Read(ref EntryReader entry)
     {
         RequestContext? context = null;
-        var (isExternal, isBackground) = (false, false);
+        var (isExternal, isBackground, needsAccessRule) = (false, false, false);
         for (int left = entry.ReadByte(); left > 0; left--)
         {
             var tag = entry.ReadByte();
             var value = entry.Take(entry.ReadUInt16());
             isExternal |= tag == ExternalTag;
             isBackground |= tag == BackgroundTag;
+            needsAccessRule |= tag == AccessRuleTag;
             if (tag == ContextTag)
             {
                 context = RequestContext.Parse(value) ?? throw new WireProtocolException("the context of a request is invalid or too large");
             }
         }
 
-        return (context, isExternal, isBackground);
+        return (context, isExternal, isBackground, needsAccessRule);
     }
 
     private static void WriteField(ref EntryWriter writer, byte tag, ReadOnlySpan<byte> value)

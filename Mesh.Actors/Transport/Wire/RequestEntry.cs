@@ -95,7 +95,7 @@ internal static class RequestEntry
             : null;
         var trace = flags.HasFlag(EntryFlags.HasTrace) ? TraceField.Read(ref entry) : null;
         var chain = flags.HasFlag(EntryFlags.HasCallChain) ? CallChainField.Read(ref entry) : null;
-        var (context, isExternal, isBackground) = flags.HasFlag(EntryFlags.HasMetadata) ? MetadataBlock.Read(ref entry) : default;
+        var (context, isExternal, isBackground, needsAccessRule) = flags.HasFlag(EntryFlags.HasMetadata) ? MetadataBlock.Read(ref entry) : default;
         payload = (entry.ReadInt32(), flags.HasFlag(EntryFlags.InParts));
         var deadline = frameOpenedAt + TimeSpan.FromMicroseconds((long)timeLeft);
         return new IncomingRequest(id, sink, service, flags.HasFlag(EntryFlags.HasKey) ? key : null, Payload: default, deadline)
@@ -104,7 +104,7 @@ internal static class RequestEntry
             MayHaveRun = flags.HasFlag(EntryFlags.MayHaveRun),
             IsConfirmed = flags.HasFlag(EntryFlags.IsVouchedFor),
             Trace = trace,
-            Metadata = RequestMetadata.Create(chain, context, isExternal, isBackground),
+            Metadata = RequestMetadata.Create(chain, context, isExternal, isBackground, needsAccessRule),
         };
     }
 

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Mesh.Tests.Support;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.JwtBearer;
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.TestHost;
@@ -41,7 +42,7 @@ public sealed class CallerRecipeTests : IAsyncLifetime
         // recipe: docs/guides/request-context.md
         builder.Services.AddAuthentication().AddJwtBearer();   // from the package Microsoft.AspNetCore.Authentication.JwtBearer
         builder.Services.AddAuthorization();
-        builder.AddMesh(mesh => mesh.AddService<IDocument, DocumentService>().AddContext<Caller>());
+        builder.AddMesh(mesh => mesh.AddService<IDocument, DocumentService>().AddContext<Caller>().AddFilter<DocumentFilter>());
 
         var app = builder.Build();
         app.MapMeshServices("/mesh").WithContext(http => new Caller(
@@ -56,12 +57,13 @@ public sealed class CallerRecipeTests : IAsyncLifetime
         Assert.Equal("RequestIdReused", await EditAsync(CreateToken(("sub", "ben"), ("tenant", "acme"))));
         Assert.Equal("Forbidden", await EditAsync(CreateToken(("sub", "ben"))));
         Assert.Equal("Forbidden", await EditAsync(CreateToken(("tenant", "acme"))));
+        Assert.Equal("Forbidden", await EditAsync(CreateToken(("sub", "cleo"), ("tenant", "globex")), requestId: "2"));
         Assert.Equal("Unauthenticated", await EditAsync(token: null));
 
-        async Task<string> EditAsync(string? token)
+        async Task<string> EditAsync(string? token, string requestId = "1")
         {
             using var http = CreateClient(frontEnd, token);
-            return await http.GetStringAsync(new Uri("/edit", UriKind.Relative));
+            return await http.GetStringAsync(new Uri($"/edit?id={requestId}", UriKind.Relative));
         }
     }
 
@@ -117,9 +119,9 @@ public sealed class CallerRecipeTests : IAsyncLifetime
         builder.Services.PostConfigureAll<HttpClientFactoryOptions>(options => options.HttpMessageHandlerBuilderActions.Add(
             handlers => handlers.PrimaryHandler = cluster.GetTestServer().CreateHandler()));
         var app = builder.Build();
-        app.MapGet("/edit", async (IMesh mesh) =>
+        app.MapGet("/edit", async (string id, IMesh mesh) =>
         {
-            var error = await Record.ExceptionAsync(async () => await mesh.Get<IDocument>("a", new() { RequestId = "1" }).Edit("text"));
+            var error = await Record.ExceptionAsync(async () => await mesh.Get<IDocument>("acme/a", new() { RequestId = id }).Edit("text"));
             return error is null ? "edited" : $"{Assert.IsType<MeshException>(error).Reason}";
         });
         _apps.Add(app);
@@ -159,6 +161,7 @@ public sealed class CallerRecipeTests : IAsyncLifetime
         });
 
     [MeshTopic("order-placed")]
+    [Authorize]
     public sealed record OrderPlaced(string Order);
 
     [MeshTopic("document")]
@@ -187,6 +190,14 @@ public sealed class CallerRecipeTests : IAsyncLifetime
             state.Value = new() { Text = text, EditedBy = caller.Value.User };
             return default;
         }
+    }
+
+    public sealed class DocumentFilter(IMeshContext<Caller> caller) : IMeshFilter
+    {
+        public ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next) =>
+            !call.IsExternal || call.Key.StartsWith($"{caller.Value.Tenant}/", StringComparison.Ordinal)
+                ? next(call)
+                : throw MeshException.Forbidden("The document belongs to another tenant.");
     }
     // end recipe
 }

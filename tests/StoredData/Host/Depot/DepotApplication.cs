@@ -18,6 +18,7 @@ internal static class DepotApplication
             .AddContext<Caller>(context => context.Name = "staff")
             .AddContext<Correlation>(context => context.IdentifiesCaller = false)
             .AddAuthorization()
+            .AddFilter<SharedKeysFilter>()
             .AddService<IStock, StockService>()
             .AddService<IChannel, MailChannel>()
             .AddService<IChannel, PagerChannel>(name: "pager")

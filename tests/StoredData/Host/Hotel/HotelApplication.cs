@@ -14,6 +14,7 @@ internal static class HotelApplication
         {
             mesh.KeepEndedInstances()
                 .AddAuthorization()
+                .AddFilter<SharedKeysFilter>()
                 .AddWorkflow<IStay, StayWorkflow>()
                 .AddWorkflow<IInspection, InspectionWorkflow>()
                 .AddWorkflow<ICleaning, CleaningWorkflow>(cleaning => cleaning.MaxConcurrentSteps = 1)

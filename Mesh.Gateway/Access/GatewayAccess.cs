@@ -18,6 +18,9 @@ internal sealed class GatewayAccess(GatewayOptions gateway, TokenStore tokens)
     /// </summary>
     internal bool GuardsHosts => gateway.Anonymous == Anonymous.Auto && IsOpen;
 
+    /// <summary>Whether the gateway is part of an application that runs in the Development environment.</summary>
+    internal bool IsInDevelopment { get; set; }
+
     /// <summary>The current limits of one caller.</summary>
     internal (int Rate, int Concurrency) Limits => (gateway.Limits.RateWhen(IsOpen), gateway.Limits.ConcurrencyWhen(IsOpen));
 

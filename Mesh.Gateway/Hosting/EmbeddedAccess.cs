@@ -31,6 +31,7 @@ internal static class EmbeddedAccess
         var reachable = FirstReachable(addresses);
         if (reachable is null && host.GetRequiredService<IHostEnvironment>().IsDevelopment())
         {
+            access.IsInDevelopment = true;
             access.ListensOn(Loopback);
         }
 

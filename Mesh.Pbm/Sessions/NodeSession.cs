@@ -240,6 +240,14 @@ internal sealed class NodeSession : IAsyncDisposable
     {
         await SendAsync(new Hello(ProtocolVersion.Min, ProtocolVersion.Max, client, token), cancellation);
         var answer = await ReceiveAsync(cancellation);
+        if (answer is HelloRefused { SecretId: { } secretId })
+        {
+            // Without the secret, the second hello makes the node record the refusal.
+            var proof = LocalSecret.TryProve(secretId, _socket.RemoteEndPoint);
+            await SendAsync(new Hello(ProtocolVersion.Min, ProtocolVersion.Max, client, proof), cancellation);
+            answer = await ReceiveAsync(cancellation);
+        }
+
         _helloAnswered = true;
         switch (answer)
         {

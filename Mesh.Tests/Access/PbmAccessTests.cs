@@ -9,15 +9,15 @@ namespace Mesh.Tests.Access;
 public sealed class PbmAccessTests
 {
     [Theory]
-    [InlineData(false, false, null, PbmRole.Operator)]
-    [InlineData(false, true, null, PbmRole.Operator)] // nobody is asked, whatever the client presents
+    [InlineData(false, false, null, PbmRole.None)]
+    [InlineData(false, true, null, PbmRole.None)] // such as a viewer whose token was the last one, and has been removed
     [InlineData(true, false, null, PbmRole.None)]
     [InlineData(true, true, null, PbmRole.None)]
     [InlineData(true, true, "mesh.viewer", PbmRole.Viewer)]
     [InlineData(true, true, "mesh.operator", PbmRole.Operator)]
     [InlineData(true, true, "mesh.admin", PbmRole.None)]
     [InlineData(true, true, "mesh.invoke:*", PbmRole.None)]
-    public void OnThisMachineATokenIsWantedOnceSomebodyHasOne(bool anyTokens, bool cameWithToken, string? scope, PbmRole role) =>
+    public void Judge_OtherUserOfThisMachine_NeedsAToken(bool anyTokens, bool cameWithToken, string? scope, PbmRole role) =>
         Assert.Equal(role, PbmAccess.Judge(true, anyTokens, cameWithToken, Bearer(scope), null).Role);
 
     [Theory]

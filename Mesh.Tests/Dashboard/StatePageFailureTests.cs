@@ -30,11 +30,22 @@ public sealed class StatePageFailureTests
         Assert.Equal(status == HttpStatusCode.OK, (await HtmlPage.GetAsync(browser, "./")).FindLink("Browse keys of orders") is not null);
     }
 
+    [Theory]
+    [InlineData("state?service=orders")]
+    [InlineData("workflows")]
+    public async Task StoredData_StandaloneNodeWithoutTokens_IsRefused(string url)
+    {
+        await using var standalone = await DashboardGateway.StartAsync();
+
+        Assert.Equal(HttpStatusCode.Forbidden, (await HtmlPage.GetAsync(standalone.Browser, url)).Status);
+    }
+
     [Fact]
     public async Task ANodeWithoutAStoreSaysSo()
     {
         await using var host = await StoredStateHost.StartAsync("mesh.state { store = memory, directory = \"\" }");
-        await using var standalone = await DashboardGateway.StartAsync();
+        await using var standalone = await DashboardGateway.StartAsync(DashboardGateway.Tokens);
+        using var signedIn = await standalone.SignInAsync(DashboardGateway.Operator);
 
         await AssertUnavailableAsync(host.CreateBrowser(), "no-store", "node1 has no store");
         await AssertUnavailableAsync(standalone.Browser, "no-store", "node1 has no store");

@@ -1,5 +1,7 @@
 using System.IO.Pipelines;
+using System.Net;
 using System.Net.Sockets;
+using Mesh.Identity;
 using Mesh.Inspection;
 using Mesh.Inspection.Protocol;
 
@@ -21,6 +23,9 @@ internal sealed class RawClient : IDisposable
 
     public static Hello Greeting { get; } = new(ProtocolVersion.Min, ProtocolVersion.Max, "test");
 
+    /// <summary>The endpoint of the other side.</summary>
+    public EndPoint? Node => _stream.Socket.RemoteEndPoint;
+
     public Task SendAsync(InspectionMessage message) => _writer.WriteAsync(message, default);
 
     public async Task SendBytesAsync(params byte[] bytes) => await _stream.WriteAsync(bytes);
@@ -34,6 +39,8 @@ internal sealed class RawClient : IDisposable
     public async Task GreetAsync()
     {
         await SendAsync(Greeting);
+        var challenge = await ReceiveAsync<HelloRefused>();
+        await SendAsync(Greeting with { Token = LocalSecret.TryProve(challenge.SecretId!.Value, Node) });
         await ReceiveAsync<HelloAccepted>();
     }
 

@@ -11,11 +11,16 @@ internal sealed record PbmVerdict(PbmRole Role, string? Caller, string? Refusal)
 
 /// <summary>Authorizes pbm sessions. Pure.</summary>
 /// <remarks>
-/// On a port that only this machine can reach, everybody has full access while no token for pbm is configured. Otherwise a token
-/// is required, and from other machines a client certificate as well; the lesser of the two roles applies.
+/// On a port that only this machine can reach, the node's own user has full access while no token for pbm is configured. Otherwise a
+/// token is required, and from other machines a client certificate as well; the lesser of the two roles applies.
 /// </remarks>
 internal static class PbmAccess
 {
+    internal const string OnlyOwnUser =
+        "the node has no token for pbm, so it admits only its own operating-system user. Run pbm of version 2.0 or later as that user, on the "
+        + $"node's machine or in its container. For other users, create a token with `pbm token NAME --scope {AccessScope.Operator} -d certs`, "
+        + "and add it to mesh.access.tokens";
+
     private const string Remedy = "Pass a token from mesh.access.tokens with --token-file FILE, PBM_TOKEN_FILE or PBM_TOKEN";
 
     /// <summary>Determines the role of a session, or why it is refused.</summary>
@@ -24,11 +29,13 @@ internal static class PbmAccess
     /// <param name="cameWithToken">Whether the client sent a token.</param>
     /// <param name="caller">Owner of the token; null when the token is unknown.</param>
     /// <param name="certificate">Subject of the client certificate; null without TLS.</param>
-    internal static PbmVerdict Judge(bool isLocal, bool anyTokens, bool cameWithToken, Caller? caller, CertificateSubject? certificate)
+    /// <param name="isOwnUser">Whether the client has proven that it runs as the node's user.</param>
+    internal static PbmVerdict Judge(
+        bool isLocal, bool anyTokens, bool cameWithToken, Caller? caller, CertificateSubject? certificate, bool isOwnUser = false)
     {
         if (isLocal && !anyTokens)
         {
-            return new(PbmRole.Operator, null, null);
+            return isOwnUser ? new(PbmRole.Operator, null, null) : Refused(OnlyOwnUser);
         }
 
         if (!cameWithToken)

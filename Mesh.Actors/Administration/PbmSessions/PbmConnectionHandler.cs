@@ -107,7 +107,7 @@ internal sealed class PbmConnectionHandler : ConnectionHandler, IRefusingPort
             connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default);
         await using var channel = new SessionChannel(connection.Transport, _limits, _clock);
         var peer = new PbmPeer(
-            _services.GetRequiredService<TokenStore>(), AddressOf(connection), isLocal: certificate is null, certificate);
+            _services.GetRequiredService<TokenStore>(), AddressOf(connection), isLocal: certificate is null, certificate, connection.LocalEndPoint);
         var isAdmitted = false;
         try
         {

@@ -1,3 +1,4 @@
+using Mesh.Identity;
 using Mesh.Inspection;
 using Mesh.Inspection.Protocol;
 using Microsoft.Extensions.DependencyInjection;
@@ -58,13 +59,35 @@ internal sealed class PbmSession(
         }
 
         var answer = message is Hello hello
-            ? Answer(hello, refused, admit)
+            ? await AnswerAsync(hello, refused, admit, stop)
             : throw new ProtocolException($"the first message is {message.GetType().Name}; it must be Hello");
         await channel.SendAsync(answer, stop);
         return answer is HelloAccepted;
     }
 
-    private InspectionMessage Answer(Hello hello, Action<string> refused, Func<string?> admit)
+    /// <summary>Asks the client to prove that it runs as the node's user. Returns why the node cannot ask, or null.</summary>
+    private async Task<string?> ChallengeAsync(CancellationToken stop)
+    {
+        LocalSecret secret;
+        try
+        {
+            secret = new();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return $"the node cannot write the file that identifies its own user: {exception.Message.TrimEnd('.')}. Make that directory "
+                + "writable, or add a token for pbm to mesh.access.tokens";
+        }
+
+        using (secret)
+        {
+            await channel.SendAsync(new HelloRefused(PbmAccess.OnlyOwnUser) { SecretId = secret.Id }, stop);
+            peer.SetProof(secret, (await channel.ReceiveHelloAsync(stop) as Hello)?.Token);
+            return null;
+        }
+    }
+
+    private async Task<InspectionMessage> AnswerAsync(Hello hello, Action<string> refused, Func<string?> admit, CancellationToken stop)
     {
         if (ProtocolVersion.Common(hello.MinVersion, hello.MaxVersion) is not { } version)
         {
@@ -74,8 +97,9 @@ internal sealed class PbmSession(
         }
 
         peer.SetToken(hello.Token);
+        var failure = peer.MustBeOwnUser ? await ChallengeAsync(stop) : null;
         var verdict = peer.Judge();
-        if (verdict.Refusal is { } unknown)
+        if ((failure ?? verdict.Refusal) is { } unknown)
         {
             refused(unknown);
             _audit.RecordRefusal(peer.ToAuditCaller(verdict), null, unknown);

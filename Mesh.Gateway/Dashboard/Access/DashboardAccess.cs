@@ -34,7 +34,7 @@ internal sealed class DashboardAccess(GatewayAccess gateway, TokenStore tokens, 
 
         if (IsOpen)
         {
-            return gateway.GuardsHosts ? Viewer.Local : Viewer.Anybody;
+            return gateway.GuardsHosts && gateway.IsInDevelopment ? Viewer.Local : Viewer.Anybody;
         }
 
         return CallerOf(user) is { } caller ? ViewerOf(caller) : Viewer.Unauthenticated;

@@ -25,8 +25,8 @@ internal static class OperatorPage
         {
             GatewayAudit.Refused(context, "the caller does not have the scope mesh.operator");
             await ShowErrorAsync(context, "Access denied", new(StatusCodes.Status403Forbidden, "forbidden", access.IsOpen
-                ? "This page shows stored data, which is not available with mesh.gateway.anonymous = on. Use pbm, or configure tokens and "
-                    + "sign in with a token that has the scope mesh.operator."
+                ? "This page shows stored data, which is not available with mesh.gateway.anonymous = on, or without a token outside "
+                    + "development. Use pbm, or configure tokens and sign in with a token that has the scope mesh.operator."
                 : $"This page shows stored data. To see it, {access.Of(context.User).OperatorHint}."));
             return;
         }

@@ -29,9 +29,6 @@ public sealed record Viewer(string? Name, bool MayLook, bool MayDrain)
     /// <summary>Any user of a gateway without authentication. Changes are not allowed, because nothing identifies who makes them.</summary>
     internal static Viewer Anybody { get; } = new(null, true, false);
 
-    /// <summary>
-    /// Any user of a gateway that has no tokens and that only this machine can reach. Under the same conditions, <c>pbm</c> lets everybody
-    /// read stored data.
-    /// </summary>
+    /// <summary>Any user of an application in development, whose gateway has no tokens, and which only this machine can reach.</summary>
     internal static Viewer Local { get; } = Anybody with { MayReadStoredData = true };
 }

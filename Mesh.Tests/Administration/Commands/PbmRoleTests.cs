@@ -138,7 +138,7 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task WhereNobodyHasATokenEverybodyHereIsAnOperatorUntilSomebodyHasOne()
+    public async Task Session_OfTheNodesOwnUser_IsAnOperatorUntilATokenExists()
     {
         await using var open = await InspectionNode.StartAsync(services => services.AddSingleton(
             new Palette("test", "What only this test needs.", [new("change", "Changes.", [], Change)])));

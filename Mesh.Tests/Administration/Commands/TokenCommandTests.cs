@@ -67,7 +67,7 @@ public sealed class TokenCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("complete -- tok", "")]
+    [InlineData("complete -- 127.0.0.1:1 tok", "")]
     [InlineData("complete -- token anna --s", "--scope\n")]
     [InlineData("complete -- token anna --scope mesh.v", "mesh.viewer\n")]
     [InlineData("complete -- certs ro", "rotate\n")]

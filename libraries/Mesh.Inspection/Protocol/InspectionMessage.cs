@@ -43,7 +43,14 @@ internal sealed record HelloAccepted(int Version, string NodeName) : InspectionM
 
 /// <summary>Indicates that the node rejects the session and closes the connection.</summary>
 /// <param name="Reason">The reason to show to the user.</param>
-internal sealed record HelloRefused(string Reason) : InspectionMessage;
+internal sealed record HelloRefused(string Reason) : InspectionMessage
+{
+    /// <summary>
+    /// Gets the ID of a secret that only the node's user can read, or null. With an ID, the connection stays open for a second
+    /// <see cref="Hello"/>, whose token proves that the client has read the secret.
+    /// </summary>
+    public Guid? SecretId { get; init; }
+}
 
 /// <summary>Requests the node's palettes.</summary>
 internal sealed record PalettesRequest : InspectionMessage

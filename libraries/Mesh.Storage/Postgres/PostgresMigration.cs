@@ -61,6 +61,11 @@ internal static class PostgresMigration
                     + "and grant the role usage and create on it, or correct the search path of the connection string or of the role.");
             }
 
+            if (version > 0 && !mustExist)
+            {
+                await PostgresPublicRoles.ThrowIfExposedAsync(connection, areNew: false).ConfigureAwait(false);
+            }
+
             if (UpgradeGuard.Applies(version))
             {
                 if (mustExist)
@@ -146,6 +151,11 @@ internal static class PostgresMigration
             var steps = PostgresSchema.Statements(version, PostgresSchema.Version);
             await ExecuteAsync(connection, $"set local lock_timeout = '200ms'; set local statement_timeout = 0; {guard} {steps}", isUnlimited: true)
                 .ConfigureAwait(false);
+        }
+
+        if (version == 0)
+        {
+            await PostgresPublicRoles.ThrowIfExposedAsync(connection, areNew: true).ConfigureAwait(false);
         }
 
         await transaction.CommitAsync().ConfigureAwait(false);

@@ -35,6 +35,48 @@ public sealed class PostgresPrivilegeTests(PostgresServer server) : IAsyncLifeti
     }
 
     [StoreFact]
+    public async Task Open_AnonWouldGetNewTables_CreatesNothing()
+    {
+        await AdmitAnonAsync();
+        await GrantByDefaultAsync("anon");
+
+        var refusal = await Assert.ThrowsAsync<StoreRefusedException>(OpenAsync);
+
+        Mentions.All(refusal.Message, "Cannot create", "anon", "create schema mesh");
+        Assert.Equal(true, await _database.QueryAsync("select to_regclass('mesh_state') is null"));
+    }
+
+    [StoreFact]
+    public async Task Open_AnonCanUseExistingTables_OpensAfterTheStatementOfTheError()
+    {
+        await AdmitAnonAsync();
+        await GrantByDefaultAsync("anon");
+        await _database.QueryAsync($"{PostgresSchema.Statements(0, 3)} insert into mesh_state (service, key, claim) values ('s', 'k', 1)");
+
+        var refusal = await Assert.ThrowsAsync<StoreRefusedException>(OpenAsync);
+        Assert.Equal(3, await _database.QueryAsync("select version from mesh_schema"));
+        await _database.QueryAsync(refusal.Message[refusal.Message.IndexOf("revoke all", StringComparison.Ordinal)..]);
+
+        await OpenAsync();
+        await OpenAsync(); // the objects that the upgrade has added are closed too
+        Assert.Equal(1L, await _database.QueryAsync("select count(*) from mesh_state"));
+    }
+
+    [StoreFact]
+    public async Task Open_AnonHasOnlyOtherTablesOrNoRows_Opens()
+    {
+        await AdmitAnonAsync();
+        await _database.QueryAsync($"""
+            {PostgresSchema.Script()}
+            create table mesh_models (id int);
+            alter table mesh_state enable row level security;
+            grant select on mesh_models, mesh_state to anon
+            """);
+
+        Assert.Null(await Record.ExceptionAsync(OpenAsync));
+    }
+
+    [StoreFact]
     public async Task Script_RoleMayOnlyReadTheState_GrantsNoWrites()
     {
         await _database.QueryAsync($"{PostgresSchema.Statements(0, 3)} grant select on mesh_state to {_role}");
@@ -113,4 +155,11 @@ public sealed class PostgresPrivilegeTests(PostgresServer server) : IAsyncLifeti
           union all select proname from pg_proc
            where pronamespace = current_schema()::regnamespace and has_function_privilege('{_role}', oid, 'execute')) objects
         """))!;
+
+    private async Task AdmitAnonAsync() => await _database.QueryAsync("""
+        do $$ begin
+          if to_regrole('anon') is null then create role anon; end if;
+          execute format('grant usage on schema %I to anon', current_schema());
+        end $$
+        """);
 }

@@ -22,17 +22,23 @@ internal sealed class AuthorizationFilter(
     {
         var action = call.Kind == MeshCallKind.Listen ? $"listen to '{call.Service}'" : $"call {call.Method} of '{call.Service}'";
 
+        // The option skips only sends that carry neither a user nor the mark of an endpoint with WithUser.
+        var isTrustable = call is { Kind: MeshCallKind.Message, IsWorkflowCall: false } && !MeshAuthorizationOptions.HasCaller(AmbientContext.Current);
+        var trust = isTrustable
+            ? " If all code that sends without a user is trusted, call AddAuthorization(options => options.CheckSendsWithoutUser = false)."
+            : "";
+
         // Only a forbidden message is parked at once, and no retry could supply a user.
         var isDelivery = call is { Kind: MeshCallKind.Message, IsWorkflowCall: false } and not SendCall;
         if (isDelivery || principal.Identity is { IsAuthenticated: true })
         {
-            return MeshException.Forbidden($"The user is not authorized to {action}.");
+            return MeshException.Forbidden($"The user is not authorized to {action}.{trust}");
         }
 
         var scheme = policy.AuthenticationSchemes.Count == 0 ? "" : $" of the scheme {string.Join(" or ", policy.AuthenticationSchemes)}";
         return MeshException.Unauthenticated(
             $"An authenticated user{scheme} is required to {action}, but the call has none. Authenticate the caller, and pass the user on "
-            + "with WithUser() on the endpoint. A schedule or other background code passes a MeshUser with WithContext.");
+            + $"with WithUser() on the endpoint. A schedule or other background code passes a MeshUser with WithContext.{trust}");
     }
 
     private bool IsExempt(MeshCall call) => (call.IsOperator && options.AllowOperators) || call.Kind switch

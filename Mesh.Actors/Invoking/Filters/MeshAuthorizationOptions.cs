@@ -14,7 +14,9 @@ public sealed class MeshAuthorizationOptions
     /// <summary>Whether calls with <see cref="MeshCall.IsOperator"/> pass every policy. The default is false.</summary>
     public bool AllowOperators { get; set; }
 
+    /// <summary>Returns whether a context has a user, or comes from an anonymous request to an endpoint with <c>WithUser</c>.</summary>
+    internal static bool HasCaller(RequestContext? context) => context?.Find(MeshUser.ContextName) is not null || AnonymousContext.IsIn(context);
+
     /// <summary>Returns whether <c>[Authorize]</c> applies to a message from outside a key that has a given context.</summary>
-    internal bool ChecksSend(RequestContext? context) =>
-        CheckSendsWithoutUser || context?.Find(MeshUser.ContextName) is not null || AnonymousContext.IsIn(context);
+    internal bool ChecksSend(RequestContext? context) => CheckSendsWithoutUser || HasCaller(context);
 }

@@ -71,6 +71,22 @@ public sealed class AuthorizationSettingsTests : IAsyncLifetime
         Assert.Equal("unauthenticated", refusal.Code);
     }
 
+    [Fact]
+    public async Task Refusal_OfASendWithoutUser_IsTheOnlyOneThatNamesTheOption()
+    {
+        var node = await StartAsync(mesh => mesh.Set("mesh.state.always-open", "on").AddService<IRefunds, RefundService>());
+        var clerk = node.WithContext(MeshUser.From(SecuredApp.CreateUser("role=clerk")));
+
+        var withoutUser = await Assert.ThrowsAsync<MeshException>(() => SendAsync(node));
+        var withUser = await Assert.ThrowsAsync<MeshException>(() => SendAsync(clerk));
+        var call = await Assert.ThrowsAsync<MeshException>(() => node.Get<IRefunds>("a").Refund().AsTask());
+
+        Assert.Contains("CheckSendsWithoutUser = false", withoutUser.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("CheckSendsWithoutUser", withUser.Message + call.Message, StringComparison.Ordinal);
+
+        static async Task SendAsync(IMesh mesh) => await mesh.SendAsync(messages => messages.To<IRefunds>("a").Send(refunds => refunds.Refund()));
+    }
+
     private async Task<IMesh> StartAsync(Action<MeshBuilder> configure)
     {
         var builder = WebApplication.CreateBuilder();

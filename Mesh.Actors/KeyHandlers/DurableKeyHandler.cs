@@ -1,4 +1,3 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.MailDelivery;
 using Mesh.Persistence;

@@ -5,18 +5,30 @@ using Mesh.TypedServices;
 
 namespace Mesh.Contracts;
 
-/// <summary>The types that a node accepts in a request context. Immutable.</summary>
+/// <summary>The types that a node accepts in a request context. Thread-safe.</summary>
 internal sealed class ContextTypes(IReadOnlyCollection<ContextType> types)
 {
     private readonly FrozenDictionary<Type, ContextType> _byType = types.ToFrozenDictionary(type => type.Type);
     private readonly FrozenSet<string> _names = types.Select(type => type.Name).ToFrozenSet();
+    private volatile string? _refusal;
 
     public static ContextTypes None { get; } = new([]);
 
-    /// <exception cref="InvalidOperationException">The type is not registered.</exception>
+    /// <summary>Makes <see cref="Get{T}"/> throw with a message, so that no code of this node can set a value.</summary>
+    public void Refuse(string message) => _refusal = message;
+
+    /// <exception cref="InvalidOperationException">The type is not registered, or the node refuses request contexts.</exception>
     public ContextType<T> Get<T>()
-        where T : class => (ContextType<T>?)_byType.GetValueOrDefault(typeof(T)) ?? throw new InvalidOperationException(
+        where T : class
+    {
+        if (_refusal is { } refusal)
+        {
+            throw new InvalidOperationException(refusal);
+        }
+
+        return (ContextType<T>?)_byType.GetValueOrDefault(typeof(T)) ?? throw new InvalidOperationException(
             $"{TypeNames.Of(typeof(T))} is not a registered context type. Call mesh.AddContext<{TypeNames.Of(typeof(T))}>() in AddMesh.");
+    }
 
     /// <summary>Returns the type that is registered under a name; null if there is none.</summary>
     public ContextType? Find(string name) => _byType.Values.FirstOrDefault(type => type.Name == name);

@@ -28,6 +28,7 @@ internal static class ActorSystemHosting
         {
             services.AddSingleton(provider => ActivatorUtilities.CreateInstance<ApplicationAkka>(provider, configure));
             services.AddSingleton<ApplicationStartup>();
+            services.AddSingleton(provider => new DispatcherCheck(builder.Calls.HasOwnContext, provider));
         }
 
         services.AddSingleton<ActorSystemSettings>();

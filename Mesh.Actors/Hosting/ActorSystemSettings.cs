@@ -44,7 +44,7 @@ internal sealed class ActorSystemSettings(
             ApplicationName = provider.GetService<IHostEnvironment>()?.ApplicationName,
             Node = runtime.Options.Node with { Roles = [.. runtime.Options.Node.Roles.Union(application?.Roles ?? [])] },
         };
-        var given = application is null ? deployment.Hocon : MergedConfig.Create(deployment.Hocon, application.Settings);
+        var given = application?.DeployedSettings ?? deployment.Hocon;
         var config = AkkaConfig.Build(options, runtime.Services.All.Select(host => host.Definition.Name), dataPort, given);
         string[] changes =
         [

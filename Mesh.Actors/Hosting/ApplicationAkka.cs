@@ -20,6 +20,9 @@ internal sealed class ApplicationAkka(Action<AkkaConfigurationBuilder, IServiceP
     /// <summary>The application's settings, above the defaults that fit an application's actors. Empty before <see cref="Configure"/>.</summary>
     public Config Settings { get; private set; } = Config.Empty;
 
+    /// <summary>The <see cref="Settings"/> with the deployment's overrides.</summary>
+    public Config DeployedSettings => MergedConfig.Create(deployment.Hocon, Settings);
+
     /// <summary>The application's cluster roles, which the node has in addition to <c>mesh.node.roles</c>.</summary>
     public ImmutableArray<string> Roles => [.. Settings.GetStringList(ControlledSettings.Roles, [])];
 
@@ -36,7 +39,6 @@ internal sealed class ApplicationAkka(Action<AkkaConfigurationBuilder, IServiceP
             .. ControlledSettings.FindConflicts(before, after, AkkaConfig.Build(options, [], AnyDataPort, after)),
             .. ControlledSettings.CheckProvider(akka.ActorRefProvider.GetOrElse(ProviderSelection.Cluster.Instance)),
             .. ControlledSettings.CheckLease(options.Lease, MergedConfig.Create(deployment.Hocon, after)),
-            .. DispatcherCheck.FindContextSharing(MergedConfig.Create(deployment.Hocon, after)),
         ];
         if (!errors.IsEmpty)
         {

@@ -32,6 +32,7 @@ internal sealed class ApplicationStartup(MeshRuntime runtime, ApplicationAkka ap
     private void BeforeActors(ActorSystem system)
     {
         EndOnErrors([.. ControlledSettings.CheckExtensions(system.Settings.Config)]);
+        EndOnErrors([.. provider.GetRequiredService<DispatcherCheck>().Run(application.DeployedSettings)]);
         SelectionPaths.TrustApplication(system);
         if (tools.IsReplica)
         {

@@ -22,6 +22,9 @@ internal sealed class CallRegistrations
 
     public MeshAuthorizationOptions Authorization { get; } = new();
 
+    /// <summary>Whether the application has added a context type.</summary>
+    public bool HasOwnContext => _contexts.Exists(context => !context.IsBuiltIn);
+
     /// <summary>Returns a factory for a filter that the container has registered, or that Mesh creates itself.</summary>
     public static Func<IServiceProvider, IMeshFilter> CreateFactory<TFilter>()
         where TFilter : class, IMeshFilter => provider => CreateFilter<TFilter>(provider, "MeshCall.Services", "MeshCall.Key");

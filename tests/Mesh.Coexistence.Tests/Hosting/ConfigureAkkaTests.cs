@@ -233,31 +233,6 @@ public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.tes
         Assert.Equal(isAddedByAnActor, hasStartedActors);
     }
 
-    [Theory]
-    [InlineData("shop-dispatcher.executor = channel-executor")]
-    [InlineData("shop-dispatcher.executor = task-executor")]
-    [InlineData("shop-dispatcher.type = TaskDispatcher")]
-    public async Task ConfigureAkka_DispatcherSharesRequestContexts_FailsAtStartup(string setting)
-    {
-        await using var nodes = new RealNodes();
-        using var host = nodes.CreateBuilder().AddMesh(mesh => mesh.ConfigureAkka(akka => akka.AddHocon(setting, HoconAddMode.Prepend))).Build();
-
-        var exception = await Assert.ThrowsAsync<MeshConfigurationException>(() => host.StartAsync());
-
-        Mentions.All(exception.Message, setting, "fork-join-executor");
-    }
-
-    [Fact]
-    public async Task ConfigureAkka_DispatcherWithItsOwnThreads_IsAccepted()
-    {
-        await using var nodes = new RealNodes();
-
-        var host = await nodes.StartAsync(mesh => mesh.ConfigureAkka(
-            akka => akka.AddHocon("shop-dispatcher.executor = fork-join-executor", HoconAddMode.Prepend)));
-
-        Assert.Equal("fork-join-executor", host.Services.GetRequiredService<ActorSystem>().Settings.Config.GetString("shop-dispatcher.executor"));
-    }
-
     [Fact]
     public async Task ConfigureAkka_AppendedLoggers_AreUsed()
     {

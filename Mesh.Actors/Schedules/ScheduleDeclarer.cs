@@ -34,7 +34,6 @@ internal sealed class ScheduleDeclarer(NodeSchedules schedules, ScheduleClient c
 
     public void Start(Func<bool> isReady)
     {
-        warnings.ReportAmbiguousExpressions();
         if (IsActive)
         {
             WorkPool.Queue(static start => _ = start.Declarer.RunAsync(start.IsReady), (Declarer: this, IsReady: isReady), preferLocal: false);

@@ -57,14 +57,10 @@ internal sealed class ScheduleReports(NodeContext node)
         UpdateAlarm(name, after);
     }
 
-    public void OnChanged(string name, ScheduleState after, DateTimeOffset now)
+    public void OnChanged(string name, ScheduleState after)
     {
         var cron = after.Definition!.ParseCron();
         node.Log.ScheduleChanged(name, cron.Text, cron.TimeZone, after.Change is null ? "as declared" : "until it is reset");
-        if (cron.FindAmbiguity() is { } why)
-        {
-            node.Log.CronAmbiguous($"the schedule '{name}'", cron.Text, cron.DescribeNext(now), why);
-        }
     }
 
     /// <summary>Reports the due occurrences that a changed expression has dropped.</summary>

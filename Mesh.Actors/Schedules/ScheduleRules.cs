@@ -65,6 +65,7 @@ internal static class ScheduleRules
     public static CronSchedule ParseCron(string expression, string timeZone, DateTimeOffset now)
     {
         var cron = CronSchedule.Parse(expression, timeZone);
+        cron.ThrowIfAmbiguous();
         return cron.GetNext(now) is not null
             ? cron
             : throw new FormatException($"No date matches the cron expression \"{expression}\". Correct its day or its month.");

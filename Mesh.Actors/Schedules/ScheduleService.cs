@@ -74,7 +74,7 @@ internal sealed class ScheduleService(
         Store(after);
         if (after != before)
         {
-            commit.OnCommitted(() => reports.OnChanged(Name, after, _now));
+            commit.OnCommitted(() => reports.OnChanged(Name, after));
         }
 
         return new("");

@@ -4,24 +4,12 @@ using Mesh.Membership;
 
 namespace Mesh.Schedules;
 
-/// <summary>Reports the schedules of this node that may run at other times, or more often, than their author expects. Thread-safe.</summary>
+/// <summary>Reports the schedules of this node that may run more often than their author expects. Thread-safe.</summary>
 internal sealed class ScheduleWarnings(NodeSchedules schedules)
 {
     private readonly ConcurrentDictionary<(string Name, string Other), bool> _reportedTwins = new();
 
     private DateTimeOffset Now => schedules.Node.RequestClock.GetUtcNow();
-
-    public void ReportAmbiguousExpressions()
-    {
-        foreach (var (name, definition) in schedules.Definitions)
-        {
-            var cron = definition.ParseCron();
-            if (cron.FindAmbiguity() is { } why)
-            {
-                schedules.Node.Log.CronAmbiguous($"the schedule '{name}'", cron.Text, cron.DescribeNext(Now), why);
-            }
-        }
-    }
 
     /// <summary>Reports each schedule that other nodes have under another name, once. Both run, because both may be intended.</summary>
     public void ReportPossibleRenames()

@@ -67,8 +67,15 @@ internal sealed class CronSchedule
         }
     }
 
-    /// <inheritdoc cref="CronText.FindAmbiguity"/>
-    public string? FindAmbiguity() => CronText.FindAmbiguity(CronText.Split(Text));
+    /// <summary>Checks an expression that the application passes. A stored expression is not checked, and keeps its meaning.</summary>
+    /// <exception cref="FormatException">Another scheduler reads the expression differently.</exception>
+    public void ThrowIfAmbiguous()
+    {
+        if (CronText.FindAmbiguity(CronText.Split(Text)) is { } why)
+        {
+            throw new FormatException($"The cron expression \"{Text}\" is ambiguous. {why}");
+        }
+    }
 
     /// <summary>Lists the next occurrences for a warning, in local time and with their days of the week.</summary>
     public string DescribeNext(DateTimeOffset after)

@@ -54,7 +54,7 @@ internal static partial class CronText
 
         // Crontab also requires both days if one of the fields starts with an asterisk.
         return fields.Length == StandardFields && dayOfMonth[0] is not ('*' or '?') && dayOfWeek[0] is not ('*' or '?')
-            ? "Mesh runs it on dates that match both the day of the month and the day of the week, but crontab runs it on dates that match "
+            ? "Mesh requires both the day of the month and the day of the week to match, but crontab runs on dates that match "
                 + "either. For the meaning of crontab, use two expressions. For the meaning of Mesh, add a first field 0 for the second."
             : null;
     }

@@ -1,6 +1,3 @@
-using Mesh.Telemetry;
-using Microsoft.Extensions.DependencyInjection;
-
 namespace Mesh.Capabilities;
 
 /// <summary>Provides <see cref="IReminders{T}"/>.</summary>
@@ -19,7 +16,7 @@ internal sealed class ReminderFeature : IKeyFeature
 
     private static ParameterFactory Bind(ParameterSite site)
     {
-        var prototype = RequestReminders.CreatePrototype(site.Contract, site.Services.GetService<NodeContext>()?.ThrottledLog);
+        var prototype = RequestReminders.CreatePrototype(site.Contract);
         return (in call) => ReminderPart.Get(call.Work).GetReminders(prototype);
     }
 }

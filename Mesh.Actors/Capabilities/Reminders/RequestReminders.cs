@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using Mesh.Contracts;
-using Mesh.Telemetry;
 using Mesh.TypedServices;
 
 namespace Mesh.Capabilities;
@@ -25,10 +24,8 @@ internal abstract class RequestReminders
     public abstract void Set(string name, DateTimeOffset due, StoredCall call);
 
     /// <summary>Creates the prototype from which <see cref="Begin"/> creates the reminders of each request to a service.</summary>
-    /// <param name="contract">The contract of the service.</param>
-    /// <param name="log">Receives the warnings about cron expressions; null for none.</param>
-    public static RequestReminders CreatePrototype(ServiceContract contract, ThrottledLog? log = null) =>
-        (RequestReminders)Activator.CreateInstance(typeof(Typed<>).MakeGenericType(contract.Type), contract, log ?? ThrottledLog.None)!;
+    public static RequestReminders CreatePrototype(ServiceContract contract) =>
+        (RequestReminders)Activator.CreateInstance(typeof(Typed<>).MakeGenericType(contract.Type), contract)!;
 
     /// <summary>Returns the reminders for one request.</summary>
     /// <param name="access">Whether the request may change the reminders.</param>
@@ -40,7 +37,7 @@ internal abstract class RequestReminders
     public abstract RequestReminders Begin(
         RequestAccess access, ReminderSet before, long version, TimeProvider clock, int maxBytes, Func<Guid>? newId = null);
 
-    private sealed class Typed<T>(ServiceContract contract, ThrottledLog log) : RequestReminders, IReminders<T>
+    private sealed class Typed<T>(ServiceContract contract) : RequestReminders, IReminders<T>
         where T : class
     {
         private readonly Lock _gate = new();
@@ -74,7 +71,7 @@ internal abstract class RequestReminders
 
         public override RequestReminders Begin(
             RequestAccess access, ReminderSet before, long version, TimeProvider clock, int maxBytes, Func<Guid>? newId) =>
-            new Typed<T>(contract, log)
+            new Typed<T>(contract)
             {
                 _access = access,
                 _current = before,
@@ -100,24 +97,26 @@ internal abstract class RequestReminders
             ArgumentException.ThrowIfNullOrWhiteSpace(timeZone);
             ValidateName(name);
             var now = _clock.GetUtcNow();
-            CronSchedule cron;
+            byte[] schedule;
             DateTimeOffset due;
             try
             {
-                cron = CronSchedule.Parse(expression, timeZone);
+                var cron = CronSchedule.Parse(expression, timeZone);
                 due = cron.GetNext(now) ?? throw new FormatException($"No date matches the cron expression \"{expression}\".");
+                schedule = new ReminderSchedule { Cron = cron.Text, TimeZone = cron.TimeZone }.ToJson();
+
+                // An activation hook can set a stored reminder again, from an expression in the key's state. A refusal would block that key.
+                if (_current.All.GetValueOrDefault(name)?.ParseCall() is not { } stored || !HasSchedule(stored, schedule))
+                {
+                    cron.ThrowIfAmbiguous();
+                }
             }
             catch (FormatException exception)
             {
                 throw new ArgumentException($"Invalid schedule for the reminder '{name}'. {exception.Message}", exception);
             }
 
-            var before = _current;
-            Set(name, due, call, new ReminderSchedule { Cron = cron.Text, TimeZone = cron.TimeZone }.ToJson());
-            if (_current != before && cron.FindAmbiguity() is { } why)
-            {
-                log.Of(contract.Name).CronAmbiguous($"the reminder '{name}' of {contract.Name}", cron.Text, cron.DescribeNext(now), why);
-            }
+            Set(name, due, call, schedule);
         }
 
         public void Set(string name, TimeSpan after, Func<T, ValueTask> call)
@@ -168,7 +167,10 @@ internal abstract class RequestReminders
         private static bool IsSameRecurrence(StoredReminder? existing, in StoredCall call) => existing?.ParseCall() is { } known
             && known.Method == call.Method
             && known.Arguments.AsSpan().SequenceEqual(call.Arguments)
-            && Ascii.EqualsIgnoreCase(known.Schedule.AsSpan(), call.Schedule.AsSpan()); // release 1.3 stored the zone as it was written
+            && HasSchedule(known, call.Schedule);
+
+        private static bool HasSchedule(in StoredCall stored, byte[]? schedule) =>
+            Ascii.EqualsIgnoreCase(stored.Schedule.AsSpan(), schedule.AsSpan()); // release 1.3 stored the zone as it was written
 
         private static JsonElement ParseArguments(string name, byte[] arguments)
         {

@@ -57,12 +57,6 @@ internal static partial class ScheduleLog
     public static partial void ScheduleCorrected(this ILogger log, string schedule, DateTimeOffset storedTime, DateTimeOffset dueTime);
 
     [LoggerMessage(
-        2911,
-        LogLevel.Warning,
-        "Ambiguous cron expression: {Owner} has \"{Expression}\", and runs next at {Occurrences}. {Why}")]
-    public static partial void CronAmbiguous(this ILogger log, string owner, string expression, string occurrences, string why);
-
-    [LoggerMessage(
         2912,
         LogLevel.Warning,
         "Schedule may run twice: '{Schedule}' on this node and '{Other}' on other nodes make the same call, next at {Occurrences}. If you "

@@ -54,6 +54,7 @@ public sealed class ScheduleChangeTests(ITestOutputHelper output) : ScheduleTest
     [InlineData("sweep", "61 * * * *", "UTC", "bad-arguments")]
     [InlineData("sweep", "", "UTC", "bad-arguments")]
     [InlineData("sweep", "0 0 30 2 *", "UTC", "bad-arguments")]
+    [InlineData("sweep", "0 0 9 ? * 2", "UTC", "bad-arguments")]
     [InlineData("sweep", Quarter, "Mars/Olympus", "bad-arguments")]
     [InlineData("sweep", Quarter, "", "bad-arguments")]
     [InlineData("nobody", Quarter, "UTC", "unknown-name")]

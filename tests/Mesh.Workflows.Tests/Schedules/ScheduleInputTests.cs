@@ -1,5 +1,6 @@
 using Mesh.Capabilities;
 using Mesh.Tests.Support;
+using Mesh.TypedServices;
 using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests.Cron;
@@ -7,7 +8,6 @@ namespace Mesh.Workflows.Tests.Cron;
 /// <summary>Covers schedules as people type them, and the warnings about schedules that may not do what their author expects.</summary>
 public sealed class ScheduleInputTests(ITestOutputHelper output) : ScheduleTest(output)
 {
-    private const string Ambiguous = "Ambiguous cron expression";
     private const string RunsTwice = "Schedule may run twice";
     private const string NotOffered = "Scheduled service not offered";
 
@@ -56,17 +56,14 @@ public sealed class ScheduleInputTests(ITestOutputHelper output) : ScheduleTest(
     }
 
     [Theory]
-    [InlineData("0 12 * * ? *", "EventBridge", "Tue 2030-01-01 01:12:00, Tue 2030-01-01 02:12:00", "01T01:12")]
-    [InlineData("0 0 9 ? * 2", "Quartz", "Tue 2030-01-01 09:00:00, Tue 2030-01-08 09:00:00", "01T09:00")]
-    [InlineData("0 9 1 * TUE", "crontab", "Tue 2030-01-01 09:00:00, Tue 2030-10-01 09:00:00", "01T09:00")]
-    public async Task Schedule_OfAnotherScheduler_WarnsAndKeepsItsMeaning(string expression, string scheduler, string next, string run)
+    [InlineData("0 12 * * ? *", "EventBridge")]
+    [InlineData("0 0 9 ? * 2", "Quartz")]
+    [InlineData("0 9 1 * TUE", "crontab")]
+    public async Task AddSchedule_ExpressionOfAnotherScheduler_FailsAtStartup(string expression, string scheduler)
     {
-        await StartAsync(Sweep(expression));
+        var refusal = await Assert.ThrowsAsync<MeshConfigurationException>(() => StartAsync(Sweep(expression)));
 
-        await AdvanceAsync(9);
-
-        Mentions.Each(FindLines(Ambiguous), ["'sweep'", expression, next, scheduler]);
-        Assert.Equal([$"hall {run}"], Runs);
+        Mentions.All(refusal.Message, "'sweep'", expression, "ambiguous", scheduler);
     }
 
     [Theory]
@@ -78,16 +75,33 @@ public sealed class ScheduleInputTests(ITestOutputHelper output) : ScheduleTest(
     [InlineData("0 9 */2 * MON")]
     [InlineData("@daily")]
     public void FindAmbiguity_ExpressionWithOneMeaning_FindsNone(string expression) =>
-        Assert.Null(CronSchedule.Parse(expression, "UTC").FindAmbiguity());
+        Assert.Null(CronText.FindAmbiguity(CronText.Split(expression)));
 
     [Fact]
-    public async Task Reminder_OfAnotherSchedulerAndAsTyped_IsSetAndWarns()
+    public async Task Reminder_ExpressionOfAnotherScheduler_IsRefused()
     {
         await StartAsync(mesh => mesh.AddService<IAlarm, AlarmService>());
+        await Cluster.Get<IAlarm>("a").Arm("0 0 9 ? * TUE, THU\n", " eastern standard time ");
 
-        await Cluster.Get<IAlarm>("a").Arm("0 0 9 ? * 2, 4\n", " eastern standard time ");
+        var refusal = await Assert.ThrowsAsync<MeshException>(() => Cluster.Get<IAlarm>("a").Arm("0 0 9 ? * 2, 4\n", "UTC").AsTask());
 
-        Mentions.Each(FindLines(Ambiguous), ["'ring'", "0 0 9 ? * 2,4", "Tue 2030-01-01 09:00:00, Thu 2030-01-03 09:00:00"]);
+        Mentions.All(refusal.Message, "'ring'", "0 0 9 ? * 2,4", "as names");
+    }
+
+    [Fact]
+    public void Reminder_StoredAmbiguousExpressionIsSetAgain_StaysUnchanged()
+    {
+        const string Expression = "0 0 9 ? * 2";
+        var prototype = RequestReminders.CreatePrototype(ServiceContract.Of(typeof(IAlarm), ContractJson.Options).Contract!);
+        var reminders = prototype.Begin(new(isReadOnly: false), ReminderSet.Empty, version: 1, Clock, maxBytes: 1_024);
+        var ring = RecordedCall.Record<IAlarm>(alarm => alarm.Ring(), 1_024, ContractJson.Options);
+        var schedule = new ReminderSchedule { Cron = Expression, TimeZone = "UTC" }.ToJson();
+        reminders.Set("ring", Clock.GetUtcNow(), new StoredCall(ring.Method, ring.Arguments) { Schedule = schedule });
+        var stored = reminders.Current;
+
+        ((IReminders<IAlarm>)reminders).Cron("ring", Expression, "UTC", alarm => alarm.Ring());
+
+        Assert.Same(stored, reminders.Current);
     }
 
     [Fact]

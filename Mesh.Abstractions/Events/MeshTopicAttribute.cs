@@ -10,9 +10,8 @@ namespace Mesh;
 /// </para>
 /// <para>
 /// Without <c>[MeshTopic]</c>, types with the same name in different namespaces share a topic. If a subscriber on the publisher's node
-/// takes the other type and would receive empty members, <c>Publish</c> throws an <c>ArgumentException</c>. If the members are
-/// compatible, the event is published, and the node logs a warning (event 2366). A subscriber on another node checks each event on
-/// delivery.
+/// takes the other type, <c>Publish</c> throws an <c>ArgumentException</c>. To publish a copy of a subscriber's type, give both types this
+/// attribute with the same name. A subscriber on another node checks the members of each event on delivery.
 /// </para>
 /// <para>
 /// To keep several kinds of events in one order, give them one topic. List them with <c>[JsonDerivedType]</c> on a base type or an

@@ -96,7 +96,7 @@ public static class MeshOutboxHosting
         var pipeline = provider.GetRequiredService<CallPipeline>();
         return new(maxPayloadBytes, static _ => null, mesh.Json, pipeline.GetSendFilters, new ThrottledLog(log, TimeProvider.System))
         {
-            EventTypes = new(mesh.Typed.Select(service => service.Contract), mesh.Json, log),
+            EventTypes = new(mesh.Typed.Select(service => service.Contract)),
             IsTransient = mesh.TransientTopics.Contains,
         };
     }

@@ -44,8 +44,7 @@ internal static class TypedServiceHosting
         services.AddSingleton(provider =>
             new TypedServiceSet(classes.Select(service => CreateService(service, provider, limits.MaxPayloadBytes)), json));
         services.AddSingleton(provider => new CallWarnings(provider.GetRequiredService<MeshRuntime>().Node));
-        services.AddSingleton(provider => new EventTypeCheck(
-            classes.Select(service => service.Contract), json, provider.GetRequiredService<MeshRuntime>().Node.Log));
+        services.AddSingleton(_ => new EventTypeCheck(classes.Select(service => service.Contract)));
         services.AddSingleton(provider =>
         {
             var runtime = provider.GetRequiredService<MeshRuntime>();

@@ -4,7 +4,6 @@ using Mesh.Capabilities;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Mesh;
 
@@ -37,7 +36,7 @@ public sealed class FakeMessages : IMessages
     {
         var settings = new OutboxSettings(MaxBytes, static _ => null, json, GetSendFilters: static () => [], ThrottledLog.None)
         {
-            EventTypes = new(contracts: [], json, NullLogger.Instance),
+            EventTypes = new(contracts: []),
         };
         _messages = new(new RequestAccess(isReadOnly: false), settings);
         _recorder = new(settings, _messages);

@@ -31,7 +31,7 @@ internal sealed class TestKeys
             .AddSingleton(new MailNotices(notify ?? (_ => Task.CompletedTask)))
             .AddSingleton(new SuspectPace(node, default, cluster: null))
             .AddSingleton(CallPipeline.Empty)
-            .AddSingleton(new EventTypeCheck([], settings.Json, node.Log))
+            .AddSingleton(new EventTypeCheck([]))
             .AddSingleton(new TopicCounts())
             .AddSingleton(TestServices.CreatePublisher(node));
         services.AddKeyComponents(_ => getView);

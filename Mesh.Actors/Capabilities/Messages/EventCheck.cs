@@ -19,7 +19,7 @@ internal static class EventCheck
         ArgumentNullException.ThrowIfNull(value);
         var (topic, written) = Write(value, json);
         var (to, limit) = (TopicKey.Checked(topic.Name, key), Math.Min(MaxEventBytes, maxPayloadBytes / 2));
-        subscribers?.Validate(topic, written);
+        subscribers?.Validate(topic);
         return written.Length <= limit
             ? (to, written)
             : throw new ArgumentException(

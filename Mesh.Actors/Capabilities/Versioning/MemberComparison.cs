@@ -60,9 +60,6 @@ internal sealed class MemberComparison
     /// <summary>The first unknown member whose value a missing member could hold; null if there is none.</summary>
     public MemberRename? Rename { get; private set; }
 
-    /// <summary>Whether a required member is missing, even if no member is unknown.</summary>
-    public bool LacksRequiredMembers { get; private set; }
-
     /// <summary>The path of the first member whose value reading would drop; null if there is none.</summary>
     public string? FirstUnknown { get; private set; }
 
@@ -79,9 +76,6 @@ internal sealed class MemberComparison
 
         return comparison;
     }
-
-    /// <summary>Compares an event with a subscriber's type.</summary>
-    public static MemberComparison CompareEvent(JsonTypeInfo type, ReadOnlyMemory<byte> json) => CompareRoot(type, json, Source.Event);
 
     /// <summary>Compares a context value, or a value that a workflow has recorded, with the type that reads it.</summary>
     public static MemberComparison CompareValue(JsonTypeInfo type, ReadOnlyMemory<byte> json) => CompareRoot(type, json, Source.Call);
@@ -260,7 +254,6 @@ internal sealed class MemberComparison
             return;
         }
 
-        LacksRequiredMembers |= lacksRequired;
         HasReplacedMembers |= isReplaced;
         Rename ??= FindRename(missing, unknown, path);
         HasRenamedMembers |= Rename is not null || (isReplaced && lacksRequired && _source != Source.State);

@@ -44,13 +44,6 @@ internal static partial class TypedServiceLog
     public static partial void SubscriptionsUnused(this ILogger log, string service, string topic);
 
     [LoggerMessage(
-        2366,
-        LogLevel.Warning,
-        "Two event types share a topic by name: {Published} is published to '{Topic}', and subscribers read it as {Subscribed}. Add "
-        + "[MeshTopic] to the types, with the same name if this is intended, and with different names otherwise")]
-    public static partial void TopicSharedByName(this ILogger log, string published, string topic, string subscribed);
-
-    [LoggerMessage(
         2367,
         LogLevel.Warning,
         "Restart required: hot reload changed the members of {Type}. Until the application restarts, services refuse calls that may "

@@ -1,4 +1,5 @@
 using Mesh.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Events;
@@ -16,6 +17,7 @@ public sealed class EventTypeTests(ITestOutputHelper output) : IAsyncLifetime
     [Theory]
     [InlineData("unrelated")]
     [InlineData("empty")]
+    [InlineData("compatible")]
     public async Task Publish_SubscriberTakesAnotherTypeOfTheSameName_IsRefused(string kind)
     {
         var refusal = await Assert.ThrowsAsync<MeshException>(() => Desk.Publish(kind).AsTask());
@@ -24,14 +26,24 @@ public sealed class EventTypeTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Publish_SubscriberTakesACompatibleCopyOfTheType_IsDeliveredWithOneWarning()
+    public async Task SendAsync_SubscriberTakesAnotherTypeOfTheSameName_IsRefused()
+    {
+        var mesh = _test.Cluster.Nodes[0].Services.GetRequiredService<IMesh>();
+
+        var refusal = await Assert.ThrowsAsync<ArgumentException>(
+            async () => await mesh.SendAsync(messages => messages.Publish("anna", new Compatible.Order.Cancelled("17", 4))));
+
+        Mentions.All(refusal.Message, "order-cancelled", "IShipping", "MeshTopic");
+    }
+
+    [Fact]
+    public async Task Publish_CopyOfTheSubscribersTypeNamesTheTopic_IsDelivered()
     {
         await Desk.Publish("copy");
         await Desk.Publish("copy");
         await _test.AdvanceUntilAsync(() => _test.Calls.Received.Count == 2, TimeSpan.FromSeconds(1));
 
         Assert.Equal(["17 4", "17 4"], _test.Calls.Received);
-        Assert.Single(_test.Log, line => Mentions.Has(line, "Warning", "order-cancelled", "MeshTopic"));
     }
 
     [Fact]
@@ -93,10 +105,19 @@ public sealed class EventTypeTests(ITestOutputHelper output) : IAsyncLifetime
         }
     }
 
+    public static class Compatible
+    {
+        public static class Order
+        {
+            public sealed record Cancelled(string Id, decimal Refund);
+        }
+    }
+
     public static class Copy
     {
         public static class Order
         {
+            [MeshTopic("order-cancelled")]
             public sealed record Cancelled(string Id, decimal Refund, string Reason);
         }
     }
@@ -112,6 +133,9 @@ public sealed class EventTypeTests(ITestOutputHelper output) : IAsyncLifetime
                     break;
                 case "empty":
                     events.Publish(new Empty.Order.Cancelled());
+                    break;
+                case "compatible":
+                    events.Publish(new Compatible.Order.Cancelled("17", 4));
                     break;
                 case "copy":
                     events.Publish(new Copy.Order.Cancelled("17", 4, "late"));

@@ -81,8 +81,27 @@ public static class MeshClientServiceCollectionExtensions
             .ConfigureAdditionalHttpMessageHandlers((inherited, _) => HandlerSafeguards.RemoveResilienceHandlers(inherited));
     }
 
+    private static void ThrowIfKeepsScopedService(Type filter, IServiceCollection services)
+    {
+        var needed = filter.GetConstructors().SelectMany(constructor => constructor.GetParameters()).Select(parameter => parameter.ParameterType);
+        if (needed.Prepend(filter).FirstOrDefault(IsScoped) is { } scoped)
+        {
+            throw new InvalidOperationException(
+                $"Cannot create the Mesh client: one instance of the filter {TypeNames.Of(filter)} handles all calls, but "
+                + $"{TypeNames.Of(scoped)} is scoped. In a filter, resolve scoped services from MeshCall.Services.");
+        }
+
+        bool IsScoped(Type type) =>
+            services.LastOrDefault(service => service.ServiceType == type && !service.IsKeyedService)?.Lifetime == ServiceLifetime.Scoped;
+    }
+
     private static HttpMesh Create(IServiceProvider provider, IServiceCollection services, MeshClientBuilder builder, string httpClientName)
     {
+        foreach (var filter in builder.Filters)
+        {
+            ThrowIfKeepsScopedService(filter, services);
+        }
+
         var log = provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh.Client");
         var factory = provider.GetRequiredService<IHttpClientFactory>();
         var clock = provider.GetService<TimeProvider>() ?? TimeProvider.System;
@@ -96,19 +115,7 @@ public static class MeshClientServiceCollectionExtensions
 
         FilterChain? CreateFilters() => builder.Filters.Count == 0 ? null : new([.. builder.Filters.Select(CreateFilter)], CreateScope);
 
-        IMeshFilter CreateFilter(Type type)
-        {
-            var needed = type.GetConstructors().SelectMany(constructor => constructor.GetParameters()).Select(parameter => parameter.ParameterType);
-            if (needed.Prepend(type).FirstOrDefault(IsScoped) is { } scoped)
-            {
-                log.ClientFilterSharesScopedService(TypeNames.Of(scoped), TypeNames.Of(type));
-            }
-
-            return (IMeshFilter)ActivatorUtilities.GetServiceOrCreateInstance(provider, type);
-        }
-
-        bool IsScoped(Type type) =>
-            services.LastOrDefault(service => service.ServiceType == type && !service.IsKeyedService)?.Lifetime == ServiceLifetime.Scoped;
+        IMeshFilter CreateFilter(Type type) => (IMeshFilter)ActivatorUtilities.GetServiceOrCreateInstance(provider, type);
 
         (IServiceProvider, IAsyncDisposable) CreateScope()
         {

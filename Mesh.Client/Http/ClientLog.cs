@@ -7,11 +7,4 @@ internal static partial class ClientLog
 {
     [LoggerMessage(3200, LogLevel.Warning, "A request to the gateway {Gateway} failed, so other gateways are preferred: {Cause}")]
     public static partial void RequestToGatewayFailed(this ILogger log, Uri gateway, string cause);
-
-    [LoggerMessage(
-        3201,
-        LogLevel.Warning,
-        "A scoped service is shared by all calls: one instance of the filter {Filter} handles all calls, but {Dependency} is scoped. "
-        + "In a filter, resolve scoped services from MeshCall.Services.")]
-    public static partial void ClientFilterSharesScopedService(this ILogger log, string dependency, string filter);
 }

@@ -59,15 +59,23 @@ public sealed class ClientSafeguardTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task AddOutgoingFilter_ScopedDependency_LogsAWarning()
+    public void AddOutgoingFilter_ScopedDependency_RefusesToCreateTheClient()
     {
-        using var log = new EventRecorder();
-        _services.AddLogging(logging => logging.AddProvider(log)).AddScoped(_ => new Session("anna"));
+        _services.AddScoped(_ => new Session("anna"));
         AddScriptedClient([Reply], client => client.AddOutgoingFilter<SessionFilter>());
 
-        await Cart.Add(1);
+        var refusal = Assert.Throws<InvalidOperationException>(() => Mesh);
 
-        Mentions.All(Assert.Single(log.Find(3201)), nameof(SessionFilter), "MeshCall.Services");
+        Mentions.All(refusal.Message, nameof(SessionFilter), nameof(Session), "MeshCall.Services");
+    }
+
+    [Fact]
+    public async Task AddOutgoingFilter_SingletonDependency_IsAccepted()
+    {
+        _services.AddSingleton(_ => new Session("anna"));
+        AddScriptedClient([Reply], client => client.AddOutgoingFilter<SessionFilter>());
+
+        Assert.Equal(7, await Cart.Add(1));
     }
 
     [Theory]

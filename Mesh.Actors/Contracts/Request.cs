@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using Mesh.Contracts;
 
 namespace Mesh;
@@ -12,19 +14,17 @@ public readonly record struct Request(string Service, string? Key, ReadOnlyMemor
     /// <summary>The request ID that the caller set, or null.</summary>
     public string? RequestId { get; init; }
 
-    /// <summary>
-    /// A fencing token. With strict affinity, the value increases each time keys of the service move to another node. Otherwise the value
-    /// is 0.
-    /// </summary>
+    /// <summary>A fencing token. With strict affinity, the value increases each time keys of the service move to another node.</summary>
     /// <remarks>
     /// If you save data in your own database, reject writes whose term is lower than the highest term that the database has seen. A node
-    /// that was frozen then cannot overwrite newer data. With preferred affinity, the value fences nothing, and a keyed actor that reads
-    /// it gets a warning. Compare a version column in each write instead.
+    /// that was frozen then cannot overwrite newer data. With preferred affinity, compare a version column in each write instead. For a
+    /// stateless handler, the value is 0.
     /// </remarks>
-    public long Term { get => RunningCall.NoteTermRead(UnreportedTerm); init => UnreportedTerm = value; }
+    /// <exception cref="InvalidOperationException">A keyed actor with preferred affinity reads the value.</exception>
+    public long Term { get => RunningCall.CheckTerm(UncheckedTerm); init => UncheckedTerm = value; }
 
-    /// <summary>The <see cref="Term"/> for Mesh's own code, whose reads cause no warning.</summary>
-    internal long UnreportedTerm { get; private init; }
+    /// <summary>The <see cref="Term"/> for Mesh's own code; 0 without strict affinity.</summary>
+    internal long UncheckedTerm { get; private init; }
 
     /// <summary>The id that all attempts share on all nodes, the caller's or a generated one; null for none.</summary>
     internal string? AttemptsId { get; init; }
@@ -62,4 +62,13 @@ public readonly record struct Request(string Service, string? Key, ReadOnlyMemor
 
     /// <summary>What the request asks its key to do. Always <see cref="RequestKind.Call"/> for a service that is not keyed.</summary>
     internal RequestKind Kind { get; init; }
+
+    /// <summary>The generated method would read <see cref="Term"/>, which can throw.</summary>
+    private bool PrintMembers(StringBuilder builder)
+    {
+        builder.Append(
+            CultureInfo.InvariantCulture,
+            $"Service = {Service}, Key = {Key}, Payload = {Payload}, TimeLeft = {TimeLeft}, RequestId = {RequestId}, Term = {UncheckedTerm}");
+        return true;
+    }
 }

@@ -58,18 +58,19 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
     /// <summary>The sends of the message that a stateless service is running; null in any other call.</summary>
     public MessageSends? Sends { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>Called when the method reads a term that fences nothing; null if the key has a real term.</summary>
-    public Action? OnTermRead { get; init; }
+    /// <summary>Whether the key has preferred affinity, so that its term fences nothing.</summary>
+    public bool LacksTerm { get; init; }
 
     /// <summary>Called when the read-only method of a stored key begins, after the wait for the store; usually null.</summary>
     public Action? OnReadBegan { get; init; }
 
     /// <summary>Returns a term that the application's code reads.</summary>
-    public static long NoteTermRead(long term)
-    {
-        Own?.OnTermRead?.Invoke();
-        return term;
-    }
+    /// <exception cref="InvalidOperationException">The term fences nothing.</exception>
+    public static long CheckTerm(long term) => Own is { LacksTerm: true } call
+        ? throw new InvalidOperationException(
+            $"Cannot read Term: the service '{call.Service}' has preferred affinity, so it has no fencing token, and two nodes can serve a "
+            + "key. Keep the state in an IState<T>, or compare a version column in each write.")
+        : term;
 
     /// <summary>Passes a chain on to the requests of the current code, which is not a key's method.</summary>
     public static void Inherit(CallChain caller) =>

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using Mesh.Contracts;
 
 namespace Mesh;
@@ -8,6 +10,15 @@ namespace Mesh;
 /// <param name="Term">See <see cref="Request.Term"/>.</param>
 public readonly record struct ActivationContext(string Service, string Key, long Term)
 {
+    private readonly long _term = Term;
+
     /// <summary>See <see cref="Request.Term"/>.</summary>
-    public long Term { get => RunningCall.NoteTermRead(field); init; } = Term;
+    public long Term { get => RunningCall.CheckTerm(_term); init => _term = value; }
+
+    /// <summary>The generated method would read <see cref="Term"/>, which can throw.</summary>
+    private bool PrintMembers(StringBuilder builder)
+    {
+        builder.Append(CultureInfo.InvariantCulture, $"Service = {Service}, Key = {Key}, Term = {_term}");
+        return true;
+    }
 }

@@ -17,7 +17,7 @@ public abstract partial class KeyedActor
         ValueTask activation;
         try
         {
-            var context = new ActivationContext(call.Request.Service, call.Request.Key!, call.Request.UnreportedTerm);
+            var context = new ActivationContext(call.Request.Service, call.Request.Key!, call.Request.UncheckedTerm);
             using (CallersContext.Enter(call.Context))
             {
                 activation = OnActivate(context, call.Stopping);

@@ -298,7 +298,7 @@ internal sealed partial class KeyedCall(
 
         _running ??= new(request.Service, activation.Key, request.Chain)
         {
-            OnTermRead = host.OnTermRead,
+            LacksTerm = !host.Definition.IsStrict,
             OnReadBegan = IsReader && _threadWait != Never ? OnMethodBegan : null,
         };
         _running.Enter();

@@ -22,7 +22,6 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     private IActorRef? _owner;
     private volatile bool _isDraining;
     private int _unanswered;
-    private int _hasWarnedOfTerm;
     private int _timerTurns; // part of _unanswered; each key has at most one, so they need no limit and take no place of a caller
 
     public KeyedHost(ServiceDefinition definition, int maxPayloadBytes, TimeProvider clock, RunningRequests running, QueueWaitLimit? waitLimit = null)
@@ -31,11 +30,7 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
         _clock = clock;
         Background = new(definition.BackgroundLimit ?? Math.Max(1, definition.QueueLimit / 4), Schedule, clock);
         HangWatch = new(this);
-        OnTermRead = definition.IsStrict ? null : WarnOfTermOnce;
     }
-
-    /// <inheritdoc cref="RunningCall.OnTermRead"/>
-    public Action? OnTermRead { get; }
 
     /// <summary>Finds and abandons the methods that hang.</summary>
     public HangWatch HangWatch { get; }
@@ -356,14 +351,6 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
         else
         {
             WorkPool.Queue(work, preferLocal: false);
-        }
-    }
-
-    private void WarnOfTermOnce()
-    {
-        if (Interlocked.Exchange(ref _hasWarnedOfTerm, 1) == 0)
-        {
-            Log.Of(Definition.Name).TermFencesNothing(Definition.Name);
         }
     }
 }

@@ -76,11 +76,4 @@ internal static partial class ServiceLog
         + "Make the method observe its cancellation token. Mesh frees a stored key of a typed service after abandon-after. "
         + "To free any other key, restart this node.")]
     public static partial void RequestHangs(this ILogger log, string service, string key, string method);
-
-    [LoggerMessage(
-        1610,
-        LogLevel.Warning,
-        "Term is no fencing token here: service '{Service}' reads Term, which is always 0 with preferred affinity. Two nodes can serve a "
-        + "key, and overwrite each other's changes. Keep the state in an IState<T>, or compare a version column in each write.")]
-    public static partial void TermFencesNothing(this ILogger log, string service);
 }

@@ -200,7 +200,7 @@ internal sealed class StrictRig
                     break;
             }
 
-            return Reply.With(BitConverter.GetBytes(request.Term));
+            return Reply.With(BitConverter.GetBytes(request.UncheckedTerm));
         }
     }
 }

@@ -1,4 +1,5 @@
-using System.Collections.Concurrent;
+using System.Text;
+using Mesh.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Coexistence.Tests.Routes;
@@ -6,36 +7,40 @@ namespace Mesh.Coexistence.Tests.Routes;
 public sealed class TermTests
 {
     [Theory]
-    [InlineData("preferred", "activation", 1)]
-    [InlineData("preferred", "request", 1)]
-    [InlineData("preferred", "never", 0)]
-    [InlineData("strict", "request", 0)]
-    public async Task Term_IsReadWhereItFencesNothing_WarnsOnce(string affinity, string readsIn, int warnings)
+    [InlineData("activation")]
+    [InlineData("request")]
+    public async Task Term_IsReadWhereItFencesNothing_FailsTheRequest(string readsIn)
     {
-        var log = new ConcurrentQueue<string>();
+        var result = await SendAsync("preferred", readsIn);
+
+        Assert.False(result.IsReplied);
+        Mentions.All(result.Detail!, "Cannot read Term", "version column");
+    }
+
+    [Theory]
+    [InlineData("strict", "activation")]
+    [InlineData("strict", "request")]
+    [InlineData("preferred", "never")]
+    public async Task Term_FencesOrIsOnlyPrinted_Replies(string affinity, string readsIn) => Assert.True((await SendAsync(affinity, readsIn)).IsReplied);
+
+    private static async Task<RequestResult> SendAsync(string affinity, string readsIn)
+    {
         await using var cluster = await MeshTestCluster.StartAsync(
-            1,
-            new FakeTimeProvider(),
-            mesh => mesh.AddService<Reader>("reader").Set("mesh.services.reader.affinity", affinity),
-            new() { Log = log.Enqueue });
-
-        Assert.True((await cluster.Client.SendAsync("reader", readsIn, default)).IsReplied);
-        Assert.True((await cluster.Client.SendAsync("reader", readsIn, default)).IsReplied);
-
-        Assert.Equal(warnings, log.Count(line => line.Contains("Term is no fencing token", StringComparison.Ordinal)));
+            1, new FakeTimeProvider(), mesh => mesh.AddService<Reader>("reader").Set("mesh.services.reader.affinity", affinity));
+        return await cluster.Client.SendAsync("reader", readsIn, default);
     }
 
     public sealed class Reader : KeyedActor
     {
-        private long _term;
+        private string _activation = "";
 
         protected override ValueTask OnActivate(ActivationContext context, CancellationToken cancellationToken)
         {
-            _term = context.Key == "activation" ? context.Term : 0;
+            _activation = context.Key == "activation" ? $"{context.Term}" : $"{context}";
             return default;
         }
 
         protected override ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
-            new(Reply.With(BitConverter.GetBytes(request.Key == "request" ? request.Term : _term)));
+            new(Reply.With(Encoding.UTF8.GetBytes(request.Key == "request" ? $"{request.Term}" : $"{_activation} {request}")));
     }
 }

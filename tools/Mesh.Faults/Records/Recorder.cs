@@ -66,7 +66,7 @@ internal sealed class Recorder(string node, RecordFile? file, Func<LeaseState>? 
             _service = request.Service;
             _key = request.Key;
             _number = NumberOf(request);
-            _term = request.Term;
+            _term = request.UncheckedTerm;
             _activation = activation;
             _step = step;
             Add(RecordedEvent.Start, recorder.LeaseOf(activation));

@@ -1,6 +1,7 @@
 using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Npgsql;
@@ -60,6 +61,7 @@ internal sealed record PostgresRegistration
                     + "such as \"Host=db;Database=shop;Username=shop\".");
             }
 
+            testDatabase?.ThrowIfOfDeveloper(target, services.GetRequiredService<IConfiguration>());
             LogIgnoredVariables(target, services);
             return target;
         }

@@ -54,6 +54,18 @@ internal sealed class TestDatabase(TestOverrides test)
                 + $"builder.UseSetting(\"{DirectoryKey}\", value)";
     }
 
+    /// <summary>Refuses a database that only the application's development files name. A node would run its waiting jobs with the test's fakes.</summary>
+    /// <exception cref="StoreRefusedException">The database is the developer's.</exception>
+    public void ThrowIfOfDeveloper(PostgresTarget target, IConfiguration final)
+    {
+        if (Describe(target) is { } database && FindDevelopmentFile(final, target) is { } file)
+        {
+            throw new StoreRefusedException(
+                $"A test cannot use the development database {database}, which the application's {file} names, because the test would run "
+                + $"and add messages and jobs there. {Remedy}.");
+        }
+    }
+
     /// <summary>Returns the database that the node opens. The node stays on its database if an override is ambiguous.</summary>
     public PostgresTarget Choose(PostgresTarget configured, IServiceProvider services)
     {

@@ -105,16 +105,21 @@ public sealed class FactoryTests(SharedPostgres postgres) : IClassFixture<Shared
     }
 
     [PostgresFact]
-    public async Task Override_None_WarnsAndRefusesTheReset()
+    public async Task Override_None_RefusesTheDevelopmentDatabase()
     {
-        await using var factory = new OfficeFactory(await postgres.CreateDatabaseAsync(), _ => { });
-        await factory.Mesh.Get<IDesk>("a").Add();
+        var development = await postgres.CreateDatabaseAsync();
+        await using var node = new OfficeFactory(development, _ => { });
+        await using var sender = new OfficeFactory(development, web => web.UseSetting("OnlySends", "true"));
 
-        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => factory.Services.ResetMeshAsync());
+        var start = Assert.ThrowsAny<Exception>(() => node.Services);
+        var send = await Assert.ThrowsAnyAsync<Exception>(() => sender.UseDbAsync(db =>
+        {
+            db.Messages().To<IPorter>("a").Send(porter => porter.Carry("parcel"));
+            return db.SaveChangesAsync();
+        }));
 
-        Mentions.All(refusal.Message, "appsettings.json", "builder.UseSetting");
-        Assert.Contains(2354, factory.LogEvents);
-        Assert.Equal(2, await factory.Mesh.Get<IDesk>("a").Add());
+        Assert.All([start, send], refusal => Mentions.All(refusal.Message, "development database", "appsettings.json", "builder.UseSetting"));
+        Assert.Empty(await QueryAsync(development, ListTables));
     }
 
     [PostgresFact]

@@ -31,6 +31,25 @@ public sealed class TestDatabaseTests : IDisposable
         Assert.Equal(($"{Test};Search Path=mesh", true), Choose($"{Development};Password=dev;Search Path=mesh", ("shop", Test)));
     }
 
+    [Theory]
+    [InlineData("appsettings.json", false, true)]
+    [InlineData("appsettings.Development.json", false, true)]
+    [InlineData("secrets.json", false, true)]
+    [InlineData("appsettings.Testing.json", false, false)]
+    [InlineData("appsettings.json", true, false)]
+    public void ThrowIfOfDeveloper_DatabaseIsInAFile_RefusesOnlyADevelopmentFile(string file, bool isAlsoInAVariable, bool isRefused)
+    {
+        AddFile("shop", Development, file);
+        if (isAlsoInAVariable)
+        {
+            AddVariable("shop", Development);
+        }
+
+        var refusal = Record.Exception(() => new TestDatabase(new(_settings, _services)).ThrowIfOfDeveloper(new(Development, new()), _settings));
+
+        Assert.Equal(isRefused, refusal is not null);
+    }
+
     [Fact]
     public void Choose_LiteralOrVariableBeatsUseSetting_RefusesTheReset()
     {

@@ -47,6 +47,7 @@ internal sealed class AkkaValueConverter(ActorSystem system) : JsonConverter
         {
             ISurrogate surrogate => surrogate.FromSurrogate(system),
             JObject json when json[NumberProperty] is { } number => ParseNumber((string?)number),
+            JObject json => RestoreNumbers(json),
             var other => other,
         };
         if (IsNumber(objectType) && value is (int or long or float or double or decimal))
@@ -60,6 +61,16 @@ internal sealed class AkkaValueConverter(ActorSystem system) : JsonConverter
     }
 
     private static bool IsNumber(Type type) => type == typeof(int) || type == typeof(float) || type == typeof(decimal);
+
+    private static JObject RestoreNumbers(JObject json)
+    {
+        foreach (var number in json.Descendants().OfType<JObject>().Where(inner => inner[NumberProperty] is not null).ToList())
+        {
+            number.Replace(new JValue(ParseNumber((string?)number[NumberProperty])));
+        }
+
+        return json;
+    }
 
     private static object ParseNumber(string? text) => text switch
     {

@@ -32,10 +32,9 @@ internal static class ActorSystemHosting
 
         services.AddSingleton<ActorSystemSettings>();
         services.AddSingleton(provider => new AllowedMessages(builder.MessageTypes, provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh")));
-        services.AddSingleton(provider => new ClusterToolCheck(provider.GetRequiredService<MeshRuntime>().Node.Log, isReplica));
         services.AddHostedService(_ => new AkkaHostCheck(services));
-        services.AddAkka(AkkaConfig.SystemName, Configure);
-        services.ConfigureActorSystem();
+        services.AddAkka(builder.SystemName, Configure);
+        services.ConfigureActorSystem(isReplica);
     }
 
     private static void Configure(AkkaConfigurationBuilder akka, IServiceProvider provider)
@@ -68,14 +67,20 @@ internal static class ActorSystemHosting
     /// Configures the actor system when it is first resolved. Akka's own callback runs too early: when an application maps its health checks,
     /// which must not take a port yet.
     /// </summary>
-    private static void ConfigureActorSystem(this IServiceCollection services)
+    private static void ConfigureActorSystem(this IServiceCollection services, bool isReplica)
     {
         var create = services.Single(service => service.ServiceType == typeof(ActorSystem)).ImplementationFactory!;
         services.Replace(ServiceDescriptor.Singleton(provider =>
         {
             provider.GetRequiredService<AkkaConfigurationBuilder>().AddHocon(
                 provider.GetRequiredService<ActorSystemSettings>().Build(), HoconAddMode.Prepend);
-            return (ActorSystem)create(provider);
+            var system = (ExtendedActorSystem)create(provider);
+            if (isReplica)
+            {
+                system.ActorPipelineResolver.Register(new SingletonRefusal(provider.GetRequiredService<MeshRuntime>().Lifecycle));
+            }
+
+            return (ActorSystem)system;
         }));
     }
 
@@ -113,6 +118,7 @@ internal static class ActorSystemHosting
                select (feature.Name, actor),
         ];
         var mesh = system.ActorOf(ActorProps.Create(() => new MeshActor(runtime, features)), "mesh");
+        ((ExtendedActorSystem)system).SystemActorOf(ActorProps.Create(() => new RootWatcher(mesh, runtime.Lifecycle.OnActorStopped)), "mesh-watcher");
         var router = await mesh.Ask<IActorRef>(MeshActor.GetRouter.Instance, TimeSpan.FromMinutes(1)).ConfigureAwait(false);
         registry.Register<MeshRouter>(router);
         await MessageRouteHosting.RegisterAsync(provider.GetRequiredService<MessageRouteSet>(), registry).ConfigureAwait(false);

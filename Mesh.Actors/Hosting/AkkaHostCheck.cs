@@ -19,7 +19,7 @@ internal sealed class AkkaHostCheck(IServiceCollection services) : IHostedLifecy
             throw new MeshConfigurationException(
             [
                 "The host calls both AddAkka and AddMesh, but can have only one actor system, which Mesh creates. Remove AddAkka, and move "
-                + "its body to AddMesh(mesh => mesh.ConfigureAkka((akka, services) => ...)).",
+                + "its arguments to AddMesh(mesh => mesh.ConfigureAkka(name, (akka, services) => ...)).",
             ]);
         }
     }

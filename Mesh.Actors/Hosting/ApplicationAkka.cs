@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Configuration.Hocon;
-using Akka.DistributedData;
 using Akka.Hosting;
 using Mesh.Configuration;
 using Mesh.Primitives;
@@ -26,14 +24,12 @@ internal sealed class ApplicationAkka(Action<AkkaConfigurationBuilder, IServiceP
     /// <exception cref="MeshConfigurationException">The application has set something that Mesh controls.</exception>
     public void Configure(AkkaConfigurationBuilder akka, IServiceProvider provider)
     {
-        akka.AddHocon(GetSettingsOfLibraries(AkkaConfig.Build(options, [], AnyDataPort)), HoconAddMode.Prepend);
-        var before = akka.Configuration.Value;
         configure(akka, provider);
-        var after = akka.Configuration.Value;
+        var after = akka.Configuration.GetOrElse(Config.Empty);
 
         ImmutableArray<string> errors =
         [
-            .. ControlledSettings.FindConflicts(before, after, AkkaConfig.Build(options, [], AnyDataPort, after)),
+            .. ControlledSettings.FindConflicts(after, AkkaConfig.Build(options, [], AnyDataPort, after)),
             .. ControlledSettings.CheckProvider(akka.ActorRefProvider.GetOrElse(ProviderSelection.Cluster.Instance)),
             .. ControlledSettings.CheckLease(options.Lease, MergedConfig.Create(deployment.Hocon, after)),
             .. DispatcherCheck.FindContextSharing(MergedConfig.Create(deployment.Hocon, after)),
@@ -45,24 +41,5 @@ internal sealed class ApplicationAkka(Action<AkkaConfigurationBuilder, IServiceP
 
         Settings = MergedConfig.Create(after, ApplicationDefaults.Create(MergedConfig.Create(deployment.Hocon, after)));
         akka.WithActorRefProvider(ProviderSelection.Cluster.Instance);
-    }
-
-    /// <summary>
-    /// Returns Mesh's values for the settings of Akka's libraries. Calls such as <c>WithClustering</c> append the defaults of those libraries.
-    /// Mesh sets its values first, so that such a default neither replaces them nor counts as a choice of the application.
-    /// </summary>
-    private static Config GetSettingsOfLibraries(Config mesh)
-    {
-        var (settings, defaults) = (new HoconObject(), SettingsTree.Leaves(DistributedData.DefaultConfig()));
-        foreach (var (path, value) in SettingsTree.Leaves(mesh))
-        {
-            if (path.StartsWith("akka.actor.serializers.akka-", StringComparison.Ordinal)
-                || (defaults.TryGetValue(path, out var library) && library.ToString() != value.ToString()))
-            {
-                HoconTree.Set(settings, [.. SettingsTree.Parts(path)], mesh.GetValue(path));
-            }
-        }
-
-        return HoconTree.ConfigOf(settings);
     }
 }

@@ -13,7 +13,7 @@ namespace Mesh.Hosting;
 /// Orders the start of a node that has <c>ConfigureAkka</c>: Mesh's actors, the application's actors, Mesh's services, and then the
 /// application's startup tasks. A service can therefore take an actor of the application, and a startup task can call a service.
 /// </summary>
-internal sealed class ApplicationStartup(MeshRuntime runtime, ApplicationAkka application, ClusterToolCheck tools, IServiceProvider provider)
+internal sealed class ApplicationStartup(MeshRuntime runtime, ApplicationAkka application, IServiceProvider provider)
 {
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 
@@ -33,10 +33,6 @@ internal sealed class ApplicationStartup(MeshRuntime runtime, ApplicationAkka ap
     {
         EndOnErrors([.. ControlledSettings.CheckExtensions(system.Settings.Config)]);
         SelectionPaths.TrustApplication(system);
-        if (tools.IsReplica)
-        {
-            runtime.Node.Log.ApplicationActorsOnReplica();
-        }
 
         // The host reads its timeout when it stops, and the phases are known only now.
         var (host, shutdown) = (provider.GetRequiredService<IOptions<HostOptions>>().Value, CoordinatedShutdown.Get(system));
@@ -68,7 +64,7 @@ internal sealed class ApplicationStartup(MeshRuntime runtime, ApplicationAkka ap
 
     /// <summary>Extensions such as Akka.Persistence add their serializers when an actor first uses them.</summary>
     private void CheckActors(ActorSystem system) =>
-        EndOnErrors([.. SerializationSelfTest.Run(system, NamedSerializers.Find(system, runtime.Options)), .. tools.FindErrors(system)]);
+        EndOnErrors(SerializationSelfTest.Run(system, NamedSerializers.Find(system, runtime.Options)));
 
     /// <summary>Also throws if an earlier check of Mesh has ended the node.</summary>
     private void EndOnErrors(ImmutableArray<string> errors)

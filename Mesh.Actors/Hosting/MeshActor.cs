@@ -41,6 +41,7 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
         Receive<AlarmsOf>(OnAlarms);
         Receive<PollAlarms>(_ => OnPollAlarms());
         Receive<GetRouter>(_ => Sender.Tell(_router));
+        Receive<Terminated>(child => _runtime.Lifecycle.OnActorStopped(child.ActorRef.Path));
         Receive<FindCluster>(_ => StartFormation());
     }
 
@@ -81,6 +82,11 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
                 _runtime.Options.Ring.PointsPerWeight, _runtime.Plane.Leases.Voters, view => self.Tell(view, ActorRefs.NoSender), _runtime.Node.Log)),
             "membership");
         Context.ActorOf(ActorProps.Create(() => new NodeQueryActor(_runtime.Queries, _runtime.Node.ThrottledLog)), NodeQueryActor.Name);
+        foreach (var child in Context.GetChildren())
+        {
+            Context.Watch(child);
+        }
+
         if (_runtime.HasServices)
         {
             StartFormation(); // this actor was restarted

@@ -1,4 +1,5 @@
 using Akka.Hosting;
+using Mesh.Configuration;
 using Mesh.Routing;
 
 namespace Mesh;
@@ -11,6 +12,8 @@ public sealed partial class MeshBuilder
     /// <summary>The callbacks of <c>ConfigureAkka</c>; null if there are none.</summary>
     internal Action<AkkaConfigurationBuilder, IServiceProvider>? AkkaCallbacks { get; private set; }
 
+    internal string SystemName { get; private set; } = AkkaConfig.SystemName;
+
     /// <summary>Adds your own Akka.NET actors and settings to the node's actor system. Pass the body of your <c>AddAkka</c>.</summary>
     /// <remarks>
     /// <para>
@@ -20,7 +23,7 @@ public sealed partial class MeshBuilder
     /// </para>
     /// <para>
     /// The actors of <c>WithActors</c> start after the routes, and before the node joins its cluster. A task of <c>AddStartup</c> runs
-    /// later, and can await a route. Cluster Singleton and Cluster Sharding need seed mode. A replica refuses to start them here.
+    /// later, and can await a route. Cluster Singleton and Cluster Sharding need seed mode. A replica that starts them exits.
     /// </para>
     /// </remarks>
     /// <param name="configure">Configures the actor system. If you call this method several times, the callbacks run in that order.</param>
@@ -36,6 +39,34 @@ public sealed partial class MeshBuilder
     {
         ArgumentNullException.ThrowIfNull(configure);
         return ConfigureAkka((akka, _) => configure(akka));
+    }
+
+    /// <summary>Adds your own Akka.NET actors and settings, and names the node's actor system. Pass the arguments of your <c>AddAkka</c>.</summary>
+    /// <remarks>
+    /// Akka.NET stores the name, for example with remembered entities and unconfirmed deliveries, so an application that moves in keeps its
+    /// name. All nodes of a cluster need the same name. The default is <c>mesh</c>.
+    /// </remarks>
+    /// <param name="systemName">The name of the actor system.</param>
+    /// <param name="configure">See <see cref="ConfigureAkka(Action{AkkaConfigurationBuilder, IServiceProvider})"/>.</param>
+    /// <exception cref="ArgumentException">An earlier call has given the actor system another name.</exception>
+    public MeshBuilder ConfigureAkka(string systemName, Action<AkkaConfigurationBuilder, IServiceProvider> configure)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(systemName);
+        if (SystemName != AkkaConfig.SystemName && SystemName != systemName)
+        {
+            throw new ArgumentException(
+                $"Cannot name the actor system '{systemName}', because an earlier call has named it '{SystemName}'. Use one name.", nameof(systemName));
+        }
+
+        SystemName = systemName;
+        return ConfigureAkka(configure);
+    }
+
+    /// <inheritdoc cref="ConfigureAkka(string, Action{AkkaConfigurationBuilder, IServiceProvider})"/>
+    public MeshBuilder ConfigureAkka(string systemName, Action<AkkaConfigurationBuilder> configure)
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        return ConfigureAkka(systemName, (akka, _) => configure(akka));
     }
 
     /// <summary>

@@ -42,7 +42,7 @@ public sealed partial class MeshBuilder
     {
         (_configureJson, Calls, Routes) = (other._configureJson, other.Calls, other.Routes);
         (_transientEvents, IsCallerOnly) = (other._transientEvents, true);
-        _messageEntries = other._messageEntries;
+        (_messageEntries, SystemName) = (other._messageEntries, other.SystemName);
         return this;
     }
 }

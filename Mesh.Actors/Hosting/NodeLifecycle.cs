@@ -55,6 +55,12 @@ internal sealed class NodeLifecycle(ILogger log)
         }
     }
 
+    /// <summary>Ends this node, because it cannot work without the actor. In a shutdown, this method does nothing.</summary>
+    public void OnActorStopped(ActorPath actor) => End(
+        ExitCode.Removed,
+        $"The actor {actor.ToStringWithoutAddress()} has stopped, and the node cannot work without it. Do not stop /user/mesh or its children. "
+        + "A selection such as /user/* includes them.");
+
     /// <summary>
     /// Drains, leaves the cluster and ends this node because of a fault of its own; does not wait until it has ended.
     /// </summary>

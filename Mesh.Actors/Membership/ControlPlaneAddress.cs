@@ -5,10 +5,8 @@ namespace Mesh.Membership;
 /// <summary>Creates the Akka address of a node's control plane.</summary>
 internal static class ControlPlaneAddress
 {
-    /// <summary>The name of every node's actor system, which is a part of each node's address.</summary>
-    public const string SystemName = "mesh";
-
+    /// <param name="system">The name of the actor system; the same for all nodes of a cluster.</param>
     /// <param name="node">The node.</param>
     /// <param name="tls">Whether the control plane uses TLS; the same for all nodes of a cluster.</param>
-    public static string Of(HostPort node, bool tls) => $"{(tls ? "akka.ssl.tcp" : "akka.tcp")}://{SystemName}@{node}";
+    public static string Of(string system, HostPort node, bool tls) => $"{(tls ? "akka.ssl.tcp" : "akka.tcp")}://{system}@{node}";
 }

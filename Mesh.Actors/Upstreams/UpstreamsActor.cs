@@ -68,7 +68,7 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
         _suspicionReporter = new InstanceSuspicionLogger(node.Log, node.ThrottledLog);
         _nodes = _nodesUp = [node.Name];
         _probers = new Probers(_nodes, node.Name);
-        _replicator = DistributedData.Get(Context.System).Replicator;
+        _replicator = UpstreamReplicator.Get(Context.System);
         _writer = new EntryWriter(node.Name, Cluster.Get(Context.System), _replicator, _buckets);
         _upkeep = new EntryUpkeep(node.Name, _writer);
 

@@ -1,3 +1,4 @@
+using Akka.Configuration;
 using Akka.Hosting;
 using Mesh.Hosting;
 using Mesh.Primitives;
@@ -24,7 +25,7 @@ internal static class ApplicationRole
 
     private static void Add(AkkaConfigurationBuilder akka)
     {
-        var config = akka.Configuration.Value;
+        var config = akka.Configuration.GetOrElse(Config.Empty);
         var roles = config.GetStringList(ControlledSettings.Roles, []).Union([Role]).Select(SettingsTree.Quote);
         var lines = Settings.Where(setting => config.GetString(setting, "") is "").Select(setting => $"{setting} = {Role}");
         akka.AddHocon(string.Join('\n', lines.Append($"{ControlledSettings.Roles} = [{string.Join(", ", roles)}]")), HoconAddMode.Prepend);

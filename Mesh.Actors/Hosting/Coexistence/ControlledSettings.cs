@@ -36,15 +36,14 @@ internal static class ControlledSettings
     };
 
     /// <summary>Returns an error for each setting that the application has made, and that would have no effect or would harm the node.</summary>
-    /// <param name="before">The configuration before the application's callbacks.</param>
-    /// <param name="after">The configuration after them.</param>
-    /// <param name="effective">The node's configuration, if <paramref name="after"/> were its only source.</param>
-    public static IEnumerable<string> FindConflicts(Config before, Config after, Config effective)
+    /// <param name="given">The application's configuration.</param>
+    /// <param name="effective">The node's configuration, if <paramref name="given"/> were its only source.</param>
+    public static IEnumerable<string> FindConflicts(Config given, Config effective)
     {
-        var (earlier, actual) = (SettingsTree.Leaves(before), SettingsTree.Leaves(effective));
-        foreach (var (path, value) in SettingsTree.Leaves(after))
+        var actual = SettingsTree.Leaves(effective);
+        foreach (var (path, value) in SettingsTree.Leaves(given))
         {
-            if (!AreEqual(value, earlier.GetValueOrDefault(path)) && FindRemedy(path, value, actual.GetValueOrDefault(path)) is { } remedy)
+            if (!NamesWrappedSerializer(path, value, effective) && FindRemedy(path, value, actual.GetValueOrDefault(path)) is { } remedy)
             {
                 yield return Describe(path, value.ToString(), remedy);
             }
@@ -71,6 +70,12 @@ internal static class ControlledSettings
                 $"ConfigureAkka sets {AkkaConfig.StableAfterKey} to {given.GetString(AkkaConfig.StableAfterKey)}; it must be a duration of more "
                 + $"than 1.25 times mesh.lease.duration ({Quantity.Show(lease.Duration)}). Remove or raise the setting.",
             ];
+
+    /// <summary>The <c>DefaultConfig()</c> of a library names the serializer that Mesh guards or refuses, which is no choice of the application.</summary>
+    private static bool NamesWrappedSerializer(string path, Setting value, Config effective) =>
+        path.Split('.') is ["akka", "actor", "serializers", var alias]
+        && effective.GetConfig($"akka.actor.serialization-settings.{alias}") is { } wrapper
+        && value.Text == wrapper.GetString("guards", wrapper.GetString("original", ""));
 
     private static string? FindRemedy(string path, Setting value, Setting? actual)
     {

@@ -20,8 +20,8 @@ namespace Mesh.Configuration;
 /// <summary>Builds the Akka.NET configuration from Mesh's options.</summary>
 public static class AkkaConfig
 {
-    /// <summary>The name of the actor system on every node. The name is part of each node's address.</summary>
-    public const string SystemName = ControlPlaneAddress.SystemName;
+    /// <summary>The name of a node's actor system, unless <c>ConfigureAkka</c> gives another name. The name is part of each node's address.</summary>
+    public const string SystemName = "mesh";
 
     /// <summary>The key of <see cref="StableAfter"/>.</summary>
     internal const string StableAfterKey = "akka.cluster.split-brain-resolver.stable-after";
@@ -41,6 +41,7 @@ public static class AkkaConfig
     private static readonly Lazy<Config> Defaults = new(() => MergedConfig.Create(
         EmbeddedConfig.Read("akka-defaults.conf"),
         MeshSerializer.ClusterClientConfig,
+        ModuleSerializers.ShardingBindings,
         ClusterSingleton.DefaultConfig(),
         Akka.DistributedData.DistributedData.DefaultConfig()));
 
@@ -51,6 +52,7 @@ public static class AkkaConfig
         "/system/cluster/heartbeatReceiver",
         "/system/distributedPubSubMediator",
         "/user/ddataReplicator",
+        $"/system/{UpstreamReplicator.Name}",
         "/system/receptionist",
         "/system/remote-watcher",
         $"/user/mesh/{BootstrapActor.Name}",
@@ -105,10 +107,10 @@ public static class AkkaConfig
         }
     }
 
-    /// <summary>Returns the Akka.NET address of a node's control plane.</summary>
+    /// <summary>Returns the Akka.NET address of a node's control plane, if its actor system has the default name.</summary>
     /// <param name="node">The node's host and control plane port.</param>
     /// <param name="tls">Whether the cluster uses TLS. Either all nodes of a cluster use TLS, or none do.</param>
-    public static string AddressOf(HostPort node, bool tls = false) => ControlPlaneAddress.Of(node, tls);
+    public static string AddressOf(HostPort node, bool tls = false) => ControlPlaneAddress.Of(SystemName, node, tls);
 
     /// <summary>Returns the name by which replicas compare the classes of their services.</summary>
     /// <remarks>
@@ -182,8 +184,8 @@ public static class AkkaConfig
               cluster {
                 roles = {{List(CompactRoles.Pack(roles))}}
                 {{(node.IsReplica ? "" : $"role.voter.min-nr-of-members = {Voters.Majority(Voters.Of(node).Length)}")}}
-                distributed-data.durable {{BuildDurableSettings(options.Http.Store)}}
               }
+              {{UpstreamReplicator.Name}}.durable {{BuildDurableSettings(options.Http.Store)}}
               coordinated-shutdown.phases { {{BuildDrainPhase(options, own)}} }
               extensions = {{List(Extensions.Union(own.GetStringList("akka.extensions")))}}
             }

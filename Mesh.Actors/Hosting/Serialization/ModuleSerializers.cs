@@ -21,6 +21,14 @@ internal static class ModuleSerializers
     public static ImmutableArray<ModuleSerializer> Installed { get; } = [.. All.Where(serializer => Type.GetType(serializer.Type) is not null)];
 
     /// <summary>
+    /// The bindings of Sharding's serializer; null without that package. Sharding adds them only when it starts, and a journal that has
+    /// started earlier would take Sharding's events for the application's JSON.
+    /// </summary>
+    public static Config? ShardingBindings => Type.GetType("Akka.Cluster.Sharding.ClusterSharding, Akka.Cluster.Sharding") is { } sharding
+        ? ConfigurationFactory.FromResource("Akka.Cluster.Sharding.reference.conf", sharding.Assembly).GetValue("akka.actor").AtKey("actor").Root.AtKey("akka")
+        : null;
+
+    /// <summary>
     /// Settings for the <c>akka</c> section that put a guard under each alias. A module adds its own configuration later, but only as a
     /// fallback, so its bindings select the guard. An alias for which the application names its own class stays as it is.
     /// </summary>

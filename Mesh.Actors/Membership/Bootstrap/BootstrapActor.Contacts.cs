@@ -88,7 +88,7 @@ internal sealed partial class BootstrapActor
     };
 
     private void Send(HostPort node, BootstrapMessage message) =>
-        Context.ActorSelection($"{ControlPlaneAddress.Of(AddressOf(node), _isSecure)}/user/mesh/{Name}").Tell(message);
+        Context.ActorSelection($"{ControlPlaneAddress.Of(_cluster.System.Name, AddressOf(node), _isSecure)}/user/mesh/{Name}").Tell(message);
 
     /// <summary>
     /// Returns a node's address as that node spells it: Akka drops messages to any other spelling, even if only letter case differs. Until

@@ -211,7 +211,7 @@ internal sealed partial class BootstrapActor : ReceiveActor, IWithTimers
         _state = _state.Commit(cluster, Now, forms: member == _self.Address);
         _joinedAt = Now;
         _host.Enter(cluster);
-        _cluster.Join(Address.Parse(ControlPlaneAddress.Of(member, _isSecure)));
+        _cluster.Join(Address.Parse(ControlPlaneAddress.Of(_cluster.System.Name, member, _isSecure)));
     }
 
     /// <summary>Runs each half second while this node is a member.</summary>

@@ -34,9 +34,9 @@ internal sealed class ReplicaBootstrapActor : ReceiveActor, IWithTimers, ICluste
     bool IClusterControl.HasSeenGossip(MeshMember member) => _cluster.State.SeenBy.Contains(member.Address);
 
     void IClusterControl.Send(HostPort node, BootstrapMessage message) =>
-        Context.ActorSelection($"{ControlPlaneAddress.Of(node, tls: true)}/user/mesh/{BootstrapActor.Name}").Tell(message);
+        Context.ActorSelection($"{ControlPlaneAddress.Of(_cluster.System.Name, node, tls: true)}/user/mesh/{BootstrapActor.Name}").Tell(message);
 
-    void IClusterControl.Join(HostPort member) => _cluster.Join(Address.Parse(ControlPlaneAddress.Of(member, tls: true)));
+    void IClusterControl.Join(HostPort member) => _cluster.Join(Address.Parse(ControlPlaneAddress.Of(_cluster.System.Name, member, tls: true)));
 
     void IClusterControl.Down(Address member) => _cluster.Down(member);
 

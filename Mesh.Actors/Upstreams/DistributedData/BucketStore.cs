@@ -20,7 +20,7 @@ internal sealed class BucketStore : ReceiveActor
     private readonly ThrottledLog _log = new(RemotingSetup.LogOf(Context.System), TimeProvider.System);
 
     /// <summary>Creates the store. Called by Akka.NET.</summary>
-    /// <param name="config">The section <c>akka.cluster.distributed-data.durable</c>.</param>
+    /// <param name="config">The section <c>akka.mesh-upstreams.durable</c>.</param>
     public BucketStore(Config config)
     {
         ArgumentNullException.ThrowIfNull(config);

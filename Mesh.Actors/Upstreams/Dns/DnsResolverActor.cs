@@ -54,7 +54,7 @@ internal sealed class DnsResolverActor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        _replicator = DistributedData.Get(Context.System).Replicator;
+        _replicator = UpstreamReplicator.Get(Context.System);
         foreach (var bucket in EntryBuckets.Resolved)
         {
             _replicator.Tell(Dsl.Subscribe(bucket, Self));

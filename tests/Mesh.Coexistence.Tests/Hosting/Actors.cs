@@ -26,3 +26,8 @@ public sealed class ClusterBootstrapProvider : ExtensionIdProvider<ClusterBootst
 {
     public override ClusterBootstrapProvider CreateExtension(ExtendedActorSystem system) => this;
 }
+
+internal sealed class Parent : ReceiveActor
+{
+    public Parent(Props child) => Context.ActorOf(child, "child");
+}

@@ -8,6 +8,7 @@ using Akka.Cluster.Tools.Singleton;
 using Akka.DependencyInjection;
 using Akka.Hosting;
 using Akka.Routing;
+using Mesh.Hosting;
 using Mesh.Tests.Support;
 using Mesh.Transport;
 using Microsoft.Extensions.DependencyInjection;
@@ -74,27 +75,28 @@ public sealed class ClusterToolTests(PostgresServer postgres) : IClassFixture<Po
     [PostgresTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task SingletonOrSharding_OnAReplica_StopsTheStartAndNamesSeedMode(bool isSingleton)
+    public async Task SingletonOrSharding_OnAReplica_EndsTheNodeAndNamesSeedMode(bool isSingleton)
     {
         await using var nodes = new RealNodes { Postgres = await RealNodes.CreateDatabaseAsync(postgres, isSingleton ? "singleton" : "sharding") };
         var host = nodes.Build(mesh => mesh.ConfigureAkka(isSingleton ? AddSingleton : AddRegion));
 
-        var exception = await Assert.ThrowsAsync<MeshConfigurationException>(() => host.StartAsync());
+        // Akka.NET creates the actor on another thread, so the start can end before the refusal.
+        Assert.True(await Record.ExceptionAsync(() => host.StartAsync()) is null or MeshConfigurationException);
 
-        Mentions.All(exception.Message, isSingleton ? "/user/boss" : "/system/sharding/cartCoordinator", "seed mode", "AddRoute");
+        await AssertRefusedAsync(host, isSingleton ? "/user/boss" : "/system/sharding/cartCoordinator");
     }
 
     [PostgresFact]
-    public async Task Singleton_StartedLaterOnAReplica_RunsWithAWarning()
+    public async Task Singleton_StartedLaterAndDeepOnAReplica_EndsTheNode()
     {
-        await using var nodes = new RealNodes { Postgres = await RealNodes.CreateDatabaseAsync(postgres, "warned") };
-        var system = (await nodes.StartAsync(_ => { })).GetSystem();
+        await using var nodes = new RealNodes { Postgres = await RealNodes.CreateDatabaseAsync(postgres, "later") };
+        var host = await nodes.StartAsync(_ => { });
+        var system = host.GetSystem();
+        var manager = ClusterSingletonManager.Props(CreateProps(system), ClusterSingletonManagerSettings.Create(system));
 
-        system.ActorOf(ClusterSingletonManager.Props(CreateProps(system), ClusterSingletonManagerSettings.Create(system)), "boss");
-        var proxy = system.ActorOf(ClusterSingletonProxy.Props("/user/boss", ClusterSingletonProxySettings.Create(system)));
+        system.ActorOf(Props.Create(() => new Parent(Props.Create(() => new Parent(manager)))), "top");
 
-        Mentions.All(await nodes.WaitForLogAsync(2950), "/user/boss", "seed mode");
-        Assert.Equal("node1", await proxy.Ask<string>("", RealNodes.Patience));
+        await AssertRefusedAsync(host, "/user/top/child/child");
     }
 
     [PostgresFact]
@@ -158,6 +160,14 @@ public sealed class ClusterToolTests(PostgresServer postgres) : IClassFixture<Po
         await cluster.AdvanceAsync(TimeSpan.FromSeconds(5));
 
         Assert.StartsWith("node", await answer, StringComparison.Ordinal);
+    }
+
+    private static async Task AssertRefusedAsync(IHost host, string path)
+    {
+        await host.GetSystem().WhenTerminated.WaitAsync(RealNodes.Patience);
+        var ending = host.Services.GetRequiredService<MeshRuntime>().Lifecycle.Ending!;
+        Assert.Equal(78, ending.ExitCode);
+        Mentions.All(ending.Why, path, "seed mode", "AddRoute");
     }
 
     private static Props CreateProps(ActorSystem system) => DependencyResolver.For(system).Props<Locator>();

@@ -101,7 +101,6 @@ public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.tes
         Assert.Equal(TimeSpan.FromMilliseconds(300), config.GetTimeSpan("akka.cluster.gossip-interval"));
         Assert.Equal(256_000, config.GetByteSize("akka.remote.dot-netty.tcp.maximum-frame-size"));
         Assert.Equal(7, config.GetInt("akka.log-dead-letters"));
-        Assert.Equal(4, config.GetInt("akka.cluster.distributed-data.max-delta-elements")); // WithClustering appends Akka's 500
         Assert.Equal(TimeSpan.FromSeconds(77), config.GetTimeSpan("akka.cluster.distributed-data.max-pruning-dissemination"));
         Assert.Superset(new HashSet<string> { "web", "billing", "voter" }, self.Roles.ToHashSet());
         Assert.Equal("2.3.4", self.AppVersion.Version);

@@ -23,7 +23,7 @@ public sealed class MovingInTests(PostgresServer postgres) : Akka.TestKit.Xunit2
             var builder = nodes.CreateBuilder();
             builder.AddMesh(mesh => mesh
                 .AllowMessages(typeof(Deposit), typeof(GetBalance), typeof(Balance), typeof(Deposited))
-                .ConfigureAkka((akka, services) => akka
+                .ConfigureAkka("bank", (akka, services) => akka
                     .WithClustering(new ClusterOptions { Roles = ["bank"] })
                     .WithSqlPersistence(connectionString, ProviderName.PostgreSQL15)
                     .WithShardRegion<AccountActor>("account", id => Props.Create(() => new AccountActor(id)), extractor, new ShardOptions())));

@@ -190,7 +190,8 @@ public sealed class UpstreamClusterTests
 
     /// <summary>The instances that a node finds suspect, as another one has it in the distributed data.</summary>
     private static async Task<string[]?> VotesOfAsync(TestNode asked, string node) =>
-        await DistributedData.Get(asked.System).GetAsync(EntryBuckets.OfSuspects(node), ReadLocal.Instance) is { } bucket
+        await UpstreamReplicator.Get(asked.System).Ask<IGetResponse>(Dsl.Get(EntryBuckets.OfSuspects(node), ReadLocal.Instance))
+            is GetSuccess { Data: LWWDictionary<string, UpstreamEntry> bucket }
         && bucket.TryGetValue(node, out var entry) ? [.. ((SuspectsEntry)entry).Instances] : null;
 
     private static async Task<int> CountAsync(ForwardingCluster cluster, int gateway) =>

@@ -59,6 +59,7 @@ public sealed class UntrustedModeTests : IAsyncLifetime
         IActorRef[] found =
         [
             Akka.DistributedData.DistributedData.Get(Node).Replicator,
+            Upstreams.UpstreamReplicator.Get(Node),
             Akka.Cluster.Tools.PublishSubscribe.DistributedPubSub.Get(Node).Mediator,
             ClusterClientReceptionist.Get(Node).Underlying,
             watcher,

@@ -29,6 +29,11 @@ internal static class InspectionServices
         services.AddSingleton(MeshPalette.Create());
         services.AddSingleton(StatePalette.Create());
         services.AddSingleton(UptimePalette.Create());
+        if (ShardingPalette.IsAvailable)
+        {
+            services.AddSingleton(ShardingPalette.Create());
+        }
+
         services.TryAddSingleton(provider =>
             new Uptime(provider.GetRequiredService<TimeProvider>(), Uptime.StartOfThisProcess));
         services.AddLogMemory();

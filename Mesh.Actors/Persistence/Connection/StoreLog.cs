@@ -32,7 +32,8 @@ internal static partial class StoreLog
     public static partial void StateFileIgnored(this ILogger log, string directory, string ignored);
 
     [LoggerMessage(2347, LogLevel.Error, "The replicas have formed more than one cluster. This node is not in a cluster with {Nodes}. "
-        + "Answers are correct, but slower. Check that the nodes can reach each other on mesh.node.port and mesh.node.data-port")]
+        + "Answers are correct, but slower. Check that the nodes can reach each other on mesh.node.port and mesh.node.data-port, "
+        + "and that their actor systems have the same name")]
     public static partial void MultipleClusters(this ILogger log, string nodes);
 
     [LoggerMessage(2348, LogLevel.Information, "The replicas are in one cluster again")]

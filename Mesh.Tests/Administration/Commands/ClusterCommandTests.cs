@@ -40,7 +40,7 @@ public sealed class ClusterCommandTests : IAsyncLifetime
     public async Task AMemberIsOneLineWithTwoSpacesWhereItIsReachable()
     {
         await JoinAsync();
-        var line = $"{Cluster.SelfAddress} | [data:4054,service:sessions,voter] | up |  | 1.2.3\n";
+        var line = $"{Cluster.SelfAddress} | [voter] | up |  | 1.2.3\n";
 
         Assert.Equal(new(0, line + "Count: 1 nodes\n", ""), await ClientRun.Of($"{_node.Address} cluster show"));
         Assert.Equal(new(0, line, ""), await ClientRun.Of($"{_node.Address} cluster status"));

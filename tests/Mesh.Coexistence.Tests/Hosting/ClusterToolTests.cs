@@ -9,6 +9,7 @@ using Akka.DependencyInjection;
 using Akka.Hosting;
 using Akka.Routing;
 using Mesh.Hosting;
+using Mesh.Inspection;
 using Mesh.Tests.Support;
 using Mesh.Transport;
 using Microsoft.Extensions.DependencyInjection;
@@ -38,6 +39,27 @@ public sealed class ClusterToolTests(PostgresServer postgres) : IClassFixture<Po
 
         Assert.Equal(["node1", "node2"], await LocateAsync(region, key => key));
         Assert.Empty(nodes.GetLog(1901));
+    }
+
+    [Fact]
+    public async Task ShardingPalette_RegionOnTwoNodes_ListsTheRegionAndItsShards()
+    {
+        await using var nodes = new RealNodes();
+        var hosts = await StartAsync(nodes, 2, mesh => mesh.ConfigureAkka(AddRegion));
+        await LocateAsync(hosts[0].GetActor<Locator>(), key => key);
+
+        var shards = Run("region-stats", "cart").Document!["shards"]!.AsArray();
+
+        Assert.Contains("cart", Run("regions").Document!.ToJsonString(), StringComparison.Ordinal);
+        Assert.Equal(100, shards.Sum(shard => (int)shard!["entities"]!));
+        Mentions.All(Assert.Throws<CommandFailedException>(() => Run("region-stats", "carts")).Message, "-r", "cart.");
+
+        Output Run(string name, params string[] regions)
+        {
+            var command = hosts[0].Services.GetServices<Palette>().Single(palette => palette.Name == "cluster-sharding").Commands.Single(one => one.Name == name);
+            var arguments = CommandArguments.Bind(command.Describe(), [.. regions.Select(region => new ArgumentValue("region", region))], out _)!;
+            return command.Handler(new(arguments, hosts[0].Services, default)).ToBlockingEnumerable().Single();
+        }
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
+using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Persistence.Sql.Hosting;
 using LinqToDB;
 using Mesh.Coexistence.Tests.Hosting;
@@ -60,6 +61,22 @@ public sealed class MovingInTests(PostgresServer postgres) : Akka.TestKit.Xunit2
 
         accounts.Tell(new Deposit("anna", 2), probe);
         await probe.ExpectMsgAsync(new Balance(7));
+    }
+
+    [Fact]
+    public async Task PubSub_ClusterTimeHasPassed_ReachesASubscriberOnAnotherNode()
+    {
+        await using var cluster = await MeshTestCluster.StartAsync(nodes: 2, new FakeTimeProvider(), mesh => mesh.ConfigureAkka(_ => { }));
+        var probe = CreateTestProbe();
+
+        GetMediator(0).Tell(new Subscribe("prices", probe), probe);
+        await probe.ExpectMsgAsync<SubscribeAck>();
+        await cluster.Pass(TimeSpan.FromSeconds(10));
+
+        GetMediator(1).Tell(new Publish("prices", "MSFT"), probe);
+        await probe.ExpectMsgAsync("MSFT");
+
+        IActorRef GetMediator(int node) => DistributedPubSub.Get(cluster.Nodes[node].Services.GetRequiredService<ActorSystem>()).Mediator;
     }
 
     private static MeshBuilder AddAccounts(MeshBuilder mesh) => mesh

@@ -147,6 +147,7 @@ internal sealed class ContractReader
                 Attributes = attributes,
                 IsInternal = on is not null
                     || attributes.OfType<MeshInternalAttribute>().Any()
+                    || parameters.Any(parameter => JsonTypeCheck.HasInternalValues(parameter.Type, _json))
                     || attributes.OfType<IInternalUnless>().Any(
                         hidden => hidden.Permission is { } permission && !attributes.Any(permission.IsInstanceOfType)),
             };

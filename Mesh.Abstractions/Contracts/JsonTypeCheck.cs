@@ -37,6 +37,14 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
         return faults;
     }
 
+    /// <summary>Whether a type, or a type that it contains, has a converter of <see cref="IInternalConverter"/>.</summary>
+    public static bool HasInternalValues(Type type, JsonSerializerOptions options) => options.Converters.OfType<IInternalConverter>().Any(converter =>
+    {
+        var check = new JsonTypeCheck(options);
+        check.Check(type, "", []);
+        return check._checked.SelectMany(seen => seen.Type.GenericTypeArguments.Append(seen.Type)).Any(converter.CanConvert); // with keys
+    });
+
     /// <param name="declared">The type.</param>
     /// <param name="what">What has this type.</param>
     /// <param name="faults">Receives the faults.</param>

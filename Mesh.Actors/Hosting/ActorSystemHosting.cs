@@ -34,7 +34,7 @@ internal static class ActorSystemHosting
         services.AddSingleton(provider => new AllowedMessages(builder.MessageTypes, provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh")));
         services.AddHostedService(_ => new AkkaHostCheck(services));
         services.AddAkka(builder.SystemName, Configure);
-        services.ConfigureActorSystem(isReplica);
+        services.ConfigureActorSystem(builder.ActorRefs, isReplica);
     }
 
     private static void Configure(AkkaConfigurationBuilder akka, IServiceProvider provider)
@@ -67,7 +67,7 @@ internal static class ActorSystemHosting
     /// Configures the actor system when it is first resolved. Akka's own callback runs too early: when an application maps its health checks,
     /// which must not take a port yet.
     /// </summary>
-    private static void ConfigureActorSystem(this IServiceCollection services, bool isReplica)
+    private static void ConfigureActorSystem(this IServiceCollection services, ActorRefJsonConverter? actorRefs, bool isReplica)
     {
         var create = services.Single(service => service.ServiceType == typeof(ActorSystem)).ImplementationFactory!;
         services.Replace(ServiceDescriptor.Singleton(provider =>
@@ -75,6 +75,7 @@ internal static class ActorSystemHosting
             provider.GetRequiredService<AkkaConfigurationBuilder>().AddHocon(
                 provider.GetRequiredService<ActorSystemSettings>().Build(), HoconAddMode.Prepend);
             var system = (ExtendedActorSystem)create(provider);
+            actorRefs?.System = system;
             if (isReplica)
             {
                 system.ActorPipelineResolver.Register(new SingletonRefusal(provider.GetRequiredService<MeshRuntime>().Lifecycle));

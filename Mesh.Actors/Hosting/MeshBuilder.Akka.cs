@@ -31,6 +31,8 @@ public sealed partial class MeshBuilder
     {
         ArgumentNullException.ThrowIfNull(configure);
         AkkaCallbacks += configure;
+        ActorRefs ??= new();
+        CombineJsonConfiguration();
         return this;
     }
 

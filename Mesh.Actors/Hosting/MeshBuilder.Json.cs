@@ -7,9 +7,13 @@ namespace Mesh;
 public sealed partial class MeshBuilder
 {
     private Action<JsonSerializerOptions>? _configureJson;
+    private Action<JsonSerializerOptions>? _configureAll;
 
     /// <summary>How JSON has the types of contracts and state.</summary>
-    internal JsonSerializerOptions Json => ContractJson.With(_configureJson);
+    internal JsonSerializerOptions Json => ContractJson.With(_configureAll);
+
+    /// <summary>The converter of this node's actor system; null without <c>ConfigureAkka</c>.</summary>
+    internal ActorRefJsonConverter? ActorRefs { get; private set; }
 
     /// <summary>
     /// Configures the <c>System.Text.Json</c> options that Mesh uses, for example to add converters or source-generated contexts.
@@ -33,16 +37,23 @@ public sealed partial class MeshBuilder
     {
         ArgumentNullException.ThrowIfNull(configure);
         _configureJson += configure;
-        _read = null;
+        CombineJsonConfiguration();
         return this;
     }
 
     /// <summary>Takes over the JSON options, the context types, the filters, the routes and the allowed messages of another node, to call it.</summary>
     internal MeshBuilder AsCallerOf(MeshBuilder other)
     {
-        (_configureJson, Calls, Routes) = (other._configureJson, other.Calls, other.Routes);
+        (_configureAll, ActorRefs, Calls, Routes) = (other._configureAll, other.ActorRefs, other.Calls, other.Routes);
         (_transientEvents, IsCallerOnly) = (other._transientEvents, true);
         (_messageEntries, SystemName) = (other._messageEntries, other.SystemName);
         return this;
+    }
+
+    /// <summary>The application's own converter for actor references comes first, so it wins.</summary>
+    private void CombineJsonConfiguration()
+    {
+        _configureAll = ActorRefs is { } converter ? _configureJson + (json => json.Converters.Add(converter)) : _configureJson;
+        _read = null;
     }
 }

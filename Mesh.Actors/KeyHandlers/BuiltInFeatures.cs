@@ -15,6 +15,7 @@ internal static class BuiltInFeatures
         new CollectionFeature(),
         new MessageFeature(),
         new EventFeature(),
+        new ActorFeature(),
         new ReminderFeature(),
         new LiveFeature(),
         new TableFeature(),

@@ -1,0 +1,63 @@
+using Akka.Actor;
+using Mesh.Contracts;
+using Mesh.Primitives;
+
+namespace Mesh.Capabilities;
+
+/// <summary>Provides <see cref="IActors"/>.</summary>
+internal sealed class ActorFeature : IKeyFeature
+{
+    public IEnumerable<ParameterBinding> Bindings => [new(typeof(IActors), ServiceNeeds.UnitOfWork, _ => GetPart) { ActsOnlyThroughCommit = true }];
+
+    private static TellPart GetPart(in MethodContext call)
+    {
+        var context = call.Context;
+        return call.Work.GetPart(work => new TellPart(work, context));
+    }
+
+    /// <summary>The messages of one call. Thread-safe.</summary>
+    private sealed class TellPart(UnitOfWork work, RequestContext? context) : WorkPart, IActors
+    {
+        private readonly List<(ICanTell Receiver, object Message, IActorRef? Sender)> _messages = [];
+
+        public void Tell(ICanTell receiver, object message, IActorRef? sender = null)
+        {
+            ArgumentNullException.ThrowIfNull(receiver);
+            ArgumentNullException.ThrowIfNull(message);
+            lock (work.Access)
+            {
+                work.Access.ThrowIfReadOnly("IActors cannot be used");
+                _messages.Add((receiver, message, sender));
+            }
+        }
+
+        public override Undo MarkSends()
+        {
+            var count = _messages.Count;
+            return () =>
+            {
+                lock (work.Access)
+                {
+                    _messages.RemoveRange(count, _messages.Count - count);
+                }
+            };
+        }
+
+        public override void Apply()
+        {
+            if (_messages.Count > 0)
+            {
+                work.Target.AfterCommit(SendAll);
+            }
+        }
+
+        /// <summary>Calls of several users can share a commit, and a route passes on the context in which it gets a message.</summary>
+        private void SendAll()
+        {
+            using (CallersContext.Hide())
+            {
+                AmbientContext.Run(context, () => _messages.ForEach(one => one.Receiver.Tell(one.Message, one.Sender)));
+            }
+        }
+    }
+}

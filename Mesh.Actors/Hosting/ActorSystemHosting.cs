@@ -33,10 +33,9 @@ internal static class ActorSystemHosting
 
         services.AddSingleton<ActorSystemSettings>();
         services.AddSingleton(provider => new AllowedMessages(builder.MessageTypes, provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh")));
-        services.AddSingleton(provider => new ClusterToolCheck(provider.GetRequiredService<MeshRuntime>().Node.Log, isReplica));
         services.AddHostedService(_ => new AkkaHostCheck(services));
-        services.AddAkka(AkkaConfig.SystemName, Configure);
-        services.ConfigureActorSystem();
+        services.AddAkka(builder.SystemName, Configure);
+        services.ConfigureActorSystem(builder.ActorRefs, isReplica);
     }
 
     private static void Configure(AkkaConfigurationBuilder akka, IServiceProvider provider)
@@ -69,14 +68,21 @@ internal static class ActorSystemHosting
     /// Configures the actor system when it is first resolved. Akka's own callback runs too early: when an application maps its health checks,
     /// which must not take a port yet.
     /// </summary>
-    private static void ConfigureActorSystem(this IServiceCollection services)
+    private static void ConfigureActorSystem(this IServiceCollection services, ActorRefJsonConverter? actorRefs, bool isReplica)
     {
         var create = services.Single(service => service.ServiceType == typeof(ActorSystem)).ImplementationFactory!;
         services.Replace(ServiceDescriptor.Singleton(provider =>
         {
             provider.GetRequiredService<AkkaConfigurationBuilder>().AddHocon(
                 provider.GetRequiredService<ActorSystemSettings>().Build(), HoconAddMode.Prepend);
-            return (ActorSystem)create(provider);
+            var system = (ExtendedActorSystem)create(provider);
+            actorRefs?.System = system;
+            if (isReplica)
+            {
+                system.ActorPipelineResolver.Register(new SingletonRefusal(provider.GetRequiredService<MeshRuntime>().Lifecycle));
+            }
+
+            return (ActorSystem)system;
         }));
     }
 
@@ -114,6 +120,7 @@ internal static class ActorSystemHosting
                select (feature.Name, actor),
         ];
         var mesh = system.ActorOf(ActorProps.Create(() => new MeshActor(runtime, features)), "mesh");
+        ((ExtendedActorSystem)system).SystemActorOf(ActorProps.Create(() => new RootWatcher(mesh, runtime.Lifecycle.OnActorStopped)), "mesh-watcher");
         var router = await mesh.Ask<IActorRef>(MeshActor.GetRouter.Instance, TimeSpan.FromMinutes(1)).ConfigureAwait(false);
         registry.Register<MeshRouter>(router);
         await MessageRouteHosting.RegisterAsync(provider.GetRequiredService<MessageRouteSet>(), registry).ConfigureAwait(false);

@@ -172,6 +172,16 @@ public sealed class RenamedMemberTests(ITestOutputHelper output) : IAsyncLifetim
     }
 
     [Fact]
+    public void FindRename_MemberOfAViewRenamed_RefusesOnlyReadersOfTheView()
+    {
+        var indexes = StateIndexes.Get(typeof(StateWithView), ContractJson.Options);
+        var json = """{"view":{"balance":500}}"""u8.ToArray();
+
+        Assert.Contains("'balance'", indexes.FindRename(json, usesView: true));
+        Assert.Null(indexes.FindRename(json, usesView: false));
+    }
+
+    [Fact]
     public void StateVersion_OnlyAnEntryTypeDiffers_Differs() => Assert.NotEqual(
         StateVersion.Compute(typeof(Original), entries: [typeof(Original)]).Members,
         StateVersion.Compute(typeof(Original), entries: [typeof(Extended)]).Members);
@@ -322,6 +332,11 @@ public sealed class RenamedMemberTests(ITestOutputHelper output) : IAsyncLifetim
         public long Balance { get; init; }
 
         public long Add(long cents) => Cents += cents;
+    }
+
+    internal sealed record StateWithView(JsonElement View) : IStateWithView<Renamed>
+    {
+        public string GetViewJson() => View.GetRawText();
     }
 
     private sealed class WalletService<TSum>(IState<TSum> state, IStateMap<string, TSum> years, IReminders<IWallet> reminders, Calls calls)

@@ -19,7 +19,7 @@ internal static class ByteParts
     public static bool TryTake(ref ReadOnlyMemory<byte> rest, out ReadOnlyMemory<byte> part)
     {
         part = default;
-        if (rest.Length < LengthBytes || BinaryPrimitives.ReadUInt32LittleEndian(rest.Span) > (uint)(rest.Length - LengthBytes))
+        if (!HasPart(rest.Span))
         {
             return false;
         }
@@ -28,4 +28,21 @@ internal static class ByteParts
         rest = rest[(LengthBytes + part.Length)..];
         return true;
     }
+
+    /// <inheritdoc cref="TryTake(ref ReadOnlyMemory{byte}, out ReadOnlyMemory{byte})"/>
+    public static bool TryTake(scoped ref ReadOnlySpan<byte> rest, out ReadOnlySpan<byte> part)
+    {
+        part = default;
+        if (!HasPart(rest))
+        {
+            return false;
+        }
+
+        part = rest.Slice(LengthBytes, (int)BinaryPrimitives.ReadUInt32LittleEndian(rest));
+        rest = rest[(LengthBytes + part.Length)..];
+        return true;
+    }
+
+    private static bool HasPart(ReadOnlySpan<byte> rest) =>
+        rest.Length >= LengthBytes && BinaryPrimitives.ReadUInt32LittleEndian(rest) <= (uint)(rest.Length - LengthBytes);
 }

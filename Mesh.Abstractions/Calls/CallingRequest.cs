@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Mesh.TypedServices;
 
 namespace Mesh.Contracts;
 
@@ -28,7 +29,7 @@ internal sealed class CallingRequest(string callerService, string? callerKey, bo
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         hash.AppendData(calls.HashPrefix);
         hash.AppendData(Encoding.UTF8.GetBytes($"\0{service}\0{key?.Length}\0{key}"));
-        hash.AppendData(payload);
+        hash.AppendData(DefaultArguments.RemoveFromCall(payload));
         Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
         hash.GetHashAndReset(digest);
         var callHash = Convert.ToHexStringLower(digest[..HashBytes]);

@@ -32,12 +32,23 @@ internal sealed class FormattedScratch
     {
         var scratch = Rent();
         scratch._payload.Write(head);
+        var hasDefaults = false;
         foreach (var parameter in method.Parameters)
         {
+            hasDefaults |= parameter.IsDefault(arguments[parameter.Position]);
             ByteParts.Add(scratch._payload, parameter.NameBytes.Span);
             scratch._value.ResetWrittenCount();
             parameter.Formatted!.Write(scratch._value, arguments[parameter.Position]);
             ByteParts.Add(scratch._payload, scratch._value.WrittenSpan);
+        }
+
+        if (hasDefaults)
+        {
+            var list = JsonScratch.Rent();
+            DefaultArguments.WriteList(list, method.Parameters.AsSpan(), arguments);
+            ByteParts.Add(scratch._payload, DefaultArguments.Name);
+            ByteParts.Add(scratch._payload, list.Written);
+            list.Release();
         }
 
         return scratch.Return();

@@ -23,6 +23,13 @@ internal sealed class ArgumentsJson(ImmutableArray<ContractParameter> parameters
             Serialize(scratch, arguments);
         }
 
+        if (NeedsDefaultList(arguments))
+        {
+            scratch.Append(DefaultArguments.JsonPrefix);
+            DefaultArguments.WriteList(scratch, parameters.AsSpan(), arguments);
+        }
+
+        scratch.Append('}');
         return scratch.Return();
     }
 
@@ -51,8 +58,7 @@ internal sealed class ArgumentsJson(ImmutableArray<ContractParameter> parameters
                 }
             }
 
-            input.Expect('}');
-            return input.IsComplete;
+            return input.TryTake('}') ? input.IsComplete : DefaultArguments.FindStart(input.Rest) == 0;
         }
         catch (Exception)
         {
@@ -77,6 +83,22 @@ internal sealed class ArgumentsJson(ImmutableArray<ContractParameter> parameters
         return [.. compiled];
     }
 
+    /// <summary>Whether the arguments that have their defaults differ from the arguments that are null.</summary>
+    private bool NeedsDefaultList(object?[] arguments)
+    {
+        foreach (var parameter in parameters)
+        {
+            var argument = arguments[parameter.Position];
+            if (!parameter.IsRequired && parameter.IsDefault(argument) != (argument is null))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Writes the object without its closing brace, as <see cref="Serialize"/> does.</summary>
     private bool TryWrite(JsonScratch scratch, object?[] arguments)
     {
         if (_compiled.Value is not { } compiled)
@@ -93,7 +115,6 @@ internal sealed class ArgumentsJson(ImmutableArray<ContractParameter> parameters
                 codec.WriteBoxed(scratch, arguments[parameter.Position]);
             }
 
-            scratch.Append('}');
             return !scratch.HasFailed;
         }
         catch (Exception)
@@ -121,7 +142,6 @@ internal sealed class ArgumentsJson(ImmutableArray<ContractParameter> parameters
             }
         }
 
-        writer.WriteEndObject();
         scratch.Flush();
     }
 

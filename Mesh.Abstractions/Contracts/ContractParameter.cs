@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -26,4 +27,9 @@ internal sealed record ContractParameter(
 
     /// <summary>Writes and reads its values in the contract's format; null if the contract has none.</summary>
     public FormattedValue? Formatted { get; init; }
+
+    /// <summary>Whether an argument is the value that a call without it would get.</summary>
+    /// <remarks>Structures are compared by their bits, because the application's <c>Equals</c> may not expect a default value.</remarks>
+    public bool IsDefault(object? argument) =>
+        !IsRequired && (argument is string text ? text == Default as string : RuntimeHelpers.Equals(argument, Default));
 }

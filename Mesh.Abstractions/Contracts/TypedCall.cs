@@ -6,6 +6,7 @@ namespace Mesh.TypedServices;
 /// A call of a typed service as the payload of an ordinary request, so that every node can forward it: a byte 1, the length of the method's
 /// name in a byte, the name in UTF-8, and a JSON object with the arguments by name. Or, if the contract has a format of its own: a byte 2,
 /// the same name, the format's name in the same way, and for each argument its name and its value, as <see cref="ByteParts"/>.
+/// The last argument can be the <see cref="DefaultArguments"/>.
 /// </summary>
 /// <remarks>
 /// A program that has a method's name and JSON needs no contract for a call:

@@ -105,8 +105,8 @@ public enum Reason : byte
     CallCycle = 22,
 
     /// <summary>
-    /// The service has no method with the requested name, for example because the node runs an older version of the service. The outcome is
-    /// <see cref="Outcome.Rejected"/>.
+    /// The service has no method with the requested name, or the method has no parameter for an argument that differs from the caller's
+    /// default. The node may run an older version of the service. The outcome is <see cref="Outcome.Rejected"/>.
     /// </summary>
     UnknownMethod = 23,
 

@@ -45,9 +45,6 @@ public readonly record struct Request(string Service, string? Key, ReadOnlyMemor
     /// <summary>Whether the request is a message whose sender waits for an answer. Only workflows send such messages.</summary>
     internal bool AwaitsAnswer { get; init; }
 
-    /// <summary>Whether the request is a job that must wait if the method has no parameter for one of its arguments.</summary>
-    internal bool NeedsKnownArguments { get; init; }
-
     /// <summary>Whether the request is a message from outside a key, for which no node has evaluated <c>[Authorize]</c>.</summary>
     internal bool NeedsAuthorization { get; init; }
 

@@ -5,6 +5,7 @@ using System.Text.Json.Serialization;
 using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
 namespace Mesh.Schedules;
 
@@ -43,8 +44,12 @@ internal sealed record ScheduleDefinition
     [JsonPropertyName("hash")]
     public string Hash { get; init; } = "";
 
-    public ScheduleDefinition WithHash() =>
-        this with { Hash = Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(this with { Hash = "" })), 0, HashBytes) };
+    public ScheduleDefinition WithHash()
+    {
+        var arguments = Encoding.UTF8.GetString(DefaultArguments.Remove(Encoding.UTF8.GetBytes(Arguments)));
+        var json = JsonSerializer.SerializeToUtf8Bytes(this with { Arguments = arguments, Hash = "" });
+        return this with { Hash = Convert.ToHexStringLower(SHA256.HashData(json), 0, HashBytes) };
+    }
 
     public ScheduleTimes GetTimes() => new(Cron, TimeZone);
 

@@ -145,9 +145,6 @@ public sealed record ServiceDefinition
     /// <summary>Whether a running job is canceled when its key moves, as a message is.</summary>
     internal bool InterruptsMovedJobs { get; init; }
 
-    /// <summary>Whether a job waits for another version if its method has no parameter for one of its arguments.</summary>
-    internal bool JobsNeedKnownArguments { get; init; }
-
     /// <summary>How many abandoned methods may still run on a node; null for the default.</summary>
     internal int? MaxAbandoned { get; init; }
 

@@ -26,7 +26,7 @@ public static class FakeFailedMessage
     {
         ArgumentNullException.ThrowIfNull(error);
         var recorded = RecordedCall.Record(call, FakeMessages.MaxBytes, configureJson is null ? null : ContractJson.With(configureJson));
-        return new(recorded.Source.Method.Info.Name, Encoding.UTF8.GetString(recorded.Arguments), attempts, error, cause);
+        return new(recorded.Source.Method.Info.Name, Encoding.UTF8.GetString(DefaultArguments.Remove(recorded.Arguments)), attempts, error, cause);
     }
 
     /// <inheritdoc cref="Create{T}(Func{T, ValueTask}, string, int, FailedMessageCause, Action{JsonSerializerOptions})"/>

@@ -71,7 +71,7 @@ public sealed class FakeMessages : IMessages
     public override string ToString() => string.Join('\n', Sent);
 
     internal static SentMessage Describe(OutgoingMessage sent) => StoredCall.Parse(sent.Method, sent.Body) is { Deferral: { } deferral } call
-        ? new(sent.To.Service, sent.To.Key, call.Method, Encoding.UTF8.GetString(call.Arguments))
+        ? new(sent.To.Service, sent.To.Key, call.Method, Encoding.UTF8.GetString(DefaultArguments.Remove(call.Arguments)))
         {
             Delay = deferral.IsImmediate ? null : deferral.Delay,
             DueTime = deferral.Delay is null ? deferral.Due : null,
@@ -85,7 +85,7 @@ public sealed class FakeMessages : IMessages
         var (method, arguments) = StoredCall.Parse(sent.Method, sent.Body) is { IsFollowUp: true } call
             ? (call with { IsFollowUp = false }).ToStored()
             : (sent.Method, sent.Body);
-        return new(sent.To.Service, sent.To.Key, method, Encoding.UTF8.GetString(arguments));
+        return new(sent.To.Service, sent.To.Key, method, Encoding.UTF8.GetString(DefaultArguments.Remove(arguments)));
     }
 }
 

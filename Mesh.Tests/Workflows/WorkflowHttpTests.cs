@@ -10,6 +10,12 @@ namespace Mesh.Tests.Workflows;
 /// <summary>Workflows through the HTTP API and <c>Mesh.Client</c>.</summary>
 public sealed class WorkflowHttpTests(WorkflowNode node) : IClassFixture<WorkflowNode>
 {
+    [MeshService("delivery")]
+    internal interface INewerDelivery
+    {
+        ValueTask Pay(DeliveryPayment payment, bool dryRun = false);
+    }
+
     public static TheoryData<string> SystemMethods =>
     [
         "$wake", "$report", "$answer", "$watch", "$cancel", "$resume", "$terminate", "$status", "$history",
@@ -121,6 +127,35 @@ public sealed class WorkflowHttpTests(WorkflowNode node) : IClassFixture<Workflo
         Assert.Equal(["start", "pack", "payment"], (await paid.GetHistoryAsync()).Select(entry => entry.Name));
         var completed = mesh.Query<IDelivery, WorkflowInfo>().WithKeyPrefix("client/").Where(info => info.Phase == WorkflowPhase.Completed);
         Assert.Equal("client/paid", Assert.Single((await completed.GetPageAsync(limit: 10)).Items).Key);
+    }
+
+    [Theory]
+    [InlineData("lost/start", """{"input":{"item":"tea"},"dryRun":true}""")]
+    [InlineData("lost/pay", """{"payment":{"cents":500},"dryRun":true}""")]
+    [InlineData("lost/status?dryRun=true", null)]
+    public async Task Request_HasAnArgumentWithoutAParameter_IsAnUnknownMethod(string path, string? body)
+    {
+        var answer = await SendAsync(path, body);
+
+        Assert.Equal(404, answer.Status);
+        Mentions.All(answer.Body, "dryRun", "unknown-method");
+        Assert.Equal("NotStarted", (string?)(await GetJsonAsync("lost/status"))["phase"]);
+    }
+
+    [Fact]
+    public async Task Client_HasANewParameter_IsRejectedUnlessItHasItsDefault()
+    {
+        var registrations = new ServiceCollection();
+        registrations.AddMeshClient(client => client.UseGateways(node.Host.Address.AbsoluteUri));
+        await using var services = registrations.BuildServiceProvider();
+        var delivery = await SampleWorkflow.StartAsync(node.Host, "newer");
+        var newer = services.GetRequiredService<IMesh>().Get<INewerDelivery>("newer");
+
+        var error = await Assert.ThrowsAsync<MeshException>(() => newer.Pay(new(1), dryRun: true).AsTask());
+        await newer.Pay(new(2));
+
+        Assert.Equal(Reason.UnknownMethod, error.Reason);
+        Assert.EndsWith("for 2", await delivery.GetResultAsync(), StringComparison.Ordinal);
     }
 
     private async Task<JsonNode> GetJsonAsync(string path) => JsonNode.Parse((await SendAsync(path)).Body)!;

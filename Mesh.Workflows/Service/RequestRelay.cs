@@ -122,7 +122,7 @@ internal sealed class RequestRelay(WorkflowDefinition definition, NodeContext no
             return null;
         }
 
-        byte[] parts = [.. Encoding.UTF8.GetBytes($"{id} {call.CallerIdentity} "), .. call.Payload.Span];
+        byte[] parts = [.. Encoding.UTF8.GetBytes($"{id} {call.CallerIdentity} "), .. DefaultArguments.RemoveFromCall(call.Payload.Span)];
         return Convert.ToHexStringLower(SHA256.HashData(parts).AsSpan(0, 16));
     }
 

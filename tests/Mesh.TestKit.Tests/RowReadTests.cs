@@ -32,6 +32,25 @@ public sealed class RowReadTests(ITestOutputHelper output) : ClusterTest(output)
         IAsyncEnumerable<char> Spell();
     }
 
+    [MeshService(Service)]
+    public interface INewerPad
+    {
+        [ReadOnly]
+        Task<string> Read(bool inCapitals = false);
+    }
+
+    [Fact]
+    public async Task Read_ReplicaLacksAParameter_LeavesTheCallToTheOwner()
+    {
+        await using var cluster = await StartAsync<Pad>();
+        var pad = GetOther(cluster).Services.GetRequiredService<IMesh>().Get<INewerPad>(Key);
+
+        Assert.Equal(("", 0), (await pad.Read(), CountActiveKeys(cluster)));
+        var error = await Assert.ThrowsAsync<MeshException>(() => pad.Read(inCapitals: true));
+
+        Assert.Equal((Reason.UnknownMethod, 1), (error.Reason, CountActiveKeys(cluster)));
+    }
+
     [Fact]
     public async Task Read_AfterEachChange_ReturnsItFromTheRow()
     {

@@ -2,6 +2,7 @@ using Mesh.Capabilities;
 using Mesh.MailDelivery;
 using Mesh.Primitives;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
 namespace Mesh.Administration;
 
@@ -119,7 +120,7 @@ internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMes
             EnqueuedAt = job.FindQueueTime(now),
             DueAt = state switch { MeshJobState.Scheduled => later, MeshJobState.Retrying => job.RetryAt, _ => null },
             EndedAt = state == MeshJobState.Failed ? job.Error?.At : null,
-            Arguments = Excerpts.FromValue(job.DisplayedCall.Arguments),
+            Arguments = Excerpts.FromValue(DefaultArguments.Remove(job.DisplayedCall.Arguments)),
             Error = BackgroundError.From(job.Error),
             IsCancellationRequested = stored.HasCancellation,
         };

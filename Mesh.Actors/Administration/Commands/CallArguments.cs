@@ -5,7 +5,7 @@ using Mesh.Inspection;
 namespace Mesh.Administration;
 
 /// <summary>Checks the JSON of a call that a person has typed. Types and missing values are for the service to judge.</summary>
-/// <remarks>Services ignore arguments that they don't know, because newer callers send more. From a person they are typing errors.</remarks>
+/// <remarks>An unknown argument from a person is a typing error, even if it is null, so the error lists the parameters.</remarks>
 internal static class CallArguments
 {
     /// <summary>Returns the arguments as the call carries them.</summary>

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Mesh.Contracts;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
 namespace Mesh.Capabilities;
 
@@ -92,7 +93,7 @@ internal static class JobKeys
     {
         using var content = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         content.AppendData(Encoding.UTF8.GetBytes($"\0{method}\0{context?.Identity ?? Guid.Empty:N}"));
-        content.AppendData(arguments);
+        content.AppendData(DefaultArguments.Remove(arguments));
         return content.GetHashAndReset();
     }
 

@@ -166,7 +166,7 @@ internal abstract class RequestReminders
         /// </summary>
         private static bool IsSameRecurrence(StoredReminder? existing, in StoredCall call) => existing?.ParseCall() is { } known
             && known.Method == call.Method
-            && known.Arguments.AsSpan().SequenceEqual(call.Arguments)
+            && DefaultArguments.Remove(known.Arguments).SequenceEqual(DefaultArguments.Remove(call.Arguments))
             && HasSchedule(known, call.Schedule);
 
         private static bool HasSchedule(in StoredCall stored, byte[]? schedule) =>

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Mesh.TypedServices;
@@ -60,8 +61,8 @@ internal sealed class MemberComparison
     /// <summary>The first unknown member whose value a missing member could hold; null if there is none.</summary>
     public MemberRename? Rename { get; private set; }
 
-    /// <summary>The path of the first member whose value reading would drop; null if there is none.</summary>
-    public string? FirstUnknown { get; private set; }
+    /// <summary>The path of the first member inside an argument whose value reading would drop; null if there is none.</summary>
+    public string? FirstUnknownMember { get; private set; }
 
     /// <summary>Compares the arguments of a call with the parameters of a method. JSON that is not an object has no differences.</summary>
     public static MemberComparison CompareArguments(ContractMethod method, ReadOnlyMemory<byte> json)
@@ -71,7 +72,10 @@ internal sealed class MemberComparison
         if (document?.RootElement.ValueKind == JsonValueKind.Object)
         {
             var expected = method.Parameters.Select(parameter => ToMember(method, parameter)).ToList();
-            comparison.CompareObject(document.RootElement, expected, path: "", isExpectedAnyway: _ => false);
+            var defaults = document.RootElement.TryGetProperty(DefaultArguments.Name, out var list)
+                ? DefaultArguments.ReadList(JsonMarshal.GetRawUtf8Value(list))
+                : [];
+            comparison.CompareObject(document.RootElement, expected, path: "", argument => defaults.Contains(argument.Name));
         }
 
         return comparison;
@@ -222,7 +226,7 @@ internal sealed class MemberComparison
     /// <param name="json">The object.</param>
     /// <param name="missing">The expected members. Those that the object has are removed from the list.</param>
     /// <param name="path">The location of the object.</param>
-    /// <param name="isExpectedAnyway">Whether a member that is not in the list is read nevertheless.</param>
+    /// <param name="isExpectedAnyway">Whether a member that is not in the list is read nevertheless, or may be dropped.</param>
     private void CompareObject(JsonElement json, List<Member> missing, string path, Func<JsonProperty, bool> isExpectedAnyway)
     {
         var unknown = new List<JsonProperty>();
@@ -242,7 +246,7 @@ internal sealed class MemberComparison
             else if (!name.StartsWith('$') && property.Value.ValueKind != JsonValueKind.Null && !isExpectedAnyway(property))
             {
                 unknown.Add(property); // metadata such as $trace is not data, and dropping a null loses nothing
-                FirstUnknown ??= Combine(path, name);
+                FirstUnknownMember ??= path.Length == 0 ? null : Combine(path, name);
             }
         }
 

@@ -15,9 +15,9 @@ internal static partial class TypedServiceLog
     [LoggerMessage(
         2374,
         LogLevel.Warning,
-        "Unknown argument ignored: {Method} of '{Service}' runs for key '{Key}' without the stored argument '{Argument}', because this "
-        + "version has no such parameter. Deploy a new parameter to all nodes before you send it. If you have removed it, no action is needed.")]
-    public static partial void ArgumentIgnored(this ILogger log, string method, string service, string key, string argument);
+        "Unknown member ignored: {Method} of '{Service}' runs for key '{Key}' without the stored value '{Member}', because this version of "
+        + "the argument's type has no such member. Deploy a new member to all nodes before you send it. If you have removed it, no action is needed.")]
+    public static partial void MemberIgnored(this ILogger log, string method, string service, string key, string member);
 
     [LoggerMessage(
         2362,

@@ -42,7 +42,6 @@ internal static class IneffectiveSettings
                 && !(service.ReceivesMessages && service.Type!.IsAssignableTo(typeof(ITypedHost))),
             "it applies only to typed services whose state or messages are in a store. Configure a store, or remove the setting."),
         new("job-records", (service, _) => !HasBackgroundWork(service), OnlyBackground),
-        new("unknown-job-arguments", (service, _) => !service.ReceivesMessages, OnlyBackground),
         new("moved-jobs", (service, _) => !service.IsDurable, OnlyStored),
         new("message-attempts", (service, _) => !HasBackgroundWork(service), OnlyBackground),
         new("max-retry-delay", (service, _) => !HasBackgroundWork(service), OnlyBackground),

@@ -124,8 +124,6 @@ internal static class ServiceDefinitionReader
         BackgroundLimit = settings.NumberOr("auto", $"{section}.background-limit", 1, MaxQueue, $"{Defaults}.background-limit"),
         RecordsJobs = settings.Flag($"{section}.job-records", $"{Defaults}.job-records"),
         InterruptsMovedJobs = settings.Choice($"{section}.moved-jobs", ["finish", "interrupt"], $"{Defaults}.moved-jobs") == "interrupt",
-        JobsNeedKnownArguments =
-            settings.Choice($"{section}.unknown-job-arguments", ["ignore", "wait"], $"{Defaults}.unknown-job-arguments") == "wait",
         MessageOrder = settings.Choice($"{section}.message-order", ["relaxed", "strict"], $"{Defaults}.message-order") == "strict"
             ? MessageOrder.Strict
             : MessageOrder.Relaxed,

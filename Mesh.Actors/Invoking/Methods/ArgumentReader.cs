@@ -4,7 +4,7 @@ using Mesh.TypedServices;
 
 namespace Mesh.Invoking;
 
-/// <summary>Reads a call's arguments. Arguments without a matching parameter are ignored, because newer callers may send more.</summary>
+/// <summary>Reads a call's arguments, and finds those that the method would lose because it has no parameter for them.</summary>
 internal static class ArgumentReader
 {
     private static readonly object Missing = new();
@@ -14,15 +14,18 @@ internal static class ArgumentReader
     /// <param name="json">A JSON object, or empty.</param>
     /// <param name="error">Why the arguments are invalid; null if they are valid.</param>
     public static object?[]? Read(ContractMethod method, ReadOnlySpan<byte> json, out string? error) =>
-        Read(method, json, out error, out _);
+        Read(method, json, out error, out _, out _);
 
     /// <inheritdoc cref="Read(ContractMethod, ReadOnlySpan{byte}, out string?)"/>
     /// <param name="method">The method.</param>
     /// <param name="json">A JSON object, or empty.</param>
     /// <param name="error">Why the arguments are invalid; null if they are valid.</param>
     /// <param name="isExactMatch">Whether the JSON is known to have exactly the members that this build writes.</param>
-    public static object?[]? Read(ContractMethod method, ReadOnlySpan<byte> json, out string? error, out bool isExactMatch)
+    /// <param name="lost">The first argument that has no parameter, and differs from the caller's default; null if there is none.</param>
+    public static object?[]? Read(
+        ContractMethod method, ReadOnlySpan<byte> json, out string? error, out bool isExactMatch, out string? lost)
     {
+        lost = null;
         var arguments = CreateArgumentArray(method);
         isExactMatch = method.Arguments.TryRead(json, arguments);
         if (isExactMatch)
@@ -32,7 +35,7 @@ internal static class ArgumentReader
         }
 
         MarkMissing(method, arguments);
-        error = json.IsEmpty ? null : ReadMembers(method, json, arguments);
+        error = json.IsEmpty ? null : ReadMembers(method, json, arguments, out lost);
         return error is null ? ApplyDefaults(method, arguments, out error) : null;
     }
 
@@ -40,40 +43,13 @@ internal static class ArgumentReader
     /// <param name="method">The method.</param>
     /// <param name="parts">Names and values in the format of the contract, as <see cref="ByteParts"/>.</param>
     /// <param name="error">Why the arguments are invalid; null if they are valid.</param>
-    public static object?[]? ReadFormatted(ContractMethod method, ReadOnlyMemory<byte> parts, out string? error)
+    /// <param name="lost">The first argument that has no parameter, and differs from the caller's default; null if there is none.</param>
+    public static object?[]? ReadFormatted(ContractMethod method, ReadOnlyMemory<byte> parts, out string? error, out string? lost)
     {
         var arguments = CreateArgumentArray(method);
         MarkMissing(method, arguments);
-        error = ReadParts(method, parts, arguments);
+        error = ReadParts(method, parts, arguments, out lost);
         return error is null ? ApplyDefaults(method, arguments, out error) : null;
-    }
-
-    /// <summary>Returns the name of a stored argument that is not null, and has no parameter; null if there is none.</summary>
-    /// <remarks>Mesh's own additions begin with a dollar sign. Reading the arguments reports invalid JSON.</remarks>
-    public static string? FindUnknown(ContractMethod method, ReadOnlySpan<byte> json)
-    {
-        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = int.MaxValue });
-        try
-        {
-            reader.Read();
-            while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
-            {
-                var name = reader.GetString()!;
-                reader.Read();
-                if (reader.TokenType != JsonTokenType.Null && !name.StartsWith('$') && Find(method, name) is null)
-                {
-                    return name;
-                }
-
-                reader.Skip();
-            }
-
-            return null;
-        }
-        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
-        {
-            return null;
-        }
     }
 
     private static object?[] CreateArgumentArray(ContractMethod method) =>
@@ -114,8 +90,10 @@ internal static class ArgumentReader
         return arguments;
     }
 
-    private static string? ReadMembers(ContractMethod method, ReadOnlySpan<byte> json, object?[] arguments)
+    private static string? ReadMembers(ContractMethod method, ReadOnlySpan<byte> json, object?[] arguments, out string? lost)
     {
+        lost = null;
+        var unknown = default(UnknownArguments);
         var options = method.Json.Reading();
         var reader = new Utf8JsonReader(json, new JsonReaderOptions
         {
@@ -133,20 +111,31 @@ internal static class ArgumentReader
 
             for (var next = 0; reader.Read() && reader.TokenType == JsonTokenType.PropertyName; next++)
             {
-                current = Find(method, ref reader, next);
-                reader.Read();
-                if (current is null)
+                if (reader.ValueTextEquals(DefaultArguments.Name))
                 {
+                    reader.Read();
+                    var start = (int)reader.TokenStartIndex;
                     reader.Skip();
+                    unknown.Defaults = json[start..(int)reader.BytesConsumed];
+                }
+                else if (Find(method, ref reader, next) is { } parameter)
+                {
+                    current = parameter;
+                    reader.Read();
+                    arguments[parameter.Position] = parameter.Reader.Read(ref reader);
+                    current = null;
                 }
                 else
                 {
-                    arguments[current.Position] = current.Reader.Read(ref reader);
-                    current = null;
+                    var name = reader.GetString()!;
+                    reader.Read();
+                    unknown.Add(name, isNull: reader.TokenType == JsonTokenType.Null);
+                    reader.Skip();
                 }
             }
 
             reader.Read(); // throws if more follows
+            lost = unknown.FindLost(method);
             return null;
         }
         catch (Exception exception) when (InvalidValue.Caused(exception) || (current is null && exception is InvalidOperationException))
@@ -159,8 +148,10 @@ internal static class ArgumentReader
         }
     }
 
-    private static string? ReadParts(ContractMethod method, ReadOnlyMemory<byte> parts, object?[] arguments)
+    private static string? ReadParts(ContractMethod method, ReadOnlyMemory<byte> parts, object?[] arguments, out string? lost)
     {
+        lost = null;
+        var unknown = default(UnknownArguments);
         for (var next = 0; !parts.IsEmpty; next++)
         {
             if (!ByteParts.TryTake(ref parts, out var name) || !ByteParts.TryTake(ref parts, out var value))
@@ -168,7 +159,11 @@ internal static class ArgumentReader
                 return $"the arguments are truncated in the middle of a value. {method.Name} takes {Describe(method)}.";
             }
 
-            if (Find(method, name.Span, next) is { } parameter)
+            if (name.Span.SequenceEqual(DefaultArguments.Name))
+            {
+                unknown.Defaults = value.Span;
+            }
+            else if (Find(method, name.Span, next) is { } parameter)
             {
                 try
                 {
@@ -179,8 +174,13 @@ internal static class ArgumentReader
                     return $"the argument {parameter.Name} cannot be read. It must be {Describe(parameter)}. {exception.ReadMessage()}";
                 }
             }
+            else
+            {
+                unknown.Add(Encoding.UTF8.GetString(name.Span), isNull: false);
+            }
         }
 
+        lost = unknown.FindLost(method);
         return null;
     }
 

@@ -47,11 +47,19 @@ internal sealed class CallCheck(ServiceClass service, ContextTypes contextTypes,
     {
         var isExactMatch = true;
         var arguments = isJson
-            ? ArgumentReader.Read(method, bytes.Span, out var error, out isExactMatch)
-            : ArgumentReader.ReadFormatted(method, bytes, out error);
-        if (!isExactMatch && request.Kind.IsDeferred() && FindMismatch(method, request, bytes) is { } mismatch)
+            ? ArgumentReader.Read(method, bytes.Span, out var error, out isExactMatch, out var lost)
+            : ArgumentReader.ReadFormatted(method, bytes, out error, out lost);
+        if (!isExactMatch && request.Kind.IsDeferred() && FindMismatch(method, request, bytes, lost) is { } mismatch)
         {
             rejection = Postpone(mismatch);
+            return null;
+        }
+
+        if (arguments is not null && lost is not null)
+        {
+            rejection = Reply.Rejected(
+                Reason.UnknownMethod,
+                $"{DescribeLostArgument(method, lost)}. Deploy a new parameter to all nodes before you use it, or omit the argument.");
             return null;
         }
 
@@ -75,6 +83,9 @@ internal sealed class CallCheck(ServiceClass service, ContextTypes contextTypes,
             : $"If the method was renamed, keep its old name with [MeshMethod(\"new-name\", \"{name}\")].";
         return Postpone(CreateUnknownMethodReply($"{detail} {remedy}").Detail!);
     }
+
+    private static string DescribeLostArgument(ContractMethod method, string argument) =>
+        $"this version of {method.Name} has no parameter for the argument '{argument}'";
 
     private Reply RejectFormat(ContractMethod method, ReadOnlySpan<byte> formatName)
     {
@@ -118,35 +129,33 @@ internal sealed class CallCheck(ServiceClass service, ContextTypes contextTypes,
     }
 
     /// <summary>Returns why a deferred call must not run with this version's parameters; null if it may run.</summary>
-    private string? FindMismatch(ContractMethod method, in Request request, ReadOnlyMemory<byte> arguments)
+    private string? FindMismatch(ContractMethod method, in Request request, ReadOnlyMemory<byte> arguments, string? lost)
     {
         var comparison = MemberComparison.CompareArguments(method, arguments);
-        if (!comparison.HasRenamedMembers)
+        if (comparison.HasRenamedMembers)
         {
-            var unknown = ArgumentReader.FindUnknown(method, arguments.Span);
-            if (unknown is not null && request.NeedsKnownArguments)
-            {
-                return $"this version of {method.Name} has no parameter for the argument '{unknown}', so the job waits for another version. "
-                    + $"If you have removed the parameter, restore it until the stored jobs have run, or set mesh.services.{Contract.Name}"
-                    + ".unknown-job-arguments = ignore.";
-            }
-
-            if (comparison.HasReplacedMembers)
-            {
-                warnings.OnArgumentsReplaced(Contract.Name, request.Key, method, comparison);
-            }
-            else if ((request.NeedsKnownArguments ? comparison.FirstUnknown : unknown) is { } ignored)
-            {
-                warnings.OnArgumentIgnored(Contract.Name, request.Key, method, ignored);
-            }
-
-            return null;
+            return $"the arguments do not match this version of {method.Name}, so the call waits. {comparison} "
+                + "Restore a renamed parameter's name, or a renamed member's JSON name with [JsonPropertyName]. "
+                + "If the missing values are new, give them default values."
+                + (method.On is null ? "" : " If two event types share the topic by accident, separate them with [MeshTopic].");
         }
 
-        return $"the arguments do not match this version of {method.Name}, so the call waits. {comparison} "
-            + "Restore a renamed parameter's name, or a renamed member's JSON name with [JsonPropertyName]. "
-            + "If the missing values are new, give them default values."
-            + (method.On is null ? "" : " If two event types share the topic by accident, separate them with [MeshTopic].");
+        if (lost is not null)
+        {
+            return $"{DescribeLostArgument(method, lost)}, so the call waits for another version. If you have removed the parameter, "
+                + "restore it until the stored calls have run.";
+        }
+
+        if (comparison.HasReplacedMembers)
+        {
+            warnings.OnArgumentsReplaced(Contract.Name, request.Key, method, comparison);
+        }
+        else if (method.On is null && comparison.FirstUnknownMember is { } member) // a subscriber may declare only some members
+        {
+            warnings.OnMemberIgnored(Contract.Name, request.Key, method, member);
+        }
+
+        return null;
     }
 
     /// <summary>Returns why a deferred call must not run with this version's context types; null if it may run.</summary>

@@ -40,9 +40,9 @@ internal sealed class CallWarnings(NodeContext node)
     public void OnArgumentsReplaced(string service, string? key, ContractMethod method, MemberComparison comparison) =>
         node.ThrottledLog.Of($"{service} {method.Name}").ArgumentsReplaced(method.Name, service, key ?? "", comparison.ToString());
 
-    /// <summary>Logs that a call runs without one of its arguments.</summary>
-    public void OnArgumentIgnored(string service, string? key, ContractMethod method, string argument) =>
-        node.ThrottledLog.Of($"{service} {method.Name} argument").ArgumentIgnored(method.Name, service, key ?? "", argument);
+    /// <summary>Logs that a call runs without a member of one of its arguments.</summary>
+    public void OnMemberIgnored(string service, string? key, ContractMethod method, string member) =>
+        node.ThrottledLog.Of($"{service} {method.Name} member").MemberIgnored(method.Name, service, key ?? "", member);
 
     public void OnRestartRequired(Type changedType) => node.ThrottledLog.Of("hot reload").RestartRequired(TypeNames.Of(changedType));
 

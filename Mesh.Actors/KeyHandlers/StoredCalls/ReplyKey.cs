@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Unicode;
 using Mesh.Contracts;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
 namespace Mesh.KeyHandlers;
 
@@ -37,6 +38,6 @@ internal readonly record struct ReplyKey(Guid Id, long PayloadDigest)
             SHA256.HashData(Encoding.UTF8.GetBytes($"{key.Service}\0{id}\0{key.Key}"), hash);
         }
 
-        return new(new Guid(hash[..16]), (long)XxHash3.HashToUInt64(payload, seed: caller.GetHashCode()));
+        return new(new Guid(hash[..16]), (long)XxHash3.HashToUInt64(DefaultArguments.RemoveFromCall(payload), seed: caller.GetHashCode()));
     }
 }

@@ -44,8 +44,9 @@ internal sealed class DelayAuthorization(CallPipeline pipeline, MeshAuthorizatio
             return null;
         }
 
-        if (ArgumentReader.Read(method, call.Arguments, out var error) is not { } arguments)
+        if (ArgumentReader.Read(method, call.Arguments, out var error, out _, out var lost) is not { } arguments || lost is not null)
         {
+            error ??= $"this version of {method.Name} has no parameter for the argument '{lost}'.";
             return new($"Mesh cannot authorize the sender, because {error}", NeedsOtherVersion: true);
         }
 

@@ -73,7 +73,6 @@ internal sealed class RunningTurn(
                 Metadata = CreateMetadata(call),
                 TimeLeft = timeout,
                 MayHaveRun = true,
-                NeedsKnownArguments = call.Job is not null && settings.JobsNeedKnownArguments,
                 IsStored = true,
                 AwaitsAnswer = call.Stored.ReplyTo is not null,
                 NeedsAuthorization = call.Stored.Checks is { HasAuthorization: false },
@@ -81,7 +80,7 @@ internal sealed class RunningTurn(
             var reply = await service.HandleAsync(request, changes, linked.Token).ConfigureAwait(false);
             LastReply = reply;
             var isAnswer = call is { Stored.ReplyTo: not null, Final: null } && ReplyAddress.IsRefusal(reply);
-            return isAnswer ? null : FindFailure(reply, maxReplyBytes, request.NeedsKnownArguments);
+            return isAnswer ? null : FindFailure(reply, maxReplyBytes, isJob: call.Job is not null);
         }
         catch (Exception exception) when (timeLimit.IsCancellationRequested)
         {
@@ -120,7 +119,7 @@ internal sealed class RunningTurn(
         return call.DueTime is { } due ? new ScheduledMetadata(call.Stored.Context, due) : RequestMetadata.Create(context: call.Stored.Context);
     }
 
-    private static DeliveryFailure? FindFailure(in Reply reply, int maxReplyBytes, bool needsKnownArguments)
+    private static DeliveryFailure? FindFailure(in Reply reply, int maxReplyBytes, bool isJob)
     {
         if (RetryLaterRules.FindReason(reply.Outcome, reply.Reason, reply.Detail) is { } reason)
         {
@@ -139,7 +138,7 @@ internal sealed class RunningTurn(
             {
                 IsForbidden = reply.Reason == Reason.Forbidden,
                 SkipsHandler = reply.Reason is Reason.Unauthenticated or Reason.Malformed,
-                HasUnreadableArguments = needsKnownArguments && reply.Reason == Reason.Malformed,
+                HasUnreadableArguments = isJob && reply.Reason == Reason.Malformed,
             };
         }
 

@@ -111,7 +111,6 @@ public sealed class ReferenceTests
                 DeactivateTimeout = TimeSpan.FromSeconds(5),
                 MaxQueueWait = TimeSpan.FromSeconds(1),
                 RowReads = RowReads.Auto,
-                JobsNeedKnownArguments = true,
             },
             service);
     }

@@ -100,10 +100,23 @@ public sealed class FormattedServiceTests(FormattedNodes nodes) : IClassFixture<
     {
         for (var i = 0; i < 2; i++)
         {
-            var kept = await _meshes[i].Get<INewerStock>(_key).Put(new NewerItem { Name = "tea", Price = 2, Origin = "Assam" }, note: "fragile");
+            var kept = await _meshes[i].Get<INewerStock>(_key).Put(new NewerItem { Name = "tea", Price = 2, Origin = "Assam" });
 
             Assert.Equal(("tea", 2, "unknown"), (kept.Name, kept.Price, kept.Origin));
             Assert.Equal(i + 1, await Stock(typeof(IPackedStock), i).Count());
+        }
+    }
+
+    [Fact]
+    public async Task Call_UnknownArgumentDiffersFromItsDefault_IsRejected()
+    {
+        for (var i = 0; i < 2; i++)
+        {
+            var stock = _meshes[i].Get<INewerStock>(_key);
+
+            var error = await Assert.ThrowsAsync<MeshException>(() => stock.Put(new NewerItem(), note: "fragile").AsTask());
+
+            Assert.Equal((Reason.UnknownMethod, 0), (error.Reason, await Stock(typeof(IPackedStock), i).Count()));
         }
     }
 

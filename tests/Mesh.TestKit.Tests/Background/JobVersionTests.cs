@@ -76,18 +76,6 @@ public sealed class JobVersionTests(ITestOutputHelper output) : ClusterTest(outp
     }
 
     [Fact]
-    public async Task NewJob_ServiceIgnoresUnknownArguments_RunsWithAWarning()
-    {
-        await using var cluster = await StartAsync(AddService, "mesh.service-defaults.unknown-job-arguments = ignore");
-
-        await cluster.SendAsync(messages => messages.Enqueue<IModelJobs>(jobs => jobs.Run(1, "option")));
-        await cluster.WaitUntilIdleAsync();
-
-        Assert.Equal(["old"], Work.Started);
-        Assert.True(IsLogged("Unknown argument ignored", "option"));
-    }
-
-    [Fact]
     public async Task NewJob_UnknownArgumentIsNull_RunsOnTheOldNode()
     {
         await using var cluster = await StartAsync(AddService);
@@ -96,7 +84,7 @@ public sealed class JobVersionTests(ITestOutputHelper output) : ClusterTest(outp
         await cluster.WaitUntilIdleAsync();
 
         Assert.Equal(["old"], Work.Started);
-        Assert.False(IsLogged("Unknown argument ignored"));
+        Assert.False(IsLogged("Unknown member ignored"));
     }
 
     [Fact]
@@ -108,7 +96,7 @@ public sealed class JobVersionTests(ITestOutputHelper output) : ClusterTest(outp
         await cluster.WaitUntilIdleAsync();
 
         Assert.Equal(["old"], Work.Started);
-        Assert.True(IsLogged("Unknown argument ignored", "options.dryRun"));
+        Assert.True(IsLogged("Unknown member ignored", "options.dryRun"));
     }
 
     [Theory]

@@ -42,7 +42,7 @@ public sealed class RenamedArgumentTests(ITestOutputHelper output) : IAsyncLifet
         await _test.AdvanceUntilAsync(() => !_test.Calls.Received.IsEmpty, Minute);
 
         Assert.Equal(["500 EUR none"], _test.Calls.Received);
-        Mentions.Any(_test.Log, "Warning", "payment.currency", "note", "payment.payer", "coupon");
+        Mentions.Any(_test.Log, "Warning", "payment.currency", "payment.payer");
     }
 
     [Fact]
@@ -122,7 +122,7 @@ public sealed class RenamedArgumentTests(ITestOutputHelper output) : IAsyncLifet
     [MeshService("invoice")]
     public interface IExtended
     {
-        ValueTask Charge(ExtendedPayment payment, string note = "none");
+        ValueTask Charge(ExtendedPayment payment, string? coupon, string note = "none");
     }
 
     [MeshService("invoice")]
@@ -168,7 +168,7 @@ public sealed class RenamedArgumentTests(ITestOutputHelper output) : IAsyncLifet
 
     internal sealed class Extended(IReminders<IExtended> reminders, Calls calls) : IExtended
     {
-        public ValueTask Charge(ExtendedPayment payment, string note)
+        public ValueTask Charge(ExtendedPayment payment, string? coupon, string note)
         {
             reminders.Cancel("due");
             return calls.Record($"{payment.Amount} {payment.Currency} {note}");

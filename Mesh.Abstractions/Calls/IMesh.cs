@@ -92,7 +92,9 @@ public interface IMesh
     /// <param name="write">A synchronous delegate that sends the messages and publishes the events.</param>
     /// <param name="options">The message ID and the deadline.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="MeshException">A filter refuses a message, a receiver's mailbox is full, or the store is unavailable.</exception>
+    /// <exception cref="MeshException">
+    /// A filter refuses a message, a receiver's mailbox is full, a receiver knows the message ID with another method, or the store is unavailable.
+    /// </exception>
     /// <exception cref="ArgumentException">A message or an option is invalid.</exception>
     /// <exception cref="InvalidOperationException">
     /// The node has no store, the caller is a method of a stateful service, a transaction of a <c>DbContext</c> with <c>UseMeshOutbox</c>

@@ -91,7 +91,8 @@ public enum Reason : byte
     Moved = 19,
 
     /// <summary>
-    /// The request ID was recently used for the same key with a different payload. The outcome is <see cref="Outcome.Rejected"/>.
+    /// The request ID was recently used for the same key with a different payload, or a message ID with another method. The outcome is
+    /// <see cref="Outcome.Rejected"/>.
     /// </summary>
     RequestIdReused = 20,
 

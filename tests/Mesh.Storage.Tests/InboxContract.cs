@@ -36,6 +36,42 @@ public abstract class InboxContract : StoreTest
     }
 
     [StoreFact]
+    public async Task Send_KnownIdWithAnotherMethod_IsRefusedAndStoresNothing()
+    {
+        await SendAsync(Item("ben", "a", "1") with { Methods = "log pay" });
+
+        var result = await Store.SendAsync([Item("carl", "a", "2"), Item("ben", "a", "3") with { Methods = "log refund" }], default);
+
+        Assert.Equal((CommitOutcome.Refused, true), (result.Outcome, result.IsIdReused));
+        Assert.Equal((1, 0), (await CountAsync("ben"), await CountAsync("carl")));
+        Assert.Null(await Store.Inbox.FindAsync(InboxItem.CreateId(Key("carl"), "a")));
+        Assert.True(await Store.Inbox.FindAsync(InboxItem.CreateId(Key("ben"), "a")) is { Repeats: 0, Methods: "log pay" });
+    }
+
+    [StoreFact]
+    public async Task Send_KnownIdWithoutAnotherMethod_IsADuplicate()
+    {
+        (string? First, string Second)[] sends = [("log pay", "pay log"), ("log pay", "pay"), ("pay", "deposit,pay"), ("deposit,pay", "pay"), (null, "pay")];
+        foreach (var (first, second) in sends)
+        {
+            await SendAsync(Item("ben", $"{first}/{second}", "1") with { Methods = first });
+
+            Assert.Empty(await SendAsync(Item("ben", $"{first}/{second}", "2") with { Methods = second }));
+        }
+    }
+
+    [StoreFact]
+    public async Task Send_TwoMethodsWithOneIdInAGroup_RefusesOnlyOneOfThem()
+    {
+        var items = Enumerable.Range(0, 60).Select(number => Item("ben", $"{number / 2}", "1") with { Methods = number % 2 == 0 ? "pay" : "refund" });
+
+        var results = await Task.WhenAll(items.Select(item => Store.SendAsync([item], default)));
+
+        Assert.All(results.Chunk(2), pair => Assert.Equal((1, 1), (pair.Sum(one => one.Stored.Count), pair.Count(one => one.IsIdReused))));
+        Assert.Equal(30, await CountAsync("ben"));
+    }
+
+    [StoreFact]
     public async Task Send_ConcurrentDuplicatesInBothOrders_StoresEachIdOnce()
     {
         var sends = Enumerable.Range(0, 120).Select(number => Task.Run(() =>

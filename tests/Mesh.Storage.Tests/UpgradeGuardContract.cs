@@ -113,7 +113,23 @@ public abstract class UpgradeGuardContract : IAsyncLifetime
             ' ', (await Task.WhenAll(ids.Select(database.FindReplyAsync))).OfType<StoredReply>().Select(reply => reply.Digest));
     }
 
+    [StoreFact]
+    public async Task Open_InboxOf1X_KeepsItsIdsAsDuplicatesOfEveryMethod()
+    {
+        var (id, key) = (Guid.NewGuid(), new DurableKey("cart", "anna"));
+        await Beside.QueryAsync(CreateInboxOf1X(id));
+
+        await using var store = await OpenAsync();
+        var item = new InboxItem(id, TimeSpan.FromDays(1), [new OutgoingMessage(key, "pay", "{}"u8.ToArray())]) { Methods = "pay" };
+
+        Assert.True(await store.SendAsync([item], default) is { Outcome: CommitOutcome.Committed, Stored: [] });
+        Assert.True(await store.Inbox.FindAsync(id) is { Repeats: 1, Methods: null });
+    }
+
     private protected abstract Task CreateTablesOf1XAsync();
+
+    /// <summary>Returns SQL that creates the inbox with one ID.</summary>
+    private protected abstract string CreateInboxOf1X(Guid id);
 
     /// <summary>Leaves the traces of a running node <c>old#1</c> at <c>host:4053</c>. Disposing of the result stops the node gracefully.</summary>
     private protected abstract Task<IAsyncDisposable> StartNodeOf1XAsync();

@@ -5,6 +5,7 @@ using Mesh.Invoking;
 using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
+using Mesh.TypedServices;
 using Mesh.Workflows;
 using Microsoft.Extensions.Logging;
 
@@ -20,6 +21,9 @@ internal readonly record struct PendingMessage(OutgoingMessage Message, SendCall
 
     /// <inheritdoc cref="RecordedCall.IsJob"/>
     public bool IsJob { get; init; }
+
+    /// <summary>The method that the application has called; null for an event or a cancellation.</summary>
+    public ContractMethod? Method { get; init; }
 }
 
 /// <summary>What the inbox and the outbox share: recording messages, and admitting them before they are stored. Thread-safe.</summary>
@@ -122,7 +126,12 @@ internal sealed class ExternalMessages(SenderStore store, OutboxSettings setting
         {
             store.CheckReceiver(to.Service);
             var (stored, check) = authorization?.Prepare(to, call, source) ?? (call, null);
-            add(new(MessageTrace.AddCurrent([stored.ToMessage(to)]).Single(), check) { Call = call, IsJob = source is { IsJob: true } });
+            add(new(MessageTrace.AddCurrent([stored.ToMessage(to)]).Single(), check)
+            {
+                Call = call,
+                IsJob = source is { IsJob: true },
+                Method = source?.Source.Method,
+            });
         }
     }
 

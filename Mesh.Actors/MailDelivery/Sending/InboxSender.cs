@@ -172,13 +172,16 @@ internal sealed class InboxSender(
         }
     }
 
-    private static MeshException ToException(SendResult result) => result.Outcome == CommitOutcome.InDoubt
-        ? new(
+    private static MeshException ToException(SendResult result) => result switch
+    {
+        { IsIdReused: true } => SenderStore.CreateIdReused(),
+        { Outcome: CommitOutcome.InDoubt } => new(
             EnumNames.Of(Reason.StoreUnavailable),
             $"Failed to confirm that messages were stored: {result.Detail}. Send them again with the same MessageId.",
             Outcome.Unknown,
-            Reason.StoreUnavailable)
-        : SenderStore.Rejected(Reason.StoreUnavailable, $"{result.Detail}.");
+            Reason.StoreUnavailable),
+        _ => SenderStore.Rejected(Reason.StoreUnavailable, $"{result.Detail}."),
+    };
 
     private void Count(InboxItem[] items, SendResult? result)
     {

@@ -101,6 +101,11 @@ internal sealed class ScopeSender(MeshOutbox outbox, Func<NpgsqlDataSource?> fin
                 throw Refuse(exception.Message, exception.InnerException);
             }
 
+            if (exception is DatabaseException { IsIdReused: true })
+            {
+                throw SenderStore.CreateIdReused();
+            }
+
             throw;
         }
     }

@@ -21,19 +21,26 @@ internal sealed class SendIds(string? messageId, TimeSpan retention, MessageSend
     public InboxItem[] CreateItems(List<PendingMessage> recorded)
     {
         // No later send can repeat only some of the jobs under a random ID, so those jobs share one row of the inbox.
-        var receivers = recorded.GroupBy(
-            pending => pending.IsJob && messageId is null ? (DurableKey?)null : pending.Message.To, pending => pending.Message);
-        InboxItem[] items =
-        [
-            .. receivers.Select(receiver => messageId is null
-                ? new InboxItem(Guid.NewGuid(), RandomIdRetention, [.. receiver])
-                : new InboxItem(InboxItem.CreateId(receiver.Key!.Value, messageId), retention, [.. receiver])),
-        ];
+        var receivers = recorded.GroupBy(pending => pending.IsJob && messageId is null ? (DurableKey?)null : pending.Message.To);
+        InboxItem[] items = [.. receivers.Select(CreateItem)];
         if (messageId is not null)
         {
             attempt?.Add(items.Select(item => item.Id));
         }
 
         return items;
+    }
+
+    private InboxItem CreateItem(IGrouping<DurableKey?, PendingMessage> receiver)
+    {
+        OutgoingMessage[] messages = [.. receiver.Select(pending => pending.Message)];
+        if (messageId is null)
+        {
+            return new(Guid.NewGuid(), RandomIdRetention, messages);
+        }
+
+        // All names of a method count, so that a duplicate is still recognized after a rename.
+        var methods = receiver.Select(pending => pending.Method?.Names.AsEnumerable() ?? [pending.Call.Method]);
+        return new(InboxItem.CreateId(receiver.Key!.Value, messageId), retention, messages) { Methods = InboxMethods.Format(methods) };
     }
 }

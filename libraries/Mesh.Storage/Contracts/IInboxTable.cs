@@ -25,6 +25,7 @@ internal interface IInboxTable
     /// </summary>
     /// <param name="items">Items with distinct IDs.</param>
     /// <param name="now">The node's time. A database server uses its own time if that is later.</param>
+    /// <exception cref="DatabaseException">With <see cref="DatabaseException.IsIdReused"/>, if a known ID had other methods. Nothing is stored.</exception>
     Task<IReadOnlySet<Guid>> SendAsync(IReadOnlyList<InboxItem> items, DateTimeOffset now);
 
     /// <summary>Keeps known IDs for at least a given time from now. Skips the IDs that are unknown, or that another transaction has locked.</summary>
@@ -49,6 +50,9 @@ internal sealed record InboxItem(Guid Id, TimeSpan Retention, IReadOnlyList<Outg
 {
     public DurableKey Receiver => Messages[0].To;
 
+    /// <summary>The methods of the messages, as <see cref="InboxMethods"/>; null for a random ID, which no other send can have.</summary>
+    public string? Methods { get; init; }
+
     /// <summary>Hashes a receiver and the sender's message ID. This is a stored format. Neither part of a key can contain U+0000.</summary>
     public static Guid CreateId(in DurableKey receiver, string messageId) =>
         new(SHA256.HashData(Encoding.UTF8.GetBytes($"{receiver.Service}\0{receiver.Key}\0{messageId}")).AsSpan(0, 16), bigEndian: true);
@@ -57,7 +61,8 @@ internal sealed record InboxItem(Guid Id, TimeSpan Retention, IReadOnlyList<Outg
 /// <summary>What the inbox knows about an ID.</summary>
 /// <param name="Expires">The earliest time at which the ID is deleted.</param>
 /// <param name="Repeats">How many later sends with the ID were dropped.</param>
-internal sealed record InboxRow(DateTimeOffset Expires, long Repeats);
+/// <param name="Methods">The <see cref="InboxItem.Methods"/> of the first send; null also if Mesh 1.x has stored the ID.</param>
+internal sealed record InboxRow(DateTimeOffset Expires, long Repeats, string? Methods);
 
 /// <summary>The size of the inbox.</summary>
 /// <param name="Count">The number of IDs, up to <see cref="IInboxTable.MaxCounted"/>.</param>
@@ -76,4 +81,7 @@ internal sealed record SendResult(CommitOutcome Outcome, string? Detail = null)
 {
     /// <summary>The items whose messages the last attempt has stored. The IDs of the other items were known.</summary>
     public IReadOnlyList<InboxItem> Stored { get; init; } = [];
+
+    /// <summary>Whether the send was refused because one of its IDs is known with other methods.</summary>
+    public bool IsIdReused { get; init; }
 }

@@ -256,4 +256,7 @@ internal sealed class DatabaseException(DatabaseFault fault, string message, Exc
 
     /// <summary>Whether the database has lost the ID that it had when it was opened.</summary>
     public bool IsRecreated { get; init; }
+
+    /// <summary>Whether the inbox has refused a send, because it knows one of the IDs with other methods.</summary>
+    public bool IsIdReused { get; init; }
 }

@@ -25,13 +25,23 @@ internal sealed class SendEntry(IReadOnlyList<InboxItem> items, TaskCreationOpti
         HashSet<Guid> unreported;
         try
         {
-            InboxItem[] distinct = [.. entries.SelectMany(entry => entry.Items).DistinctBy(item => item.Id)];
+            InboxItem[] distinct = [.. entries.SelectMany(entry => entry.Items).DistinctBy(item => (item.Id, item.Methods))];
+            if (entries.Count > 1 && distinct.DistinctBy(item => item.Id).Count() < distinct.Length)
+            {
+                throw InboxMethods.CreateRefusal(); // each entry then runs alone, so that the inbox decides
+            }
+
             unreported = [.. await inbox.SendAsync(distinct, clock.GetUtcNow()).ConfigureAwait(false)];
         }
         catch (DatabaseException failure) when (failure.Fault == DatabaseFault.InDoubt)
         {
             entries.ForEach(entry => entry._isInDoubt = true);
             throw;
+        }
+        catch (DatabaseException failure) when (failure.IsIdReused && entries is [var refused])
+        {
+            refused._result.TrySetResult(new(CommitOutcome.Refused, failure.Message) { IsIdReused = true });
+            return;
         }
         catch (DatabaseException failure) when (failure.Fault == DatabaseFault.Delayed && entries is [var blocked])
         {

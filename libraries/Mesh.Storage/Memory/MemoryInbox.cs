@@ -10,10 +10,15 @@ internal sealed class MemoryInbox(MemoryDatabase database) : IInboxTable
             var stored = new HashSet<Guid>();
             foreach (var item in items)
             {
-                var row = new InboxRow(now + item.Retention, Repeats: 0);
+                var row = new InboxRow(now + item.Retention, Repeats: 0, item.Methods);
                 if (tables.Inbox.TryGetValue(item.Id, out var known))
                 {
-                    row = new(known.Expires > row.Expires ? known.Expires : row.Expires, known.Repeats + 1);
+                    if (InboxMethods.HasOtherMethod(item.Methods, known.Methods))
+                    {
+                        throw InboxMethods.CreateRefusal();
+                    }
+
+                    row = new(known.Expires > row.Expires ? known.Expires : row.Expires, known.Repeats + 1, known.Methods);
                 }
                 else
                 {

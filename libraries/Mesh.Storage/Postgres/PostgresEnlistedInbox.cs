@@ -16,6 +16,7 @@ internal static class PostgresEnlistedInbox
 
     /// <summary>Stores the messages of each item whose ID is new, and returns those IDs.</summary>
     /// <exception cref="StoreRefusedException">The connection cannot be used for messages.</exception>
+    /// <exception cref="DatabaseException">An ID is known with other methods.</exception>
     public static async Task<IReadOnlySet<Guid>> SendAsync(
         NpgsqlConnection connection, OutboxAddress outbox, IReadOnlyList<InboxItem> items, DateTimeOffset now,
         CancellationToken cancellationToken)
@@ -32,6 +33,10 @@ internal static class PostgresEnlistedInbox
             PostgresInbox.AddParameters(batch.BatchCommands[1].Parameters, items, now);
             await using var rows = await batch.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
             return await PostgresInbox.ReadIdsAsync(rows).ConfigureAwait(false);
+        }
+        catch (PostgresException error) when (PostgresInbox.IsReusedId(error))
+        {
+            throw InboxMethods.CreateRefusal(error);
         }
         catch (PostgresException error) when (error.SqlState is PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.InvalidSchemaName)
         {

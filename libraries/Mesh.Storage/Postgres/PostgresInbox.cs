@@ -44,16 +44,18 @@ internal sealed class PostgresInbox(PostgresConnections connections) : IInboxTab
 
     /// <summary>
     /// IDs are inserted in ascending order, so that concurrent statements cannot deadlock. <c>is true</c> makes the planner hash the new
-    /// IDs, although hash joins are off.
+    /// IDs, although hash joins are off. A reused ID gets no expiry, so that the whole statement fails: see <see cref="IsReusedId"/>.
     /// </summary>
     /// <param name="prefix">The schema and a dot; empty to use the search path.</param>
     /// <param name="isShared">Whether Mesh's own connection runs the statement. An application's transaction keeps its own lock timeout.</param>
     public static string CreateSend(string prefix, bool isShared) => $"""
         with noted as (
-          insert into {prefix}mesh_inbox as i (id, expires)
-          select r.id, greatest($3, clock_timestamp()) + make_interval(secs => r.seconds)
-            from {(isShared ? ShortLockTimeout : "")}unnest($1, $2) as r(id, seconds) order by r.id
-              on conflict (id) do update set expires = greatest(i.expires, excluded.expires), repeats = i.repeats + 1
+          insert into {prefix}mesh_inbox as i (id, expires, methods)
+          select r.id, greatest($3, clock_timestamp()) + make_interval(secs => r.seconds), r.methods
+            from {(isShared ? ShortLockTimeout : "")}unnest($1, $2, $11) as r(id, seconds, methods) order by r.id
+              on conflict (id) do update set repeats = i.repeats + 1, expires = case
+                when {InboxMethods.HasOtherMethodSql("excluded.methods", "i.methods")} then null
+                else greatest(i.expires, excluded.expires) end
           returning i.id, i.repeats
         ), sent as (
           insert into {prefix}mesh_message (service, key, method, body, id, due, parked)
@@ -63,6 +65,10 @@ internal sealed class PostgresInbox(PostgresConnections connections) : IInboxTab
         )
         select id from noted where repeats = 0
         """;
+
+    /// <summary>Whether the statement of <see cref="CreateSend"/> has failed because an ID is known with other methods.</summary>
+    public static bool IsReusedId(Exception? error) =>
+        error is PostgresException { SqlState: PostgresErrorCodes.NotNullViolation, TableName: PostgresInboxSchema.Table, ColumnName: "expires" };
 
     /// <summary>Finds the schema of Mesh's tables.</summary>
     public async Task OpenAsync(DatabaseId? database)
@@ -79,6 +85,10 @@ internal sealed class PostgresInbox(PostgresConnections connections) : IInboxTab
         try
         {
             return await connections.RunAsync(Send, parameters => AddParameters(parameters, items, now), ReadIdsAsync).ConfigureAwait(false);
+        }
+        catch (DatabaseException failure) when (IsReusedId(failure.InnerException))
+        {
+            throw InboxMethods.CreateRefusal(failure.InnerException);
         }
         catch (DatabaseException failure)
             when (failure is { Fault: DatabaseFault.Delayed, InnerException: PostgresException { SqlState: PostgresErrorCodes.LockNotAvailable } })
@@ -112,9 +122,9 @@ internal sealed class PostgresInbox(PostgresConnections connections) : IInboxTab
     {
         await ThrowIfUnusableAsync().ConfigureAwait(false);
         var rows = await connections.QueryAsync(
-            "select expires, repeats from mesh_inbox where id = $1",
+            "select expires, repeats, methods from mesh_inbox where id = $1",
             [id],
-            row => new InboxRow(row.GetTime(0), row.GetInt64(1))).ConfigureAwait(false);
+            row => new InboxRow(row.GetTime(0), row.GetInt64(1), row.IsDBNull(2) ? null : row.GetString(2))).ConfigureAwait(false);
         return rows.FirstOrDefault();
     }
 
@@ -143,6 +153,7 @@ internal sealed class PostgresInbox(PostgresConnections connections) : IInboxTab
         CommitArrays.Add(parameters, NpgsqlDbType.Json, sent, one => one.Item.Body);
         CommitArrays.Add(parameters, NpgsqlDbType.Uuid, sent, one => one.Item.Id);
         CommitArrays.Add(parameters, NpgsqlDbType.TimestampTz, sent, one => one.Item.Due?.UtcDateTime);
+        CommitArrays.Add(parameters, NpgsqlDbType.Text, items, item => item.Methods);
     }
 
     public static async Task<IReadOnlySet<Guid>> ReadIdsAsync(NpgsqlDataReader rows)

@@ -1,6 +1,6 @@
 namespace Mesh.Storage.Postgres;
 
-/// <summary>The table <c>mesh_inbox</c> and the view <c>mesh_outbox</c>. They do not change the schema version.</summary>
+/// <summary>The table <c>mesh_inbox</c> and the view <c>mesh_outbox</c>.</summary>
 /// <remarks>
 /// The additions have no names, so that a node that may not create them raises no alarm. A send reports their absence with the remedy.
 /// </remarks>
@@ -19,7 +19,8 @@ internal static class PostgresInboxSchema
         create table {Table} (                  -- the IDs of messages that were sent from outside a key's commit
           id      uuid primary key,
           expires timestamptz not null,
-          repeats bigint not null default 0       -- the number of duplicates that were dropped
+          repeats bigint not null default 0,      -- the number of duplicates that were dropped
+          methods text                            -- what the first send with a MessageId has called
         ) with (autovacuum_vacuum_scale_factor = 0.02);
         create index mesh_inbox_expires on {Table} (expires);
         {PostgresPrivileges.CopyOwner("table", Table)}

@@ -107,12 +107,18 @@ internal static class PostgresSchema
         {PostgresPrivileges.CopyToTables(TablesOfVersion3)}
         end $rights$;
         """),
-        new("""
+        new($"""
         update mesh_schema set oldest = 4;        -- Mesh 1.x refuses to open the tables
 
         insert into mesh_reply (id, slot, digest, answer) -- the replies that version 2 nodes have stored
         select id, 3 + (select period from mesh_schema) % 3, digest, answer from mesh_reply where slot < 3;
         drop table mesh_reply_0, mesh_reply_1, mesh_reply_2;
+
+        do $inbox$ begin -- a store without the inbox gets the whole table afterward
+        if exists (select {PostgresInboxSchema.FromTable}) then
+          alter table mesh_inbox add column if not exists methods text; -- null for the IDs of Mesh 1.x
+        end if;
+        end $inbox$;
         """),
     ];
 

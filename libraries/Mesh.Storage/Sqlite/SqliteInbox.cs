@@ -1,6 +1,6 @@
 namespace Mesh.Storage.Sqlite;
 
-/// <summary>The inbox in SQLite. Its table does not change the schema version.</summary>
+/// <summary>The inbox in SQLite.</summary>
 /// <param name="writer">The session for writes.</param>
 /// <param name="reader">The session for reads.</param>
 /// <param name="waitsForDisk">Decides whether a send waits for the disk, by the same rule as a commit.</param>
@@ -9,14 +9,14 @@ internal sealed class SqliteInbox(SqliteSession writer, SqliteSession reader, Fu
     /// <summary>Takes no write lock if nothing is missing. <c>expires</c> is in milliseconds since 1970.</summary>
     public const string CreateIfMissing = """
         create table if not exists mesh_inbox (
-          id blob primary key, expires integer not null, repeats integer not null default 0) without rowid;
+          id blob primary key, expires integer not null, repeats integer not null default 0, methods text) without rowid;
         create index if not exists mesh_inbox_expires on mesh_inbox (expires);
         """;
 
     private const string Note = """
-        insert into mesh_inbox (id, expires) values ($0, $1)
+        insert into mesh_inbox (id, expires, methods) values ($0, $1, $2)
             on conflict (id) do update set expires = max(expires, excluded.expires), repeats = repeats + 1
-        returning repeats
+        returning repeats, methods
         """;
 
     private const string Renew = "update mesh_inbox set expires = max(expires, $1) where id = $0";
@@ -32,7 +32,14 @@ internal sealed class SqliteInbox(SqliteSession writer, SqliteSession reader, Fu
             foreach (var item in items)
             {
                 var expires = (now + item.Retention).ToUnixTimeMilliseconds();
-                if (session.All(Note, row => row.GetInt64(0), SqliteReplies.Bytes(item.Id), expires) is [0])
+                var (repeats, known) = session.All(
+                    Note, row => (row.GetInt64(0), row.IsDBNull(1) ? null : row.GetString(1)), SqliteReplies.Bytes(item.Id), expires, item.Methods)[0];
+                if (InboxMethods.HasOtherMethod(item.Methods, known))
+                {
+                    throw InboxMethods.CreateRefusal();
+                }
+
+                if (repeats == 0)
                 {
                     SqliteMailboxes.Add(session, item.Messages);
                     stored.Add(item.Id);
@@ -53,8 +60,8 @@ internal sealed class SqliteInbox(SqliteSession writer, SqliteSession reader, Fu
 
     /// <inheritdoc/>
     public Task<InboxRow?> FindAsync(Guid id) => reader.RunAsync(session => session.First(
-        "select expires, repeats from mesh_inbox where id = $0",
-        row => new InboxRow(DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(0)), row.GetInt64(1)),
+        "select expires, repeats, methods from mesh_inbox where id = $0",
+        row => new InboxRow(DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(0)), row.GetInt64(1), row.IsDBNull(2) ? null : row.GetString(2)),
         SqliteReplies.Bytes(id)));
 
     /// <inheritdoc/>

@@ -94,6 +94,10 @@ internal static class SqliteSchema
         drop table mesh_reply_0;
         drop table mesh_reply_1;
         drop table mesh_reply_2;
+
+        create table if not exists mesh_inbox (                 -- as the releases since 1.5 have created it
+          id blob primary key, expires integer not null, repeats integer not null default 0) without rowid;
+        alter table mesh_inbox add column methods text;         -- null for the IDs of Mesh 1.x
         """,
     ];
 }

@@ -68,6 +68,25 @@ public sealed class TransactionScopeTests(SharedPostgres postgres) : IClassFixtu
         Assert.Equal(2, await app.QueryAsync(CountOrders));
     }
 
+    [PostgresFact]
+    public async Task Send_KnownMessageIdWithAnotherMethod_IsRejectedAndAbortsTheScope()
+    {
+        await using var app = await StartAsync();
+        await SendAsync(app, "a", "first", new() { MessageId = "id" });
+
+        using (BeginScope())
+        {
+            await SaveOrderAsync(app);
+            var send = GetMesh(app).SendAsync(messages => messages.To<IJournal>("a").Send(journal => journal.Record(new("1"))), new() { MessageId = "id" });
+
+            Assert.Equal(Reason.RequestIdReused, (await Assert.ThrowsAsync<MeshException>(send.AsTask)).Reason);
+            Assert.Equal(TransactionStatus.Aborted, Transaction.Current!.TransactionInformation.Status);
+        }
+
+        await app.ExpectAsync("a", "first");
+        Assert.Equal(0, await app.QueryAsync(CountOrders));
+    }
+
     [PostgresTheory]
     [InlineData(true)]
     [InlineData(false)]

@@ -32,6 +32,21 @@ public sealed class WithoutNodeTests(SharedPostgres postgres) : IClassFixture<Sh
     }
 
     [PostgresFact]
+    public async Task Send_UnstartedHostReusesAMessageId_IsRejected()
+    {
+        var connection = await postgres.CreateDatabaseAsync();
+        await using var app = await ShopApp.StartAsync(connection);
+        using var host = CreateBuilder(connection).AddMesh(mesh => mesh.UsePostgresCluster(connection)).Build();
+        var mesh = host.Services.GetRequiredService<IMesh>();
+        await mesh.SendAsync(messages => Send(messages, "a"), new() { MessageId = "id" });
+
+        var send = mesh.SendAsync(messages => messages.To<IJournal>("a").Send(journal => journal.Record(new("1"))), new() { MessageId = "id" });
+
+        Assert.Equal(Reason.RequestIdReused, (await Assert.ThrowsAsync<MeshException>(send.AsTask)).Reason);
+        await app.ExpectAsync("a", "sent", sweeps: true);
+    }
+
+    [PostgresFact]
     public async Task Send_FromAProcessWithoutANode_PassesTheChecksOfANode()
     {
         var connection = await postgres.CreateDatabaseAsync();

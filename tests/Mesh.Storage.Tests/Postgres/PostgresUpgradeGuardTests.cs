@@ -141,6 +141,11 @@ public sealed class PostgresUpgradeGuardTests(PostgresServer server) : UpgradeGu
         return new Row(Beside);
     }
 
+    private protected override string CreateInboxOf1X(Guid id) => $"""
+        create table mesh_inbox (id uuid primary key, expires timestamptz not null, repeats bigint not null default 0);
+        insert into mesh_inbox values ('{id}', now() + interval '1 day');
+        """;
+
     private protected override string InsertReply(int slot, Guid id) => $"insert into mesh_reply values ('{id}', {slot}, {slot}, '')";
 
     private protected override IStateDatabase Connect(bool mustExist) => new PostgresStoreProvider(ConnectionString).CreateDatabase(mustExist);

@@ -56,6 +56,11 @@ public sealed class SqliteUpgradeGuardTests() : UpgradeGuardContract(new SqliteT
         return connection;
     }
 
+    private protected override string CreateInboxOf1X(Guid id) => $"""
+        create table mesh_inbox (id blob primary key, expires integer not null, repeats integer not null default 0) without rowid;
+        insert into mesh_inbox values (x'{Convert.ToHexString(SqliteReplies.Bytes(id)!)}', {long.MaxValue >> 20}, 0);
+        """;
+
     private protected override string InsertReply(int slot, Guid id) => $"insert into mesh_reply_{slot} values (x'{id:N}', {slot}, x'00')";
 
     private protected override IStateDatabase Connect(bool mustExist) => new SqliteStoreProvider(Directory).CreateDatabase(mustExist);

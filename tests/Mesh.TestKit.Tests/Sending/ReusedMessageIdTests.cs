@@ -1,0 +1,101 @@
+using Mesh.TestKit.Tests.Background;
+using Xunit.Abstractions;
+
+namespace Mesh.TestKit.Tests.Sending;
+
+/// <summary>Sends that use one <see cref="SendOptions.MessageId"/> for different methods.</summary>
+public sealed class ReusedMessageIdTests(ITestOutputHelper output) : ClusterTest(output)
+{
+    private static readonly SendOptions Order = new() { MessageId = "order-17" };
+
+    [MeshService("till")]
+    public interface ITill
+    {
+        ValueTask Pay(int cents);
+
+        ValueTask Refund(int cents);
+
+        /// <summary>Sends a refund from a service's method.</summary>
+        ValueTask<Reason> Forward();
+    }
+
+    [MeshService("till")]
+    public interface IRenamedTill
+    {
+        [MeshMethod("deposit", "pay")]
+        ValueTask Deposit(int cents);
+    }
+
+    [Fact]
+    public async Task Send_KnownIdWithAnotherMethod_IsRejectedOnEachPath()
+    {
+        await using var cluster = await StartPaidAsync();
+        Action<IOutgoingMessages>[] refunds =
+        [
+            messages => messages.To<ITill>("a").Send(till => till.Refund(5)),
+            messages => messages.To<ITill>("a").SendAfter(TimeSpan.FromHours(1), till => till.Refund(5)),
+            messages => messages.To<ITill>("a").CancelMessage("refund"),
+            messages => messages.Job<ITill>("a").Enqueue(till => till.Refund(5)),
+        ];
+
+        foreach (var refund in refunds)
+        {
+            var error = await Assert.ThrowsAsync<MeshException>(() => cluster.SendAsync(refund, Order).AsTask());
+            Assert.Equal((Outcome.Rejected, Reason.RequestIdReused), (error.Outcome, error.Reason));
+        }
+
+        Assert.Equal(Reason.RequestIdReused, await cluster.Get<ITill>("b").Forward());
+        await cluster.WaitUntilIdleAsync();
+        Assert.Equal(["pay 5"], Work.Started);
+    }
+
+    [Fact]
+    public async Task Send_KnownIdWithOtherArgumentsOrARenamedMethod_IsADuplicate()
+    {
+        await using var cluster = await StartPaidAsync();
+
+        await cluster.SendAsync(messages => messages.To<ITill>("a").Send(till => till.Pay(6)), Order);
+        await cluster.SendAsync(messages => messages.To<IRenamedTill>("a").Send(till => till.Deposit(7)), Order);
+        await cluster.WaitUntilIdleAsync();
+
+        Assert.Equal(["pay 5"], Work.Started);
+    }
+
+    [Fact]
+    public async Task Send_KnownIdToAnotherKeyOrAsAJob_IsDelivered()
+    {
+        await using var cluster = await StartPaidAsync();
+
+        await cluster.SendAsync(messages => messages.To<ITill>("b").Send(till => till.Refund(1)), Order);
+        await cluster.SendAsync(messages => messages.Enqueue<ITill>(till => till.Refund(2)), Order);
+        await cluster.WaitUntilIdleAsync();
+
+        Assert.Equal(["pay 5", "refund 1", "refund 2"], Work.Started.Order(StringComparer.Ordinal));
+    }
+
+    private async Task<MeshTestCluster> StartPaidAsync()
+    {
+        var cluster = await StartAsync(mesh => mesh.AddService<ITill, Till>());
+        await cluster.SendAsync(messages => messages.To<ITill>("a").Send(till => till.Pay(5)), Order);
+        return cluster;
+    }
+
+    private sealed class Till(JobWork work, IMesh mesh) : ITill
+    {
+        public ValueTask Pay(int cents) => Record($"pay {cents}");
+
+        public ValueTask Refund(int cents) => Record($"refund {cents}");
+
+        public async ValueTask<Reason> Forward()
+        {
+            var send = mesh.SendAsync(messages => messages.To<ITill>("a").Send(till => till.Refund(5)), Order);
+            return (await Assert.ThrowsAsync<MeshException>(send.AsTask)).Reason;
+        }
+
+        private ValueTask Record(string call)
+        {
+            work.Started.Enqueue(call);
+            return default;
+        }
+    }
+}

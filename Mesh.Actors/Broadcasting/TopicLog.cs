@@ -35,13 +35,6 @@ internal static partial class TopicLog
     public static partial void ListenerCutOff(this ILogger log, string topic);
 
     [LoggerMessage(
-        2334,
-        LogLevel.Warning,
-        "Events are dropped: '{Service}' has no method for the events of '{Topic}' on any node. If the event type was renamed, restore "
-        + "the topic's name with [MeshTopic]")]
-    public static partial void EventsNotTaken(this ILogger log, string service, string topic);
-
-    [LoggerMessage(
         2335,
         LogLevel.Warning,
         "Event delivery failed: {Method} of '{Service}' failed for key '{Key}', and is retried in {Pause}. Later events for the key wait. "

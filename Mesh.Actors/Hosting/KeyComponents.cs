@@ -37,7 +37,7 @@ internal static class KeyComponents
         services.AddSingleton(CreateAuthority);
         services.AddSingleton(provider => new StorePeers(GetConnection(provider), GetNode(provider), bindView(provider)));
         services.AddSingleton(provider => new ServiceVersions(GetNode(provider), bindView(provider)));
-        services.AddSingleton(provider => new MailboxLimits(GetNode(provider).RequestClock));
+        services.AddSingleton(CreateMailboxLimits);
         services.AddSingleton<MessageReceivers>();
         services.AddSingleton(provider => CreateBudget(provider, bindView(provider)));
         services.AddSingleton<SharedConnections>();
@@ -82,6 +82,12 @@ internal static class KeyComponents
     private static IStateAuthority CreateAuthority(IServiceProvider provider) => provider.GetRequiredService<KeySettings>().TrustsLease
         ? new LeaseAuthority(GetConnection(provider))
         : new DatabaseAuthority(GetConnection(provider), provider.GetRequiredService<StoreHealth>(), GetNode(provider));
+
+    private static MailboxLimits CreateMailboxLimits(IServiceProvider provider)
+    {
+        var subscribers = provider.GetRequiredService<SubscriberDirectory>();
+        return new(GetNode(provider).RequestClock) { IsUnlimited = service => subscribers.Waiting.Any(entry => entry.Service == service) };
+    }
 
     private static ConnectionBudget CreateBudget(IServiceProvider provider, Func<MeshView> getView)
     {

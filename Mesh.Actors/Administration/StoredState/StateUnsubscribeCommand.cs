@@ -8,14 +8,14 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Administration;
 
-/// <summary><c>state unsubscribe</c>: ends the subscriptions of a service that is gone for good.</summary>
+/// <summary><c>state unsubscribe</c>: ends the subscriptions of a service whose method for a topic is gone for good.</summary>
 internal static class StateUnsubscribeCommand
 {
     private static readonly TimeSpan StoreTime = TimeSpan.FromSeconds(10);
 
     public static CommandDefinition Definition { get; } = new(
         "unsubscribe",
-        "Stops storing a topic's events for a service that no node offers. The subscription resumes if a node offers the service again.",
+        "Drops a topic's events for a service that has no method for them on any node. The subscription resumes if the method returns.",
         [
             ArgumentDefinition.Positional("topic", "the name of the topic"),
             StoreAccess.Service("the name of the service"),
@@ -35,7 +35,7 @@ internal static class StateUnsubscribeCommand
 
         StoreAccess.GetStore(context);
         if (Subscription.FromView(context.Services.GetRequiredService<IMeshState>().View)
-            .Any(one => one with { ByRequest = false } == gone))
+            .Any(one => one.ToMethod() == gone))
         {
             throw new CommandFailedException(
                 $"Cannot unsubscribe: a node still offers '{gone.Service}' with a method for '{gone.Topic}'. "
@@ -45,7 +45,7 @@ internal static class StateUnsubscribeCommand
         if (!context.Arguments.Has("yes"))
         {
             throw new CommandFailedException(
-                $"'{gone.Service}' would never receive the events of '{gone.Topic}' that are published from now on. "
+                $"'{gone.Service}' would never receive the events of '{gone.Topic}' that wait for it, or that are published from now on. "
                 + "Repeat the command with --yes to confirm.");
         }
 
@@ -62,6 +62,7 @@ internal static class StateUnsubscribeCommand
 
         yield return new(
             new JsonObject { ["topic"] = gone.Topic, ["service"] = gone.Service },
-            [Output.LineOf($"Within a few seconds, all nodes stop storing events of '{gone.Topic}' for '{gone.Service}'.")]);
+            [Output.LineOf($"Within a few seconds, all nodes stop storing events of '{gone.Topic}' for '{gone.Service}'. "
+                + "The nodes of that service drop the waiting events at their next attempt.")]);
     }
 }

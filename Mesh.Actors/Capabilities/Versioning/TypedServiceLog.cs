@@ -40,7 +40,8 @@ internal static partial class TypedServiceLog
         2365,
         LogLevel.Warning,
         "Stored subscriptions receive no events: keys of '{Service}' subscribed to '{Topic}', but no node has a method of that service "
-        + "for that topic. If the event type was renamed, restore the topic's name with [MeshTopic]")]
+        + "for that topic. If the event type was renamed, restore the topic's name with [MeshTopic]. If the method was removed on "
+        + "purpose, run \"pbm state unsubscribe\". Until then, the events wait in the store")]
     public static partial void SubscriptionsUnused(this ILogger log, string service, string topic);
 
     [LoggerMessage(

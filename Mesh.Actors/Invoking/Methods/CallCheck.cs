@@ -79,7 +79,8 @@ internal sealed class CallCheck(ServiceClass service, ContextTypes contextTypes,
         }
 
         var remedy = EventMethod.TopicOf(name) is { } topic
-            ? $"If the event type was renamed, restore its topic with [MeshTopic(\"{topic}\")]."
+            ? $"If the event type was renamed, restore its topic with [MeshTopic(\"{topic}\")]. If the method was removed on purpose, "
+                + $"run \"pbm state unsubscribe {topic} {Contract.Name}\"."
             : $"If the method was renamed, keep its old name with [MeshMethod(\"new-name\", \"{name}\")].";
         return Postpone(CreateUnknownMethodReply($"{detail} {remedy}").Detail!);
     }

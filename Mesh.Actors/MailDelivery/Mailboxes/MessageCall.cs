@@ -59,12 +59,9 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         }
 
         var topic = EventMethod.TopicOf(stored.Method);
-        if (topic is not null
-            && context.Service.Class?.Contract.FindOn(topic) is null
-            && !subscribers.MayHandle(topic, key.Service))
+        if (topic is not null && context.Service.Class?.Contract.FindOn(topic) is null && subscribers.IsRetired(topic, key.Service))
         {
-            context.Log.Of($"{key.Service} {message.Method}").EventsNotTaken(key.Service, topic);
-            return null; // no version of the service handles the topic, so the event is dropped
+            return null; // an operator has unsubscribed the service, so the event is dropped
         }
 
         if (final is not null && changes.State.ReadError is { } readError)

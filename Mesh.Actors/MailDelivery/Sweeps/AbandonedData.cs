@@ -54,7 +54,7 @@ internal sealed class AbandonedData(StoreConnection connection, SubscriberDirect
             [.. withKeys.Where(service => service is not (TopicKey.Service or PauseRow.Service)).Union(withWork).Except(offered)];
         var hasRemovedSchedules = abandoned.Remove(ScheduledRuns.Service);
         ReportServices(abandoned, withWork);
-        ReportSubscriptions([.. subscriptions.Where(IsUnused)]);
+        ReportSubscriptions([.. subscriptions.Where(IsUnused), .. subscribers.Waiting]);
         await _removedSchedules.CheckAsync(hasRemovedSchedules).ConfigureAwait(false);
     }
 

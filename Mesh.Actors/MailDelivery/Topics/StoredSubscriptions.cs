@@ -20,6 +20,9 @@ internal sealed record StoredSubscriptions(ImmutableHashSet<Subscription> ByCont
 {
     public static StoredSubscriptions None { get; } = new([], []);
 
+    /// <summary>The topics and services whose keys have subscribed, and have got events while no node had the method: <c>"waiting"</c>.</summary>
+    public ImmutableHashSet<Subscription> Waiting { get; init; } = [];
+
     /// <summary>
     /// The key that stores the subscriptions. No node serves this key, because it is not a topic's key. A node claims the key before
     /// changing it.
@@ -53,19 +56,26 @@ internal sealed record StoredSubscriptions(ImmutableHashSet<Subscription> ByCont
     }
 
     /// <summary>Adds the subscriptions of a running node.</summary>
-    public StoredSubscriptions With(ImmutableArray<Subscription> ownSubscriptions) => new(
-        ByContract.Union(ownSubscriptions.Where(entry => !entry.ByRequest)),
-        Retired.Except(ownSubscriptions.Select(entry => entry with { ByRequest = false })));
+    public StoredSubscriptions With(ImmutableArray<Subscription> ownSubscriptions) => this with
+    {
+        ByContract = ByContract.Union(ownSubscriptions.Where(entry => !entry.ByRequest)),
+        Retired = Retired.Except(ownSubscriptions.Select(entry => entry.ToMethod())),
+    };
 
     /// <summary>Ends all subscriptions of a service to a topic.</summary>
     public StoredSubscriptions Retire(Subscription retired) =>
-        new(ByContract.Except(ByContract.Where(entry => entry with { AllKeysTo = null } == retired)), Retired.Add(retired));
+        new(ByContract.Except(ByContract.Where(entry => entry.ToMethod() == retired)), Retired.Add(retired)) { Waiting = Waiting.Remove(retired) };
 
-    private static StoredSubscriptions Read(byte[]? json) => json is not null && JsonNode.Parse(json) is JsonObject stored
-        ? new(
-            ParseSet(stored["byContract"], length: 2).Union(ParseSet(stored["allKeys"], length: 3)),
-            ParseSet(stored["retired"], length: 2))
-        : None;
+    private static StoredSubscriptions Read(byte[]? json)
+    {
+        if (json is null || JsonNode.Parse(json) is not JsonObject stored)
+        {
+            return None;
+        }
+
+        var byContract = ParseSet(stored["byContract"], length: 2).Union(ParseSet(stored["allKeys"], length: 3));
+        return new(byContract, ParseSet(stored["retired"], length: 2)) { Waiting = ParseSet(stored["waiting"], length: 2) };
+    }
 
     /// <summary>
     /// Parses subscriptions, and skips invalid entries: operators can edit stored state, and nodes store their own subscriptions again.
@@ -94,6 +104,11 @@ internal sealed record StoredSubscriptions(ImmutableHashSet<Subscription> ByCont
         if (ToJsonArray(ByContract.Where(entry => entry.AllKeysTo is not null)) is { Count: > 0 } allKeys)
         {
             json["allKeys"] = allKeys;
+        }
+
+        if (!Waiting.IsEmpty)
+        {
+            json["waiting"] = ToJsonArray(Waiting);
         }
 
         return Encoding.UTF8.GetBytes(json.ToJsonString());

@@ -18,19 +18,23 @@ namespace Mesh.MailDelivery;
 internal sealed class SubscriberDirectory(StoreConnection connection, StoreHealth health, TimeProvider clock, Func<MeshView> getView)
 {
     /// <summary>
-    /// How long a subscription remains after its last node has left, while other nodes offer its service. The node that left may be
-    /// replaced.
+    /// How long a subscription remains after its last node has left, while other nodes subscribe the service to the topic in another way.
+    /// The node that left may be replaced. A subscription without any method remains until an operator ends it.
     /// </summary>
-    public static readonly TimeSpan SubscriptionLifetime = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan SubscriptionLifetime = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<Subscription, TimeSpan> _seenAt = new();
+    private ImmutableHashSet<Subscription> _foundWaiting = [];
     private StoredSubscriptions _stored = StoredSubscriptions.None;
     private volatile Snapshot? _snapshot;
 
     /// <summary>All subscriptions of services: the members' subscriptions and the stored subscriptions.</summary>
     public ImmutableHashSet<Subscription> All => Current.All;
+
+    /// <summary>The topics and services whose events wait, because no node has the method.</summary>
+    public IEnumerable<Subscription> Waiting => Current.Waiting.Union(Volatile.Read(ref _foundWaiting));
 
     private StoredSubscriptions Stored => Volatile.Read(ref _stored);
 
@@ -50,16 +54,14 @@ internal sealed class SubscriberDirectory(StoreConnection connection, StoreHealt
         [.. Current.ByContract.GetValueOrDefault(topic, [])
             .Select(entry => new DurableKey(entry.Service, entry.AllKeysTo ?? key)).Distinct()];
 
-    /// <summary>
-    /// Whether some node of a service may have a method for a topic's events. Returns false once this node has not seen the subscription
-    /// for <see cref="SubscriptionLifetime"/>.
-    /// </summary>
-    public bool MayHandle(string topic, string service)
+    /// <summary>Notes that an event is stored for a service. If no node has the method, all nodes learn that the events wait.</summary>
+    public void OnEventStored(string topic, string service)
     {
-        Subscription[] both = [new(topic, service), new(topic, service, ByRequest: true)];
-        return both.Any(All.Contains)
-            || Current.ByContract.GetValueOrDefault(topic, []).Any(entry => entry.Service == service)
-            || both.Count(HasEnded) < both.Length; // Count checks both, which starts both lifetimes
+        var (method, current) = (new Subscription(topic, service), Current);
+        if (!current.Methods.Contains(method) && !current.Waiting.Contains(method))
+        {
+            ImmutableInterlocked.Update(ref _foundWaiting, static (found, method) => found.Add(method), method);
+        }
     }
 
     /// <summary>Stores this node's subscriptions and reads the subscriptions of other nodes, and then repeats that periodically.</summary>
@@ -103,18 +105,18 @@ internal sealed class SubscriberDirectory(StoreConnection connection, StoreHealt
         try
         {
             cancellationToken.ThrowIfCancellationRequested();
+            var found = Volatile.Read(ref _foundWaiting);
             StoredSubscriptions before, refreshed;
             do
             {
                 before = Stored;
-                _snapshot = CreateSnapshot(getView(), before);
+                var methods = (_snapshot = CreateSnapshot(getView(), before)).Methods;
                 refreshed = await StoredSubscriptions.ChangeAsync(
-                    connection.Store,
-                    stored => (stored with { ByContract = stored.ByContract.Except(stored.ByContract.Where(HasEnded)) }).With(own),
-                    cancellationToken).ConfigureAwait(false);
+                    connection.Store, stored => Review(stored, methods, found).With(own), cancellationToken).ConfigureAwait(false);
             }
             while (!ReferenceEquals(Interlocked.CompareExchange(ref _stored, refreshed, before), before)); // it may predate an unsubscription
 
+            ImmutableInterlocked.Update(ref _foundWaiting, all => all.Except(found));
             return true;
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
@@ -128,22 +130,30 @@ internal sealed class SubscriberDirectory(StoreConnection connection, StoreHealt
         }
     }
 
+    /// <summary>Ends the subscriptions that their methods have replaced, and updates the waiting subscriptions.</summary>
+    private StoredSubscriptions Review(StoredSubscriptions stored, ImmutableHashSet<Subscription> methods, ImmutableHashSet<Subscription> found) =>
+        stored with
+        {
+            ByContract = stored.ByContract.Except(stored.ByContract.Where(entry => methods.Contains(entry.ToMethod()) && HasEnded(entry))),
+            Waiting = stored.Waiting.Union(found).Except(methods).Except(stored.Retired),
+        };
+
     private bool HasEnded(Subscription entry) =>
         clock.Monotonic() - _seenAt.GetOrAdd(entry, clock.Monotonic()) >= SubscriptionLifetime;
 
     private Snapshot CreateSnapshot(MeshView members, StoredSubscriptions stored)
     {
         var present = Subscription.FromView(members).ToImmutableHashSet();
-
-        // A service without nodes keeps its subscriptions, because it may still need them when it returns.
-        var withoutNodes = stored.ByContract.Where(entry => !members.Members.Any(member => member.Services.Contains(entry.Service)));
-        foreach (var entry in present.Concat(withoutNodes).Concat(_snapshot is { } before ? Subscription.FromView(before.View) : []))
+        var methods = present.Select(entry => entry.ToMethod()).ToImmutableHashSet();
+        var withoutMethod = stored.ByContract.Where(entry => !methods.Contains(entry.ToMethod())).ToArray();
+        foreach (var entry in present.Concat(withoutMethod).Concat(_snapshot is { } before ? Subscription.FromView(before.View) : []))
         {
             _seenAt[entry] = clock.Monotonic();
         }
 
         var all = present.Union(stored.ByContract);
-        return new(members, stored, all, all.Where(entry => !entry.ByRequest).GroupBy(entry => entry.Topic)
+        var waiting = stored.Waiting.Except(methods).Union(withoutMethod.Select(entry => entry.ToMethod()));
+        return new(members, stored, all, methods, waiting, all.Where(entry => !entry.ByRequest).GroupBy(entry => entry.Topic)
             .ToImmutableDictionary(
                 topic => topic.Key, topic => topic.OrderBy(entry => entry.ToRole(), StringComparer.Ordinal).ToImmutableArray()));
     }
@@ -152,5 +162,7 @@ internal sealed class SubscriberDirectory(StoreConnection connection, StoreHealt
         MeshView View,
         StoredSubscriptions Stored,
         ImmutableHashSet<Subscription> All,
+        ImmutableHashSet<Subscription> Methods,
+        ImmutableHashSet<Subscription> Waiting,
         ImmutableDictionary<string, ImmutableArray<Subscription>> ByContract);
 }

@@ -35,6 +35,9 @@ internal readonly record struct Subscription(string Topic, string Service, bool 
     public static IEnumerable<Subscription> FromView(MeshView view) =>
         GetRoles(view, NodeRoles.AllEventsPrefix).Concat(GetRoles(view, NodeRoles.EventsPrefix)).Select(ParseRole).OfType<Subscription>();
 
+    /// <summary>Returns only the topic and the service, which all subscriptions of one method share.</summary>
+    public Subscription ToMethod() => new(Topic, Service);
+
     public string ToRole() => AllKeysTo is null
         ? $"{NodeRoles.EventsPrefix}{Topic}:{Service}{(ByRequest ? $":{ByRequestMark}" : "")}"
         : $"{NodeRoles.AllEventsPrefix}{Topic}:{Service}:{AllKeysTo}";

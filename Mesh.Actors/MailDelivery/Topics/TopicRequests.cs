@@ -249,20 +249,19 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, No
             .Where(subscriber => !byContract.Contains(subscriber));
         var receivers = (key.Page.Length == 0 ? byContract : []).Concat(byRequest)
             .GroupBy(subscriber => subscriber.Service)
-            .Where(service => ReceivesEvents(key.Topic, service.Key))
-            .SelectMany(service => service);
+            .Where(service => !topics.Subscribers.IsRetired(key.Topic, service.Key));
         var call = new StoredCall(EventMethod.NameOf(key.Topic), message.ToJson()) { Context = origin.Context, Checks = origin.Checks };
         var (method, body) = call.ToStored();
-        sent.AddRange(receivers.Select(subscriber => new OutgoingMessage(subscriber, method, body)));
-        sent.AddRange(state.NextPages().Select(digit => (call with { Method = TopicMessage.Forward }).ToMessage(key.Next(digit).ToDurable())));
-    }
+        foreach (var service in receivers)
+        {
+            sent.AddRange(service.Select(subscriber => new OutgoingMessage(subscriber, method, body)));
+            if (isDurable)
+            {
+                topics.Subscribers.OnEventStored(key.Topic, service.Key);
+            }
+        }
 
-    /// <summary>Whether events are sent to a service: not if an operator has unsubscribed it, or if it has no mailboxes.</summary>
-    private bool ReceivesEvents(string topic, string service)
-    {
-        var subscribers = topics.Subscribers;
-        return !subscribers.IsRetired(topic, service)
-            && (!isDurable || outbox.ValidateReceiver(service) is null || subscribers.MayHandle(topic, service));
+        sent.AddRange(state.NextPages().Select(digit => (call with { Method = TopicMessage.Forward }).ToMessage(key.Next(digit).ToDurable())));
     }
 
     private void Announce(in TopicKey key, long since, LiveEvent live)

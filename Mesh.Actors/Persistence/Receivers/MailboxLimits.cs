@@ -31,6 +31,12 @@ internal sealed class MailboxLimits(TimeProvider clock)
     private readonly ConcurrentDictionary<DurableKey, MailboxCount> _crowded = new();
     private long _sent;
 
+    /// <summary>
+    /// Whether the mailboxes of a service have no limit, because they hold events that no node can deliver. Those events would otherwise
+    /// block their topics, and so the publishers and all other subscribers.
+    /// </summary>
+    public Func<string, bool> IsUnlimited { get; init; } = static _ => false;
+
     /// <summary>Returns an error if a receiver's mailbox is full; otherwise null.</summary>
     /// <param name="store">The store that holds the mailboxes.</param>
     /// <param name="receivers">The receiver of each message.</param>
@@ -91,7 +97,7 @@ internal sealed class MailboxLimits(TimeProvider clock)
             }
 
             var isSampled = IsSampled(Interlocked.Increment(ref _sent));
-            if ((isSampled || _crowded.ContainsKey(receiver)) && (selected ??= []).Add(receiver))
+            if ((isSampled || _crowded.ContainsKey(receiver)) && !IsUnlimited(receiver.Service) && (selected ??= []).Add(receiver))
             {
                 yield return receiver;
             }

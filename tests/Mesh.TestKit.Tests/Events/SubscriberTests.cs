@@ -161,31 +161,6 @@ public sealed class SubscriberTests(ITestOutputHelper output) : NewspaperTests(o
     }
 
     [Fact]
-    public async Task EventsForAMethodThatIsGoneWaitForItTenMinutesAndNoLonger()
-    {
-        Action<MeshBuilder> services = AddAll;
-        await using var cluster = await StartAsync(isStored: true, nodes: 1, mesh => services(mesh));
-        await cluster.Get<IReader>("anna").Follow("times");
-        await SentAsync(cluster);
-        await cluster.StopNode("node1");
-        services = mesh =>
-            mesh.AddService<IPaper, PaperService>().AddService<IArchive, ArchiveService>().AddService<IIdleReader, IdleReader>();
-        await cluster.StartNode("node1");
-
-        await cluster.Get<IPaper>("times").Print("one");
-
-        var began = Clock.GetUtcNow();
-        await UntilAsync(() => Task.FromResult(cluster.Database.Tables.AllMail.Any(one => one.Mail.IsParked)));
-        await UntilAsync(() =>
-        {
-            Clock.Advance(TimeSpan.FromMinutes(1));
-            return Task.FromResult(!cluster.Database.Tables.AllMail.Any());
-        });
-        Assert.True(Clock.GetUtcNow() - began >= TimeSpan.FromMinutes(9), $"it was dropped after {Clock.GetUtcNow() - began}");
-        Assert.Contains(Log, line => line.Contains("'reader' has no method for the events of 'article-printed'", StringComparison.Ordinal));
-    }
-
-    [Fact]
     public async Task WhatCannotBePublishedFailsItsRequestAndSaysWhy()
     {
         await using var cluster = await StartAsync(isStored: true, nodes: 1);
@@ -239,20 +214,5 @@ public sealed class SubscriberTests(ITestOutputHelper output) : NewspaperTests(o
     public sealed class EmptyArchive : IEmptyArchive
     {
         public ValueTask Rest() => default;
-    }
-
-    [MeshService("reader")]
-    public interface IIdleReader
-    {
-        ValueTask Rest();
-    }
-
-    public sealed class IdleReader(IState<Shelf> state) : IIdleReader
-    {
-        public ValueTask Rest()
-        {
-            state.Clear();
-            return default;
-        }
     }
 }

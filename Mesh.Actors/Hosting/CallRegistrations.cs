@@ -37,19 +37,8 @@ internal sealed class CallRegistrations
     public static TFilter CreateFilter<TFilter>(IServiceProvider provider, string scope, string key)
         where TFilter : class
     {
-        var registrations = provider.GetRequiredService<ServiceRegistrations>();
-        var scoped = typeof(TFilter).GetConstructors()
-            .SelectMany(constructor => constructor.GetParameters().Select(parameter => parameter.ParameterType))
-            .Prepend(typeof(TFilter))
-            .FirstOrDefault(type => registrations.Find(type)?.Lifetime == ServiceLifetime.Scoped);
-        if (scoped is not null)
-        {
-            throw new InvalidOperationException(
-                $"One instance of {TypeNames.Of(typeof(TFilter))} handles all calls, but {TypeNames.Of(scoped)} is scoped. In a filter, "
-                + $"resolve scoped services from {scope}, and read the key from {key}.");
-        }
-
-        SharedScopeCheck.Run(typeof(TFilter), $"In a filter, resolve the service from {scope}.", provider);
+        var remedy = $"In a filter, resolve scoped services from {scope}, and read the key from {key}.";
+        SharedScopeCheck.Run(typeof(TFilter), remedy, provider);
         return ActivatorUtilities.GetServiceOrCreateInstance<TFilter>(provider);
     }
 

@@ -1,20 +1,23 @@
 using System.Reflection;
 using System.Runtime.ExceptionServices;
+using Mesh.Capabilities;
 using Mesh.Invoking;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Mesh.Hosting;
 
 /// <summary>Decides at startup how the objects of a typed service are created, and checks that their dependencies can be resolved.</summary>
 /// <param name="service">The service.</param>
 /// <param name="provider">The root provider.</param>
-/// <param name="warnings">Reports registrations that can't be used.</param>
-internal sealed class DependencyCheck(ServiceClass service, IServiceProvider provider, StartupWarnings warnings)
+/// <param name="log">The node's log.</param>
+internal sealed class DependencyCheck(ServiceClass service, IServiceProvider provider, ILogger log)
 {
     private string Name => service.Contract.Name;
 
     /// <summary>Returns the type under which the service is resolved from the container; null if Mesh calls its constructor.</summary>
+    /// <exception cref="UnusableRegistrationException">The container has a registration of the service that Mesh cannot use.</exception>
     /// <exception cref="Exception">Whatever the container or a dependency throws.</exception>
     public async Task<Type?> RunAsync()
     {
@@ -43,7 +46,7 @@ internal sealed class DependencyCheck(ServiceClass service, IServiceProvider pro
 
                 if (type == service.Type && registrations.Find(service.Contract.Type) is { } unused)
                 {
-                    await ReportIfOtherClassAsync(unused).ConfigureAwait(false);
+                    await CheckOtherClassAsync(unused).ConfigureAwait(false);
                 }
 
                 return type;
@@ -79,7 +82,7 @@ internal sealed class DependencyCheck(ServiceClass service, IServiceProvider pro
         var implementation = GetImplementation(registration);
         if (implementation is not null && !implementation.IsAssignableTo(service.Type))
         {
-            ReportIfOtherClass(implementation);
+            CheckOtherClass(implementation);
             return false;
         }
 
@@ -93,53 +96,74 @@ internal sealed class DependencyCheck(ServiceClass service, IServiceProvider pro
         var capturesRequest = isSingleton && !service.RequestTypes.IsEmpty;
         if (isTheService && capturesRequest)
         {
-            return RejectSingleton(type);
+            throw RefuseSingleton(type);
         }
 
         var trial = await TryResolveAsync(scope => scope.GetRequiredService(type)).ConfigureAwait(false);
         if (trial.Exception is null)
         {
-            ReportIfOtherClass(trial.Resolved);
-            return trial.Resolved!.IsAssignableTo(service.Type) && (!capturesRequest || RejectSingleton(type));
+            CheckOtherClass(trial.Resolved);
+            var isUsable = trial.Resolved!.IsAssignableTo(service.Type);
+            return isUsable && capturesRequest ? throw RefuseSingleton(type) : isUsable;
         }
 
         if (isTheService && trial.IsPlaceholderUsed)
         {
-            warnings.OnCheckSkipped(Name, type, trial.Exception);
+            LogSkipped(type, trial.Exception);
             return true;
         }
 
-        var remedy = isTheService
-            ? "Correct or remove the registration."
-            : $"If the registration is meant to create the service, register {TypeNames.Of(service.Type)} itself.";
-        var why = $"resolving it at startup threw {trial.Exception.GetType().Name}: {trial.Exception.Message} {remedy}";
-        warnings.OnRegistrationIgnored(Name, type, why, raisesAlarm: isTheService);
+        if (isTheService)
+        {
+            throw new UnusableRegistrationException(type, trial.Exception);
+        }
+
+        log.RegistrationIgnored(
+            Name,
+            TypeNames.Of(type),
+            $"resolving it at startup threw {trial.Exception.GetType().Name}: {trial.Exception.Message} If the registration is meant to "
+            + $"create the service, register {TypeNames.Of(service.Type)} itself.");
         return false;
     }
 
-    private async Task ReportIfOtherClassAsync(ServiceDescriptor registration) => ReportIfOtherClass(
+    private async Task CheckOtherClassAsync(ServiceDescriptor registration) => CheckOtherClass(
         GetImplementation(registration)
         ?? (await TryResolveAsync(scope => scope.GetRequiredService(registration.ServiceType)).ConfigureAwait(false)).Resolved);
 
-    /// <summary>Raises no alarm, because the application may use the other class elsewhere, for example to wrap a client proxy.</summary>
-    private void ReportIfOtherClass(Type? resolved)
+    /// <summary>Refuses a decorator of the service. The application may use any other class elsewhere, for example to wrap a client proxy.</summary>
+    private void CheckOtherClass(Type? resolved)
     {
-        if (resolved is not null && !resolved.IsAssignableTo(service.Type) && !resolved.IsAssignableTo(typeof(ContractProxy)))
+        if (resolved is null || resolved.IsAssignableTo(service.Type) || resolved.IsAssignableTo(typeof(ContractProxy)))
         {
-            var why = $"it returns {TypeNames.Of(resolved)}, but calls through Mesh always run on {TypeNames.Of(service.Type)}. "
-                + "A decorator does not run for them. To run code around each call, add an incoming filter. If only your own code "
-                + "resolves the registration, no action is needed.";
-            warnings.OnRegistrationIgnored(Name, service.Contract.Type, why, raisesAlarm: false);
+            return;
         }
+
+        var why = $"it returns {TypeNames.Of(resolved)}, but calls through Mesh always run on {TypeNames.Of(service.Type)}. "
+            + "To run code around each call, add an incoming filter.";
+        if (DecoratesService(resolved))
+        {
+            throw new UnusableRegistrationException(
+                service.Contract.Type, $"{why} If only your own code uses the decorator, register it under its own type.");
+        }
+
+        log.RegistrationIgnored(Name, TypeNames.Of(service.Contract.Type), $"{why} If only your own code resolves the registration, no action is needed.");
     }
 
-    private bool RejectSingleton(Type registered)
+    /// <summary>Whether a class takes the service's class, or takes the contract while the container has the class ready to be wrapped.</summary>
+    private bool DecoratesService(Type other)
     {
-        var why = $"it is a singleton, but {TypeNames.Of(service.Type)} needs the {TypeNames.Of(service.RequestTypes[0])} of each request. "
-            + "Register it as scoped, or remove the registration.";
-        warnings.OnRegistrationIgnored(Name, registered, why);
-        return false;
+        Type[] taken = [.. other.GetConstructors().SelectMany(constructor => constructor.GetParameters()).Select(parameter => parameter.ParameterType)];
+        return taken.Contains(service.Type)
+            || (taken.Contains(service.Contract.Type) && provider.GetRequiredService<ServiceRegistrations>().HasInnerRegistration(service.Type));
     }
+
+    private UnusableRegistrationException RefuseSingleton(Type registered) => new(
+        registered,
+        $"it is a singleton, but {TypeNames.Of(service.Type)} needs the {TypeNames.Of(service.RequestTypes[0])} of each request. "
+        + "Register it as scoped, or remove the registration.");
+
+    private void LogSkipped(Type dependency, Exception exception) =>
+        log.DependencyNotChecked(TypeNames.Of(dependency), Name, StartupRequest.Key, $"{exception.GetType().Name}: {exception.Message}");
 
     private async Task CheckAsync(ParameterInfo parameter)
     {
@@ -162,7 +186,7 @@ internal sealed class DependencyCheck(ServiceClass service, IServiceProvider pro
             ExceptionDispatchInfo.Throw(trial.Exception);
         }
 
-        warnings.OnCheckSkipped(Name, type, trial.Exception);
+        LogSkipped(type, trial.Exception);
     }
 
     /// <summary>Uses a new scope each time, so that a placeholder in one dependency does not excuse the failure of another.</summary>

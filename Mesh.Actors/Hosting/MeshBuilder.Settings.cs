@@ -79,8 +79,8 @@ public sealed partial class MeshBuilder
     /// <remarks>
     /// <para>
     /// You need not register the class in the container. If you do, for example with <c>AddHttpClient</c>, Mesh resolves it for each
-    /// request. A singleton is shared, if the class takes nothing from the request. Mesh ignores a registration that it cannot use, and
-    /// a decorator of the contract, and logs event 2369. To run code around each call, use a filter.
+    /// request. A singleton is shared, if the class takes nothing from the request. Startup fails for a registration of the class that
+    /// Mesh cannot use, and for a decorator of the class. To run code around each call, use a filter.
     /// </para>
     /// <para>
     /// Mesh finds the service's features by reading the constructors of the service and its dependencies. It cannot see into factories,

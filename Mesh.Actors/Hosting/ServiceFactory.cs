@@ -7,6 +7,7 @@ using Mesh.KeyHandlers;
 using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Services;
+using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -18,7 +19,6 @@ namespace Mesh.Hosting;
 /// </summary>
 internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provider, ILogger log)
 {
-    private readonly StartupWarnings _warnings = new(runtime.Node);
     private readonly ServiceRegistrations _registrations = provider.GetRequiredService<ServiceRegistrations>();
     private volatile string _current = string.Empty;
 
@@ -37,6 +37,9 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
             WarnIfCommitsCannotBeShared(host.Definition);
             WarnIfRowsCannotBeRead(host.Definition);
             WarnIfNothingRollsBack(host.Definition);
+            WarnIfFailuresAreNotStored(host.Definition);
+            WarnIfTypeIsReplaced(host.Definition);
+            faults.AddRange(FindIgnoredCode(host.Definition).Select(why => $"Code of the service '{_current}' has no effect: {why}"));
             if (await TryAsync(host).ConfigureAwait(false) is { } fault)
             {
                 faults.Add($"Cannot create service {_current} from {ServiceClass.GetUserClass(host.Definition.Type!)}: "
@@ -44,8 +47,44 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
             }
         }
 
-        _warnings.Check(runtime.Options, provider.GetRequiredService<TypedServiceSet>(), provider.GetRequiredService<Deployment>());
+        WarnIfClassHasSeveralStates();
         return faults.ToImmutable();
+    }
+
+    private IEnumerable<string> FindIgnoredCode(ServiceDefinition service) =>
+        provider.GetRequiredService<TypedServiceSet>().Find(service.Name) is { } typed ? IgnoredCode.Find(typed.Class) : IgnoredCode.Find(service.Type!);
+
+    /// <summary>Separate states may be intended, and several names for one contract always are.</summary>
+    private void WarnIfClassHasSeveralStates()
+    {
+        var classes = provider.GetRequiredService<TypedServiceSet>().All.Select(service => service.Class);
+        foreach (var shared in classes.Where(service => service is { Fake: null, StateType: not null }).GroupBy(service => service.Type))
+        {
+            if (shared.DistinctBy(service => service.Contract.Type).Count() > 1)
+            {
+                log.ClassAddedTwice(TypeNames.Of(shared.Key), string.Join(" and ", shared.Select(one => $"'{one.Contract.Name}'")));
+            }
+        }
+    }
+
+    /// <summary>The same program may run with and without a store.</summary>
+    private void WarnIfFailuresAreNotStored(ServiceDefinition service)
+    {
+        if (!service.ReceivesMessages && provider.GetRequiredService<TypedServiceSet>().Find(service.Name)?.Class is { Fake: null, HandlesFailures: true })
+        {
+            log.SettingHasNoEffect($"the failure handler of '{service.Name}'", "the service's messages are not in a store. Configure a store.");
+        }
+    }
+
+    /// <summary>A test may replace a class that the application's configuration names.</summary>
+    private void WarnIfTypeIsReplaced(ServiceDefinition service)
+    {
+        var (hocon, path) = (provider.GetRequiredService<Deployment>().Hocon, $"mesh.services.{service.Name}.type");
+        var added = ServiceClass.GetUserClass(service.Type!);
+        if (hocon.HasPath(path) && ServiceTypes.Find(hocon.GetString(path)).Type != added)
+        {
+            log.SettingHasNoEffect(path, $"the application adds {TypeNames.Of(added)} under that name. Remove one of the two.");
+        }
     }
 
     private void WarnIfCommitsCannotBeShared(ServiceDefinition service)
@@ -87,39 +126,25 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
         try
         {
             if (provider.GetRequiredService<TypedServiceSet>().Find(host.Definition.Name) is { } typed
-                && await new DependencyCheck(typed.Class, provider, _warnings).RunAsync().ConfigureAwait(false) is { } registeredType)
+                && await new DependencyCheck(typed.Class, provider, log).RunAsync().ConfigureAwait(false) is { } registeredType)
             {
                 typed.UseRegistration(registeredType);
             }
-        }
-        catch (Exception fault) // constructors may throw anything
-        {
-            return fault;
-        }
 
-        if (host.Definition.Type!.IsAssignableTo(typeof(KeyedActor)))
-        {
-            if (await CanResolveActorAsync(host.Definition).ConfigureAwait(false))
+            if (host.Definition.Type!.IsAssignableTo(typeof(KeyedActor)))
             {
-                return null;
+                ChooseActorSource(host.Definition.Type);
+                return await TryActorAsync(host.Definition).ConfigureAwait(false);
             }
 
-            SharedScopeCheck.Run(host.Definition.Type, "Register the actor as transient, so that each actor gets its own scope.", provider);
-            return await TryActorAsync(host.Definition).ConfigureAwait(false);
-        }
+            if (host is HandlerHost handlers) // otherwise, each request has its own object
+            {
+                handlers.Handler = CreateHandler(host.Definition);
+            }
 
-        if (host is not HandlerHost handlers)
-        {
-            return null; // each request has its own object
-        }
-
-        SharedScopeCheck.Run(host.Definition.Type, "Take IServiceScopeFactory, and create a scope for each request.", provider);
-        try
-        {
-            handlers.Handler = ResolveHandler(host.Definition) ?? provider.GetRequiredKeyedService<IServiceHandler>(host.Definition.Name);
             return null;
         }
-        catch (Exception fault) // a constructor may throw anything
+        catch (Exception fault) // constructors may throw anything
         {
             return fault;
         }
@@ -134,66 +159,43 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
     }
 
     /// <summary>Decides whether a service's actors come from the application's registration of their class.</summary>
-    private async Task<bool> CanResolveActorAsync(ServiceDefinition service)
+    private void ChooseActorSource(Type type)
     {
-        var type = service.Type!;
-        if (_registrations.Find(type) is not { } registration)
+        switch (_registrations.Find(type)?.Lifetime)
         {
-            return false;
-        }
-
-        if (registration.Lifetime == ServiceLifetime.Singleton)
-        {
-            _warnings.OnRegistrationIgnored(
-                service.Name, type, "it is a singleton, but each key needs its own actor. Register it as transient, or remove the registration.");
-            return false;
-        }
-
-        _registrations.SetResolvesActor(type, true);
-        if (await TryActorAsync(service).ConfigureAwait(false) is not { } exception)
-        {
-            return true;
-        }
-
-        _registrations.SetResolvesActor(type, false);
-        ReportFailedRegistration(service, exception);
-        return false;
-    }
-
-    /// <summary>Returns the handler that the application has registered; null if there is no registration that can be used.</summary>
-    private IServiceHandler? ResolveHandler(ServiceDefinition service)
-    {
-        var type = service.Type!;
-        if (_registrations.Find(type) is not { } registration)
-        {
-            return null;
-        }
-
-        if (registration.Lifetime == ServiceLifetime.Scoped)
-        {
-            _warnings.OnRegistrationIgnored(
-                service.Name, type, "it is scoped, but one handler serves all requests. Register it as a singleton, or remove the registration.");
-            return null;
-        }
-
-        try
-        {
-            return (IServiceHandler)provider.GetRequiredService(type);
-        }
-        catch (Exception exception) // constructors and factories may throw anything
-        {
-            ReportFailedRegistration(service, exception);
-            return null;
+            case null:
+                SharedScopeCheck.Run(type, "Register the actor as transient, so that each actor gets its own scope.", provider);
+                break;
+            case ServiceLifetime.Singleton:
+                throw new UnusableRegistrationException(
+                    type, "it is a singleton, but each key needs its own actor. Register it as transient, or remove the registration.");
+            default:
+                _registrations.SetResolvesActor(type);
+                break;
         }
     }
 
-    private void ReportFailedRegistration(ServiceDefinition service, Exception exception) => _warnings.OnRegistrationIgnored(
-        service.Name,
-        service.Type!,
-        $"resolving it at startup threw {exception.GetType().Name}: {exception.Message} Correct or remove the registration.");
+    private IServiceHandler CreateHandler(ServiceDefinition service)
+    {
+        var type = service.Type!;
+        var registration = _registrations.Find(type);
+        if (registration?.Lifetime == ServiceLifetime.Scoped)
+        {
+            throw new UnusableRegistrationException(
+                type, "it is scoped, but one handler serves all requests. Register it as a singleton, or remove the registration.");
+        }
+
+        SharedScopeCheck.Run(type, "Take IServiceScopeFactory, and create a scope for each request.", provider);
+        return registration is null ? provider.GetRequiredKeyedService<IServiceHandler>(service.Name) : (IServiceHandler)provider.GetRequiredService(type);
+    }
 
     private string WhyNot(ServiceDefinition service, Exception fault)
     {
+        if (fault is UnusableRegistrationException)
+        {
+            return fault.Message;
+        }
+
         var features = provider.GetRequiredService<TypedServiceSet>().Find(service.Name)?.Class.Features ?? BuiltInFeatures.All;
         if (fault is InvalidOperationException && MissingOf(ServiceClass.GetUserClass(service.Type!), features) is { Length: > 0 } missing)
         {

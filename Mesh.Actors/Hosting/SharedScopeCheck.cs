@@ -1,14 +1,14 @@
+using System.Reflection;
 using Mesh.Capabilities;
 using Mesh.Invoking;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace Mesh.Hosting;
 
 /// <summary>
-/// Warns when an object that Mesh creates outside of any scope depends on a scoped service. Without scope validation, which is the default
-/// in production, the container then gives one instance of that service to all requests.
+/// Refuses an object that Mesh creates outside of any scope, if it depends on a scoped service. Without scope validation, which is the
+/// default in production, the container would give one instance of that service to all requests.
 /// </summary>
 internal static class SharedScopeCheck
 {
@@ -18,35 +18,47 @@ internal static class SharedScopeCheck
     /// <param name="type">A class that is created from the root provider.</param>
     /// <param name="remedy">What the application can do instead.</param>
     /// <param name="provider">The root provider.</param>
+    /// <exception cref="InvalidOperationException">The class is scoped, or depends on a scoped service.</exception>
     public static void Run(Type type, string remedy, IServiceProvider provider)
     {
-        var registrations = provider.GetRequiredService<ServiceRegistrations>();
-        var isCreatedByApplication = registrations.Find(type) is { Lifetime: ServiceLifetime.Singleton, ImplementationType: null };
-        if (!isCreatedByApplication && FindScopedDependency(type, registrations, provider.GetRequiredService<KeyFeatures>()) is { } scoped)
+        var scoped = provider.GetRequiredService<ServiceRegistrations>().Find(type) switch
         {
-            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh")
-                .ScopedServiceShared(TypeNames.Of(scoped), TypeNames.Of(type), remedy);
+            { Lifetime: ServiceLifetime.Singleton, ImplementationType: null } => null, // the application calls the constructor
+            { Lifetime: ServiceLifetime.Scoped } => type,
+            _ => FindScopedDependency(type, provider),
+        };
+        if (scoped is not null)
+        {
+            throw new InvalidOperationException(
+                $"{TypeNames.Of(type)} is created outside of any scope, but {TypeNames.Of(scoped)} is scoped, so all requests would share "
+                + $"one instance. {remedy}");
         }
     }
 
     /// <summary>Searches the constructors of a class and of its transient dependencies. What factories resolve cannot be seen.</summary>
-    private static Type? FindScopedDependency(Type type, ServiceRegistrations registrations, KeyFeatures features)
+    private static Type? FindScopedDependency(Type type, IServiceProvider provider)
     {
+        var (registrations, features) = (provider.GetRequiredService<ServiceRegistrations>(), provider.GetRequiredService<KeyFeatures>());
+        var known = provider.GetService<IServiceProviderIsService>();
+        var isFilter = !type.IsAssignableTo(typeof(KeyedActor)) && !type.IsAssignableTo(typeof(IServiceHandler));
         var visited = new HashSet<Type>();
         var pending = new Queue<Type>([type]);
         while (visited.Count < MaxTypes && pending.TryDequeue(out var current))
         {
-            var dependencies = current.GetConstructors()
-                .SelectMany(constructor => constructor.GetParameters())
+            var constructor = current.GetConstructors()
+                .Where(candidate => candidate.GetParameters().All(IsAvailable))
+                .MaxBy(candidate => (candidate.IsDefined(typeof(ActivatorUtilitiesConstructorAttribute)), candidate.GetParameters().Length));
+            var dependencies = (constructor?.GetParameters() ?? [])
+                .Where(parameter => !IsKeyed(parameter))
                 .Select(parameter => parameter.ParameterType)
-                .Where(dependency => !features.Provides(dependency) && visited.Add(dependency));
+                .Where(dependency => ((isFilter && current == type) || !features.Provides(dependency)) && visited.Add(dependency));
             foreach (var dependency in dependencies)
             {
-                switch (registrations.Find(dependency))
+                switch (registrations.FindWithGeneric(dependency))
                 {
                     case { Lifetime: ServiceLifetime.Scoped }:
                         return dependency;
-                    case { Lifetime: ServiceLifetime.Transient, ImplementationType: { } implementation }:
+                    case { Lifetime: ServiceLifetime.Transient, ImplementationType: { IsGenericTypeDefinition: false } implementation }:
                         pending.Enqueue(implementation);
                         break;
                 }
@@ -54,15 +66,10 @@ internal static class SharedScopeCheck
         }
 
         return null;
-    }
-}
 
-/// <summary>Log events about dependency injection scopes: 2620 to 2629 of <c>docs/reference/log-events.md</c>.</summary>
-internal static partial class ScopeLog
-{
-    [LoggerMessage(
-        2620,
-        LogLevel.Warning,
-        "A scoped service is shared by all requests: {Dependency} is a dependency of {Owner}, which is created outside of any scope. {Remedy}")]
-    public static partial void ScopedServiceShared(this ILogger log, string dependency, string owner, string remedy);
+        bool IsAvailable(ParameterInfo parameter) => parameter.HasDefaultValue || IsKeyed(parameter)
+            || features.Provides(parameter.ParameterType) || known?.IsService(parameter.ParameterType) != false;
+
+        static bool IsKeyed(ParameterInfo parameter) => parameter.IsDefined(typeof(FromKeyedServicesAttribute));
+    }
 }

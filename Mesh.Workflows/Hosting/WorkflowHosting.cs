@@ -138,7 +138,7 @@ internal sealed class WorkflowHosting : IMeshExtension
         public void Run()
         {
             var (engines, log) = (provider.GetServices<WorkflowEngine>().ToArray(), provider.GetRequiredService<MeshRuntime>().Node.Log);
-            if (engines.SelectMany(engine => engine.Activator.Validate()).ToArray() is { Length: > 0 } errors)
+            if (engines.SelectMany(Validate).ToArray() is { Length: > 0 } errors)
             {
                 throw new MeshConfigurationException([.. errors]);
             }
@@ -150,18 +150,12 @@ internal sealed class WorkflowHosting : IMeshExtension
                     $"\"{service}:{name}\" in {WorkflowSettings.RetiredPath}", $"this node has no workflow '{service}'.");
             }
 
-            var registrations = provider.GetRequiredService<ServiceRegistrations>();
-            foreach (var type in engines
-                .Select(engine => engine.Definition.Shape.Class).Where(type => registrations.Find(type) is not null))
+            foreach (var method in engines.SelectMany(engine => IgnoredMembers.FindSignalHandlers(engine.Definition.Shape)))
             {
                 log.SettingHasNoEffect(
-                    $"the registration of {TypeNames.Of(type)} in the container",
-                    "Mesh calls the constructor of a workflow itself. Register its dependencies instead, such as a typed HttpClient.");
-            }
-
-            foreach (var (member, reason) in engines.SelectMany(engine => IgnoredMembers.Find(engine.Definition.Shape)))
-            {
-                log.SettingHasNoEffect(member, reason);
+                    $"the method {TypeNames.Of(method.ReflectedType!)}.{method.Name}",
+                    "a signal does not call a method of the workflow's class. Wait for the signal with ReceiveAsync. If RunAsync calls "
+                    + "this method, make the method private.");
             }
 
             if (engines.Length == 0 && provider.GetRequiredService<StepFilters>().All.Count > 0)
@@ -190,6 +184,19 @@ internal sealed class WorkflowHosting : IMeshExtension
             provider.GetRequiredService<PausedSteps>().Start();
             var meter = provider.GetRequiredService<IMeterFactory>().Create(MeshMeters.Services);
             WorkflowMeter.Create(meter, engines, provider.GetRequiredService<NodeLimits>(), provider.GetRequiredService<MailNotices>());
+        }
+
+        private IEnumerable<string> Validate(WorkflowEngine engine)
+        {
+            var shape = engine.Definition.Shape;
+            var errors = engine.Activator.Validate().Concat(IgnoredMembers.Validate(shape));
+
+            // A registration by type, as from an assembly scan, would only call the same constructor.
+            return provider.GetRequiredService<ServiceRegistrations>().Find(shape.Class) is { ImplementationType: null }
+                ? errors.Append(
+                    $"Mesh cannot use the registration of {TypeNames.Of(shape.Class)}, because it calls the constructor of a workflow itself. "
+                    + "Register the workflow's dependencies instead, such as a typed HttpClient.")
+                : errors;
         }
     }
 }

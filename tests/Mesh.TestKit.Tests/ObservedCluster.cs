@@ -41,6 +41,10 @@ internal sealed class ObservedCluster(ITestOutputHelper output)
         });
     }
 
+    /// <summary>Starts a node that must fail, and returns its errors.</summary>
+    public async Task<string> FailToStartAsync(Action<MeshBuilder> configure, Action<IServiceCollection>? services = null) =>
+        (await Assert.ThrowsAsync<MeshConfigurationException>(() => StartAsync(configure, services))).Message;
+
     /// <summary>Stops the node, and starts one with other services.</summary>
     public async Task RedeployAsync(Action<MeshBuilder> configure)
     {

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Mesh.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Workflows.Tests;
@@ -15,16 +17,24 @@ public sealed class IgnoredMemberTests
     }
 
     [Fact]
-    public async Task Startup_WithASignalHandlerAndAHook_WarnsOfExactlyThose()
+    public async Task Startup_WithASignalHandlerAndARegistrationByType_OnlyWarnsOfTheHandler()
     {
         var log = new ConcurrentQueue<string>();
 
         await using var cluster = await MeshTestCluster.StartAsync(
-            1, new FakeTimeProvider(), mesh => mesh.AddWorkflow<IReview, Review>(), new() { Log = log.Enqueue });
+            1, new FakeTimeProvider(), mesh => mesh.AddWorkflow<IReview, Review>(), new() { Log = log.Enqueue, Services = all => all.AddScoped<Review>() });
 
         Assert.Contains(log, line => line.Contains("Review.Accept is ignored", StringComparison.Ordinal));
-        Assert.Contains(log, line => line.Contains("Review.OnActivateAsync is ignored", StringComparison.Ordinal));
         Assert.DoesNotContain(log, line => line.Contains("Review.Reject", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Startup_WithAHookAnAttributeAHandlerAndAFactory_FailsWithEachRemedy()
+    {
+        var error = await Assert.ThrowsAsync<MeshConfigurationException>(() => MeshTestCluster.StartAsync(
+            1, new FakeTimeProvider(), mesh => mesh.AddWorkflow<IReview, Ported>(), new() { Services = all => all.AddScoped(_ => new Ported()) }));
+
+        Mentions.All(error.Message, "StepOptions", "OnActivateAsync into RunAsync", "Remove IFailedMessageHandler", "workflow's dependencies");
     }
 
     internal sealed record Acceptance;
@@ -41,12 +51,6 @@ public sealed class IgnoredMemberTests
             return _verdict;
         }
 
-        public Task OnActivateAsync()
-        {
-            _verdict = "open";
-            return Task.CompletedTask;
-        }
-
         public ValueTask Accept(Acceptance acceptance)
         {
             _verdict = $"{acceptance}";
@@ -54,5 +58,21 @@ public sealed class IgnoredMemberTests
         }
 
         public void Reject(Rejection rejection) => _verdict = rejection.Reason;
+    }
+
+    internal sealed class Ported : IWorkflowDefinition<string, string>, IFailedMessageHandler
+    {
+        private string _verdict = "";
+
+        [MessageOptions(MaxAttempts = 1)]
+        public Task<string> RunAsync(IWorkflowContext context, string input, CancellationToken cancellationToken) => Task.FromResult(_verdict);
+
+        public Task OnActivateAsync()
+        {
+            _verdict = "open";
+            return Task.CompletedTask;
+        }
+
+        public ValueTask<bool> TryHandleAsync(FailedMessage failed, CancellationToken cancellationToken) => new(true);
     }
 }

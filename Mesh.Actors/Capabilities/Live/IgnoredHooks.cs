@@ -29,12 +29,13 @@ internal static class IgnoredHooks
         var others = service.GetMethods(AllMethods).Where(method => !implementations.Contains(method)).ToArray();
         foreach (var hook in Hooks.Where(hook => !hasInterface || !IsImplemented(service, hook)))
         {
-            // Without the interface, only the public asynchronous methods are likely to be meant as hooks.
-            var candidates = others.Where(method => hasInterface || (method.IsPublic && IsAsync(method.Name)));
+            // A private method with only a similar name may be a helper of the class.
+            var candidates = others.Where(method => hasInterface ? method.IsPublic || method.Name == hook.Name : method.IsPublic && IsAsync(method.Name));
             foreach (var method in candidates.Where(method => hook.Resembles(method.Name)))
             {
                 yield return $"{TypeNames.Of(method.DeclaringType!)}.{method.Name} does not implement IKeyLifecycle.{hook.Name}. Declare "
-                    + $"\"public ValueTask {hook.Name}({hook.Parameters})\" in a class that lists IKeyLifecycle among its interfaces.";
+                    + $"\"public ValueTask {hook.Name}({hook.Parameters})\" in a class that lists IKeyLifecycle among its interfaces. "
+                    + "If the method is not meant as a hook, rename it.";
             }
         }
     }

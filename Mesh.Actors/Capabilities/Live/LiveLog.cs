@@ -17,7 +17,4 @@ internal static partial class LiveLog
 
     [LoggerMessage(2503, LogLevel.Warning, "The deactivation hook of key '{Key}' of '{Service}' could not run or store its changes: {Why}")]
     public static partial void DeactivationNotStored(this ILogger log, string key, string service, string why);
-
-    [LoggerMessage(2510, LogLevel.Warning, "Activation hook of '{Service}' never runs: {Why}")]
-    public static partial void HookIgnored(this ILogger log, string service, string why);
 }

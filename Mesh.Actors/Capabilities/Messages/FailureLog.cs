@@ -22,7 +22,4 @@ internal static partial class FailureLog
         LogLevel.Information,
         "Failed message handled: the failure handler of '{Service}' has removed message {Number} ({Method}) of key '{Key}'. Last error: {Why}")]
     public static partial void FailedMessageHandled(this ILogger log, string service, string method, string key, long number, string why);
-
-    [LoggerMessage(2923, LogLevel.Warning, "Failure handler of '{Service}' never runs: {Why}")]
-    public static partial void FailureHandlerIgnored(this ILogger log, string service, string why);
 }

@@ -57,9 +57,6 @@ internal static partial class TypedServiceLog
     [LoggerMessage(2369, LogLevel.Warning, "A registration for '{Service}' has no effect: Mesh does not resolve {Type}, because {Why}")]
     public static partial void RegistrationIgnored(this ILogger log, string service, string type, string why);
 
-    [LoggerMessage(2370, LogLevel.Warning, "An attribute of '{Service}' has no effect: {Why}")]
-    public static partial void AttributeIgnored(this ILogger log, string service, string why);
-
     [LoggerMessage(
         2371,
         LogLevel.Warning,

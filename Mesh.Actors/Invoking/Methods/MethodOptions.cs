@@ -12,7 +12,8 @@ internal sealed class MethodOptions(ImmutableDictionary<MethodInfo, MessageOptio
 
     private const int MaxAttempts = MessageTries.PerEnd - 1;
     private const int MaxTimeoutSeconds = 86_400;
-    private const BindingFlags AnyMethod = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;
+    private const BindingFlags DeclaredMethods =
+        BindingFlags.DeclaredOnly | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;
 
     private readonly TimeSpan? _longestTimeout = byContractMethod.Values.Max(options => options.Timeout);
 
@@ -44,35 +45,22 @@ internal sealed class MethodOptions(ImmutableDictionary<MethodInfo, MessageOptio
     }
 
     /// <summary>Returns the reason and the remedy for each attribute that has no effect.</summary>
-    /// <param name="service">The service.</param>
-    /// <param name="receivesMessages">Whether the node delivers stored messages to the service.</param>
-    /// <param name="implementations">The methods that implement any contract on this node. A class may have several contracts.</param>
-    public static IEnumerable<string> FindIgnored(ServiceClass service, bool receivesMessages, IEnumerable<MethodInfo> implementations)
+    public static IEnumerable<string> FindIgnored(ServiceClass service)
     {
-        foreach (var method in service.Contract.Methods)
+        foreach (var method in service.Contract.Methods.Where(method => (method.IsReadOnly || method.IsStream) && service.Options.Find(method) is not null))
         {
-            var why = service.Options.Find(method) switch
-            {
-                null => null,
-                { GivenAttempts: null, GivenSeconds: null, UniqueOnlyWhileWaiting: false } => "sets no value. Set MaxAttempts or TimeoutSeconds",
-                _ when method.IsReadOnly || method.IsStream => "applies to messages, events and reminders, which cannot call this method. Remove it",
-                _ when !receivesMessages && method.On is null => "applies to messages and reminders, which need a store. Configure a store",
-                _ => null,
-            };
-            if (why is not null)
-            {
-                yield return $"[MessageOptions] on {Describe(service.FindImplementation(method))} {why}.";
-            }
+            yield return $"[MessageOptions] on {Describe(service.FindImplementation(method))} applies to messages, events and reminders, "
+                + "which cannot call this method. Remove it.";
         }
 
-        var used = implementations.Select(method => method.MethodHandle);
-        foreach (var method in service.Type.GetMethods(AnyMethod).Where(method => method.IsDefined(typeof(MessageOptionsAttribute))))
+        // Another node may offer another contract of the class, and another subclass may use a method of a base class.
+        var used = service.Type.GetInterfaces()
+            .Except([typeof(IFailedMessageHandler), typeof(IKeyLifecycle)])
+            .SelectMany(type => service.Type.GetInterfaceMap(type).TargetMethods);
+        foreach (var method in service.Type.GetMethods(DeclaredMethods).Where(method => method.IsDefined(typeof(MessageOptionsAttribute))).Except(used))
         {
-            if (!used.Contains(method.MethodHandle))
-            {
-                yield return $"[MessageOptions] is on {Describe(method)}, which implements no method of a contract. Move it to the method "
-                    + "that the message calls.";
-            }
+            yield return $"[MessageOptions] is on {Describe(method)}, which implements no method of a contract. Move it to the method "
+                + "that the message calls.";
         }
     }
 

@@ -19,12 +19,16 @@ internal sealed class ServiceRegistrations(IServiceCollection services)
         .Select(service => service.ServiceType)
         .Where(type => type != implementation);
 
+    /// <summary>Returns the registration of a type, or else of its generic definition.</summary>
+    public ServiceDescriptor? FindWithGeneric(Type type) => Find(type) ?? (type.IsConstructedGenericType ? Find(type.GetGenericTypeDefinition()) : null);
+
     /// <summary>Whether a type, or its generic definition, is registered as a singleton.</summary>
-    public bool IsSingleton(Type type)
-    {
-        var registration = Find(type) ?? (type.IsConstructedGenericType ? Find(type.GetGenericTypeDefinition()) : null);
-        return registration?.Lifetime == ServiceLifetime.Singleton;
-    }
+    public bool IsSingleton(Type type) => FindWithGeneric(type)?.Lifetime == ServiceLifetime.Singleton;
+
+    /// <summary>Whether a class is registered in a way that only a decorator needs: by its type, and not as its own singleton.</summary>
+    public bool HasInnerRegistration(Type type) => services.Any(service =>
+        (service.IsKeyedService ? service.KeyedImplementationType : service.ImplementationType) == type
+        && (service.ServiceType != type || service.Lifetime != ServiceLifetime.Singleton));
 
     /// <summary>Whether a registered class has a parameter of this type that it can do without.</summary>
     public bool IsTakenOptionally(Type type) => _optionalTypes.GetOrAdd(
@@ -34,7 +38,7 @@ internal sealed class ServiceRegistrations(IServiceCollection services)
     /// <summary>Whether the keyed actors of a class come from the container. Decided at startup.</summary>
     public bool ResolvesActor(Type actor) => _resolvedActors.GetValueOrDefault(actor);
 
-    public void SetResolvesActor(Type actor, bool isResolved) => _resolvedActors[actor] = isResolved;
+    public void SetResolvesActor(Type actor) => _resolvedActors[actor] = true;
 
     private static bool TakesOptionally(Type implementation, Type type)
     {

@@ -243,7 +243,7 @@ public sealed class FailedMessageTests(ITestOutputHelper output) : ParcelTest(ou
     {
         await StartAsync<StatelessParcels>(hocon: InMemory);
 
-        Assert.True(IsLogged("Failure handler of", "'parcels'", "Configure a store"));
+        Assert.True(IsLogged("the failure handler of", "'parcels'", "Configure a store"));
     }
 
     [Fact]

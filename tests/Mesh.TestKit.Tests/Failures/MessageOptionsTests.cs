@@ -104,15 +104,15 @@ public sealed class MessageOptionsTests(ITestOutputHelper output) : ParcelTest(o
     }
 
     [Fact]
-    public async Task Startup_AttributesAndAHandlerWithoutEffect_AreReported()
+    public async Task Startup_AttributesAndAHandlerWithoutEffect_FailsWithEachRemedy()
     {
-        await StartAsync(mesh => mesh.AddService<ILabels, IgnoredLabels>().AddService<IParcels, HandledParcels>());
+        var error = await Assert.ThrowsAsync<MeshConfigurationException>(
+            () => StartAsync(mesh => mesh.AddService<ILabels, IgnoredLabels>().AddService<IParcels, HandledParcels>()));
 
-        Assert.True(IsLogged("IgnoredLabels.Print", "sets no value"));
-        Assert.True(IsLogged("IgnoredLabels.Preview", "cannot call this method"));
-        Assert.True(IsLogged("IgnoredLabels.TryHandleAsync", "implements no method of a contract"));
-        Assert.True(IsLogged("Failure handler of", "'labels'", "Add IFailedMessageHandler"));
-        Assert.False(IsLogged("'parcels'", "[MessageOptions]"));
+        Assert.Contains("IgnoredLabels.Preview applies to messages", error.Message, StringComparison.Ordinal);
+        Assert.Contains("IgnoredLabels.TryHandleAsync, which implements no method of a contract", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Add IFailedMessageHandler", error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("'parcels'", error.Message, StringComparison.Ordinal);
     }
 
     internal sealed class InvalidLabels : ILabels, IStamps

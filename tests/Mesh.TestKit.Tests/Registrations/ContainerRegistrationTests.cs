@@ -50,24 +50,20 @@ public sealed class ContainerRegistrationTests(ITestOutputHelper output) : IAsyn
     }
 
     [Fact]
-    public async Task TypedService_WithStateRegisteredAsSingleton_IsReportedAndCreatedForEachRequest()
-    {
-        await _test.StartAsync(mesh => mesh.AddService<IRates, Rates>(), services => services.AddHttpClient().AddSingleton<Rates>());
-
-        Assert.Equal(" eur 1", await _test.Cluster.Get<IRates>("eur").Describe());
-        Mentions.Any(_test.Log, "Warning", "rates", "has no effect", "singleton", "scoped");
-        Assert.Equal("rates", Assert.Single(_test.Alarms).Subject);
-    }
+    public async Task TypedService_WithStateRegisteredAsSingleton_FailsTheStartup() => Mentions.All(
+        await _test.FailToStartAsync(mesh => mesh.AddService<IRates, Rates>(), services => services.AddHttpClient().AddSingleton<Rates>()),
+        "rates", "singleton", "scoped");
 
     [Fact]
-    public async Task TypedService_FactoryThrows_IsReportedAndCreatedForEachRequest()
+    public async Task Service_FactoryThrows_FailsTheStartup()
     {
-        await _test.StartAsync(
-            mesh => mesh.AddService<IRates, Rates>(),
-            services => services.AddHttpClient<Rates>(_ => throw new IOException("no address")));
+        var error = await _test.FailToStartAsync(
+            mesh => mesh.AddService<IRates, Rates>().AddService<Handler>("handler").AddService<Actor>("actor"),
+            services => services.AddHttpClient<Rates>(_ => throw new IOException("no address"))
+                .Services.AddHttpClient<Handler>(_ => throw new IOException("no handler"))
+                .Services.AddHttpClient<Actor>(_ => throw new IOException("no actor")));
 
-        Assert.Equal(" eur 1", await _test.Cluster.Get<IRates>("eur").Describe());
-        Mentions.Any(_test.Log, "Warning", "rates", "has no effect", "no address");
+        Mentions.All(error, "no actor", "no handler", "no address");
     }
 
     [Fact]
@@ -96,27 +92,43 @@ public sealed class ContainerRegistrationTests(ITestOutputHelper output) : IAsyn
     }
 
     [Fact]
-    public async Task HandlerActorAndFilter_CreatedOutsideAScopeWithAScopedDependency_AreReported()
+    public async Task HandlerAndActor_CreatedOutsideAScopeWithAScopedDependency_FailTheStartup()
     {
-        await _test.StartAsync(
-            mesh => mesh.AddService<Handler>("handler").AddService<Actor>("actor").AddFilter<IndirectFilter>(),
-            services => services.AddScoped<HttpClient, RecordingClient>().AddTransient<Indirection>());
+        var error = await _test.FailToStartAsync(
+            mesh => mesh.AddService<Handler>("handler").AddService<Actor>("actor"), services => services.AddScoped<HttpClient, RecordingClient>());
 
-        Mentions.Any(_test.Log, "scoped service is shared", "HttpClient", "Handler", "IServiceScopeFactory");
-        Mentions.Any(_test.Log, "scoped service is shared", "HttpClient", "Actor", "transient");
-        Mentions.Any(_test.Log, "scoped service is shared", "HttpClient", "IndirectFilter", "MeshCall.Services");
+        Mentions.All(error, "HttpClient is scoped", "Register the actor as transient", "HttpClient is scoped", "IServiceScopeFactory");
     }
 
     [Fact]
-    public async Task HandlerAndKeyedActor_RegisteredWithUnusableLifetimes_AreReported()
+    public async Task Filter_WithAnIndirectScopedDependency_FailsTheStartup()
+    {
+        var error = await _test.FailToStartAsync(
+            mesh => mesh.AddFilter<IndirectFilter>(), services => services.AddScoped<HttpClient, RecordingClient>().AddTransient<Indirection>());
+
+        Mentions.All(error, "IndirectFilter", "HttpClient is scoped", "MeshCall.Services");
+    }
+
+    [Fact]
+    public async Task Handlers_ThatDoNotGetTheScopedRegistration_Start()
     {
         await _test.StartAsync(
+            mesh => mesh.AddService<Handler>("own").AddService<KeyedClientHandler>("keyed"),
+            services => services.AddScoped<HttpClient, RecordingClient>()
+                .AddSingleton(_ => new Handler(new() { BaseAddress = new(Address) }))
+                .AddKeyedSingleton("shared", (_, _) => new HttpClient { BaseAddress = new(Address) }));
+
+        Assert.Equal((Address, Address), (await SendAsync("own"), await SendAsync("keyed")));
+    }
+
+    [Fact]
+    public async Task HandlerAndKeyedActor_RegisteredWithUnusableLifetimes_FailTheStartup()
+    {
+        var error = await _test.FailToStartAsync(
             mesh => mesh.AddService<Handler>("handler").AddService<Actor>("actor"),
             services => services.AddHttpClient().AddScoped(_ => new Handler(new())).AddSingleton<Actor>());
 
-        Assert.Equal(" 1", await SendAsync("actor"));
-        Mentions.Any(_test.Log, "handler", "has no effect", "scoped");
-        Mentions.Any(_test.Log, "actor", "has no effect", "singleton");
+        Mentions.All(error, "each key needs its own actor", "one handler serves all requests");
     }
 
     [Fact]
@@ -128,12 +140,12 @@ public sealed class ContainerRegistrationTests(ITestOutputHelper output) : IAsyn
     }
 
     [Fact]
-    public async Task Startup_AttributesWithoutEffect_AreReported()
+    public async Task Startup_AttributesWithoutEffect_Fails()
     {
-        await _test.StartAsync(mesh => mesh.AddService<IMisplaced, Misplaced>());
+        var error = await _test.FailToStartAsync(mesh => mesh.AddService<IMisplaced, Misplaced>());
 
         Mentions.Each(
-            _test.Log.Where(line => line.Contains("has no effect")),
+            error.Split('\n').Where(line => line.Contains("has no effect")),
             ["misplaced", "System.ComponentModel", "IMisplaced.Peek"],
             ["misplaced", "[ReadOnly]", "Misplaced.Show", "IMisplaced.Show"],
             ["misplaced", "[MeshMethod]", "Misplaced.Show", "IMisplaced.Show"]);
@@ -222,6 +234,12 @@ public sealed class ContainerRegistrationTests(ITestOutputHelper output) : IAsyn
     }
 
     internal sealed class Handler(HttpClient http) : IServiceHandler
+    {
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
+            new(Reply.With(Encoding.UTF8.GetBytes($"{http.BaseAddress}")));
+    }
+
+    internal sealed class KeyedClientHandler([FromKeyedServices("shared")] HttpClient http) : IServiceHandler
     {
         public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
             new(Reply.With(Encoding.UTF8.GetBytes($"{http.BaseAddress}")));

@@ -21,6 +21,12 @@ public sealed class IgnoredCodeTests(ITestOutputHelper output) : IAsyncLifetime
         ValueTask Open();
     }
 
+    [MeshService("bell")]
+    public interface IBell
+    {
+        ValueTask Ring();
+    }
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public Task DisposeAsync() => _test.StopAsync();
@@ -29,44 +35,55 @@ public sealed class IgnoredCodeTests(ITestOutputHelper output) : IAsyncLifetime
     [InlineData("factory")]
     [InlineData("type")]
     [InlineData("factory beside a factory for the class")]
-    public async Task Startup_DecoratorRegisteredForTheContract_WarnsAndPointsToFilters(string registration)
+    [InlineData("keyed inner service")] // as Scrutor's Decorate registers it
+    public async Task Startup_DecoratorRegisteredForTheContract_FailsAndPointsToFilters(string registration)
     {
-        await _test.StartAsync(mesh => mesh.AddService<IDoor, Door>(), services => _ = registration switch
+        var error = await _test.FailToStartAsync(mesh => mesh.AddService<IDoor, Door>(), services => _ = registration switch
         {
             "factory" => services.AddScoped<IDoor>(_ => new Guarded(new())),
             "type" => services.AddScoped<Door>().AddScoped<IDoor, Guarded>(),
+            "keyed inner service" => services.AddKeyedScoped<IDoor, Door>("inner")
+                .AddScoped<IDoor>(scope => new Wrapper(scope.GetRequiredKeyedService<IDoor>("inner"))),
             _ => services.AddScoped(_ => new Door()).AddScoped<IDoor>(scope => new Guarded(scope.GetRequiredService<Door>())),
         });
 
-        Assert.Single(_test.Log, line => Mentions.Has(line, "Warning", "IDoor", "Guarded", "incoming filter"));
-        Assert.Empty(_test.Alarms);
+        Mentions.All(error, "IDoor", "incoming filter");
     }
 
-    [Fact]
-    public async Task Startup_MethodsThatOnlyLookLikeHooks_AreReportedWithTheSignature()
+    [Theory]
+    [InlineData("wrapper of a client")]
+    [InlineData("other implementation")]
+    [InlineData("client that needs an HTTP request")]
+    public async Task Startup_ContractRegisteredForTheApplicationsOwnCode_Succeeds(string registration)
     {
-        await _test.StartAsync(mesh => mesh.AddService<IDoor, WrongSignatures>());
+        await _test.StartAsync(mesh => mesh.AddService<IDoor, Door>(), services => _ = registration switch
+        {
+            "wrapper of a client" => services.AddScoped<IDoor>(scope => new Wrapper(scope.GetRequiredService<IMesh>().Get<IDoor>("front"))),
+            "other implementation" => services.AddScoped<IDoor, Gate>(),
+            _ => services.AddScoped<IDoor>(_ => throw new InvalidOperationException("There is no user.")),
+        });
 
-        Mentions.Any(_test.Log, "Warning", "never runs", "WrongSignatures.OnActivatedAsync", Activated);
-        Mentions.Any(_test.Log, "Warning", "never runs", "WrongSignatures.OnDeactivateAsync", Deactivating);
-        Assert.Equal("hook-ignored", Assert.Single(_test.Alarms).Kind);
+        await _test.Cluster.Get<IDoor>("front").Open();
+        Assert.True(_test.HasLogged("Mesh does not resolve", "IDoor"));
     }
 
     [Fact]
-    public async Task Startup_HookWithoutTheInterfaceOrInAHandler_IsReported()
-    {
-        await _test.StartAsync(mesh => mesh.AddService<IDoor, WithoutInterface>().AddService<Handler>("handler"));
-
-        Mentions.Any(_test.Log, "never runs", "WithoutInterface.OnActivatedAsync", "IKeyLifecycle");
-        Mentions.Any(_test.Log, "'handler'", "never runs", "only typed services");
-    }
+    public async Task Startup_MethodsThatOnlyLookLikeHooks_FailsWithTheSignature() => Mentions.All(
+        await _test.FailToStartAsync(mesh => mesh.AddService<IDoor, WrongSignatures>()),
+        "WrongSignatures.OnActivatedAsync", Activated, "WrongSignatures.OnDeactivateAsync", Deactivating);
 
     [Fact]
-    public async Task Startup_HookWithAHelperOfASimilarName_IsNotReported()
+    public async Task Startup_HookWithoutTheInterfaceOrInAHandler_Fails() => Mentions.All(
+        await _test.FailToStartAsync(mesh => mesh.AddService<IDoor, WithoutInterface>().AddService<Handler>("handler")),
+        "WithoutInterface.OnActivatedAsync", "'handler'", "only typed services");
+
+    [Fact]
+    public async Task Startup_HelpersWithSimilarNamesAndOptionsOfAnotherContract_Succeeds()
     {
         await _test.StartAsync(mesh => mesh.AddService<IDoor, Correct>());
 
-        Assert.False(_test.HasLogged("never runs"));
+        await _test.Cluster.Get<IDoor>("front").Open();
+        Assert.False(_test.HasLogged("has no effect"));
     }
 
     internal class Door : IDoor
@@ -77,6 +94,16 @@ public sealed class IgnoredCodeTests(ITestOutputHelper output) : IAsyncLifetime
     internal sealed class Guarded(Door door) : IDoor
     {
         public ValueTask Open() => door.Open();
+    }
+
+    internal sealed class Wrapper(IDoor inner) : IDoor
+    {
+        public ValueTask Open() => inner.Open();
+    }
+
+    internal sealed class Gate : IDoor
+    {
+        public ValueTask Open() => default;
     }
 
     internal sealed class WrongSignatures : Door, IKeyLifecycle
@@ -91,11 +118,16 @@ public sealed class IgnoredCodeTests(ITestOutputHelper output) : IAsyncLifetime
         public ValueTask OnActivatedAsync(CancellationToken cancellationToken) => default;
     }
 
-    internal sealed class Correct : Door, IKeyLifecycle
+    internal sealed class Correct : Door, IKeyLifecycle, IBell
     {
+        [MessageOptions(MaxAttempts = 1)]
+        public ValueTask Ring() => OnDeactivateAsync();
+
         public Task OnActivateAsync() => Task.CompletedTask;
 
         ValueTask IKeyLifecycle.OnActivatedAsync(CancellationToken cancellationToken) => new(OnActivateAsync());
+
+        private static ValueTask OnDeactivateAsync() => default;
     }
 
     internal sealed class Handler : IServiceHandler, IKeyLifecycle

@@ -46,7 +46,9 @@ internal sealed class ActorSystemSettings(
             Node = runtime.Options.Node with { Roles = [.. runtime.Options.Node.Roles.Union(application?.Roles ?? [])] },
         };
         var given = application?.DeployedSettings ?? deployment.Hocon;
-        var config = AkkaConfig.Build(options, runtime.Services.All.Select(host => host.Definition.Name), dataPort, given);
+        string[] services = [.. runtime.Services.All.Select(host => host.Definition.Name)];
+        var config = AkkaConfig.Build(options, services, dataPort, given);
+        runtime.Application = AkkaConfig.DescribeApplication(options, services);
         string[] changes =
         [
             runtime.Node.Safeguards.IsOn(Safeguard.FormWithQuorum) || runtime.Options.Node.IsReplica

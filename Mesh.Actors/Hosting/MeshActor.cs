@@ -30,7 +30,7 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
     public MeshActor(MeshRuntime runtime, ImmutableArray<(string Feature, FeatureActor Actor)> features)
     {
         (_runtime, _features) = (runtime, features);
-        var applications = new ApplicationMonitor(runtime.Node);
+        var applications = new ApplicationMonitor(runtime.Node, runtime.Lifecycle.LeaveFor);
         Receive<MeshView>(view =>
         {
             _runtime.ManagedNode.StatusCounts.Update(_runtime.View.Members, view.Members);
@@ -159,6 +159,7 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
             {
                 Database = _runtime.Connection is { IsOpen: true } connection ? connection.Store.Id : null,
                 ClusterName = node.ClusterName,
+                Application = _runtime.Application,
             };
             Context.ActorOf(GetBootstrapProps(self), BootstrapActor.Name);
         }

@@ -166,6 +166,9 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
 
     public PauseGate Pauses { get; }
 
+    /// <inheritdoc cref="JoiningNode.Application"/>
+    public string? Application { get; set; }
+
     /// <summary>Whether the services have been created, so that this node can be in a cluster.</summary>
     public bool HasServices { get; set; }
 
@@ -305,6 +308,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         {
             CertificateHash = Plane.Identity!.Current.CertificateHash,
             ClusterName = Options.Node.ClusterName,
+            Application = Application,
         };
         return NodeRows.DescribeReplica(unjoined, View, ClusterId, isLeaving: Lifecycle.ShutdownReason is not null);
     }

@@ -5,17 +5,12 @@ using Mesh.Telemetry;
 
 namespace Mesh.Membership;
 
-/// <summary>Reports members that seem to run an unrelated application, which uses the same database by mistake. Not thread-safe.</summary>
-/// <remarks>
-/// Several applications may form one cluster on purpose, so another application's name causes only a warning. The alarm also needs a
-/// service that the two applications implement with different classes. Equal values of <c>mesh.cluster.name</c> turn both off.
-/// </remarks>
-/// <param name="node">The node's log and alarms.</param>
-internal sealed class ApplicationMonitor(NodeContext node)
+/// <summary>Ends a node that was admitted at the same time as a node that it conflicts with. Not thread-safe.</summary>
+/// <remarks>Applications without a conflict may form one cluster on purpose, so another application's name causes only a warning.</remarks>
+/// <param name="node">The node's log.</param>
+/// <param name="leave">Ends the node with an exit code and a reason.</param>
+internal sealed class ApplicationMonitor(NodeContext node, Action<int, string> leave)
 {
-    /// <summary>The alarm of a node whose cluster contains an unrelated application.</summary>
-    public const string AlarmKind = "different-applications";
-
     private const int MaxNameLength = 100;
 
     private HashSet<string> _reported = [];
@@ -50,17 +45,13 @@ internal sealed class ApplicationMonitor(NodeContext node)
         }
 
         _reported = [.. others.Select(member => member.Application!)];
-        if ((FindOtherClusterName(self, view) ?? FindServiceConflict(self, others)) is not { } conflict)
+        var conflict = view.Members
+            .Where(member => DuplicateNamePolicy.TakesPrecedence(member, self))
+            .Select(member => FindOtherClusterName(self, member) ?? ApplicationConflict.Find(self, member))
+            .FirstOrDefault(reason => reason is not null);
+        if (conflict is not null)
         {
-            node.Alarms.Clear(AlarmKind, node.Name);
-            return;
-        }
-
-        var text = $"Different applications have formed one cluster: {conflict}. Calls can reach the wrong application. "
-            + "Give each application its own database or schema, or set the same mesh.cluster.name if they belong together.";
-        if (node.Alarms.Raise(AlarmKind, node.Name, text))
-        {
-            node.Log.DifferentApplications(text);
+            leave(ExitCode.BadConfiguration, conflict);
         }
     }
 
@@ -69,19 +60,9 @@ internal sealed class ApplicationMonitor(NodeContext node)
         && (self.ClusterName is null || self.ClusterName != member.ClusterName);
 
     /// <summary>Two nodes with different names can join a cluster without a name at the same time.</summary>
-    private static string? FindOtherClusterName(MeshMember self, MeshView view) =>
-        self.ClusterName is { } own && view.Members.FirstOrDefault(member => (member.ClusterName ?? own) != own) is { } other
-            ? $"mesh.cluster.name is {own} on {self.Name}, but {other.ClusterName} on {other.Name}"
+    private static string? FindOtherClusterName(MeshMember self, MeshMember member) =>
+        self.ClusterName is { } own && member.ClusterName is { } other && own != other
+            ? $"mesh.cluster.name is {own}; it must be {other}, as on the member {member.Name}. If these nodes run different applications, "
+                + "give each application its own database or schema."
             : null;
-
-    private static string? FindServiceConflict(MeshMember self, MeshMember[] others)
-    {
-        var conflicts =
-            from member in others
-            from service in self.Services.Intersect(member.Services)
-            where self.FindClassHash(service) != member.FindClassHash(service)
-            select $"{self.Application} on {self.Name} and {member.Application} on {member.Name} have different classes "
-                + $"for the service '{service}'";
-        return conflicts.FirstOrDefault();
-    }
 }

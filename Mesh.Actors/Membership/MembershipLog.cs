@@ -61,9 +61,6 @@ internal static partial class MembershipLog
         + "If they belong together, set the same mesh.cluster.name in both. Otherwise, give each application its own database or schema.")]
     public static partial void OtherApplicationJoined(this ILogger log, string member, string otherApplication, string application);
 
-    [LoggerMessage(1215, LogLevel.Error, "{Alarm}")]
-    public static partial void DifferentApplications(this ILogger log, string alarm);
-
     [LoggerMessage(
         1216,
         LogLevel.Warning,

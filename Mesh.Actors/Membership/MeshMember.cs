@@ -86,9 +86,6 @@ public sealed record MeshMember(
     /// <summary>The node's name and incarnation.</summary>
     internal NodeIdentity Identity => new(Name, Incarnation);
 
-    /// <summary>Returns a hash that identifies the class of a service; null if the member has no <see cref="Application"/>.</summary>
-    internal string? FindClassHash(string service) => RolesAfter(NodeRoles.ClassPrefix).Find(service);
-
     /// <inheritdoc cref="RoleIndex.After"/>
     internal RoleIndex RolesAfter(string prefix) => RoleIndex.Get(Roles).After(prefix);
 

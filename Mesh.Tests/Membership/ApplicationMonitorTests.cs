@@ -1,11 +1,10 @@
+using Akka.Cluster;
 using Mesh.Broadcasting;
 using Mesh.Configuration;
 using Mesh.KeyHandlers;
 using Mesh.Membership;
-using Mesh.Telemetry;
 using Mesh.Tests.Support;
 using Mesh.Tests.Transport;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.Membership;
@@ -15,14 +14,10 @@ public sealed class ApplicationMonitorTests
     private static readonly MeshMember Shop = CreateMember("a", "Shop", typeof(int));
 
     private readonly ListLogger _log = new();
-    private readonly NodeContext _node;
+    private readonly List<string> _exits = [];
     private readonly ApplicationMonitor _monitor;
 
-    public ApplicationMonitorTests()
-    {
-        _node = new("a", new FakeTimeProvider(), _log);
-        _monitor = new(_node);
-    }
+    public ApplicationMonitorTests() => _monitor = new(new("a", new FakeTimeProvider(), _log), (code, why) => _exits.Add($"{code} {why}"));
 
     [Theory]
     [InlineData(typeof(TopicService), "Mesh.TypedServices.TopicService")]
@@ -31,29 +26,34 @@ public sealed class ApplicationMonitorTests
         Assert.Equal(name, AkkaConfig.GetClassName(service));
 
     [Fact]
-    public void Update_OtherApplicationHasAnotherClassForAService_ReportsOnceAndRaisesAnAlarmUntilItLeaves()
+    public void Update_TwoAdmittedNodesHaveDifferentClassesForAService_EndsOnlyOne()
     {
         var restaurant = CreateMember("b", "Restaurant", typeof(string));
 
         Update(Shop, restaurant);
-        Update(Shop, restaurant, CreateMember("c", "Restaurant", typeof(string)));
+        Update(restaurant, Shop);
 
-        Assert.Equal([LogLevel.Warning, LogLevel.Error], _log.Lines.Select(line => line.Level));
-        var alarm = Assert.Single(_node.Alarms.All);
-        Assert.Equal("different-applications", alarm.Kind);
-        Mentions.All(alarm.Text, "Shop on a", "Restaurant on b", "'order'");
+        Mentions.All(Assert.Single(_exits), "78", "Restaurant", "Shop", "'order'", "own database or schema");
+    }
 
-        Update(Shop);
-        Assert.Empty(_node.Alarms.All);
+    [Fact]
+    public void Update_ConflictingNodeIsStillJoining_KeepsTheFullMember()
+    {
+        var restaurant = CreateMember("b", "Restaurant", typeof(string));
+
+        Update(Shop, restaurant with { Status = MemberStatus.Joining });
+        Update(restaurant, Shop with { Status = MemberStatus.Joining });
+
+        Assert.Empty(_exits);
     }
 
     [Fact]
     public void Update_OtherApplicationHasTheSameClass_OnlyWarns()
     {
-        Update(Shop, CreateMember("b", "Shop.Worker", typeof(int)));
+        Update(Shop with { Status = MemberStatus.Joining }, CreateMember("b", "Shop.Worker", typeof(int)));
 
         Mentions.All(Assert.Single(_log.Lines).Text, "Shop.Worker", "mesh.cluster.name");
-        Assert.Empty(_node.Alarms.All);
+        Assert.Empty(_exits);
     }
 
     [Fact]
@@ -73,11 +73,11 @@ public sealed class ApplicationMonitorTests
     }
 
     [Fact]
-    public void Update_DifferentClusterNames_RaisesTheAlarm()
+    public void Update_DifferentClusterNames_EndsTheJoiningNode()
     {
-        Update(WithName(Shop, "shop"), WithName(Members.Of("b"), "staging"));
+        Update(WithName(Shop, "shop") with { Status = MemberStatus.Joining }, WithName(Members.Of("b"), "staging"));
 
-        Mentions.All(Assert.Single(_node.Alarms.All).Text, "shop on a", "staging on b");
+        Mentions.All(Assert.Single(_exits), "mesh.cluster.name is shop", "must be staging");
     }
 
     private static MeshMember CreateMember(string name, string application, Type order) =>

@@ -120,6 +120,10 @@ public static class AkkaConfig
     internal static string GetClassName(Type type) =>
         type == typeof(TopicService) || type == typeof(TransientTopicService) ? $"Mesh.TypedServices.{type.Name}" : type.ToString();
 
+    /// <inheritdoc cref="ApplicationConflict.Describe"/>
+    internal static string? DescribeApplication(MeshOptions options, IEnumerable<string> services) =>
+        ApplicationConflict.Describe(GetApplicationRoles(options, [.. services]));
+
     /// <summary>
     /// Returns the roles that identify the application. Only replicas need them, because a node with seeds names the cluster that it joins.
     /// </summary>

@@ -48,6 +48,7 @@ internal static class BootstrapFormat
                 writer.Write((query.Asker.Database?.Id ?? default).ToByteArray());
                 writer.Write(query.Asker.Database?.Name ?? "");
                 writer.Write(query.Asker.ClusterName ?? "");
+                writer.Write(query.Asker.Application ?? "");
                 break;
             case InCluster answer:
                 Write(writer, answer.Incarnation, answer.Status);
@@ -91,6 +92,7 @@ internal static class BootstrapFormat
                 List = ReadNumber(reader) ?? 0,
                 Database = ReadDatabase(reader),
                 ClusterName = ReadText(reader) is { Length: > 0 } name ? name : null,
+                Application = ReadApplication(reader),
             }),
             "formation-in-cluster-1" => ReadInCluster(reader),
             "formation-call-1" => WaitForMesh1,
@@ -101,6 +103,10 @@ internal static class BootstrapFormat
             _ => null,
         };
     }
+
+    /// <summary>The query of Mesh 1.x ends before this text, and must be read in order to be refused.</summary>
+    private static string? ReadApplication(BinaryReader reader) =>
+        reader.BaseStream.Position < reader.BaseStream.Length && ReadText(reader, MaxBytes) is { Length: > 0 } text ? text : null;
 
     private static InCluster ReadInCluster(BinaryReader reader) => new(reader.ReadInt32(), ReadStatus(reader)) { Voters = ReadVoters(reader) };
 
@@ -198,8 +204,8 @@ internal static class BootstrapFormat
     }
 
     /// <summary>Rejects control characters: texts end up in logs, where those could move the cursor.</summary>
-    private static string ReadText(BinaryReader reader) =>
-        reader.ReadString() is var text && text.Length <= MaxChars && !text.Any(char.IsControl)
+    private static string ReadText(BinaryReader reader, int maxChars = MaxChars) =>
+        reader.ReadString() is var text && text.Length <= maxChars && !text.Any(char.IsControl)
             ? text
-            : throw new FormatException($"a string has control characters, or more than {MaxChars} characters");
+            : throw new FormatException($"a string has control characters, or more than {maxChars} characters");
 }

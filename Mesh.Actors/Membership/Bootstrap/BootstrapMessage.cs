@@ -71,6 +71,9 @@ internal sealed record JoiningNode(
     /// <summary>Its <c>mesh.cluster.name</c>; null if it has none.</summary>
     public string? ClusterName { get; init; }
 
+    /// <summary>See <see cref="ApplicationConflict.Describe"/>; null if the node has seeds.</summary>
+    public string? Application { get; init; }
+
     /// <summary>Its voters, if they differ from the configured seeds.</summary>
     public VoterList? ChangedVoters => List > 0 ? new(List, Seeds) : null;
 

@@ -13,9 +13,13 @@ internal static class DuplicateNamePolicy
     /// <param name="self">This node, as a member.</param>
     /// <param name="members">All members.</param>
     public static MeshMember? HolderOf(MeshMember self, ImmutableArray<MeshMember> members) =>
-        members.FirstOrDefault(member => member.Name == self.Name && member.Address != self.Address
-            && member is { Status: MemberStatus.Up, Reachable: true }
-            && (self.Status != MemberStatus.Up || IsBefore(member, self)));
+        members.FirstOrDefault(member => member.Name == self.Name && TakesPrecedence(member, self));
+
+    /// <summary>Whether another member stays if it cannot be in one cluster with this node.</summary>
+    public static bool TakesPrecedence(MeshMember member, MeshMember self) =>
+        member.Address != self.Address
+        && member is { Status: MemberStatus.Up, Reachable: true }
+        && (self.Status != MemberStatus.Up || IsBefore(member, self));
 
     /// <summary>Returns why a node ends whose name another member owns.</summary>
     public static string Describe(MeshMember holder) =>

@@ -36,9 +36,20 @@ internal sealed record JoinPolicy(
             reasons = reasons.Add(NameFault(asker, holder.Name, Voters.AddressOf(holder.Address).ToString()));
         }
 
+        var rivals = Members.Where(member => ApplicationConflict.Find(asker.ClusterName, asker.Application, member) is not null).ToList();
+        if (rivals.Find(IsHealthy) is { } rival)
+        {
+            reasons = reasons.Add(ApplicationConflict.Find(asker.ClusterName, asker.Application, rival)!);
+        }
+
         if (!reasons.IsEmpty)
         {
             return (new Refused(Status is not null, reasons), null);
+        }
+
+        if (rivals is [var departing, ..])
+        {
+            return (new Wait($"the unhealthy or departing node {departing.Name} runs another application, and the cluster must remove it first"), null);
         }
 
         if (holder is not null)

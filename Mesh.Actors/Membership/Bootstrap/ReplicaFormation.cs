@@ -117,16 +117,17 @@ internal sealed record ReplicaFormation(Safeguards Safeguards)
 
         // A row with this node's address is that of an earlier process, or of a node on another machine. Only the latter keeps its row live.
         if (now - unansweredSince < WaitForRunningNodes
-            && listing.AheadWithOtherNames.Any(row => row.Address == listing.Self.Address && row.Age < NodeListing.RecentFor))
+            && listing.RivalsAhead.Any(row => row.Address == listing.Self.Address && row.Age < NodeListing.RecentFor))
         {
-            return new BootstrapDecision.Waits("the table mesh_node lists a node with this address and another cluster name, which may be running");
+            return new BootstrapDecision.Waits("the table mesh_node lists a node with this address and another cluster name or application, which may be running");
         }
 
-        if (listing.AheadWithOtherNames.FirstOrDefault(NodeListing.IsLive) is { } other) // a second cluster would run that cluster's stored work
+        if (listing.RivalsAhead.FirstOrDefault(NodeListing.IsLive) is { } other) // a second cluster would run that cluster's stored work
         {
             return new BootstrapDecision.IsRefused(
             [
-                $"mesh.cluster.name is {listing.Self.ClusterName}; it must be {other.ClusterName}, as on the node {other.Id} at {other.Address}, "
+                ApplicationConflict.Find(listing.Self, other)
+                ?? $"mesh.cluster.name is {listing.Self.ClusterName}; it must be {other.ClusterName}, as on the node {other.Id} at {other.Address}, "
                 + "which uses the same database. If these nodes belong to different applications or environments, give each of them its own "
                 + "database or schema.",
             ]);

@@ -37,9 +37,9 @@ internal sealed record NodeListing(NodeRow Self, IReadOnlyList<NodeRow> Rows)
     /// <summary>The contacts that take precedence in forming a cluster: those that are in a cluster, or older than this node.</summary>
     public IEnumerable<NodeRow> ContactsAhead => SelectAhead(Contacts);
 
-    /// <summary>The replicas at any address that take precedence, and have a cluster name other than this node's. Empty if this node has no name.</summary>
-    public IEnumerable<NodeRow> AheadWithOtherNames =>
-        Self.ClusterName is { } name ? SelectAhead(Replicas).Where(row => (row.ClusterName ?? name) != name) : [];
+    /// <summary>The replicas at any address that take precedence, and have another cluster name or a conflicting application.</summary>
+    public IEnumerable<NodeRow> RivalsAhead => SelectAhead(Replicas).Where(row =>
+        (Self.ClusterName is { } name && (row.ClusterName ?? name) != name) || ApplicationConflict.Find(Self, row) is not null);
 
     /// <summary>Whether a row is evidence that its node is running.</summary>
     public static bool IsLive(NodeRow row) => row.Age < LiveFor;

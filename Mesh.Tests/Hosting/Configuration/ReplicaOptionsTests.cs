@@ -45,7 +45,7 @@ public sealed class ReplicaOptionsTests
         var member = Members.Of("a") with { Roles = [.. CompactRoles.Unpack(roles)] };
 
         Assert.Equal(("shop", application), (member.ClusterName, member.Application));
-        Assert.Equal(application is null, member.FindClassHash("cart") is null);
+        Assert.Equal(ApplicationConflict.Describe(member.Roles), AkkaConfig.DescribeApplication(options, ["cart"]));
     }
 
     [Fact]

@@ -87,7 +87,11 @@ public sealed class BootstrapFormatTests : IAsyncLifetime
 
     private static IEnumerable<BootstrapMessage> All() =>
     [
-        new ClusterQuery(new JoiningNode(1, 65_535, "points-per-weight=256", List(7), "node-ä", At('a'), int.MinValue) { ClusterName = "shop" }),
+        new ClusterQuery(new JoiningNode(1, 65_535, "points-per-weight=256", List(7), "node-ä", At('a'), int.MinValue)
+        {
+            ClusterName = "shop",
+            Application = "Shop cart:1",
+        }),
         new InCluster(-1, new ClusterStatus(new ClusterId(ulong.MaxValue), true, 7, IsForming: true)),
         new InNone(List(3), At('c')),
         new Refused(true, ["x is 1; it must be 2.", "y is 3; it must be 4."]),

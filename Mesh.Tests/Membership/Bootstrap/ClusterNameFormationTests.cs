@@ -28,14 +28,22 @@ public sealed class ClusterNameFormationTests
     public void Decide_RowHasTheOwnAddress_IsRefusedOnlyIfAnotherNameStaysLive(string other, int ageSeconds, int waitedSeconds, Type expected) =>
         Assert.IsType(expected, Decide("a:4053", "staging", other, ageSeconds, TimeSpan.FromSeconds(waitedSeconds)));
 
-    private static BootstrapDecision Decide(string address, string? own, string? other, int ageSeconds, TimeSpan waited)
+    [Theory]
+    [InlineData("Restaurant order:2", 1, typeof(BootstrapDecision.IsRefused))]
+    [InlineData("Restaurant order:2", 30, typeof(BootstrapDecision.Forms))]
+    [InlineData("Shop order:2", 1, typeof(BootstrapDecision.Forms))]
+    public void Decide_NoMemberAnswers_IsRefusedOnlyBesideARunningApplicationThatConflicts(string application, int ageSeconds, Type expected) =>
+        Assert.IsType(expected, Decide("b:4053", own: null, other: null, ageSeconds, ReplicaFormation.WaitForRunningNodes, application));
+
+    private static BootstrapDecision Decide(string address, string? own, string? other, int ageSeconds, TimeSpan waited, string? application = null)
     {
-        var self = new NodeRow("b#1", address, Cluster: null, []) { CertificateHash = "b", ClusterName = own };
+        var self = new NodeRow("b#1", address, Cluster: null, []) { CertificateHash = "b", ClusterName = own, Application = application };
         var member = new NodeRow("a#1", "a:4053", "one", [])
         {
             CertificateHash = "a",
             Leader = "a:4053",
             ClusterName = other,
+            Application = "Shop order:1",
             Age = TimeSpan.FromSeconds(ageSeconds),
         };
         var listing = new NodeListing(self, [member, self]) { ReadableFor = TimeSpan.FromMinutes(1) };

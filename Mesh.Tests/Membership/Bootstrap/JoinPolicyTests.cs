@@ -212,6 +212,25 @@ public sealed class JoinPolicyTests
     }
 
     [Theory]
+    [InlineData("Restaurant menu:1 order:2", null, true, typeof(Refused))]
+    [InlineData("Restaurant order:2", null, false, typeof(Wait))]
+    [InlineData("Restaurant order:2", "mall", true, typeof(InCluster))] // an intended mix
+    [InlineData("Shop basket:3 order:2", null, true, typeof(InCluster))] // a rolling update that renames a service and a class
+    [InlineData("Shop.Worker mail:4 order:1", null, true, typeof(InCluster))]
+    [InlineData("Billing invoice:5", null, true, typeof(InCluster))]
+    public void Answer_Applications_AdmitsUnlessTwoHaveDifferentClassesForAService(string application, string? name, bool isReachable, Type expected)
+    {
+        var shop = MemberAt("b", 'b') with
+        {
+            Reachable = isReachable,
+            Roles = ["mesh-application:Shop", "mesh-class:cart:3", "mesh-class:order:1", "mesh-cluster:mall"],
+        };
+        var policy = Member() with { Members = [MemberAt("a", 'a'), shop] };
+
+        Assert.IsType(expected, policy.Answer(Newcomer with { Application = application, ClusterName = name }).Answer);
+    }
+
+    [Theory]
     [InlineData("shop", null, "restaurant", true)]
     [InlineData(null, "shop", "restaurant", true)]
     [InlineData("shop", "shop", "shop", false)]

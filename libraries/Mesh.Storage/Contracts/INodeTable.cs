@@ -42,6 +42,9 @@ internal sealed record NodeRow(string Id, string Address, string? Cluster, IRead
     /// <summary>The <c>mesh.cluster.name</c> of a replica; null if it has none.</summary>
     public string? ClusterName { get; init; }
 
+    /// <summary>The name of a replica's application, and the classes of its services; null if the node has seeds.</summary>
+    public string? Application { get; init; }
+
     /// <summary>Whether the node finds its cluster through the table instead of seeds.</summary>
     public bool IsReplica => CertificateHash is not null;
 

@@ -47,13 +47,15 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
     /// <summary>Begins the element of <c>services</c> that has the cluster's name. A further column would need the owner of the table.</summary>
     private const string NamePrefix = "$cluster:";
 
+    private const string ApplicationPrefix = "$application:";
+
     /// <summary>The last listing, by node. The services are most of a row and never change, so they are read once.</summary>
     private volatile Dictionary<string, NodeRow> _known = [];
 
     /// <inheritdoc/>
     public Task WriteAsync(NodeRow row)
     {
-        string[] services = row.ClusterName is null ? [.. row.Services] : [.. row.Services, NamePrefix + row.ClusterName];
+        string[] services = [.. row.Services, .. Mark(ApplicationPrefix, row.Application), .. Mark(NamePrefix, row.ClusterName)];
         return ExecuteAsync(Write, row.Id, row.Address, row.Cluster ?? "", services, row.CertificateHash ?? "", row.Leader ?? "");
     }
 
@@ -78,10 +80,13 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
         while (await rows.ReadAsync().ConfigureAwait(false))
         {
             var id = rows.GetString(0);
-            var (services, name) = known.TryGetValue(id, out var row) ? (row.Services, row.ClusterName) : Split(rows.GetFieldValue<string[]>(3));
+            var (services, name, application) = known.TryGetValue(id, out var row)
+                ? (row.Services, row.ClusterName, row.Application)
+                : Split(rows.GetFieldValue<string[]>(3));
             nodes.Add(new(id, rows.GetString(1), rows.GetTextOrNull(2), services)
             {
                 ClusterName = name,
+                Application = application,
                 Age = TimeSpan.FromSeconds(rows.GetDouble(4)).Duration(),
                 CertificateHash = rows.GetTextOrNull(5),
                 Leader = rows.GetTextOrNull(6),
@@ -91,8 +96,14 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
         return nodes;
     }
 
-    private static (IReadOnlyList<string> Services, string? ClusterName) Split(string[] stored) =>
-        stored is [.., var last] && last.StartsWith(NamePrefix, StringComparison.Ordinal) ? (stored[..^1], last[NamePrefix.Length..]) : (stored, null);
+    private static string[] Mark(string prefix, string? value) => value is null ? [] : [prefix + value];
+
+    private static (IReadOnlyList<string> Services, string? ClusterName, string? Application) Split(string[] stored)
+    {
+        return ([.. stored.Where(element => !element.StartsWith('$'))], Find(NamePrefix), Find(ApplicationPrefix));
+
+        string? Find(string prefix) => Array.Find(stored, element => element.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..];
+    }
 
     private Task<bool> ExecuteAsync(string sql, params object[] values) => RunAsync(sql, values, _ => Task.FromResult(true));
 

@@ -43,6 +43,23 @@ public sealed class ReplicaModeTests(PostgresServer postgres) : IClassFixture<Po
     }
 
     [PostgresFact]
+    public async Task Replica_OfAnotherApplication_JoinsOnlyWithoutAConflict()
+    {
+        var database = await CreateSchemaAsync("copied");
+        await using var shop = await StartAsync(database, mesh => mesh.AddService<ShopHandler>("order"), "Shop");
+        await WaitForClusterAsync(shop);
+
+        await using var restaurant = await StartAsync(database, mesh => mesh.AddService<RestaurantHandler>("order"), "Restaurant");
+        await Eventually.Async(() => restaurant.Runtime.Lifecycle.Ending is not null, () => "the other application still runs", Patience);
+
+        Mentions.All(restaurant.Runtime.Lifecycle.Ending!.Why, "Restaurant", "Shop", "'order'", "own database or schema");
+        Assert.Null(restaurant.State.View.Self);
+        await using var worker = await StartAsync(database, mesh => mesh.AddService<RestaurantHandler>("menu"), "Shop.Worker");
+        await using var update = await StartAsync(database, mesh => mesh.AddService<RestaurantHandler>("order"), "Shop");
+        await WaitForClusterAsync(shop, worker, update);
+    }
+
+    [PostgresFact]
     public async Task Replica_AnAkkaExtensionAddsConfiguration_StillLimitsGossip()
     {
         await using var node = await StartAsync(await CreateSchemaAsync("extended"));
@@ -106,9 +123,9 @@ public sealed class ReplicaModeTests(PostgresServer postgres) : IClassFixture<Po
             Patience);
     }
 
-    private static async Task<TestNode> StartAsync(string connectionString, Action<MeshBuilder>? configure = null)
+    private static async Task<TestNode> StartAsync(string connectionString, Action<MeshBuilder>? configure = null, string? application = null)
     {
-        var builder = Host.CreateApplicationBuilder();
+        var builder = Host.CreateApplicationBuilder(new HostApplicationBuilderSettings { ApplicationName = application });
         builder.Logging.ClearProviders();
         builder.AddMesh(mesh =>
         {
@@ -136,4 +153,11 @@ public sealed class ReplicaModeTests(PostgresServer postgres) : IClassFixture<Po
         await command.ExecuteNonQueryAsync();
         return postgres.ConnectionTo(schema);
     }
+
+    internal class ShopHandler : IServiceHandler
+    {
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) => new(Reply.Empty);
+    }
+
+    internal sealed class RestaurantHandler : ShopHandler;
 }

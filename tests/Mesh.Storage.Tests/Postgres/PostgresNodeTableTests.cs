@@ -9,11 +9,12 @@ public sealed class PostgresNodeTableTests(PostgresServer server) : NodeTableCon
     [StoreFact]
     public async Task List_RowWithAClusterName_SeparatesTheNameFromTheServices()
     {
-        await Table.WriteAsync(new("a#1", "a:4053", null, ["cart"]) { ClusterName = "production" });
+        await Table.WriteAsync(new("a#1", "a:4053", null, ["cart"]) { ClusterName = "production", Application = "Shop cart:1" });
 
         NodeRow[] listings = [.. await Table.ListAsync(), .. await Table.ListAsync()];
 
         Assert.Equal(["cart production", "cart production"], listings.Select(row => $"{string.Join(',', row.Services)} {row.ClusterName}"));
+        Assert.All(listings, row => Assert.Equal("Shop cart:1", row.Application));
     }
 
     [StoreFact]

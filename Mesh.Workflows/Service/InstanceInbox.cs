@@ -1,3 +1,5 @@
+using Mesh.Invoking;
+
 namespace Mesh.Workflows;
 
 /// <summary>A signal or a request on its way to the key's turn. Nodes of neighboring versions exchange it.</summary>
@@ -84,7 +86,14 @@ internal readonly struct InstanceInbox(WorkflowEngine engine, string key, Instan
         }
         else if (instance.EndedAt is not null && !HasWaitingSender(method, request))
         {
-            // The sender would never see a refusal, and no retry could succeed.
+            // A subscription and a timer end with their run. Any other sender expects an effect, and would never see a refusal.
+            if (engine.Definition.Contract.Find(method)?.On is null && !store.IsMessageDelayed)
+            {
+                throw new UndeliverableException(
+                    $"the signal arrived after the workflow instance had ended as {instance.Phase}. Drop the message, or retry it when "
+                    + "the instance runs again.");
+            }
+
             ReportDropped(method);
             return;
         }

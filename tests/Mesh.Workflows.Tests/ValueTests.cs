@@ -107,28 +107,6 @@ public sealed class ValueTests(ITestOutputHelper output) : WorkflowTest(output)
         Assert.Equal(1, values.ReadChecked<Quoted>(new("""{"map":{"a":"1"}}"""), "The input of", "test").Map["a"]);
     }
 
-    [Fact]
-    public async Task Signal_SentAsAMessageAfterTheEnd_IsDroppedAndACallIsRefused()
-    {
-        await StartClusterAsync(async run =>
-        {
-            if (run.Input == "late")
-            {
-                run.Context.To<IJob>(Key).Send("message", job => job.Pay(new(1)));
-                await run.Context.To<IJob>(Key).CallAsync("call", job => job.Pay(new(2)));
-            }
-
-            return "done";
-        });
-        await Job.StartAsync("input");
-
-        await Cluster.Get<IJob>("sender").StartAsync("late");
-
-        Assert.Equal("already-ended", (await Cluster.RunToEnd(Cluster.Get<IJob>("sender"))).Error?.Code);
-        Assert.Empty(Cluster.Database.Tables.AllMail);
-        Assert.True(IsLogged("Signal dropped", "'pay'", "'42'"));
-    }
-
     internal sealed record Charge(int Cents);
 
     internal sealed record Estimate(int? Amount);

@@ -97,6 +97,10 @@ internal sealed class RunningTurn(
         {
             return DeliveryFailure.FromRetryLater(later.ReadMessage(), delay);
         }
+        catch (UndeliverableException exception)
+        {
+            return DeliveryFailure.FromUndeliverable(exception);
+        }
         catch (Exception exception)
         {
             return new($"{exception.GetType().Name}: {exception.ReadMessage()}", Exception: exception);

@@ -1,4 +1,5 @@
 using Mesh.Contracts;
+using Mesh.Invoking;
 using Mesh.Storage;
 
 namespace Mesh.MailDelivery;
@@ -75,6 +76,8 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
     public static DeliveryFailure FromRetryLater(string reason, TimeSpan delay) =>
         new(StoredFailure.DescribeRetryLater(reason)) { RetryAfter = delay };
 
+    public static DeliveryFailure FromUndeliverable(UndeliverableException exception) => new(exception.Message) { Kind = FailureKind.Undeliverable };
+
     public StoredFailure ToStored(DateTimeOffset now) => StoredFailure.Create(Detail, Exception, isDescriptionTheCause: HasTimedOut) with
     {
         At = now,
@@ -107,6 +110,9 @@ internal enum FailureKind
 
     /// <summary>The stored call cannot be read.</summary>
     UnreadableCall,
+
+    /// <summary>The receiver is gone.</summary>
+    Undeliverable,
 
     /// <summary>The call was running in too many crashes.</summary>
     CrashLimit,

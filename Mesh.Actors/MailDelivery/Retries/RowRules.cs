@@ -35,8 +35,8 @@ internal static class RowRules
                 : new(RowAction.ParkAfterHandler, new(before.All, UnknownEnds: 0), Due: null);
         }
 
-        // Only later messages can free space, and the attempts of a forbidden message exempt this message from the order.
-        if (failure.LacksSpace && facts.HasStrictOrder)
+        // Only later messages can free space or start another run, and the attempts of a forbidden message exempt this message from the order.
+        if (failure.Kind == FailureKind.Undeliverable || (failure.LacksSpace && facts.HasStrictOrder))
         {
             return new(RowAction.Park, MessageTries.Forbidden, Due: null);
         }

@@ -16,7 +16,7 @@ public sealed class OrderOptions
 /// <summary>Reserves the items, and then handles payments and withdrawals. Each call, message and event takes effect once.</summary>
 public sealed class OrderWorkflow(ShopDb db, [Deterministic] IOptions<OrderOptions> options) : IWorkflowDefinition<NewOrder>
 {
-    // Mesh drops a signal for an instance that has ended, so the order keeps running to record late payments.
+    // Mesh parks a signal for an instance that has ended, so the order keeps running to record late payments.
     private static readonly TimeSpan LatePaymentPeriod = TimeSpan.FromDays(30);
 
     public async Task RunAsync(IWorkflowContext context, NewOrder input, CancellationToken cancellationToken)

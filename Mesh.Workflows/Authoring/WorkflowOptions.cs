@@ -4,7 +4,7 @@ namespace Mesh.Workflows;
 public sealed class WorkflowOptions
 {
     /// <summary>How long an instance is kept after it has ended, from one minute to 3,650 days (<c>keep-for</c>).</summary>
-    /// <remarks>An instance that has timed out, or whose step or call has used all attempts, stays until it is retried or deleted.</remarks>
+    /// <remarks>An instance that has timed out, or whose step or call has used all attempts, stays if a retry could continue it.</remarks>
     public TimeSpan? KeepFor { get; set; }
 
     /// <summary>The maximum number of steps that run on one node at the same time, from 1 to 100,000 (<c>steps</c>).</summary>

@@ -9,7 +9,7 @@ internal sealed record InstanceRetention(string Service, TimeSpan KeepFor) : IKe
 {
     /// <inheritdoc/>
     public bool HasExpired(byte[] state, DateTimeOffset now) =>
-        FindInstance(state) is { Format: <= Instance.ExtendedFormat, IsActive: false, IsKept: false, EndedAt: { } endedAt }
+        FindInstance(state) is { Format: <= Instance.ExtendedFormat, IsActive: false, MayNeedRetry: false, EndedAt: { } endedAt }
         && now - endedAt >= KeepFor;
 
     /// <summary>Reads only the member <c>instance</c>. The other members use the application's JSON options.</summary>

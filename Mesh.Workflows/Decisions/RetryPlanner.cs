@@ -188,6 +188,7 @@ internal sealed class RetryPlanner(
         Phase = WorkflowPhase.Running,
         EndedAt = null,
         Error = null,
+        IsRetryable = null,
         TimeoutAt = instance.Timeout is { } timeout ? WorkflowLimits.Add(now, timeout) : null,
     };
 

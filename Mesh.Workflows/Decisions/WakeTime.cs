@@ -15,7 +15,7 @@ internal static class WakeTime
         var instance = result.Instance;
         if (instance.EndedAt is { } endedAt)
         {
-            return endedAt + settings.KeepFor;
+            return instance is { MayNeedRetry: true, IsRetryable: null } ? now : endedAt + settings.KeepFor;
         }
 
         if (result.HasMore)

@@ -116,6 +116,7 @@ internal sealed class WorkflowHosting : IMeshExtension
             ListStartsAsync = mailboxes.ListStartsAsync,
             ListDelayedAsync = mailboxes.ListDelayedAsync,
             IsWithdrawnAsync = mailboxes.IsWithdrawnAsync,
+            ReadInstanceAsync = mailboxes.ReadInstanceAsync,
             Pauses = runtime.Pauses,
         };
 

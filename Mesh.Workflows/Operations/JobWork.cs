@@ -22,6 +22,7 @@ internal sealed class JobWork(IEnumerable<WorkflowEngine> engines, WorkflowOpera
         (BackgroundState.Failed, new(Place: null)),
         (BackgroundState.Failed, new(WaitPlace.Blocked)),
         (BackgroundState.Failed, new(WaitPlace.TimedOut)),
+        (BackgroundState.Failed, new(WaitPlace.KeptTimedOut)),
     ];
 
     public IReadOnlyList<string> Workflows { get; } = operations.Services;

@@ -186,7 +186,7 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
                 "not-retryable", $"The workflow instance {Name} cannot be retried, because it is {instance.Phase}.");
         }
 
-        var (plan, why) = await PlanRetryAsync(instance).ConfigureAwait(false);
+        var (plan, why) = await TryPlanRetryAsync(instance).ConfigureAwait(false);
         if (plan is null)
         {
             throw MeshException.Refused(
@@ -218,19 +218,41 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
             var after = await store.AdvanceAsync(instance).ConfigureAwait(false);
             await store.PaceAsksAsync(instance, after).ConfigureAwait(false);
         }
+        else if (instance is { MayNeedRetry: true, IsRetryable: null })
+        {
+            store.Update(instance with { IsRetryable = await IsRetryableAsync(instance).ConfigureAwait(false) });
+        }
         else if (instance.EndedAt + Definition.Settings.KeepFor > store.Now) // keep-for has been raised
         {
             store.Update(instance);
         }
-        else if (instance.IsKept)
+        else if (await IsNeededByParentAsync(instance).ConfigureAwait(false))
         {
-            store.Keep();
+            store.PostponeDeletion();
         }
-        else
+        else if (!instance.IsKept)
         {
             await Starts.DeleteInstanceAsync().ConfigureAwait(false);
         }
     }
+
+    private async ValueTask<bool> IsRetryableAsync(Instance instance)
+    {
+        try
+        {
+            return (await PlanRetryAsync(instance).ConfigureAwait(false)).Plan is not null;
+        }
+        catch (WorkflowFaultException)
+        {
+            return true; // the replay may only have been slow, and a deletion cannot be undone
+        }
+    }
+
+    /// <summary>Without the child, a retry of the parent would start it again, and so repeat its completed steps.</summary>
+    private async ValueTask<bool> IsNeededByParentAsync(Instance instance) =>
+        instance is { MayNeedRetry: true, StartedFor: { Parent: { } name } watch }
+        && await engine.Host.ReadInstanceAsync(SystemCalls.ParseTarget(name)).ConfigureAwait(false) is { } parent
+        && parent.MayAwait(watch);
 
     private async ValueTask<Instance> TerminateAsync(string who, string? reason)
     {
@@ -241,25 +263,31 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
     }
 
     /// <summary>The trial replays run the workflow's code, so they have the time limit of a turn.</summary>
+    /// <exception cref="WorkflowFaultException">A replay has failed.</exception>
     private async ValueTask<(RetryPlan? Plan, string? Why)> PlanRetryAsync(Instance instance)
     {
         var rows = await store.ReadHistoryAsync().ConfigureAwait(false);
         var planner = new RetryPlanner(Definition, engine.Replayer, key, instance, rows, store.Now);
         (RetryPlan?, string?) planned = default;
-        try
-        {
-            await engine.Turns.RunAsync(instance.Id, Plan).ConfigureAwait(false);
-            return planned;
-        }
-        catch (WorkflowFaultException fault)
-        {
-            return (null, $"its replay has failed: {fault.Message.TrimEnd('.')}");
-        }
+        await engine.Turns.RunAsync(instance.Id, Plan).ConfigureAwait(false);
+        return planned;
 
         TurnResult Plan()
         {
             planned = planner.Plan();
             return new(instance);
+        }
+    }
+
+    private async ValueTask<(RetryPlan? Plan, string? Why)> TryPlanRetryAsync(Instance instance)
+    {
+        try
+        {
+            return await PlanRetryAsync(instance).ConfigureAwait(false);
+        }
+        catch (WorkflowFaultException fault)
+        {
+            return (null, $"its replay has failed: {fault.Message.TrimEnd('.')}");
         }
     }
 

@@ -173,10 +173,8 @@ internal sealed class InstanceStore(
         SetWake(WakeTime.ChooseAfterRenewal(instance, WakeAt, Settings, Now, _mustPoll));
     }
 
-    /// <summary>
-    /// Leaves an instance that has ended without a reminder. The write gives a failed instance of release 1.x its <see cref="WaitPlace"/>.
-    /// </summary>
-    public void Keep() => Save(Instance with { LastEventAt = Now > Instance.LastEventAt ? Now : Instance.LastEventAt });
+    /// <summary>Postpones the deletion of an instance that has ended by another <c>keep-for</c>.</summary>
+    public void PostponeDeletion() => SetWake(Now + Settings.KeepFor);
 
     /// <summary>Runs a brief action if the request's changes are stored.</summary>
     public void AfterCommit(Action action) => commit.OnCommitted(action);

@@ -130,7 +130,7 @@ internal sealed class WaitWatch : IDisposable
     private async Task CheckFailedAsync()
     {
         var service = _definition.Service;
-        if (await HasInstanceAsync(WaitPlace.Failed).ConfigureAwait(false) || await HasInstanceAsync(WaitPlace.TimedOut).ConfigureAwait(false))
+        if (await HasInstanceAsync(WaitPlace.KeptFailed).ConfigureAwait(false) || await HasInstanceAsync(WaitPlace.KeptTimedOut).ConfigureAwait(false))
         {
             _node.Alarms.Raise(
                 FailedAlarm,

@@ -111,6 +111,9 @@ internal sealed record Instance
     /// <summary>What a retry continues with after a timeout. Releases up to 1.5 do not store the list.</summary>
     public ImmutableList<OpenOperation>? OpenAtTimeout { get; init; }
 
+    /// <summary>Whether a retry could continue the run. Null until the reminder after its failure has planned one.</summary>
+    public bool? IsRetryable { get; init; }
+
     /// <summary>The requests that have no answer, whether or not the method has received them; null if there never was one.</summary>
     public ImmutableList<OpenRequest>? Requests { get; init; }
 
@@ -133,10 +136,18 @@ internal sealed record Instance
     public bool HasFailed => Phase == WorkflowPhase.Failed || HasTimedOut;
 
     /// <summary>
-    /// Whether the run has ended because a step or a call has used its attempts, or because its time has passed, here or in a child. Such
-    /// an instance does not expire. A refusal is a result that the application has chosen.
+    /// Whether the run has ended because a step or a call has used its attempts, or because its time has passed, here or in a child, and
+    /// a retry is not known to be impossible. A refusal is a result that the application has chosen.
     /// </summary>
-    public bool IsKept => HasFailed && Error?.Code is StoredError.StepFailedCode or "message-failed" or StoredError.TimedOutCode;
+    public bool MayNeedRetry =>
+        HasFailed && IsRetryable != false && Error?.Code is StoredError.StepFailedCode or "message-failed" or StoredError.TimedOutCode;
+
+    /// <summary>Whether the instance stays, and raises an alarm. The failure of a child is its parent's to handle or to report.</summary>
+    public bool IsKept => MayNeedRetry && IsRetryable == true && StartedFor?.Parent is null;
+
+    /// <summary>Whether this instance, as a parent, can still use the result of a child that is retried.</summary>
+    public bool MayAwait(ChildWatch child) => Id == child.ParentId && (IsActive || MayNeedRetry)
+        && !Open.Exists(open => OperationNames.AreOfDifferentRounds(open.Name, child.Operation!));
 
     /// <summary>Returns the instance in a final phase. Signals that were never received stay visible.</summary>
     public Instance End(WorkflowPhase phase, DateTimeOffset now, RawJson? result, StoredError? error) => this with

@@ -26,21 +26,28 @@ internal static class WaitPlace
     /// <summary>The index of phases cannot tell these instances from other terminated ones. Release 1.6 gives them no value.</summary>
     public const string TimedOut = "timed-out/";
 
-    /// <summary>The other instances for which <see cref="Instance.IsKept"/> is true. Releases 1.x give them no value.</summary>
-    public const string Failed = "failed/";
+    /// <summary>The instances that have timed out, and for which <see cref="Instance.IsKept"/> is true.</summary>
+    public const string KeptTimedOut = "timed-out/kept";
+
+    /// <summary>The other instances for which <see cref="Instance.IsKept"/> is true.</summary>
+    public const string KeptFailed = "failed/";
 
     public static string GetLimitQueue(string limit) => $"{AnyLimit}{limit}/";
 
     public static string Create(string queue, DateTimeOffset since) =>
         string.Create(CultureInfo.InvariantCulture, $"{queue}{since.UtcTicks:x16}");
 
-    /// <summary>Returns null if the instance has ended and will expire, or has a running step and no step in a queue.</summary>
+    /// <summary>Returns null if the instance has ended without a timeout and is not kept, or has a running step and no step in a queue.</summary>
     public static string? Find(Instance instance)
     {
+        if (instance.IsKept)
+        {
+            return instance.HasTimedOut ? KeptTimedOut : KeptFailed;
+        }
+
         if (!instance.IsActive)
         {
-            var failed = instance.HasTimedOut ? TimedOut : Failed;
-            return instance.IsKept ? failed : null;
+            return instance.HasTimedOut ? TimedOut : null;
         }
 
         if (FindQueuedAt(instance) is { } queuedAt)

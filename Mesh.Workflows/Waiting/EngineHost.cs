@@ -40,6 +40,9 @@ internal sealed record EngineHost(WaitIndex Index, IInstancePlacement Placement,
     /// <inheritdoc cref="MailboxReader.IsWithdrawnAsync"/>
     public Func<string, string, Task<bool>> IsWithdrawnAsync { get; init; } = static (_, _) => Task.FromResult(false);
 
+    /// <inheritdoc cref="MailboxReader.ReadInstanceAsync"/>
+    public Func<DurableKey, Task<Instance?>> ReadInstanceAsync { get; init; } = static _ => Task.FromResult<Instance?>(null);
+
     /// <inheritdoc cref="MailboxReader.IsLimitBehindAsync"/>
     public Func<string, Task<bool>> IsLimitBehindAsync { get; init; } = static _ => Task.FromResult(false);
 

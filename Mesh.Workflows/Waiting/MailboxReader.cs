@@ -6,7 +6,7 @@ using Mesh.Storage;
 
 namespace Mesh.Workflows;
 
-/// <summary>Reads which messages wait for the instances of one workflow, and for their limits. Thread-safe.</summary>
+/// <summary>Reads which messages wait for the instances of one workflow, and for their limits, and reads their parents. Thread-safe.</summary>
 internal sealed class MailboxReader(WorkflowDefinition definition, StoreConnection connection, TimeProvider clock)
 {
     /// <summary>A limit reads this many messages in a few commits, so a release or a quiet partition's ask hardly waits behind them.</summary>
@@ -27,6 +27,22 @@ internal sealed class MailboxReader(WorkflowDefinition definition, StoreConnecti
         catch (Exception) // the node may have stopped, and the commits report a failure of the store
         {
             return false;
+        }
+    }
+
+    /// <summary>Returns the stored instance of any workflow; null if there is none.</summary>
+    /// <exception cref="PostponedException">The store is unavailable.</exception>
+    public async Task<Instance?> ReadInstanceAsync(DurableKey key)
+    {
+        using var deadline = new StoreDeadline(clock, Timeout, CancellationToken.None);
+        try
+        {
+            var stored = await connection.Store.ReadAsync(key, deadline.OrStopped).ConfigureAwait(false);
+            return stored.State is { } state ? WaitIndex.ParseState(state) : null;
+        }
+        catch (Exception exception) when (exception is StoreUnavailableException or StoreRefusedException)
+        {
+            throw new PostponedException($"cannot read the parent {key.Service}/{key.Key}: {exception.Message}");
         }
     }
 

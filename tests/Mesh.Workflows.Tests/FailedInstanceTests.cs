@@ -56,21 +56,80 @@ public sealed class FailedInstanceTests(ITestOutputHelper output) : CaseTest(out
     }
 
     [Fact]
-    public async Task FailedInstance_WithoutItsIndexValue_RaisesTheAlarmAfterKeepFor()
+    public async Task CompensatedInstance_AfterKeepFor_IsDeletedAndRaisesNoAlarm()
     {
-        await StartAsync(ShipAsync);
-        await Cluster.RunToEnd(Job);
+        await StartAsync(async run =>
+        {
+            try
+            {
+                return await ShipAsync(run);
+            }
+            catch (MeshException)
+            {
+                await Step(run.Context, "refund");
+                throw;
+            }
+        });
+        Assert.Equal("step-failed", (await Cluster.RunToEnd(Job)).Error?.Code);
+
+        await AssertExpiresWithoutAlarmAsync();
+        Assert.Equal(["refund"], Effects);
+    }
+
+    [Fact]
+    public async Task FailedChild_WhoseParentHasHandledTheFailure_IsDeletedAndRaisesNoAlarm()
+    {
+        await StartCaseAsync(async run =>
+        {
+            try
+            {
+                return await RunChildAsync(run);
+            }
+            catch (MeshException) when (run.Input != "child")
+            {
+                return "handled";
+            }
+        });
+        Assert.Equal("handled", (await Cluster.RunToEnd(Case)).Result);
+
+        await AssertExpiresWithoutAlarmAsync();
+    }
+
+    [Fact]
+    public async Task FailedChild_WhoseParentHasFailedToo_StaysUntilBothAreRetried()
+    {
+        await StartCaseAsync(RunChildAsync);
+        Assert.Equal("step-failed", (await Cluster.RunToEnd(Case)).Error?.Code);
         await WaitForAlarmAsync(true);
-        var tables = Cluster.Nodes[0].Runtime.Connection.Store.Indexes.Tables;
-        var index = (await tables.ListAsync("job")).Single(status => status.Definition.Member == WaitPlace.Index);
-        var state = Cluster.Database.Tables.Read(new("job", Key))!.Stored.State!;
-        var noPlace = WaitIndex.GetPosition(null!).Value; // what release 1.x gives a failed instance
-        await tables.WriteAsync(index, [new(new(Key, state, Mark: null), noPlace)]);
-        await WaitForAlarmAsync(false);
 
         await PassKeepForAsync();
 
-        await WaitForAlarmAsync(true);
+        _isDown = false;
+        await Operations.RetryAsync("job", Key, default);
+        await Case.RetryAsync();
+        Assert.Equal("shipped", (await Cluster.RunToEnd(Case)).Result);
+    }
+
+    [Fact]
+    public async Task FailedChild_WhoseFailedParentIsDeleted_Expires()
+    {
+        await StartCaseAsync(RunChildAsync);
+        await Cluster.RunToEnd(Case);
+        await PassKeepForAsync();
+
+        await Case.DeleteAsync();
+
+        await AssertExpiresWithoutAlarmAsync();
+    }
+
+    [Theory]
+    [InlineData("months[1]/wait", true)]
+    [InlineData("months[2]/wait", false)]
+    public void MayAwait_RunningParentWithALoop_EndsWithTheChildsRound(string open, bool expected)
+    {
+        var parent = new Instance { Id = "run", Phase = WorkflowPhase.Running, Open = [new(open, WorkflowOperationKind.Sleep, Clock.GetUtcNow())] };
+
+        Assert.Equal(expected, parent.MayAwait(new("run", "months[1]/child")));
     }
 
     [Fact]
@@ -78,12 +137,8 @@ public sealed class FailedInstanceTests(ITestOutputHelper output) : CaseTest(out
     {
         await StartAsync(run => run.Context.StepAsync("charge", string (_) => throw MeshException.Refused("declined", "The card was declined.")));
         Assert.Equal("declined", (await Cluster.RunToEnd(Job)).Error?.Code);
-        await Cluster.AdvanceAsync(TimeSpan.FromMinutes(3));
-        Assert.False(HasAlarm);
 
-        await PassKeepForAsync();
-
-        Assert.Equal(WorkflowPhase.NotStarted, (await Job.GetStatusAsync()).Phase);
+        await AssertExpiresWithoutAlarmAsync();
     }
 
     [Theory]
@@ -92,10 +147,20 @@ public sealed class FailedInstanceTests(ITestOutputHelper output) : CaseTest(out
     [InlineData(WorkflowPhase.Failed, "declined", false)]
     [InlineData(WorkflowPhase.Terminated, "workflow-terminated", false)]
     [InlineData(WorkflowPhase.Cancelled, "workflow-cancelled", false)]
-    public void IsKept_EndedInstance_DependsOnItsCode(WorkflowPhase phase, string code, bool expected) =>
-        Assert.Equal(expected, Instance.None.End(phase, Clock.GetUtcNow(), result: null, new(code, "")).IsKept);
+    public void MayNeedRetry_EndedInstance_DependsOnItsCode(WorkflowPhase phase, string code, bool expected) =>
+        Assert.Equal(expected, Instance.None.End(phase, Clock.GetUtcNow(), result: null, new(code, "")).MayNeedRetry);
 
     private Task<string> ShipAsync(Run run) => run.Context.StepAsync("ship", _ => _isDown ? throw new IOException() : "shipped", Once);
+
+    private Task<string> RunChildAsync(Run run) => run.Input == "child" ? ShipAsync(run) : run.Context.To<IJob>(Key).RunAsync("child", "child");
+
+    private async Task AssertExpiresWithoutAlarmAsync()
+    {
+        await Cluster.AdvanceAsync(TimeSpan.FromMinutes(3));
+        Assert.False(HasAlarm);
+        await PassKeepForAsync();
+        Assert.Equal(WorkflowPhase.NotStarted, (await Job.GetStatusAsync()).Phase);
+    }
 
     private async Task PassKeepForAsync()
     {

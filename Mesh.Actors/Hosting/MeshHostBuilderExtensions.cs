@@ -23,7 +23,8 @@ public static class MeshHostBuilderExtensions
     /// </para>
     /// <para>
     /// In the host's configuration, the section <c>Mesh</c> has the same keys as <c>mesh</c> in HOCON. Mesh reads <c>appsettings.json</c>
-    /// and all other configuration providers that were added before this method is called.
+    /// and all other configuration providers that were added before this method is called. Startup fails if a later provider
+    /// changes the section.
     /// </para>
     /// <para>
     /// When a test runs the application with <c>WebApplicationFactory</c>, the node uses free ports and forms its own cluster, regardless
@@ -60,6 +61,7 @@ public static class MeshHostBuilderExtensions
         }
         else
         {
+            LateSettings.Refuse(builder, nameof(AddMesh));
             builder.Services.AddMesh(deployment, mesh, Safeguards.All).AddProcess();
         }
 

@@ -48,6 +48,10 @@ public static class MeshOutboxHosting
         {
             services.AddSingleton(new TestDatabase(TestOverrides.Watch(builder)));
         }
+        else
+        {
+            LateSettings.Refuse(builder, nameof(AddMeshOutbox));
+        }
 
         var hocon = ProgramConfig.Load(mesh, builder).Hocon;
         var maxPayloadBytes = ValidateAndReadMaxPayload(hocon);

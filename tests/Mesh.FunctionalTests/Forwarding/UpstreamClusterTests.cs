@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
+using Akka.Actor;
 using Akka.DistributedData;
 using Mesh.FunctionalTests.Nodes;
 using Mesh.Tests.Support;

@@ -21,6 +21,9 @@ internal abstract class ClientMethod(ContractMethod method)
     /// <param name="arguments">All arguments of the method, by position.</param>
     public abstract object Call(ContractProxy proxy, object?[] arguments);
 
+    /// <summary>Returns the method's name and its arguments as JSON, whatever the format of the contract is.</summary>
+    public (string Method, byte[] Arguments) ToJson(object?[] arguments) => (method.Name, method.Arguments.Write([], arguments));
+
     private MeshFormatAttribute? GetFormat(ContractProxy proxy) => method.Format is { } format && proxy.Sender.SupportsFormats ? format : null;
 
     private ValueTask<RequestResult> SendAsync(

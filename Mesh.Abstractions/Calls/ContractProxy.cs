@@ -76,7 +76,7 @@ internal class ContractProxy : DispatchProxy
     /// <inheritdoc/>
     public override string ToString() => NameSyntax.DescribeKey(Service, Key);
 
-    protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => _methods[targetMethod!].Call(this, args!);
+    protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => Sender.Call(_methods[targetMethod!], this, args!);
 
     private static ContractProxy CreatePrototype<T>(JsonSerializerOptions json)
         where T : class

@@ -19,6 +19,9 @@ internal interface ICallSender
     /// <exception cref="NotSupportedException">This sender is not allowed to set a context.</exception>
     ContextTypes ContextTypes { get; }
 
+    /// <summary>Starts a call, and returns its task or its stream.</summary>
+    object Call(ClientMethod method, ContractProxy proxy, object?[] arguments);
+
     ValueTask<RequestResult> SendAsync(
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken);
 }

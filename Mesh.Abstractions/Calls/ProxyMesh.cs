@@ -93,6 +93,8 @@ internal abstract class ProxyMesh : IMesh, ICallSender, IJobSource
     public abstract IAsyncEnumerable<MeshEvent<T>> ListenTo<T>(
         Topic<T> topic, string key, TopicListenOptions options, CancellationToken cancellationToken);
 
+    public virtual object Call(ClientMethod method, ContractProxy proxy, object?[] arguments) => method.Call(proxy, arguments);
+
     public abstract ValueTask<RequestResult> SendAsync(
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken);
 

@@ -57,7 +57,7 @@ public readonly record struct RequestOptions
     /// <summary>The request on whose behalf this one is sent, if that may be retried; null for none.</summary>
     internal CallingRequest? Caller { get; init; }
 
-    /// <summary>Null unless the call has passed outgoing filters, which can repeat it.</summary>
+    /// <summary>Null unless the call comes from a route or has passed outgoing filters, which can repeat it.</summary>
     internal CallAttempts? Attempts { get; init; }
 
     /// <summary>The request context; null for none.</summary>

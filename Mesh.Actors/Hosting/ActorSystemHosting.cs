@@ -124,7 +124,7 @@ internal static class ActorSystemHosting
         registry.Register<MeshRouter>(router);
         await MessageRouteHosting.RegisterAsync(provider.GetRequiredService<MessageRouteSet>(), registry).ConfigureAwait(false);
         ClusterClientReceptionist.Get(system).RegisterService(router);
-        ShutdownTasks.Add(CoordinatedShutdown.Get(system), runtime);
+        ShutdownTasks.Add(CoordinatedShutdown.Get(system), runtime, provider.GetRequiredService<RouteShutdown>());
         services.OnActorsStarted(mesh);
     }
 

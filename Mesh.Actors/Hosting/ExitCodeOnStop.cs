@@ -54,7 +54,7 @@ internal sealed class ExitCodeOnStop(MeshRuntime runtime, ProcessExitCode? proce
         _ => current == ExitCode.Stopped ? ExitCode.Of(reason) : current,
     };
 
-    private void SetExitCode() => _process.Value = Choose(_process.Value, runtime.Lifecycle.ShutdownReason);
+    private void SetExitCode() => _process.Value = runtime.Lifecycle.AdjustExitCode(Choose(_process.Value, runtime.Lifecycle.ShutdownReason));
 }
 
 /// <summary>The exit code of this process. Tests replace it, because they share one process.</summary>

@@ -81,9 +81,9 @@ public sealed partial class MeshBuilder
     /// also across a failover. Only a call that has failed with <see cref="Outcome.Unknown"/> can take effect after later calls.
     /// </para>
     /// <para>
-    /// The sender gets the call's result, or a <c>Status.Failure</c>. Messages wait in this node's memory, up to the service's
-    /// <c>mailbox-limit</c> for each key and its <c>queue-limit</c> in total. A message beyond those limits, an unlisted message, and a
-    /// failed message without a sender are logged, and published on the event stream as <c>Dropped</c>.
+    /// The sender gets the call's result, or a <c>Status.Failure</c>. The route retries a call after a failure of Mesh or of the store. About
+    /// a million messages can wait in this node's memory, and a graceful stop stores the rest as durable messages. A message beyond that
+    /// limit, an unlisted message, and a failed message without a sender are logged, and published on the event stream as <c>Dropped</c>.
     /// </para>
     /// </remarks>
     /// <typeparam name="TKey">

@@ -1,11 +1,14 @@
 using System.Text.Json;
 using Akka.Actor;
 using Akka.Hosting;
+using Mesh.Configuration;
 using Mesh.Invoking;
 using Mesh.Routing;
 using Mesh.Services;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 
 namespace Mesh.Hosting;
 
@@ -25,6 +28,15 @@ internal static class MessageRouteHosting
         services.AddSingleton(provider => provider.GetRequiredService<MeshRuntime>().OrderedCalls);
         services.AddSingleton<IBackgroundWork>(provider => provider.GetRequiredService<OrderedCalls>());
         services.AddSingleton(provider => new MessageRouteSet(() => routes.Select(route => Create(route, json, provider))));
+        services.AddSingleton<RouteShutdown>();
+        if (routes.Count > 0) // storing the last messages can take as long as the drain
+        {
+            services.AddSingleton<IPostConfigureOptions<HostOptions>>(provider =>
+            {
+                var drain = provider.GetRequiredService<DrainOptions>();
+                return new ShutdownTimeoutSetup(drain with { Timeout = 2 * drain.Timeout });
+            });
+        }
     }
 
     /// <summary>Waits for the actors of the routes, and adds them to Akka.Hosting's registry.</summary>
@@ -42,12 +54,8 @@ internal static class MessageRouteHosting
     private static MessageRoute Create(RouteDefinition route, JsonSerializerOptions json, IServiceProvider provider)
     {
         var runtime = provider.GetRequiredService<MeshRuntime>();
-        return new(
-            route,
-            runtime.OrderedCalls.GetQueues(ServiceContract.Of(route.Contract, json).Contract!.Name),
-            new RouteMesh(provider.GetRequiredService<TypedClient>(), runtime.Node.RequestClock),
-            runtime.Router,
-            runtime.Node,
-            provider.GetRequiredService<ActorSystem>());
+        var queues = runtime.OrderedCalls.GetQueues(ServiceContract.Of(route.Contract, json).Contract!.Name);
+        var sender = new RouteSender(provider.GetRequiredService<TypedClient>(), queues, runtime.Router, runtime.Node);
+        return new(route, queues, sender, runtime.Node, provider.GetRequiredService<ActorSystem>());
     }
 }

@@ -8,11 +8,12 @@ namespace Mesh.Hosting;
 /// <summary>Mesh's tasks in Akka's coordinated shutdown, which run whatever caused it.</summary>
 internal static class ShutdownTasks
 {
-    public static void Add(CoordinatedShutdown shutdown, MeshRuntime runtime)
+    public static void Add(CoordinatedShutdown shutdown, MeshRuntime runtime, RouteShutdown routes)
     {
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "mesh-give-up", () => GiveUpIfDown(shutdown.ShutdownReason, runtime));
         shutdown.AddTask(AkkaConfig.GetDrainPhase(runtime.Options), "mesh-drain", () => DrainAsync(shutdown.ShutdownReason, runtime));
         shutdown.AddTask(CoordinatedShutdown.PhaseClusterExiting, "mesh-handover", () => HandOverAsync(shutdown.ShutdownReason, runtime));
+        shutdown.AddTask(AkkaConfig.RoutesPhase, "mesh-routes", () => EndRoutesAsync(shutdown.ShutdownReason, runtime, routes));
     }
 
     /// <summary>A node that is down answers the requests that wait for an owner. They would hold up its gateway, and then get no outcome.</summary>
@@ -44,6 +45,16 @@ internal static class ShutdownTasks
         {
             var drain = runtime.ManagedNode.Drain;
             await Task.WhenAll(drain.HandOverAsync(), drain.FlushAsync()).ConfigureAwait(false);
+        }
+
+        return Done.Instance;
+    }
+
+    private static async Task<Done> EndRoutesAsync(CoordinatedShutdown.Reason? reason, MeshRuntime runtime, RouteShutdown routes)
+    {
+        if (Drains(reason, runtime))
+        {
+            await routes.RunAsync().ConfigureAwait(false);
         }
 
         return Done.Instance;

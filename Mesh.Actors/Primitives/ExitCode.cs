@@ -13,6 +13,9 @@ internal static class ExitCode
     /// </summary>
     public const int Removed = 70;
 
+    /// <summary>The node was asked to stop, but could neither run nor store all messages of its routes.</summary>
+    public const int LostMessages = 74;
+
     /// <summary>The node's configuration is invalid. Correct the configuration before you restart the node.</summary>
     public const int BadConfiguration = 78;
 

@@ -20,6 +20,7 @@ namespace Mesh.Routing;
 /// <param name="Metadata">Null for most requests.</param>
 /// <param name="IsReadOnly">See <see cref="RequestOptions.IsReadOnly"/>.</param>
 /// <param name="MayHaveRun">Whether the request on whose behalf it is sent may have run before, and this one with it.</param>
+/// <param name="IsRepeated">See <see cref="InFlightRequest.IsRepeated"/>.</param>
 /// <param name="PinnedTo">See <see cref="RequestOptions.PinnedTo"/>.</param>
 internal readonly record struct Call(
     string Service,
@@ -38,6 +39,7 @@ internal readonly record struct Call(
     RequestMetadata? Metadata = null,
     bool IsReadOnly = false,
     bool MayHaveRun = false,
+    bool IsRepeated = false,
     uint PinnedTo = NodeTag.None)
 {
     /// <summary>Whether the key's row could answer the call. Only the owner knows request IDs, and a key with a dollar sign can be a query.</summary>

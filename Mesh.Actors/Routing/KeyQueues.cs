@@ -11,51 +11,61 @@ namespace Mesh.Routing;
 /// <param name="tracker">The tracker of a test cluster; null for any other node.</param>
 internal sealed class KeyQueues(ServiceDefinition service, WorkTracker? tracker)
 {
-    /// <summary>Local calls can end without an await. After this many, a key lets other work use its thread.</summary>
+    /// <summary>Enough to fill the commits of a store, and well below the default limits of an owner and of its store.</summary>
+    private const int MaxRunning = 1_000;
+
+    /// <summary>Local calls can end without an await. After this many, a worker lets other work use its thread.</summary>
     private const int CallsPerThread = 64;
 
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, KeyQueue> _queues = []; // has a key as long as that key has a call
-    private int _count;
+    private readonly KeyBacklog<IOrderedCall> _backlog = new(MaxRunning);
     private RequestResult? _closedWith;
+    private volatile bool _isPaused;
 
     public string Service => service.Name;
 
     /// <summary>The number of calls that wait or run.</summary>
-    public int Count => Volatile.Read(ref _count);
+    public int Count => _backlog.Count;
 
-    /// <summary>Queues a call, or rejects it if a limit is reached or the queues are closed. The call never runs on the current thread.</summary>
-    public void Add(string key, IOrderedCall call)
+    public int Running => _backlog.Running;
+
+    public bool IsPaused => _isPaused;
+
+    /// <summary>The limit for requests with <see cref="MeshRequest.KeepOrder"/>. Other processes can send those, with large payloads.</summary>
+    public BacklogLimit RequestLimit { get; } = new(
+        Free: 0,
+        service.MailboxLimit,
+        Math.Max(1, service.QueueLimit),
+        "too many ordered calls to this key or this service already wait on this node. Send more slowly, or raise "
+            + $"mesh.services.{service.Name}.mailbox-limit and mesh.services.{service.Name}.queue-limit.");
+
+    /// <summary>Queues a call, or rejects it if the limit is reached or the queues are closed. The call never runs on the current thread.</summary>
+    public void Add(string key, IOrderedCall call, BacklogLimit limit)
     {
-        KeyQueue? created = null;
         RequestResult? rejection;
+        (string, IOrderedCall)? started;
         lock (_gate)
         {
-            _queues.TryGetValue(key, out var queue);
             rejection = _closedWith;
-            if (rejection is null && FindExceededLimit(queue) is { } exceeded)
+            if (rejection is null && !_backlog.TryAdd(key, call, limit))
             {
-                rejection = new() { Outcome = Outcome.Rejected, Reason = Reason.Overloaded, Detail = exceeded, RetryAfter = RetryAfter };
+                rejection = new() { Outcome = Outcome.Rejected, Reason = Reason.Overloaded, Detail = limit.Refusal, RetryAfter = RetryAfter };
             }
 
-            if (rejection is null)
-            {
-                _count++;
-                queue ??= _queues[key] = created = new(this, key);
-                queue.Waiting.Enqueue(call);
-            }
+            started = StartNext();
+        }
+
+        if (started is { } first)
+        {
+            using var tracked = tracker?.Enter();
+            WorkPool.Queue(new Worker(this, first), preferLocal: false);
         }
 
         if (rejection is not null)
         {
             call.Reject(rejection.Value);
-        }
-        else if (created is not null)
-        {
-            using var tracked = tracker?.Enter();
-            WorkPool.Queue(created, preferLocal: false);
         }
     }
 
@@ -65,104 +75,78 @@ internal sealed class KeyQueues(ServiceDefinition service, WorkTracker? tracker)
         var marks = new List<Task>();
         lock (_gate)
         {
-            foreach (var queue in _queues.Values)
+            foreach (var key in _backlog.Keys)
             {
                 var mark = new Mark();
-                queue.Waiting.Enqueue(mark);
+                _backlog.TryAdd(key, mark, BacklogLimit.None);
                 marks.Add(mark.Task);
-                _count++;
             }
         }
 
         return Task.WhenAll(marks);
     }
 
-    /// <summary>Rejects the calls that have not begun, and all later calls. Returns the number of calls that were waiting.</summary>
+    /// <summary>Starts no further call, but still accepts calls.</summary>
+    public void Pause()
+    {
+        lock (_gate)
+        {
+            _isPaused = true;
+        }
+    }
+
+    /// <summary>Rejects all later calls, and returns the calls that have not begun.</summary>
     /// <remarks>A later call must not run, because it would take effect although an earlier call of its sender has not.</remarks>
-    public int Close(in RequestResult rejection)
+    public List<IOrderedCall> Close(in RequestResult rejection)
     {
         lock (_gate)
         {
             _closedWith = rejection;
         }
 
-        return RejectWaiting(rejection);
+        return TakeWaiting();
     }
 
-    /// <summary>Rejects the calls that have not begun, and returns their number.</summary>
-    public int RejectWaiting(in RequestResult rejection)
+    /// <summary>Returns the calls that have not begun, in the order of each key. The caller must answer them.</summary>
+    public List<IOrderedCall> TakeWaiting()
     {
-        var waiting = new List<IOrderedCall>();
+        List<IOrderedCall> waiting;
         lock (_gate)
         {
-            foreach (var queue in _queues.Values)
-            {
-                waiting.AddRange(queue.Waiting);
-                queue.Waiting.Clear();
-            }
-
-            _count -= waiting.Count;
+            waiting = _backlog.TakeWaiting();
         }
 
-        foreach (var call in waiting)
-        {
-            call.Reject(rejection);
-        }
-
-        return waiting.Count(call => call is not Mark);
+        waiting.RemoveAll(call => call is Mark mark && mark.TrySetResult());
+        return waiting;
     }
 
-    private string? FindExceededLimit(KeyQueue? queue)
-    {
-        if (queue?.Waiting.Count >= service.MailboxLimit)
-        {
-            return $"{service.MailboxLimit} ordered calls to this key already wait on this node. Send more slowly, or raise "
-                + $"mesh.services.{service.Name}.mailbox-limit.";
-        }
+    private (string Key, IOrderedCall Call)? StartNext() => _isPaused ? null : _backlog.StartNext();
 
-        return _count >= Math.Max(1, service.QueueLimit)
-            ? $"{_count} ordered calls to the service already wait or run on this node. Send more slowly, or raise "
-                + $"mesh.services.{service.Name}.queue-limit."
-            : null;
-    }
-
-    /// <summary>Returns a key's next call. If there is none, the key is removed, and its next call creates a new queue.</summary>
-    private IOrderedCall? TakeNext(KeyQueue queue, bool hasCallEnded)
+    private (string Key, IOrderedCall Call)? EndAndStartNext(string key)
     {
         lock (_gate)
         {
-            _count -= hasCallEnded ? 1 : 0;
-            if (queue.Waiting.TryDequeue(out var next))
-            {
-                return next;
-            }
-
-            _queues.Remove(queue.Key);
-            return null;
+            _backlog.End(key);
+            return StartNext();
         }
     }
 
-    private sealed class KeyQueue(KeyQueues owner, string key) : IThreadPoolWorkItem
+    /// <summary>Runs one call after another, for as long as a call of any key may start.</summary>
+    private sealed class Worker(KeyQueues owner, (string Key, IOrderedCall Call) current) : IThreadPoolWorkItem
     {
-        private bool _hasRunCall;
-
-        public string Key => key;
-
-        public Queue<IOrderedCall> Waiting { get; } = new(1);
-
         public void Execute() => _ = RunAsync();
 
         private async Task RunAsync()
         {
             for (var left = CallsPerThread; left > 0; left--)
             {
-                if (owner.TakeNext(this, _hasRunCall) is not { } call)
+                await current.Call.RunAsync().ConfigureAwait(false);
+                if (owner.EndAndStartNext(current.Key) is not { } next)
                 {
                     return;
                 }
 
-                _hasRunCall = true;
-                await call.RunAsync().ConfigureAwait(false);
+                current = next;
             }
 
             WorkPool.Queue(this, preferLocal: false);

@@ -42,7 +42,7 @@ internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink s
             request.WireId, sink, request.Service, request.Key, request.Payload.ToArray(), request.Deadline)
         {
             RequestId = request.RequestId,
-            MayHaveRun = request.MayHaveRun,
+            MayHaveRun = request.MayHaveRun || request.IsRepeated,
             ReadsRow = request is PendingRequest { ReadsRow: true },
             Trace = request.AttemptTrace,
             Metadata = request.Metadata,

@@ -15,8 +15,7 @@ internal static partial class OrderedCallLog
         2942,
         LogLevel.Warning,
         "Ordered calls abandoned: this node has exited before {Count} routed messages or ordered requests for '{Service}' could run. They "
-        + "were only in memory. Stop their senders earlier, raise mesh.drain.timeout, or use durable messages for work that must survive "
-        + "its node.")]
+        + "were only in memory. Use durable messages for work that must survive its node.")]
     public static partial void OrderedCallsAbandoned(this ILogger log, int count, string service);
 
     [LoggerMessage(
@@ -27,9 +26,9 @@ internal static partial class OrderedCallLog
 
     [LoggerMessage(
         2944,
-        LogLevel.Error,
-        "Route stopped: the actor of the route to '{Service}' has stopped, so its later messages are dead letters. Do not call Stop for a "
-        + "route. Restart this node.")]
+        LogLevel.Warning,
+        "Route not stopped: the application has stopped the actor of the route to '{Service}', but a route runs as long as its node. "
+        + "Remove that call of Stop.")]
     public static partial void RouteStopped(this ILogger log, string service);
 
     [LoggerMessage(
@@ -38,4 +37,23 @@ internal static partial class OrderedCallLog
         "Ordered request failed: a request with KeepOrder for key '{Key}' of service '{Service}' has no reply ({Outcome}, {Reason}), and no "
         + "sender that could be told. Use Ask, or Tell with a sender, to get each result. Cause: {Detail}")]
     public static partial void OrderedRequestFailed(this ILogger log, string key, string service, Outcome outcome, Reason reason, string? detail);
+
+    [LoggerMessage(
+        2946,
+        LogLevel.Warning,
+        "Routed call is retried: a call to key '{Key}' of service '{Service}' has failed ({Outcome}, {Reason}). The key's later messages "
+        + "wait. Cause: {Detail}")]
+    public static partial void RoutedCallRepeated(this ILogger log, string key, string service, Outcome outcome, Reason reason, string? detail);
+
+    [LoggerMessage(
+        2947,
+        LogLevel.Information,
+        "Routed messages stored: {Count} messages for '{Service}' will run as durable messages. Storing them took {Seconds:0.0} s.")]
+    public static partial void RoutedMessagesStored(this ILogger log, int count, string service, double seconds);
+
+    [LoggerMessage(
+        2948,
+        LogLevel.Error,
+        "Routed messages lost: this node has stopped, and {Count} messages for '{Service}' may have neither run nor been stored. {Why}")]
+    public static partial void RoutedMessagesLost(this ILogger log, int count, string service, string why);
 }

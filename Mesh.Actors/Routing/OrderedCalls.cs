@@ -32,11 +32,14 @@ internal sealed class OrderedCalls(NodeContext node, StartGate start, Func<strin
     {
         foreach (var queues in All)
         {
-            var rejected = queues.Close(new() { Outcome = Outcome.Unreachable, Reason = Reason.NoCandidate, Detail = description });
-            if (rejected > 0)
+            var rejection = new RequestResult { Outcome = Outcome.Unreachable, Reason = Reason.NoCandidate, Detail = description };
+            var waiting = queues.Close(rejection);
+            if (waiting.Count > 0)
             {
-                node.Log.OrderedCallsAbandoned(rejected, queues.Service);
+                node.Log.OrderedCallsAbandoned(waiting.Count, queues.Service);
             }
+
+            waiting.ForEach(call => call.Reject(rejection));
         }
     }
 
@@ -52,7 +55,7 @@ internal sealed class OrderedCalls(NodeContext node, StartGate start, Func<strin
     {
         foreach (var queues in All)
         {
-            queues.RejectWaiting(RequestResults.Resetting);
+            queues.TakeWaiting().ForEach(call => call.Reject(RequestResults.Resetting));
         }
     }
 }

@@ -98,6 +98,7 @@ internal sealed class PendingRequest(RequestTable table, int index)
         ReadsRow = false;
         RequestId = call.RequestId;
         MayHaveRun = call.MayHaveRun;
+        IsRepeated = call.IsRepeated;
         Calls = call.Calls ?? table.Traffic.Other;
         IsPart = call.IsPart;
         Trace = call.Trace;

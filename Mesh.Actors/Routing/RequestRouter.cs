@@ -190,7 +190,8 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
             Trace: TraceOf(service, trace),
             Metadata: RequestMetadata.Create(chain, options.Context, options.IsExternal, !options.IsSystemRequest && BackgroundFlow.IsCurrent),
             IsReadOnly: options.IsReadOnly,
-            MayHaveRun: earlierId is not null || caller is { MayHaveRun: true },
+            MayHaveRun: (earlierId is not null && !options.Attempts!.WereAllRejected) || caller is { MayHaveRun: true },
+            IsRepeated: earlierId is not null,
             PinnedTo: options.IsForOwner ? routes.FindMailboxOwner(key!) : options.PinnedTo);
         return Hedging.Covers(routes, call) ? new(SendHedgedAsync(call, routes, now, cancellation)) : Send(call, now, routes, cancellation);
     }
@@ -222,6 +223,10 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
         Start.MarkExited(description);
         SignalRoutesChanged();
     }
+
+    /// <summary>Completes <see cref="RoutesChanged"/>.</summary>
+    public void SignalRoutesChanged() =>
+        Interlocked.Exchange(ref _routesChanged, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
 
     /// <summary>Fails a request because this node has exited.</summary>
     public ValueTask<RequestResult> RefuseAfterExit(string service, in RequestOptions options, string description) => Refused(
@@ -295,9 +300,6 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
     /// <summary>The result of a call that can't be sent now. Its caller must not hear "did not run" if it may have, the first time.</summary>
     private static RequestResult NotSent(RequestResult refusal, bool mayHaveRun) =>
         mayHaveRun ? refusal with { Outcome = Outcome.Unknown } : refusal;
-
-    private void SignalRoutesChanged() =>
-        Interlocked.Exchange(ref _routesChanged, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
 
     /// <summary>Sends a valid request.</summary>
     private ValueTask<RequestResult> Send(in Call call, TimeSpan now, ServiceRoutes? known, CancellationToken cancellation)

@@ -102,7 +102,8 @@ internal sealed class RouterActor : ReceiveActor, IWithTimers
 
         if (request.KeepOrder && _router.IsValid(request)) // an invalid request is rejected below, and need not wait for that
         {
-            _ordered.GetQueues(request.Service).Add(request.Key!, new OrderedRequest(_router, request, Sender, Self, _ordered));
+            var queues = _ordered.GetQueues(request.Service);
+            queues.Add(request.Key!, new OrderedRequest(_router, request, Sender, Self, _ordered), queues.RequestLimit);
             return;
         }
 

@@ -136,10 +136,10 @@ internal sealed class NodeHost : IAsyncDisposable
     /// <returns>The exit code for the reason why it stopped.</returns>
     internal async Task<int> StopAsync()
     {
-        var shutdown = CoordinatedShutdown.Get(System);
+        var (shutdown, lifecycle) = (CoordinatedShutdown.Get(System), Runtime.Lifecycle);
         await shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance).ConfigureAwait(false);
         await FinishAsync(_app.StopAsync(), HostTimeout).ConfigureAwait(false);
-        return ExitCode.Of(shutdown.ShutdownReason);
+        return lifecycle.AdjustExitCode(ExitCode.Of(shutdown.ShutdownReason));
     }
 
     public async ValueTask DisposeAsync() =>

@@ -19,5 +19,10 @@ internal static class RouteMeter
             () => routes.Started.Select(route => Labels.Of(route.Failed, Labels.Service, route.Service)),
             "{message}",
             "Messages that a route has dropped, or whose call has failed.");
+        meter.CreateObservableCounter(
+            "mesh.routed.calls.retried",
+            () => routes.Started.Select(route => Labels.Of(route.Sender.Repeated, Labels.Service, route.Service)),
+            "{call}",
+            "Calls of a route that are retried after a failure of Mesh or of the store.");
     }
 }

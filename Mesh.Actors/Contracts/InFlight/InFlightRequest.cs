@@ -27,6 +27,9 @@ internal abstract class InFlightRequest(int index) : IThreadPoolWorkItem
     /// </summary>
     public bool MayHaveRun { get; set; }
 
+    /// <summary>Whether an earlier request had the same ID. Even if that request was rejected, its method may have called other services.</summary>
+    public bool IsRepeated { get; set; }
+
     public ReadOnlyMemory<byte> Payload { get; set; }
 
     public RequestMetadata? Metadata { get; set; }

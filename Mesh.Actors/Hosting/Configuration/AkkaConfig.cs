@@ -29,6 +29,9 @@ public static class AkkaConfig
     /// <summary>The key of the shutdown phases that precede the node's leave.</summary>
     internal const string PhasesBeforeLeave = "akka.coordinated-shutdown.phases.cluster-leave.depends-on";
 
+    /// <summary>The shutdown phase in which routes end. The host's services and the singletons have stopped, and the node can still send.</summary>
+    internal const string RoutesPhase = "mesh-routes";
+
     /// <summary>With Akka's nine observers for each member, heartbeats are most of the messages of a large idle cluster.</summary>
     private const string ReplicaDefaults = "akka.cluster.failure-detector.monitored-by-nr-of-members = 5";
 
@@ -187,6 +190,7 @@ public static class AkkaConfig
               }
               {{UpstreamReplicator.Name}}.durable {{BuildDurableSettings(options.Http.Store)}}
               coordinated-shutdown.phases { {{BuildDrainPhase(options, own)}} }
+              coordinated-shutdown.phases { {{BuildRoutesPhase(options, own)}} }
               extensions = {{List(Extensions.Union(own.GetStringList("akka.extensions")))}}
             }
             """);
@@ -216,6 +220,14 @@ public static class AkkaConfig
         return options.HasApplicationActors
             ? $"{phase} {{ timeout = {timeout}, depends-on = {List(earlier)} }}\ncluster-leave.depends-on = [{phase}]"
             : $"{phase}.timeout = {timeout}";
+    }
+
+    /// <summary>The timeout leaves a second to report the messages that the routes could not store.</summary>
+    private static string BuildRoutesPhase(MeshOptions options, Config own)
+    {
+        var earlier = own.GetStringList("akka.coordinated-shutdown.phases.cluster-exiting-done.depends-on", [CoordinatedShutdown.PhaseClusterExiting]);
+        return $"{RoutesPhase} {{ timeout = {(int)options.Drain.Timeout.TotalMilliseconds + 1000}ms, depends-on = {List(earlier)} }}\n"
+            + $"cluster-exiting-done.depends-on = [{RoutesPhase}]";
     }
 
     private static string BuildDurableSettings(string store) => store.Length == 0

@@ -1,10 +1,13 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using Mesh.Routing;
 
 namespace Mesh;
 
 /// <summary>A message type of a route, which still needs its call.</summary>
 /// <typeparam name="TContract">The contract of the service that the route calls.</typeparam>
 /// <typeparam name="TMessage">The type of the message.</typeparam>
+[SuppressMessage("Reliability", "CA2012", Justification = "Observe returns its argument, which is awaited once.")]
 public sealed class MeshRouteMessage<TContract, TMessage>
     where TContract : class
     where TMessage : notnull
@@ -29,36 +32,36 @@ public sealed class MeshRouteMessage<TContract, TMessage>
     /// <param name="call">Calls the service, for the key of the message. The key's next message waits until the task has ended.</param>
     [OverloadResolutionPriority(2)] // an async lambda fits all overloads, and its result must not be dropped
     public MeshRouteBuilder<TContract> Call<TResult>(Func<TContract, TMessage, ValueTask<TResult>> call) =>
-        Add(call, async (service, message) => await call(service, message).ConfigureAwait(false));
+        Add(call, async (mesh, service, message) => await mesh.Observe(call(service, message)).ConfigureAwait(false));
 
     /// <inheritdoc cref="Call{TResult}(Func{TContract, TMessage, ValueTask{TResult}})"/>
     public MeshRouteBuilder<TContract> Call<TResult>(Func<TContract, TMessage, Task<TResult>> call) =>
-        Add(call, async (service, message) => await call(service, message).ConfigureAwait(false));
+        Add(call, async (mesh, service, message) => await mesh.Observe(call(service, message)).ConfigureAwait(false));
 
     /// <summary>Turns each message into a call without a result. The reply to the sender is <c>Status.Success</c>.</summary>
     /// <param name="call">Calls the service, for the key of the message. The key's next message waits until the task has ended.</param>
     [OverloadResolutionPriority(1)]
-    public MeshRouteBuilder<TContract> Call(Func<TContract, TMessage, ValueTask> call) => Add(call, async (service, message) =>
+    public MeshRouteBuilder<TContract> Call(Func<TContract, TMessage, ValueTask> call) => Add(call, async (mesh, service, message) =>
     {
-        await call(service, message).ConfigureAwait(false);
+        await mesh.Observe(call(service, message)).ConfigureAwait(false);
         return null;
     });
 
     /// <inheritdoc cref="Call(Func{TContract, TMessage, ValueTask})"/>
     [OverloadResolutionPriority(-1)]
-    public MeshRouteBuilder<TContract> Call(Func<TContract, TMessage, Task> call) => Add(call, async (service, message) =>
+    public MeshRouteBuilder<TContract> Call(Func<TContract, TMessage, Task> call) => Add(call, async (mesh, service, message) =>
     {
-        await call(service, message).ConfigureAwait(false);
+        await mesh.Observe(call(service, message)).ConfigureAwait(false);
         return null;
     });
 
-    private MeshRouteBuilder<TContract> Add(Delegate call, Func<TContract, TMessage, ValueTask<object?>> getReply)
+    private MeshRouteBuilder<TContract> Add(Delegate call, Func<RouteMesh, TContract, TMessage, ValueTask<object?>> getReply)
     {
         ArgumentNullException.ThrowIfNull(call);
         return _route.Add(new(
             typeof(TMessage),
             message => _getKey((TMessage)message),
-            (mesh, key, message) => getReply(mesh.Get<TContract>(key), (TMessage)message))
+            (mesh, key, message) => getReply(mesh, mesh.Get<TContract>(key), (TMessage)message))
         {
             Replies = _replies,
         });

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
 using Mesh.Contracts;
+using Mesh.Primitives;
 using Mesh.Telemetry;
 
 namespace Mesh.Routing;
@@ -9,15 +10,30 @@ namespace Mesh.Routing;
 /// <summary>Turns the messages of one route into ordered calls, and answers their senders. Thread-safe.</summary>
 /// <param name="definition">The route's rules.</param>
 /// <param name="queues">The queues of the route's service.</param>
-/// <param name="mesh">Makes the calls.</param>
-/// <param name="router">Knows whether a node offers the service.</param>
-/// <param name="node">The node's name and log.</param>
+/// <param name="calls">Sends the calls.</param>
+/// <param name="node">The node's name, clock and log.</param>
 /// <param name="system">Publishes the dropped messages.</param>
-internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues, IMesh mesh, RequestRouter router, NodeContext node, ActorSystem system)
+internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues, RouteSender calls, NodeContext node, ActorSystem system)
 {
     private static readonly Status.Success NoResult = new(null);
 
+    private static readonly TimeSpan PauseCheck = TimeSpan.FromMilliseconds(10);
+
+    private readonly List<RoutedCall> _heldForStop = []; // also the lock
+    private RequestResult? _closedWith;
     private long _failed;
+
+    /// <summary>Only tests change the limit.</summary>
+    public BacklogLimit Limit { get; set; } = new(
+        Free: 1_000_000,
+        Share: 100,
+        Total: 1_100_000,
+        "the route already holds a million messages. Send more slowly, for example by waiting for an Ask after each batch of Tells.");
+
+    public RouteSender Sender => calls;
+
+    /// <summary>Null until the route's actor has started.</summary>
+    public RouteRef? Reference { get; set; }
 
     public RouteDefinition Definition => definition;
 
@@ -57,7 +73,7 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
         {
             // Some dispatchers run all messages of an actor's mailbox in the execution context of the sender that has woken the actor.
             var context = IsInActor() ? null : AmbientContext.Current;
-            queues.Add(key!, new RoutedCall(this, rule, key!, letter, Activity.Current?.Context ?? default, context));
+            queues.Add(key!, new RoutedCall(this, rule, key!, letter, Activity.Current?.Context ?? default, context), Limit);
         }
 
         return true;
@@ -75,23 +91,46 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
         Drop(CreateLetter(message, message is Status ? null : sender, self), exception);
     }
 
-    /// <summary>Reports a listed message that was sent after the route's actor had stopped.</summary>
-    public void DropLate(object message, IActorRef? sender, IActorRef self)
+    /// <summary>Reports that the application has tried to stop the route.</summary>
+    public void ReportStop() => node.ThrottledLog.Of($"{Service} stop").RouteStopped(Service);
+
+    /// <summary>Begins no further call, and waits until each call that has begun has ended, or has certainly had no effect.</summary>
+    public async Task PauseAsync(TimeSpan timeLimit)
     {
-        if (definition.FindRule(message) is { } rule)
+        calls.Pause();
+        var until = node.Clock.Monotonic() + timeLimit;
+        while (queues.Running > _heldForStop.Count && node.Clock.Monotonic() < until)
         {
-            Drop(CreateLetter(message, rule.Replies && message is not Status ? sender : null, self), new InvalidOperationException(
-                "The route has stopped. Send last messages in a task of CoordinatedShutdown, and not in PostStop."));
+            calls.CancelWaiting();
+            await Task.Delay(PauseCheck, node.Clock).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Reports that the application has stopped the route's actor, unless the whole node stops.</summary>
-    public void OnActorStopped()
+    /// <summary>Rejects all later messages. Returns the remaining messages in the order of each key, and the number of calls still in flight.</summary>
+    public (List<RoutedCall> Remaining, int InFlight) Close(RequestResult rejection)
     {
-        if (CoordinatedShutdown.Get(system).ShutdownReason is null)
+        var waiting = queues.Close(rejection);
+        waiting.FindAll(call => call is not RoutedCall).ForEach(request => request.Reject(rejection));
+        lock (_heldForStop)
         {
-            node.Log.RouteStopped(Service);
+            _closedWith = rejection;
+            return ([.. _heldForStop, .. waiting.OfType<RoutedCall>()], queues.Running - _heldForStop.Count);
         }
+    }
+
+    /// <summary>Takes back the running message of a key, whose call is not sent any more. It keeps its key's turn.</summary>
+    public void OnHeldForStop(RoutedCall call)
+    {
+        lock (_heldForStop)
+        {
+            if (_closedWith is null)
+            {
+                _heldForStop.Add(call);
+                return;
+            }
+        }
+
+        call.Reject(_closedWith.Value);
     }
 
     /// <summary>Only actors of this node count, because Akka.TestKit leaves its own actor on the threads that a test has used.</summary>
@@ -100,13 +139,9 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
     private static Letter CreateLetter(object message, IActorRef? sender, IActorRef self) =>
         new(message, sender.IsNobody() || sender is DeadLetterActorRef ? null : sender, self);
 
-    private async ValueTask RunAsync(RoutedCall call)
+    /// <summary>Runs the delegate of a message, and answers the sender.</summary>
+    public async Task RunAsync(RoutedCall call, RouteMesh mesh)
     {
-        while (router.RoutesChanged is var changed && MustWaitForService())
-        {
-            await changed.ConfigureAwait(false);
-        }
-
         var span = Spans.OfRoutedMessage(call.Trace, Service, node.Name);
         var context = AmbientContext.Begin(call.Context);
         BackgroundFlow.Enter();
@@ -124,23 +159,6 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
             context?.End();
             span?.Stop();
         }
-    }
-
-    /// <summary>Like the proxy of a shard region, a route keeps its messages while no node can take them.</summary>
-    private bool MustWaitForService()
-    {
-        var routes = router.Routes;
-        if (routes.Services.ContainsKey(Service) || router.Start.ExitDescription is not null)
-        {
-            return false;
-        }
-
-        if (routes.IsInCluster && !routes.MaySoonOffer(Service))
-        {
-            node.ThrottledLog.Of(Service).RouteWaitsForService(Service);
-        }
-
-        return true;
     }
 
     /// <summary>Reports a call that has failed. An actor that has used <c>Tell</c> may ignore the failure, so it is also logged.</summary>
@@ -162,7 +180,7 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
         letter.Reply(new Status.Failure(exception));
     }
 
-    private void Drop(in Letter letter, in RequestResult rejection) => Drop(letter, MeshException.Of(Service, rejection));
+    public void Drop(in Letter letter, in RequestResult rejection) => Drop(letter, MeshException.Of(Service, rejection));
 
     /// <summary>Reports a message that has not become a call.</summary>
     private void Drop(in Letter letter, Exception exception)
@@ -180,21 +198,5 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
         {
             system.EventStream.Publish(new Dropped(letter.Message, exception.Message, letter.Sender ?? system.DeadLetters, letter.Route));
         }
-    }
-
-    /// <summary>A message with its sender, which is null if the message has none.</summary>
-    private readonly record struct Letter(object Message, IActorRef? Sender, IActorRef Route)
-    {
-        public string TypeName => Message.GetType().Name;
-
-        public void Reply(object reply) => Sender?.Tell(reply, Route);
-    }
-
-    private sealed record RoutedCall(MessageRoute Route, MessageRule Rule, string Key, Letter Letter, ActivityContext Trace, RequestContext? Context)
-        : IOrderedCall
-    {
-        public ValueTask RunAsync() => Route.RunAsync(this);
-
-        public void Reject(in RequestResult rejection) => Route.Drop(Letter, rejection);
     }
 }

@@ -26,7 +26,7 @@ internal sealed record RouteDefinition(Type RegistryKey, Type Contract, Immutabl
 /// <param name="MessageType">The type of the messages.</param>
 /// <param name="GetKey">Returns the key of a message.</param>
 /// <param name="CallAsync">Calls a key with a message. Returns the reply, or null if there is none.</param>
-internal sealed record MessageRule(Type MessageType, Func<object, string?> GetKey, Func<IMesh, string, object, ValueTask<object?>> CallAsync)
+internal sealed record MessageRule(Type MessageType, Func<object, string?> GetKey, Func<RouteMesh, string, object, ValueTask<object?>> CallAsync)
 {
     /// <summary>Whether the sender of a message gets the result or the failure.</summary>
     public bool Replies { get; init; } = true;

@@ -1,40 +1,78 @@
-using Mesh.Contracts;
+using System.Text;
 using Mesh.TypedServices;
 
 namespace Mesh.Routing;
 
 /// <summary>
-/// The <see cref="IMesh"/> of a route, which repeats a call that was rejected as overloaded. The key's next message waits meanwhile, so the
-/// order holds.
+/// The <see cref="IMesh"/> of one routed message. It can hold a call back instead of sending it, which is how a route learns the method
+/// and the arguments of a message. The message's delegate then stays suspended in that call.
 /// </summary>
-/// <remarks>Only the rejected call is repeated, because the route's delegate may make other calls too.</remarks>
-/// <param name="inner">Sends the calls.</param>
-/// <param name="clock">The clock of the pauses.</param>
-internal sealed class RouteMesh(ProxyMesh inner, TimeProvider clock) : DelegatingMesh(inner)
+/// <param name="sender">Sends the calls.</param>
+/// <param name="message">Is told when a stopping node holds its call back.</param>
+/// <param name="holdsFirstCall">Whether the first call is held back.</param>
+internal sealed class RouteMesh(RouteSender sender, RoutedCall message, bool holdsFirstCall) : DelegatingMesh(sender.Mesh)
 {
-    /// <summary>After this time, the sender gets the rejection, and the route continues with the key's next message.</summary>
-    public static readonly TimeSpan MaxRetryTime = TimeSpan.FromMinutes(1);
+    private readonly TaskCompletionSource<RequestResult?>? _released = holdsFirstCall ? new() : null;
+    private TaskCompletionSource<RouteRequest>? _held = holdsFirstCall ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
+    private (ClientMethod Method, object?[] Arguments, object Task) _lastCall;
+    private int _calls;
+    private int _hasStopped;
 
-    private static readonly TimeSpan DefaultPause = TimeSpan.FromSeconds(1);
+    /// <summary>Completes with the call that is held back.</summary>
+    public Task<RouteRequest> Held => _held!.Task;
+
+    /// <summary>Whether the delegate has returned the task of its only call, so that none of its code follows that call.</summary>
+    public bool IsOneCall { get; private set; }
+
+    public override object Call(ClientMethod method, ContractProxy proxy, object?[] arguments)
+    {
+        Interlocked.Increment(ref _calls);
+        _lastCall = (method, arguments, base.Call(method, proxy, arguments));
+        return _lastCall.Task;
+    }
+
+    /// <summary>Notes the task that the delegate has returned.</summary>
+    public TTask Observe<TTask>(TTask task)
+    {
+        IsOneCall = _calls == 1 && _lastCall.Task is TTask own && EqualityComparer<TTask>.Default.Equals(own, task);
+        return task;
+    }
+
+    /// <summary>Returns the method and the JSON arguments of the held call; null if it is one of several calls in another format.</summary>
+    public (string Method, byte[] Arguments)? ReadHeldCall()
+    {
+        TypedCall.TryRead(Held.Result.Payload.Span, out var method, out var format, out var arguments);
+        if (format.IsEmpty)
+        {
+            return (Encoding.UTF8.GetString(method), arguments.ToArray());
+        }
+
+        return _calls == 1 ? _lastCall.Method?.ToJson(_lastCall.Arguments) : null;
+    }
 
     public override async ValueTask<RequestResult> SendAsync(
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken)
     {
-        var startedAt = clock.GetTimestamp();
-        while (true)
+        var request = new RouteRequest(key, payload, options);
+        if (_released is not null)
         {
-            var result = await Inner.SendAsync(service, key, payload, options, cancellationToken).ConfigureAwait(false);
-            if (!IsOverload(result) || clock.GetElapsedTime(startedAt) >= MaxRetryTime)
-            {
-                return result;
-            }
-
-            await Task.Delay(result.RetryAfter ?? DefaultPause, clock, cancellationToken).ConfigureAwait(false);
+            _held!.TrySetResult(request);
+            await _released.Task.ConfigureAwait(false);
         }
-    }
 
-    /// <summary><see cref="MeshException.RetryLater"/> has the same reason, but is the method's own answer to the sender.</summary>
-    private static bool IsOverload(in RequestResult result) =>
-        result is { Outcome: Outcome.Rejected, Reason: Reason.Overloaded }
-        && RetryLaterRules.FindReason(result.Outcome, result.Reason, result.Detail) is null;
+        if (await sender.SendAsync(request, cancellationToken).ConfigureAwait(false) is { } result)
+        {
+            return result;
+        }
+
+        if (Interlocked.Exchange(ref _hasStopped, 1) == 0)
+        {
+            _held = new();
+            _held.SetResult(request);
+            message.OnHeldForStop();
+        }
+
+        // An exception would let the delegate or a filter react to a call that is about to be stored.
+        return await new TaskCompletionSource<RequestResult>().Task.ConfigureAwait(false);
+    }
 }

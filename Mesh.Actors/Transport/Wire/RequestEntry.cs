@@ -111,6 +111,6 @@ internal static class RequestEntry
     private static EntryFlags FlagsOf(InFlightRequest request, bool inParts) =>
         (request.Key is null ? EntryFlags.None : EntryFlags.HasKey)
         | (inParts ? EntryFlags.InParts : EntryFlags.None)
-        | (request.MayHaveRun ? EntryFlags.MayHaveRun : EntryFlags.None)
+        | (request.MayHaveRun || request.IsRepeated ? EntryFlags.MayHaveRun : EntryFlags.None)
         | (request.RequestId is null ? EntryFlags.None : EntryFlags.HasRequestId);
 }

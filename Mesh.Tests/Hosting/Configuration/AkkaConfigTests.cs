@@ -143,7 +143,9 @@ public sealed class AkkaConfigTests
         using var system = ActorSystem.Create("phases", config.WithFallback(ConfigurationFactory.Default()));
         var shutdown = system.Settings.Config.GetConfig("akka.coordinated-shutdown");
         var otherwise = shutdown.GetTimeSpan("default-phase-timeout");
-        var phases = shutdown.GetConfig("phases").AsEnumerable().Select(phase => phase.Key).ToArray();
+        var phases = shutdown.GetConfig("phases").AsEnumerable().Select(phase => phase.Key)
+            .Where(phase => phase != AkkaConfig.RoutesPhase) // takes time only if a route still has messages
+            .ToArray();
 
         Assert.Equal(12, phases.Length);
         Assert.InRange(phases.Sum(phase => shutdown.GetTimeSpan($"phases.{phase}.timeout", otherwise).TotalSeconds), 1, 25);

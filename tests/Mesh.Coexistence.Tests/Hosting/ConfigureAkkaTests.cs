@@ -175,7 +175,7 @@ public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.tes
 
         host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
 
-        Mentions.All((await Assert.ThrowsAsync<MeshException>(() => start.WaitAsync(RealNodes.Patience))).Message, "has exited");
+        Mentions.All((await Assert.ThrowsAsync<MeshException>(() => start.WaitAsync(RealNodes.Patience))).Message, "has stopped");
     }
 
     [Fact]

@@ -4,10 +4,12 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Actor.Dsl;
+using Akka.Cluster.Sharding;
 using Akka.Event;
 using Akka.TestKit;
 using Mesh.Contracts;
 using Mesh.Invoking;
+using Mesh.Routing;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
@@ -61,7 +63,8 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
     [Fact]
     public async Task Route_SubscribesToDroppedMessagesAndIsFull_LogsThemWithoutPublishingThemAgain()
     {
-        await using var cluster = await StartAsync(more: mesh => mesh.ConfigureService("ledger", ledger => ledger.MailboxLimit = 1));
+        await using var cluster = await StartAsync();
+        GetMessageRoute(cluster).Limit = new(Free: 1, Share: 1, Total: 2, "the route is full.");
         var ((route, dropped), events) = (Observe(cluster), cluster.Nodes[0].Services.GetRequiredService<ActorSystem>().EventStream);
         events.Subscribe<Dropped>(route);
 
@@ -76,18 +79,15 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
     }
 
     [Fact]
-    public async Task Tell_AfterTheRouteHasStopped_IsLoggedAndAnswered()
+    public async Task Tell_AfterTheNodeHasStopped_IsLoggedAndAnswered()
     {
-        await using var cluster = await StartAsync();
+        await using var cluster = await StartAsync(nodes: 2);
         var ((route, _), probe) = (Observe(cluster), CreateTestProbe());
-        await probe.WatchAsync(route);
-        cluster.Nodes[0].Services.GetRequiredService<ActorSystem>().Stop(route); // the first of all actors, as can happen in a shutdown
-        await probe.ExpectTerminatedAsync(route);
+        await cluster.StopNode("node1");
 
         route.Tell(new Append("a", 1), probe);
 
-        Mentions.All((await probe.ExpectMsgAsync<Status.Failure>()).Cause.Message, "has stopped", "PostStop");
-        Mentions.Any(_log, "ledger", nameof(Append), "has stopped");
+        Mentions.All((await probe.ExpectMsgAsync<Status.Failure>()).Cause.Message, "has exited");
     }
 
     [Fact]
@@ -192,25 +192,56 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
         Mentions.Any(_log, "Routed message dropped", expected);
     }
 
-    [Theory]
-    [InlineData("mailbox-limit", 3)] // the running call does not count
-    [InlineData("queue-limit", 2)]
-    public async Task Route_LimitIsReached_DropsOnlyTheExcess(string limit, int accepted)
+    [Fact]
+    public async Task Route_OneKeyHasAMillionMessages_RefusesOnlyThatKeyAndAtOnce()
     {
-        await using var cluster = await StartAsync(more: mesh => mesh.Set($"mesh.services.ledger.{limit}", "3"));
+        await using var cluster = await StartAsync();
         var (route, dropped) = Observe(cluster);
         route.Tell(new Wait("a"), ActorRefs.NoSender);
         await _gate.Entered.Task.WaitAsync(Patience);
+        var accepted = new Append("a", 1);
+        for (var count = 1; count < 1_000_000; count++)
+        {
+            route.Tell(accepted, ActorRefs.NoSender);
+        }
 
-        var answers = Enumerable.Range(0, accepted + 1).Select(number => route.Ask<int>(new Append("a", number), Patience)).ToList();
+        var excess = await Assert.ThrowsAsync<MeshException>(() => route.Ask(new Append("a", 2), Patience));
 
-        var excess = await Assert.ThrowsAsync<MeshException>(() => answers[^1]);
         Assert.Equal(Reason.Overloaded, excess.Reason);
-        Mentions.All(excess.Message, $"mesh.services.ledger.{limit}");
-        Assert.Equal(new Append("a", accepted), (await dropped.ExpectMsgAsync<Dropped>()).Message);
-        Assert.Equal(accepted + 1, Measure(cluster, "mesh.ordered.calls"));
+        Assert.Equal(new Append("a", 2), (await dropped.ExpectMsgAsync<Dropped>()).Message);
+        Assert.Equal(1_000_000, Measure(cluster, "mesh.ordered.calls"));
+        Assert.Equal(1, await route.Ask<int>(new Append("b", 1), Patience));
+        cluster.Nodes[0].Services.GetRequiredService<OrderedCalls>().GetQueues("ledger").TakeWaiting();
         _gate.Opened.SetResult();
-        Assert.Equal(Enumerable.Range(1, accepted), await Task.WhenAll(answers[..^1]));
+    }
+
+    [Fact]
+    public async Task Route_MoreKeysThanTheOwnerCanQueue_RunsAll()
+    {
+        await using var cluster = await StartAsync();
+        var route = cluster.GetRoute<Ledgers>();
+
+        var answers = await Task.WhenAll(Enumerable.Range(0, 5_000).Select(number => route.Ask<int>(new Append($"k{number}", 1), Patience)));
+
+        Assert.All(answers, count => Assert.Equal(1, count));
+    }
+
+    [Fact]
+    public async Task Route_MessagesAreInShardingEnvelopes_TakesTheKeyFromTheEnvelope()
+    {
+        await using var cluster = await MeshTestCluster.StartAsync(
+            1,
+            new FakeTimeProvider(),
+            mesh => mesh.AddContext<Tenant>().AddService<ILedger, Ledger>().AddRoute<Ledgers, ILedger>(route => route
+                .On<ShardingEnvelope>(e => e.EntityId).Call((ledger, e) => e.Message switch
+                {
+                    int number => ledger.Append(number),
+                    _ => throw new NotSupportedException($"Unknown message: {e.Message}"),
+                })),
+            new() { Services = all => all.AddSingleton(_gate) });
+
+        Assert.Equal(1, await cluster.GetRoute<Ledgers>().Ask<int>(new ShardingEnvelope("a", 7), Patience));
+        Assert.Equal([7], await cluster.Get<ILedger>("a").Read());
     }
 
     [Fact]
@@ -224,7 +255,7 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
         await Assert.ThrowsAsync<MeshException>(() => Task.WhenAny(others).Unwrap()); // the key's queue is full
 
         Task<int>[] routed = [route.Ask<int>(new Append("a", 1), Patience), route.Ask<int>(new Append("a", 2), Patience)];
-        await Eventually.Async(() => Measure(cluster, "mesh.requests") > 0, () => "the route's call was not rejected", Patience);
+        await Eventually.Async(() => Measure(cluster, "mesh.routed.calls.retried") > 0, () => "the route's call was not rejected", Patience);
         _gate.Opened.SetResult();
 
         await Task.WhenAll([held, .. routed]);
@@ -274,7 +305,7 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
     }
 
     [Fact]
-    public async Task Route_PoisonPillAndThenStop_SurvivesTheFirstAndLogsTheSecond()
+    public async Task Route_PoisonPillAndThenStop_SurvivesBoth()
     {
         await using var cluster = await StartAsync();
         var (route, dropped) = Observe(cluster);
@@ -284,8 +315,24 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
         Assert.Same(PoisonPill.Instance, (await dropped.ExpectMsgAsync<Dropped>()).Message);
         Assert.Equal(1, await route.Ask<int>(new Append("a", 1), Patience));
         cluster.Nodes[0].Services.GetRequiredService<ActorSystem>().Stop(route);
-        await cluster.Settle();
-        Mentions.Any(_log, "Route stopped", "'ledger'");
+        Assert.Equal(2, await route.Ask<int>(new Append("a", 2), Patience));
+        Mentions.Any(_log, "Route not stopped", "'ledger'");
+    }
+
+    [Fact]
+    public async Task Route_ActorIsStoppedThroughItsPath_StartsAgainAndKeepsItsReference()
+    {
+        await using var cluster = await StartAsync();
+        var (route, system) = (Observe(cluster).Route, cluster.Nodes[0].Services.GetRequiredService<ActorSystem>());
+        var selection = system.ActorSelection("/user/mesh/routes/ledger");
+        var first = await selection.ResolveOne(Patience);
+
+        system.Stop(first);
+
+        Assert.Equal(1, await route.Ask<int>(new Append("a", 1), Patience));
+        await Eventually.Async(() => !first.Equals(GetMessageRoute(cluster).Reference!.Actor), () => "the actor did not start again", Patience);
+        Assert.Equal(2, await selection.Ask<int>(new Append("a", 2), Patience));
+        Assert.Equal(3, await route.Ask<int>(new Append("a", 3), Patience));
     }
 
     [Fact]
@@ -335,23 +382,6 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
     }
 
     [Fact]
-    public async Task StopNode_MessagesCannotRunInTime_TheirSendersAndTheLogAreTold()
-    {
-        await using var cluster = await StartAsync(nodes: 2);
-        var (route, _) = Observe(cluster);
-        var key = FindKeyOf(cluster, "node2");
-        route.Tell(new Wait(key), ActorRefs.NoSender);
-        route.Tell(new Append(key, 1), TestActor);
-        await _gate.Entered.Task.WaitAsync(Patience);
-
-        await cluster.StopNode("node1");
-
-        Assert.Equal(Outcome.Unreachable, Assert.IsType<MeshException>((await ExpectMsgAsync<Status.Failure>()).Cause).Outcome);
-        Mentions.Any(_log, "Ordered calls abandoned", "'ledger'");
-        _gate.Opened.SetResult();
-    }
-
-    [Fact]
     public async Task Tell_AfterTheExitHasDroppedAnEarlierMessage_DoesNotTakeEffect()
     {
         await using var cluster = await StartAsync();
@@ -360,7 +390,7 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
         await _gate.Entered.Task.WaitAsync(Patience);
         var earlier = route.Ask(new Append("a", 1), Patience);
 
-        services.GetRequiredService<Routing.OrderedCalls>().OnExited("this node has exited."); // the node can still send for a moment
+        services.GetRequiredService<OrderedCalls>().OnExited("this node has exited."); // the node can still send for a moment
         var later = route.Ask(new Append("a", 2), Patience);
         _gate.Opened.SetResult();
 
@@ -369,6 +399,9 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
         await Assert.ThrowsAsync<MeshException>(() => later);
         Assert.Empty(await services.GetRequiredService<IMesh>().Get<ILedger>("a").Read());
     }
+
+    private static MessageRoute GetMessageRoute(MeshTestCluster cluster) =>
+        cluster.Nodes[0].Services.GetRequiredService<MessageRouteSet>().Get("ledger");
 
     private static string FindKeyOf(MeshTestCluster cluster, string node) =>
         Enumerable.Range(0, 100).Select(number => $"k{number}").First(key => cluster.OwnerOf<ILedger>(key).Name == node);

@@ -9,6 +9,13 @@ internal interface IRouteSender
 {
     /// <summary>Sends messages until the key has been sent this many. A repeated call sends nothing twice.</summary>
     ValueTask SendUpTo(int key, int total);
+
+    /// <summary>Sends the same number of messages to each key of a range, in one loop. A repeated call sends nothing.</summary>
+    /// <param name="firstKey">The first key.</param>
+    /// <param name="keys">The number of keys.</param>
+    /// <param name="perKey">The number of messages for each key.</param>
+    /// <param name="slowUntil">Before this time, each message takes a second.</param>
+    ValueTask Flood(int firstKey, int keys, int perKey, DateTimeOffset slowUntil);
 }
 
 /// <summary>Counts the messages of a key in its stored state. The messages are numbered from 0.</summary>
@@ -16,6 +23,8 @@ internal interface IRouteSender
 internal interface IRouteReceiver
 {
     ValueTask Receive(int number);
+
+    ValueTask ReceiveFlood(int number, DateTimeOffset slowUntil);
 
     [ReadOnly]
     ValueTask<RouteProgress> Read();
@@ -32,7 +41,7 @@ internal sealed record RouteProgress
     public int OutOfSequence { get; init; }
 }
 
-/// <summary>The route of the soak test, with its sender and its receivers.</summary>
+/// <summary>The route of the soak test and of <c>RouteScenarios</c>, with its sender and its receivers.</summary>
 internal static class RouteServices
 {
     /// <summary>A node has the route and its services only if this variable is set.</summary>
@@ -54,7 +63,8 @@ internal static class RouteServices
 
         mesh.AddService<IRouteReceiver, ReceiverService>()
             .AddRoute<NumberedMessage, IRouteReceiver>(route => route
-                .On<NumberedMessage>(message => $"{message.Key}").Call((receiver, message) => receiver.Receive(message.Number)));
+                .On<NumberedMessage>(message => $"{message.Key}").Call((receiver, message) => receiver.Receive(message.Number))
+                .On<FloodMessage>(message => $"{message.Key}").Call((receiver, message) => receiver.ReceiveFlood(message.Number, message.SlowUntil)));
         if (Environment.GetEnvironmentVariable("MESH_NODE_NAME") == SenderNode)
         {
             mesh.AddService<IRouteSender, SenderService>();
@@ -63,10 +73,29 @@ internal static class RouteServices
 
     private sealed record NumberedMessage(int Key, int Number);
 
+    private sealed record FloodMessage(int Key, int Number, DateTimeOffset SlowUntil);
+
     private sealed class SenderService(ActorRegistry registry) : IRouteSender
     {
         private static readonly Lock Sending = new();
         private static readonly int[] SentByKey = new int[Keys];
+        private static bool _hasFlooded;
+
+        public ValueTask Flood(int firstKey, int keys, int perKey, DateTimeOffset slowUntil)
+        {
+            var route = registry.Get<NumberedMessage>();
+            lock (Sending)
+            {
+                for (var index = 0; index < keys * perKey && !_hasFlooded; index++)
+                {
+                    route.Tell(new FloodMessage(firstKey + (index % keys), index / keys, slowUntil), ActorRefs.NoSender);
+                }
+
+                _hasFlooded = true;
+            }
+
+            return default;
+        }
 
         public ValueTask SendUpTo(int key, int total)
         {
@@ -83,8 +112,18 @@ internal static class RouteServices
         }
     }
 
-    private sealed class ReceiverService(IState<RouteProgress> state) : IRouteReceiver
+    private sealed class ReceiverService(IState<RouteProgress> state, TimeProvider clock) : IRouteReceiver
     {
+        public async ValueTask ReceiveFlood(int number, DateTimeOffset slowUntil)
+        {
+            if (clock.GetUtcNow() < slowUntil)
+            {
+                await Task.Delay(TimeSpan.FromSeconds(1), clock);
+            }
+
+            await Receive(number);
+        }
+
         public ValueTask Receive(int number)
         {
             var before = state.Value;

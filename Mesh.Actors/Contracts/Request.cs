@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
 using Mesh.Contracts;
@@ -61,6 +62,7 @@ public readonly record struct Request(string Service, string? Key, ReadOnlyMemor
     internal RequestKind Kind { get; init; }
 
     /// <summary>The generated method would read <see cref="Term"/>, which can throw.</summary>
+    [SuppressMessage("CodeQuality", "IDE0051", Justification = "The generated ToString calls this method.")]
     private bool PrintMembers(StringBuilder builder)
     {
         builder.Append(

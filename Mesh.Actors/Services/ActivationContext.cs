@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
 using Mesh.Contracts;
@@ -16,6 +17,7 @@ public readonly record struct ActivationContext(string Service, string Key, long
     public long Term { get => RunningCall.CheckTerm(_term); init => _term = value; }
 
     /// <summary>The generated method would read <see cref="Term"/>, which can throw.</summary>
+    [SuppressMessage("CodeQuality", "IDE0051", Justification = "The generated ToString calls this method.")]
     private bool PrintMembers(StringBuilder builder)
     {
         builder.Append(CultureInfo.InvariantCulture, $"Service = {Service}, Key = {Key}, Term = {_term}");

@@ -219,7 +219,8 @@ public interface IMailbox<out T>
     /// </para>
     /// <para>
     /// A sender outside a key must pass the <c>[Authorize]</c> attributes of the canceled call. Otherwise the cancellation is parked as
-    /// forbidden. Send filters see the method <c>$undefer</c>. Incoming filters do not see a cancellation.
+    /// forbidden. Send filters see the method <c>$undefer</c>. If a node has filters, a caller with an identity can use the names of
+    /// another key only if one filter is an <see cref="IMeshSendFilter"/>.
     /// </para>
     /// </remarks>
     /// <param name="name">The name that the message was sent with.</param>

@@ -112,6 +112,7 @@ internal static class KeyComponents
         return new(settings.MaxPayloadBytes, peers.ValidateReceiver, settings.Json, pipeline.GetSendFilters, GetNode(provider).ThrottledLog)
         {
             EventTypes = provider.GetRequiredService<EventTypeCheck>(),
+            HasIncomingFilters = () => pipeline.Incoming is not null,
             IsTransient = provider.GetRequiredService<TransientPublisher>().Topics.IsDeclared,
             Clock = GetNode(provider).RequestClock,
         };

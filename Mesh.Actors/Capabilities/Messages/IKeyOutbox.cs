@@ -55,6 +55,9 @@ internal sealed record OutboxSettings(
     /// <summary>Checks events against the types that subscribers take.</summary>
     public required EventTypeCheck EventTypes { get; init; }
 
+    /// <summary>Returns whether this process is a node that has incoming filters.</summary>
+    public Func<bool> HasIncomingFilters { get; init; } = static () => false;
+
     /// <summary>Returns whether a topic is declared transient.</summary>
     public Func<string, bool> IsTransient { get; init; } = static _ => false;
 

@@ -210,6 +210,7 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
     {
         ThrowIfNoReceiver(to);
         var context = RunFilters(MeshSendKind.Message, to.Service, to.Key, recorded.Method);
+        ThrowIfNameIsUnchecked(to, deferral, context);
         recorded.ThrowIfReceiverRefuses();
         deferral = deferral is not null && to == Sender ? deferral with { IsOwn = true } : deferral;
         var call = new StoredCall(recorded.Method, recorded.Arguments) { Context = context, Deferral = deferral, PostponedUntil = postponedUntil };
@@ -247,7 +248,17 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
     {
         ThrowIfNoReceiver(to);
         var context = RunFilters(MeshSendKind.Message, to.Service, to.Key, Deferral.CancelMethod);
-        Destination.Add(to, Deferral.CreateCancellation(name, parent: parent) with { Context = context }, source: null);
+        var cancellation = Deferral.CreateCancellation(name, parent: parent) with { Context = context };
+        ThrowIfNameIsUnchecked(to, cancellation.Deferral, context);
+        Destination.Add(to, cancellation, source: null);
+    }
+
+    private void ThrowIfNameIsUnchecked(DurableKey to, Deferral? deferral, RequestContext? context)
+    {
+        if (NamedMessageRule.Refuses(Settings, deferral, context) && to != Sender)
+        {
+            throw new InvalidOperationException($"Cannot use the name of a delayed message to '{to.Service}', because {NamedMessageRule.Reason}");
+        }
     }
 
     private void ThrowIfNoReceiver(DurableKey to)

@@ -30,6 +30,9 @@ internal sealed class PassedChecks
     /// <summary>Whether a node has evaluated the <c>[Authorize]</c> attributes of the receiver's class.</summary>
     public bool HasAuthorization => _names.Contains(Authorization);
 
+    /// <summary>Whether any send filter has checked the message.</summary>
+    public bool HasFilters => _names.Any(name => name != Authorization);
+
     /// <exception cref="InvalidOperationException">The JSON is not an array of strings.</exception>
     public static PassedChecks Parse(JsonElement json) => new([.. json.EnumerateArray().Select(name => name.GetString() ?? "")]);
 

@@ -16,6 +16,11 @@ internal static class DeliveryFilters
     /// <param name="call">The message.</param>
     public static DeliveryFailure? Run(OutboxSettings settings, DurableKey receiver, ServiceContract? contract, StoredCall call)
     {
+        if (NamedMessageRule.Refuses(settings, call.Deferral, call.Context) && call.Checks is { HasFilters: false })
+        {
+            return new($"it uses the name of a delayed message, but {NamedMessageRule.Reason.TrimEnd('.')}") { IsForbidden = true };
+        }
+
         if (call.Checks?.FindMissing(settings.GetSendFilters()) is not { Length: > 0 } filters)
         {
             return null;

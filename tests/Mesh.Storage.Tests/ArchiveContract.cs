@@ -47,6 +47,29 @@ public abstract class ArchiveContract : StoreTest
     }
 
     [StoreFact]
+    public async Task Import_ExportOfTheWholeStore_RestoresTheInbox()
+    {
+        InboxItem[] sends =
+        [
+            new(Guid.NewGuid(), TimeSpan.FromDays(7), [To("ben", 1)]) { Methods = "deposit" },
+            new(Guid.NewGuid(), TimeSpan.FromDays(1), [To("ben", 2)]),
+        ];
+        await Store.SendAsync(sends, default);
+        await Store.SendAsync([sends[0]], default);
+        InboxIdItem[] exported = [.. (await ExportAsync()).OfType<InboxIdItem>()];
+        Assert.Equal(2, exported.Length);
+        await Assert.AllAsync(exported, async item => Assert.Equal(await Store.Inbox.FindAsync(item.Id), item.Row));
+        Assert.Empty((await ExportAsync(Key("ben").Service)).OfType<InboxIdItem>());
+
+        await Beside.QueryAsync("delete from mesh_inbox");
+        await Archive.ImportAsync(exported, ImportMode.Add);
+        await Archive.ImportAsync(exported, ImportMode.Add);
+
+        Assert.Equal(exported, (await ExportAsync()).OfType<InboxIdItem>());
+        Assert.Empty((await Store.SendAsync(sends, default)).Stored);
+    }
+
+    [StoreFact]
     public async Task AnswersToWhatMessagesAndRemindersHaveCalledComeAlong()
     {
         var (charge, rent, fee, reminder, former) = (Guid.NewGuid(), Guid.NewGuid(), Guid.NewGuid(), Guid.NewGuid(), Guid.NewGuid());

@@ -4,20 +4,29 @@ using Mesh.Storage;
 namespace Mesh.Administration;
 
 /// <summary>The numbers of items in an export.</summary>
-internal readonly record struct ItemCounts(long Keys, long Messages, long Entries = 0)
+internal readonly record struct ItemCounts(long Keys, long Messages, long Entries = 0, long InboxIds = 0)
 {
     public ItemCounts Add(StoredItem item) => item switch
     {
         KeyItem => this with { Keys = Keys + 1 },
         MessageItem => this with { Messages = Messages + 1 },
+        InboxIdItem => this with { InboxIds = InboxIds + 1 },
         _ => this with { Entries = Entries + 1 },
     };
 
     public override string ToString()
     {
-        var (keys, messages) = (Plural.Format(Keys, "key", "keys"), Plural.Format(Messages, "message", "messages"));
-        return Entries == 0
-            ? $"{keys} and {messages}"
-            : $"{keys}, {messages} and {Plural.Format(Entries, "entry", "entries")} of collections";
+        List<string> parts = [Plural.Format(Keys, "key", "keys"), Plural.Format(Messages, "message", "messages")];
+        if (Entries > 0)
+        {
+            parts.Add($"{Plural.Format(Entries, "entry", "entries")} of collections");
+        }
+
+        if (InboxIds > 0)
+        {
+            parts.Add(Plural.Format(InboxIds, "inbox ID", "inbox IDs"));
+        }
+
+        return $"{string.Join(", ", parts[..^1])} and {parts[^1]}";
     }
 }

@@ -11,7 +11,7 @@ namespace Mesh.Administration;
 
 /// <summary>
 /// What a store holds, as lines of JSON: first the keys, then the messages that have not taken effect, then the entries of
-/// collections, and a last line that counts them.
+/// collections, then the IDs of the inbox, and a last line that counts them.
 /// </summary>
 /// <remarks>
 /// A stored format, which later versions must read:
@@ -19,7 +19,8 @@ namespace Mesh.Administration;
 /// {"service":"account","key":"anna","version":7,"shape":0,"state":{"cents":90},"reminders":{…},"wake":"2026-12-24T18:00:00Z"}
 /// {"service":"account","key":"ben","method":"deposit","arguments":{"cents":10},"tries":20,"parked":true,"id":"5bd3…"}
 /// {"service":"account","key":"anna","collection":"ledger","entry":"0000000000000000001","value":{"cents":90}}
-/// {"keys":1,"messages":1,"entries":1}
+/// {"inboxId":"0c1f…","expires":"2026-12-31T18:00:00Z","repeats":0,"methods":"deposit"}
+/// {"keys":1,"messages":1,"entries":1,"inboxIds":1}
 /// </code>
 /// <c>answers</c> has what other services have answered to a message that has failed, or to reminders: they get the same answers the next time.
 /// State, reminders and arguments stay as they are stored, but for blanks between values. Members without a value are left out.
@@ -32,6 +33,12 @@ internal static class StateLine
     /// <summary>Writes an item.</summary>
     public static string Of(StoredItem item) => Write(json =>
     {
+        if (item is InboxIdItem inbox)
+        {
+            WriteInboxId(json, inbox);
+            return;
+        }
+
         json.WriteString("service", item.Key.Service);
         json.WriteString("key", item.Key.Key);
         if (item is KeyItem { Stored: var stored })
@@ -74,6 +81,11 @@ internal static class StateLine
         {
             json.WriteNumber("entries", counts.Entries);
         }
+
+        if (counts.InboxIds > 0)
+        {
+            json.WriteNumber("inboxIds", counts.InboxIds);
+        }
     });
 
     /// <summary>Reads a line.</summary>
@@ -86,7 +98,7 @@ internal static class StateLine
             using var document = JsonDocument.Parse(line, StoredJson.Deep);
             var members = new LineMembers(document.RootElement);
             (StoredItem?, ItemCounts) read = members.Has("keys")
-                ? (null, new(members.Number("keys"), members.Number("messages"), members.Number("entries")))
+                ? (null, new(members.Number("keys"), members.Number("messages"), members.Number("entries"), members.Number("inboxIds")))
                 : (ItemOf(members), default);
             members.End();
             return read;
@@ -103,6 +115,11 @@ internal static class StateLine
 
     private static StoredItem ItemOf(LineMembers members)
     {
+        if (members.Id("inboxId") is { } inboxId)
+        {
+            return ReadInboxId(inboxId, members);
+        }
+
         var key = new DurableKey(members.Text("service"), members.Text("key"));
         if (key.Validate() is { } fault)
         {
@@ -140,6 +157,23 @@ internal static class StateLine
                 members.Flag("parked"))
             { Answers = members.Raw("answers") }
             : new KeyItem(key, StateOf(members)) { Answers = members.Raw("answers") };
+    }
+
+    private static InboxIdItem ReadInboxId(Guid id, LineMembers members)
+    {
+        var expires = members.Time("expires") ?? throw new FormatException("has no \"expires\"; it must be a time such as 2026-12-24T18:00:00Z.");
+        return new(id, new(expires, members.Number("repeats"), members.Has("methods") ? members.Text("methods") : null));
+    }
+
+    private static void WriteInboxId(Utf8JsonWriter json, InboxIdItem item)
+    {
+        json.WriteString("inboxId", item.Id);
+        json.WriteString("expires", item.Row.Expires);
+        json.WriteNumber("repeats", item.Row.Repeats);
+        if (item.Row.Methods is { } methods)
+        {
+            json.WriteString("methods", methods);
+        }
     }
 
     private static EntryItem ReadEntry(DurableKey key, LineMembers members)

@@ -73,6 +73,21 @@ public sealed class StateLineTests
     }
 
     [Theory]
+    [InlineData("""{"inboxId":"0c1f6a52-7d0e-4b1c-9a3e-5f2d8c7b6e41","expires":"2027-01-12T18:00:00+00:00","repeats":2,"methods":"pay,charge log"}""")]
+    [InlineData("""{"inboxId":"0c1f6a52-7d0e-4b1c-9a3e-5f2d8c7b6e41","expires":"2027-01-12T18:00:00+00:00","repeats":0}""")]
+    public void Read_InboxId_KeepsTheStoredFormatAndIsCounted(string line)
+    {
+        var reader = new StateReader(new StringReader(line + "\n" + """{"keys":0,"messages":0,"inboxIds":1}"""));
+
+        var read = Assert.IsType<InboxIdItem>(Assert.Single(reader.Read()));
+
+        Assert.Equal((line, "0 keys, 0 messages and 1 inbox ID"), (StateLine.Of(read), $"{reader.Counts}"));
+        Assert.Null(reader.Incomplete);
+        var withoutExpiry = line.Replace("expires", "until", StringComparison.Ordinal);
+        Mentions.All(Assert.Throws<FormatException>(() => StateLine.Read(withoutExpiry)).Message, "\"expires\"");
+    }
+
+    [Theory]
     [InlineData("0000000000000000001")]
     [InlineData("")]
     [InlineData("a \"\u0001\n🍵")]

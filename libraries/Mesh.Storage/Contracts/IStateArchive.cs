@@ -18,12 +18,16 @@ internal interface IStateArchive
     IAsyncEnumerable<StoredItem> ExportAsync(string? service, string? key, long mostMessages, CancellationToken cancellation) =>
         ExportAsync(service, key, mostMessages, includesEntries: true, cancellation);
 
-    /// <summary>Does the same as the other overload. The entries of collections come last, and can be left out.</summary>
+    /// <summary>
+    /// Does the same as the other overload. The entries of collections follow the messages, and can be left out. An export of all services
+    /// ends with the IDs of the inbox.
+    /// </summary>
     IAsyncEnumerable<StoredItem> ExportAsync(
         string? service, string? key, long mostMessages, bool includesEntries, CancellationToken cancellation);
 
     /// <summary>
     /// Stores items in one transaction, and invalidates the claims of their keys. Messages get new numbers, in the order of the items.
+    /// An ID that the inbox already has keeps its row.
     /// </summary>
     /// <returns>The keys that already had a row. Only these keys can be in a node's memory.</returns>
     /// <exception cref="StoreRefusedException">Nothing was stored, because the store or one of the keys already has data.</exception>

@@ -1,6 +1,6 @@
 namespace Mesh.Storage;
 
-/// <summary>An item of a key's stored data: the key's row, a message to the key, or an entry of one of its collections.</summary>
+/// <summary>An item of an export: a key's row, a message to the key, an entry of one of its collections, or an ID of the inbox.</summary>
 /// <param name="Key">The key.</param>
 internal abstract record StoredItem(DurableKey Key)
 {
@@ -63,6 +63,18 @@ internal sealed record MessageItem(DurableKey Key, StoredMessage Message, DateTi
           select {columns} from mesh_message m where {filter} and not parked
           union all select {columns} from mesh_message m where {filter} and parked order by seq limit {most}
           """; // each half of the union has its own index
+}
+
+/// <summary>An ID of the inbox. The ID is a hash that does not show its receiver, so the item's key is empty.</summary>
+/// <param name="Id">See <see cref="InboxItem.CreateId"/>.</param>
+/// <param name="Row">What the inbox knows about the ID.</param>
+internal sealed record InboxIdItem(Guid Id, InboxRow Row) : StoredItem(new DurableKey("", ""))
+{
+    /// <summary>The query of an export, for both databases.</summary>
+    public const string Query = "select id, expires, repeats, methods from mesh_inbox order by id";
+
+    /// <inheritdoc/>
+    public override int Bytes => Row.Methods?.Length ?? 0;
 }
 
 /// <summary>How an import treats existing keys.</summary>

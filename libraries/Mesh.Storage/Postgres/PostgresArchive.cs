@@ -63,7 +63,13 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
         await using var transaction = await TryAsync(session, () => BeginAsync(session.Connection)).ConfigureAwait(false);
         var hasCollectionTables = await HasCollectionTablesAsync(session).ConfigureAwait(false);
         var filter = key is not null ? "service = $1 and key = $2" : service is not null ? "service = $1" : StoredItem.All;
-        foreach (var (sql, read) in Queries(filter, mostMessages, hasCollectionTables).SkipLast(includesEntries && hasCollectionTables ? 0 : 1))
+        var queries = Queries(filter, mostMessages, hasCollectionTables).SkipLast(includesEntries && hasCollectionTables ? 0 : 1);
+        if (service is null && await HasInboxAsync(session).ConfigureAwait(false))
+        {
+            queries = queries.Append((InboxIdItem.Query, ReadInboxId));
+        }
+
+        foreach (var (sql, read) in queries)
         {
             await using var command = new NpgsqlCommand(sql, session.Connection) { CommandTimeout = 0 };
             foreach (var value in new[] { service, key }.OfType<string>())
@@ -163,6 +169,10 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
         || await TryAsync(session, () => PostgresMigration.ExecuteAsync(session.Connection, $"select {PostgresCollectionSchema.Exists}"))
             .ConfigureAwait(false) is true;
 
+    private static async Task<bool> HasInboxAsync(PostgresSession session) =>
+        await TryAsync(session, () => PostgresMigration.ExecuteAsync(session.Connection, $"select exists (select {PostgresInboxSchema.FromTable})"))
+            .ConfigureAwait(false) is true;
+
     /// <summary>Includes keys that have messages or entries but no row, so that an import replaces those too.</summary>
     private static (string Sql, Func<NpgsqlDataReader, StoredItem> Read)[] Queries(string filter, long mostMessages, bool hasCollectionTables) =>
     [
@@ -193,6 +203,9 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
         {
             Answers = PostgresDatabase.Bytes(row, 7)
         };
+
+    private static InboxIdItem ReadInboxId(NpgsqlDataReader row) =>
+        new(row.GetGuid(0), new(row.GetTimeOrNull(1)!.Value, row.GetInt64(2), row.IsDBNull(3) ? null : row.GetString(3)));
 
     internal static MessageItem ReadMessage(NpgsqlDataReader row)
     {

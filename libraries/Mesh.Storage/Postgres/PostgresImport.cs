@@ -60,6 +60,9 @@ internal static class PostgresImport
         insert into mesh_answer (id, digest, answer, origin) select id, digest, decode(answer, 'hex'), reminder from called on conflict do nothing
         """;
 
+    private const string InboxIds =
+        "insert into mesh_inbox (id, expires, repeats, methods) select * from unnest($1, $2, $3, $4) on conflict do nothing";
+
     /// <summary>Returns the keys that had a row.</summary>
     public static async Task<IReadOnlyList<DurableKey>> RunAsync(
         NpgsqlConnection connection, IEnumerable<StoredItem> items, ImportMode mode, bool hasCollectionTables)
@@ -94,6 +97,10 @@ internal static class PostgresImport
             }
 
             await StoreAsync(connection, messages).ConfigureAwait(false);
+            if (part.OfType<InboxIdItem>().ToList() is { Count: > 0 } ids)
+            {
+                await StoreAsync(connection, ids).ConfigureAwait(false);
+            }
         }
 
         await using var commit = new NpgsqlCommand("commit", connection) { CommandTimeout = 0 }; // it may wait for a standby
@@ -182,6 +189,16 @@ internal static class PostgresImport
         CommitArrays.Add(command.Parameters, NpgsqlDbType.Boolean, messages, message => message.IsParked || message.Due is not null);
         CommitArrays.Add(command.Parameters, NpgsqlDbType.Uuid, messages, message => message.Message.Id);
         CommitArrays.Add(command.Parameters, NpgsqlDbType.Json, messages, message => message.Answers);
+        await command.ExecuteNonQueryAsync().ConfigureAwait(false);
+    }
+
+    private static async Task StoreAsync(NpgsqlConnection connection, List<InboxIdItem> ids)
+    {
+        await using var command = new NpgsqlCommand(InboxIds, connection) { CommandTimeout = 0 };
+        CommitArrays.Add(command.Parameters, NpgsqlDbType.Uuid, ids, item => item.Id);
+        CommitArrays.Add(command.Parameters, NpgsqlDbType.TimestampTz, ids, item => item.Row.Expires.UtcDateTime);
+        CommitArrays.Add(command.Parameters, NpgsqlDbType.Bigint, ids, item => item.Row.Repeats);
+        CommitArrays.Add(command.Parameters, NpgsqlDbType.Text, ids, item => item.Row.Methods);
         await command.ExecuteNonQueryAsync().ConfigureAwait(false);
     }
 

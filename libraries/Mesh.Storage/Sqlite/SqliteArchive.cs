@@ -42,7 +42,8 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
         using var connection = await RunAsync(() => SqliteFile.Connect(file), cancellation).ConfigureAwait(false); // others go on reading
         using var transaction = connection.BeginTransaction(deferred: true); // sees the file as it is at the first read
         var filter = key is not null ? "service = $0 and key = $1" : service is not null ? "service = $0" : StoredItem.All;
-        foreach (var (sql, read) in Queries(filter, mostMessages).SkipLast(includesEntries ? 0 : 1))
+        var queries = Queries(filter, mostMessages).SkipLast(includesEntries ? 0 : 1);
+        foreach (var (sql, read) in service is null ? queries.Append((InboxIdItem.Query, ReadInboxId)) : queries)
         {
             using var command = new SqliteCommand(sql, connection, transaction);
             command.Parameters.AddWithValue("$0", (object?)service ?? DBNull.Value);
@@ -90,6 +91,12 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
 
                     owner = entry.Key;
                     Import(session, entry, mode);
+                }
+                else if (item is InboxIdItem inbox)
+                {
+                    session.Execute(
+                        "insert into mesh_inbox (id, expires, repeats, methods) values ($0, $1, $2, $3) on conflict do nothing",
+                        SqliteReplies.Bytes(inbox.Id), inbox.Row.Expires.ToUnixTimeMilliseconds(), inbox.Row.Repeats, inbox.Row.Methods);
                 }
                 else if (item is MessageItem message)
                 {
@@ -293,6 +300,10 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
     {
         Answers = SqliteStatements.Bytes(row, 7),
     };
+
+    private static InboxIdItem ReadInboxId(SqliteDataReader row) => new(
+        new Guid(SqliteStatements.Bytes(row, 0), bigEndian: true),
+        new(DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(1)), row.GetInt64(2), row.IsDBNull(3) ? null : row.GetString(3)));
 
     internal static MessageItem ReadMessage(SqliteDataReader row) => new(
         new DurableKey(row.GetString(5), row.GetString(6)),

@@ -61,6 +61,34 @@ public sealed class StateTransferTests(PostgresServer postgres) : IClassFixture<
         Assert.Equal(File.ReadLines(PathOf("step-1")).Skip(5), File.ReadLines(PathOf("step-2")).Skip(5)); // the entries, which follow the keys
     }
 
+    [PostgresFact]
+    public async Task Move_BrokerRedeliversAMessage_TakesEffectOnce()
+    {
+        await using var source = Npgsql.NpgsqlDataSource.Create(postgres.ConnectionTo("inbox"));
+        await using var create = source.CreateCommand("create schema inbox");
+        await create.ExecuteNonQueryAsync();
+        string[] stores = [InSqlite("first"), $"mesh.state.postgres = \"{postgres.ConnectionTo("inbox")}\"", InSqlite("last")];
+
+        for (var step = 0; step < stores.Length; step++)
+        {
+            if (step > 0)
+            {
+                Assert.Equal(0, (await RunAsync(stores[step - 1], "--state-export", PathOf($"step-{step}"))).ExitCode);
+                Assert.Equal(0, (await RunAsync(stores[step], "--state-import", PathOf($"step-{step}"))).ExitCode);
+            }
+
+            await using var nodes = await LedgerNodes.StartAsync(1, stores[step]);
+            await SendAsync(nodes, cents: 100, "deposits/17");
+            await SendAsync(nodes, cents: 1, $"last/{step}");
+            await Eventually.Async(
+                async () => (await nodes.Of("anna").Show()).Cents % 100 == step + 1, () => "the last message", TimeSpan.FromSeconds(30));
+            Assert.Equal(101 + step, (await nodes.Of("anna").Show()).Cents);
+        }
+
+        static ValueTask SendAsync(LedgerNodes nodes, int cents, string id) => nodes.Services.GetRequiredService<IMesh>().SendAsync(
+            messages => messages.To<LedgerNodes.ILedger>("anna").Send(ledger => ledger.Add(cents)), new() { MessageId = id });
+    }
+
     [Fact]
     public async Task Import_StoreOfMesh1_IsRefusedWithoutAnUpgrade()
     {

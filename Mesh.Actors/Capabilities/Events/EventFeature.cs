@@ -44,16 +44,6 @@ internal sealed class EventFeature : IKeyFeature
         // The part of the messages was created first, so its rollback has already run.
         public override Undo MarkSends() => Subscriptions.MarkKept();
 
-        public override void Apply()
-        {
-            var (recorded, exceedsLimit) = Subscriptions.Result;
-            sent.Outbox.Subscriptions = recorded;
-            if (exceedsLimit)
-            {
-                var service = work.Contract.Name;
-                sent.Outbox.Settings.Log.Of(service)
-                    .SubscriptionNotRecorded(service, work.Key, KeySubscriptions.MaxCount, KeySubscriptions.MaxBytes);
-            }
-        }
+        public override void Apply() => sent.Outbox.Subscriptions = Subscriptions.Result;
     }
 }

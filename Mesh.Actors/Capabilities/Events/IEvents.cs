@@ -41,7 +41,7 @@ public interface IEvents
     /// <see cref="OnAttribute{T}.AllKeysTo"/>.
     /// </param>
     /// <exception cref="ArgumentException">The key is invalid, the topic is transient, or the service has no method for it.</exception>
-    /// <exception cref="InvalidOperationException">The request has ended, or its method is read-only.</exception>
+    /// <exception cref="InvalidOperationException">The request has ended, its method is read-only, or the key has too many subscriptions.</exception>
     void Subscribe<T>(string key)
         where T : notnull;
 

@@ -13,18 +13,17 @@ internal sealed class RequestSubscriptions(RequestMessages messages, DurableKey 
     private const string Operation = "Events cannot be published or subscribed to";
 
     private readonly Lock _lock = new();
-    private readonly List<OutgoingMessage> _sent = []; // read only if rollbacks keep the subscriptions
+    private readonly List<(OutgoingMessage Message, bool IsCounted)> _sent = []; // read only if rollbacks keep the subscriptions
     private KeySubscriptions _current = before;
-    private bool _exceedsLimit;
 
-    /// <summary>The recorded subscriptions after the request, and whether one of its subscriptions did not fit into the record.</summary>
-    public (KeySubscriptions Recorded, bool ExceedsLimit) Result
+    /// <summary>The recorded subscriptions after the request.</summary>
+    public KeySubscriptions Result
     {
         get
         {
             lock (_lock)
             {
-                return (_current, _exceedsLimit);
+                return _current;
             }
         }
     }
@@ -37,10 +36,9 @@ internal sealed class RequestSubscriptions(RequestMessages messages, DurableKey 
     {
         lock (_lock)
         {
-            Send(CreateMessage(topicKey, TopicMessage.Subscribe, subscriber));
-            var added = _current.TryAdd(topicKey);
-            _exceedsLimit |= added is null;
-            _current = added ?? _current;
+            var added = _current.Add(topicKey);
+            Send(topicKey, TopicMessage.Subscribe, isCounted: true);
+            _current = added;
         }
     }
 
@@ -48,7 +46,7 @@ internal sealed class RequestSubscriptions(RequestMessages messages, DurableKey 
     {
         lock (_lock)
         {
-            Send(CreateMessage(topicKey, TopicMessage.Unsubscribe, subscriber));
+            Send(topicKey, TopicMessage.Unsubscribe, isCounted: true);
             _current = _current.Remove(topicKey);
         }
     }
@@ -61,7 +59,7 @@ internal sealed class RequestSubscriptions(RequestMessages messages, DurableKey 
         {
             lock (_lock)
             {
-                (_current, _exceedsLimit) = marked;
+                _current = marked;
             }
         };
     }
@@ -74,22 +72,29 @@ internal sealed class RequestSubscriptions(RequestMessages messages, DurableKey 
         {
             lock (_lock)
             {
-                _sent[count..].ForEach(message => messages.Add(message, Operation));
+                _sent[count..].ForEach(sent => messages.Add(sent.Message, Operation, sent.IsCounted));
             }
         };
     }
 
+    /// <summary>A key can have more subscriptions than a request may send messages, so these messages do not count.</summary>
     public void UnsubscribeAll()
     {
-        foreach (var topicKey in Result.Recorded.GetTopicKeys())
+        lock (_lock)
         {
-            Unsubscribe(topicKey);
+            foreach (var topicKey in _current.GetTopicKeys())
+            {
+                Send(topicKey, TopicMessage.Unsubscribe, isCounted: false);
+            }
+
+            _current = KeySubscriptions.None;
         }
     }
 
-    private void Send(OutgoingMessage message)
+    private void Send(in TopicKey topicKey, string method, bool isCounted)
     {
-        messages.Add(message, Operation);
-        _sent.Add(message);
+        var message = CreateMessage(topicKey, method, subscriber);
+        messages.Add(message, Operation, isCounted);
+        _sent.Add((message, isCounted));
     }
 }

@@ -26,14 +26,6 @@ internal static partial class BackgroundLog
         + "Fix the cause of the failure. If the message is parked, use \"pbm state retry\" or \"pbm state drop\"")]
     public static partial void MailboxBlocked(this ILogger log, string service, string key, long number);
 
-    [LoggerMessage(
-        2383,
-        LogLevel.Warning,
-        "Subscription not recorded for automatic cleanup: key '{Key}' of '{Service}' has more than {MaxCount} subscriptions, or their names "
-        + "exceed {MaxBytes} bytes. The newest subscription is stored and works, but DeleteKey and expiry will not end it, so a later event "
-        + "can create the key again. Call Unsubscribe for it before the key is deleted or expires, or spread the subscriptions over more keys")]
-    public static partial void SubscriptionNotRecorded(this ILogger log, string service, string key, int maxCount, int maxBytes);
-
     [LoggerMessage(2384, LogLevel.Debug, "Key expired: '{Key}' of '{Service}' is deleted, because it has not changed for {ExpireAfter}")]
     public static partial void KeyExpired(this ILogger log, string service, string key, TimeSpan expireAfter);
 

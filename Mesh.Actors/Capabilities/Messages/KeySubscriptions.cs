@@ -10,11 +10,11 @@ namespace Mesh.Capabilities;
 /// </summary>
 internal sealed class KeySubscriptions
 {
-    /// <summary>The maximum number of recorded subscriptions: each commit of the key writes all of them.</summary>
-    public const int MaxCount = 1_000;
+    /// <summary>The maximum number of subscriptions. Each commit of the key writes all names, and one commit must be able to end them all.</summary>
+    public const int MaxCount = 50_000;
 
     /// <summary>The maximum size of their names.</summary>
-    public const int MaxBytes = 64 * 1024;
+    public const int MaxBytes = 4 * 1024 * 1024;
 
     private readonly int _bytes;
 
@@ -34,8 +34,9 @@ internal sealed class KeySubscriptions
         return names.IsEmpty ? None : new(names, names.Sum(Encoding.UTF8.GetByteCount));
     }
 
-    /// <summary>Returns the subscriptions with one more; null if that exceeds a limit.</summary>
-    public KeySubscriptions? TryAdd(in TopicKey topicKey)
+    /// <summary>Returns the subscriptions with one more.</summary>
+    /// <exception cref="InvalidOperationException">That would exceed a limit.</exception>
+    public KeySubscriptions Add(in TopicKey topicKey)
     {
         var name = topicKey.ToString();
         if (Names.Contains(name))
@@ -44,7 +45,15 @@ internal sealed class KeySubscriptions
         }
 
         var bytes = _bytes + Encoding.UTF8.GetByteCount(name);
-        return Names.Count < MaxCount && bytes <= MaxBytes ? new(Names.Add(name), bytes) : null;
+        if (Names.Count >= MaxCount || bytes > MaxBytes)
+        {
+            throw new InvalidOperationException(
+                $"Cannot subscribe to '{topicKey.Topic}', because the key has {Names.Count} subscriptions with {_bytes} bytes of names. The "
+                + $"maximum is {MaxCount} subscriptions with {MaxBytes} bytes, which is not configurable. Spread the subscriptions over "
+                + "several keys, or receive the whole topic with AllKeysTo.");
+        }
+
+        return new(Names.Add(name), bytes);
     }
 
     public KeySubscriptions Remove(in TopicKey topicKey)

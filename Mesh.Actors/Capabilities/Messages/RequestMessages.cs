@@ -19,7 +19,7 @@ internal sealed class RequestMessages(RequestAccess access, OutboxSettings setti
     public const int MaxTotalBytes = 16 * 1024 * 1024;
 
     private readonly List<OutgoingMessage> _sent = []; // also the lock
-    private long _bytes;
+    private (int Messages, long Bytes) _counted;
     private ScopedSends? _scoped; // created on first use, because few methods have a scope
 
     /// <inheritdoc cref="IKeyOutbox.IsRunningOneWayMessage"/>
@@ -77,13 +77,19 @@ internal sealed class RequestMessages(RequestAccess access, OutboxSettings setti
     /// <summary>Adds a message.</summary>
     /// <param name="message">The message.</param>
     /// <param name="errorPrefix">The start of the error for a read-only method, for example "Messages cannot be sent".</param>
-    public void Add(OutgoingMessage message, string errorPrefix)
+    /// <param name="isCounted">Whether the message counts toward the limits of the request.</param>
+    public void Add(OutgoingMessage message, string errorPrefix, bool isCounted = true)
     {
         lock (_sent)
         {
             access.ThrowIfReadOnly(errorPrefix);
-            ThrowIfTooMany(_sent.Count + 1, _bytes + message.Body.Length);
-            _bytes += message.Body.Length;
+            if (isCounted)
+            {
+                var (count, bytes) = (_counted.Messages + 1, _counted.Bytes + message.Body.Length);
+                ThrowIfTooMany(count, bytes);
+                _counted = (count, bytes);
+            }
+
             _sent.Add(message);
             WatchScope();
         }
@@ -113,12 +119,12 @@ internal sealed class RequestMessages(RequestAccess access, OutboxSettings setti
     /// <inheritdoc cref="UnitOfWork.Mark"/>
     public Undo Mark()
     {
-        var (count, bytes) = (_sent.Count, _bytes);
+        var (count, counted) = (_sent.Count, _counted);
         return () =>
         {
             lock (_sent)
             {
-                _bytes = bytes;
+                _counted = counted;
                 _sent.RemoveRange(count, _sent.Count - count);
             }
         };

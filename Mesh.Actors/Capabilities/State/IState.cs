@@ -57,8 +57,7 @@ public interface IState<T>
     /// that, let its method return if the state is empty.
     /// </para>
     /// <para>
-    /// Call <c>Unsubscribe</c> for subscriptions that the key has not recorded: those beyond the limit for one key (event 2383), those
-    /// from before Mesh 1.3.0, and, without a store, those of a key that has left memory.
+    /// Without a store, a key that has left memory does not know its subscriptions. Call <c>Unsubscribe</c> for each of them.
     /// </para>
     /// </remarks>
     /// <exception cref="InvalidOperationException">The request has ended, or its method is read-only.</exception>

@@ -1,9 +1,12 @@
+using Mesh.Capabilities;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Background;
 
 public sealed class DeleteKeyTests(ITestOutputHelper output) : ClusterTest(output)
 {
+    private static readonly TimeSpan Day = TimeSpan.FromDays(1);
+
     [Fact]
     public async Task DeleteKey_KeyHasReminders_CancelsThoseSetBeforeAndKeepsThoseSetAfter()
     {
@@ -61,18 +64,55 @@ public sealed class DeleteKeyTests(ITestOutputHelper output) : ClusterTest(outpu
         Assert.Equal(new Profile(), await anna.Show());
     }
 
+    [Theory]
+    [InlineData(false, RequestMessages.MaxMessages + 1)]
+    [InlineData(true, 1_001)]
+    public async Task DeleteKeyOrExpiry_ManySubscriptions_EndsTheNewest(bool expires, int count)
+    {
+        await using var cluster = await StartAsync(mesh => mesh.AddService<IMembers, MembersService>(members => members.ExpireAfter = Day));
+        string[] channels = [.. Enumerable.Range(0, count).Select(number => $"channel-{number}")];
+        var (anna, ben) = (cluster.Get<IMembers>("anna"), cluster.Get<IMembers>("ben"));
+        await anna.Rename("Anna");
+        await anna.Follow(channels[..^1]);
+        await anna.Follow([channels[^1]]);
+
+        if (expires)
+        {
+            Clock.Advance(2 * Day);
+        }
+        else
+        {
+            await anna.Delete(thenFollow: "other");
+        }
+
+        await WaitUntilAsync(async () => await anna.Show() == new Profile());
+        await cluster.WaitUntilIdleAsync();
+        await ben.Follow([channels[^1]]);
+        await ben.Announce(channels[^1]);
+        await cluster.WaitUntilIdleAsync();
+
+        Assert.Equal((new Profile(), 1), (await anna.Show(), (await ben.Show()).Announcements));
+    }
+
     [Fact]
-    public async Task Subscribe_MoreThanCanBeRecorded_SubscribesAndWarns()
+    public async Task Subscribe_BeyondTheLimit_FailsTheRequestAndNamesTheRemedy()
     {
         await using var cluster = await StartAsync(mesh => mesh.AddService<IMembers, MembersService>());
-        string[] channels = [.. Enumerable.Range(100, 80).Select(number => $"{number}{new string('x', 897)}")];
+        var length = 900 + "announced/".Length;
+        string[] channels = [.. Enumerable.Range(0, (KeySubscriptions.MaxBytes / length) + 1).Select(number => $"{number}".PadRight(900, 'x'))];
         var anna = cluster.Get<IMembers>("anna");
+        foreach (var batch in channels[..^1].Chunk(500))
+        {
+            await anna.Follow(batch);
+        }
 
-        await anna.Follow(channels);
+        await anna.Follow([channels[0]]);
+        await Assert.ThrowsAsync<MeshException>(async () => await anna.Follow([channels[^1]]));
         await anna.Announce(channels[^1]);
+        await cluster.WaitUntilIdleAsync();
 
-        await WaitUntilAsync(async () => (await anna.Show()).Announcements == 1);
-        Assert.True(IsLogged("Subscription not recorded", "'anna'", "Unsubscribe"));
+        Assert.Equal(new Profile(), await anna.Show());
+        Assert.True(IsLogged("Cannot subscribe", "several keys"));
     }
 
     [Fact]

@@ -37,6 +37,7 @@ public static class MeshOutboxHosting
         ArgumentNullException.ThrowIfNull(builder);
         var services = builder.Services;
         ThrowIfAdded(services);
+        StoredDataCommand.ExitIfRequested();
         var mesh = new MeshBuilder();
         configure?.Invoke(mesh);
         if (mesh.Faults.Count > 0)

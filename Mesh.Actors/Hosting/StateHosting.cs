@@ -184,7 +184,9 @@ internal static class StateHosting
     private static StoreConnection CreateConnection(IServiceProvider provider, PostgresRegistration postgres)
     {
         var runtime = GetRuntime(provider);
-        var connection = new StoreConnection(postgres.ApplyTo(runtime.Options.State, provider), runtime.Node)
+        var state = postgres.ApplyTo(runtime.Options.State, provider);
+        provider.GetService<TestDatabase>()?.ThrowIfOfDeveloper(state.Provider);
+        var connection = new StoreConnection(state, runtime.Node)
         {
             Pauses = runtime.Pauses,
             Decorator = provider.GetService<DatabaseDecorator>(),

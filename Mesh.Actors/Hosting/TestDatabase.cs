@@ -23,6 +23,8 @@ internal sealed class TestDatabase(TestOverrides test)
 
     private const string DirectoryKey = "Mesh:State:Directory";
 
+    private const string DirectoryRemedy = $"Set a directory for tests only in the factory, with builder.UseSetting(\"{DirectoryKey}\", value)";
+
     private static readonly string[] OwnKeys = ["Mesh:Cluster:Postgres", "Mesh:State:Postgres"];
 
     private readonly Dictionary<string, string?> _original = test.CopySettings();
@@ -50,8 +52,7 @@ internal sealed class TestDatabase(TestOverrides test)
 
         return IsInMemoryOrNamed(store, test.Values) && !(store is SqliteStoreProvider sqlite && IsOfApplication(sqlite.Directory))
             ? null
-            : $"the test has not chosen the store in {store!.DisplayName}. Set a directory for tests only in the factory, with "
-                + $"builder.UseSetting(\"{DirectoryKey}\", value)";
+            : $"the test has not chosen the store in {store!.DisplayName}. {DirectoryRemedy}";
     }
 
     /// <summary>Refuses a database that only the application's development files name. A node would run its waiting jobs with the test's fakes.</summary>
@@ -63,6 +64,20 @@ internal sealed class TestDatabase(TestOverrides test)
             throw new StoreRefusedException(
                 $"A test cannot use the development database {database}, which the application's {file} names, because the test would run "
                 + $"and add messages and jobs there. {Remedy}.");
+        }
+    }
+
+    /// <summary>Refuses a SQLite directory that one of the application's development files supplies.</summary>
+    /// <exception cref="MeshConfigurationException">The directory is the developer's.</exception>
+    public void ThrowIfOfDeveloper(IStoreProvider? store)
+    {
+        if (store is SqliteStoreProvider sqlite && sqlite.Directory == _original.GetValueOrDefault(DirectoryKey) && test.FindDevelopmentFile(DirectoryKey) is { } file)
+        {
+            throw new MeshConfigurationException(
+            [
+                $"A test cannot use the development store in {sqlite.Directory}, which the application's {file} names, because the test "
+                + $"would run and add messages and jobs there. {DirectoryRemedy}.",
+            ]);
         }
     }
 

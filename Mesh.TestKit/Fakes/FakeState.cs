@@ -14,6 +14,7 @@ namespace Mesh;
 public sealed class FakeState<T> : IState<T>
     where T : class, new()
 {
+    private readonly ComparerCheck? _comparers;
     private T? _value;
 
     /// <summary>Creates a fake with an optional initial state.</summary>
@@ -30,7 +31,7 @@ public sealed class FakeState<T> : IState<T>
             throw new ArgumentException(string.Join(Environment.NewLine, faults));
         }
 
-        _value = value;
+        (_comparers, _value) = (ComparerCheck.Create(json.GetTypeInfo(typeof(T))), value);
     }
 
     /// <inheritdoc/>
@@ -40,7 +41,7 @@ public sealed class FakeState<T> : IState<T>
         set
         {
             ArgumentNullException.ThrowIfNull(value);
-            _value = value;
+            _value = _comparers?.FindError(value) is { } error ? throw new ArgumentException($"The state cannot be stored: {error}", nameof(value)) : value;
         }
     }
 

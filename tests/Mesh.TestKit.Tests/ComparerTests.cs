@@ -112,6 +112,10 @@ public sealed class ComparerTests(ITestOutputHelper output) : ClusterTest(output
     }
 
     [Fact]
+    public void FakeState_GetsAComparer_Throws() => Mentions.All(
+        Assert.Throws<ArgumentException>(() => new FakeState<Assigned>().Value = new() { Codes = ImmutableHashSet.Create<string>(AnyCase) }).Message, "Assigned.Codes");
+
+    [Fact]
     public void Set_AfterAnAcceptedValue_StillRefusesAnotherComparer()
     {
         var map = new FakeStateMap<int, HashSet<string>>();

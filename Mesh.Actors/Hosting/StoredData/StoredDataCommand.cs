@@ -39,6 +39,16 @@ internal sealed class StoredDataCommand : IObserver<DiagnosticListener>, IObserv
         }));
     }
 
+    /// <summary>Ends a process without a node if its command line has the option. The process would otherwise run as usual.</summary>
+    public static void ExitIfRequested()
+    {
+        if (Environment.GetCommandLineArgs().Contains(StoredDataCheck.Option))
+        {
+            Console.Error.WriteLine("Failed to check the stored data: this application has no node. Run the check in the application that calls AddMesh.");
+            Environment.Exit(StoredDataCheck.Incomplete);
+        }
+    }
+
     public void OnNext(DiagnosticListener value)
     {
         if (value.Name == "Microsoft.Extensions.Hosting")

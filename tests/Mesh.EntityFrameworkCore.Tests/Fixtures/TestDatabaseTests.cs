@@ -249,6 +249,20 @@ public sealed class TestDatabaseTests : IDisposable
     }
 
     [Fact]
+    public void Open_OnlyADevelopmentFileNamesTheDirectory_IsRefused()
+    {
+        AddFile("Mesh:State:Directory", "data");
+        var error = Assert.Throws<MeshConfigurationException>(() => Open("data"));
+
+        _settings.AddCommandLine(["--Mesh:State:Directory=test"]);
+
+        Mentions.All(error.Message, "development store in data", "appsettings.json", "UseSetting");
+        Assert.Null(Record.Exception(() => Open("test")));
+
+        void Open(string directory) => new TestDatabase(new(_settings, _services)).ThrowIfOfDeveloper(new SqliteStoreProvider(directory));
+    }
+
+    [Fact]
     public void Reset_TestRepeatsTheVariables_IsRefused()
     {
         AddVariable("ConnectionStrings__shop", Development);

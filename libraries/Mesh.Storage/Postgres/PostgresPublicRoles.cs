@@ -15,11 +15,11 @@ internal static class PostgresPublicRoles
     /// <summary>Returns the statement that closes what those roles can use, or null. Row-level security leaves the decision to its policies.</summary>
     private const string FindRevocation = $"""
         select 'revoke all on ' || string_agg(distinct format('%s.%I', c.relnamespace::regnamespace, c.relname), ', ')
-               || ' from public, ' || string_agg(distinct r.rolname::text, ', ') || ';'
-          from pg_class c, pg_roles r
+               || ' from public, ' || string_agg(distinct r.oid::text, ', ') || ';'
+          from pg_class c, unnest(array[to_regrole('anon'), to_regrole('authenticated')]) r(oid)
          where c.relnamespace = (select relnamespace from pg_class where oid = 'mesh_schema'::regclass)
            and c.relname = any (string_to_array('{Relations}', ', ')::name[])
-           and r.rolname in ('anon', 'authenticated') and has_schema_privilege(r.oid, c.relnamespace, 'usage')
+           and has_schema_privilege(r.oid, c.relnamespace, 'usage')
            and has_table_privilege(r.oid, c.oid, 'select, insert, update, delete') and not c.relrowsecurity
            and not exists (select from pg_options_to_table(c.reloptions) where option_name = 'security_invoker' and option_value in ('on', 'true'))
         """;

@@ -256,7 +256,7 @@ public sealed class TestDatabaseTests : IDisposable
 
         _settings.AddCommandLine(["--Mesh:State:Directory=test"]);
 
-        Mentions.All(error.Message, "development store in data", "appsettings.json", "UseSetting");
+        Mentions.All(error.Message, "development store in data", "appsettings.json", "Mesh:State:Directory");
         Assert.Null(Record.Exception(() => Open("test")));
 
         void Open(string directory) => new TestDatabase(new(_settings, _services)).ThrowIfOfDeveloper(new SqliteStoreProvider(directory));

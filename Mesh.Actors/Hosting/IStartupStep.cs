@@ -5,4 +5,8 @@ internal interface IStartupStep
 {
     /// <exception cref="MeshConfigurationException">The node must not start.</exception>
     void Run();
+
+    /// <summary>Runs after <see cref="Run"/>, when the node has opened its store.</summary>
+    /// <exception cref="MeshConfigurationException">The node must not start.</exception>
+    Task OnStoreOpenedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

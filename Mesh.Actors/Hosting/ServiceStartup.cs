@@ -113,6 +113,11 @@ internal sealed class ServiceStartup(
                 if (runtime.Lifecycle.Ending is null)
                 {
                     await OpenStoreAsync(onWaitingForStore, stop.Token).ConfigureAwait(false);
+                    foreach (var step in provider.GetServices<IStartupStep>())
+                    {
+                        await step.OnStoreOpenedAsync(stop.Token).ConfigureAwait(false);
+                    }
+
                     await WatchPausesAsync().ConfigureAwait(false);
                     var typed = provider.GetRequiredService<TypedServiceSet>();
                     await runtime.StartTopicsAsync(topics, provider.GetRequiredService<MeshClient>(), typed, stop.Token).ConfigureAwait(false);

@@ -22,6 +22,7 @@ public sealed class ProjectOrderTests
         "Mesh.MessagePack",
         "Mesh.Workflows",
         "Mesh.EntityFrameworkCore",
+        "libraries/Mesh.AkkaJournal",
         "Mesh.TestKit",
         "Mesh.Gateway",
         "Mesh.Node",

@@ -8,7 +8,7 @@ internal static class MeshSymbols
     private static readonly string[] RequestTypes =
     [
         "IState", "IStateMap", "IMessages", "IReminders", "IEvents", "ILocal", "ITimers", "IKeyActivation", "IMeshOperation", "MeshKey",
-        "MeshRef", "IMeshDb", "IMeshTransaction", "IActors",
+        "MeshRef", "IMeshDb", "IMeshTransaction", "IActors", "IAkkaJournal",
     ];
 
     public static bool Is(this ITypeSymbol? type, string containingNamespace, string name) =>

@@ -273,6 +273,23 @@ internal sealed class StateStore : IAsyncDisposable
     public Task<IReadOnlyList<Guid>> FindReplyIdsAsync(IReadOnlyList<Guid> ids, CancellationToken cancellationToken) =>
         _reads.RunAsync(() => _database.FindReplyIdsAsync(ids), cancellationToken);
 
+    /// <summary>Reads a number from the application's tables, and a key's version from the same snapshot. Needs PostgreSQL.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="expression">The SQL for a <c>bigint</c>, with the parameter <c>$1</c>.</param>
+    /// <param name="argument">The parameter's value.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
+    public async Task<(long Number, RowVersion Version)> ReadNumberAsync(
+        DurableKey key, string expression, string argument, CancellationToken cancellationToken)
+    {
+        var sql = $"select {expression}, coalesce(claim, 0), coalesce(version, 0) from (select) one left join mesh_state on service = $2 and key = $3";
+        var rows = await _reads.RunAsync(
+            () => ApplicationTables!.QueryAsync(
+                sql, [argument, key.Service, key.Key], row => (row.GetInt64(0), new RowVersion(row.GetInt64(1), row.GetInt64(2)))),
+            cancellationToken).ConfigureAwait(false);
+        return rows[0];
+    }
+
     /// <summary>Whether a key still has the claim and the version that its owner knows.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public async Task<bool> IsCurrentAsync(KeyVersion key, CancellationToken cancellationToken) =>

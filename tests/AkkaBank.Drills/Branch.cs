@@ -57,6 +57,8 @@ public sealed class Branch(string name, string database, string logDirectory) : 
 
     public async Task<Cash> GetCashAsync() => (await _http.GetFromJsonAsync<Cash>("/cash"))!;
 
+    public async Task<Totals> GetTotalsAsync() => (await _http.GetFromJsonAsync<Totals>("/ledger"))!;
+
     /// <summary>Returns the node to which <c>pbm mesh explain</c> routes an account, and all nodes of the ring.</summary>
     public async Task<(string? Node, string?[] Ring)> ExplainAsync(string account)
     {

@@ -30,6 +30,8 @@ public sealed class FaultTests(ITestOutputHelper output) : IAsyncLifetime
         var logs = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "logs", Path.GetRandomFileName())).FullName;
         output.WriteLine($"The logs are in {logs}.");
         var database = _postgres.ConnectionTo("public");
+        await PlainAkka.DepositThroughShardingAsync(database, _accounts);
+        await using var projection = await PlainAkka.StartProjectionAsync(database);
         await using Branch north = new("north", database, logs), south = new("south", database, logs), west = new("west", database, logs);
         Branch[] branches = [north, south, west];
         await Task.WhenAll(branches.Select(branch => branch.StartAsync()));
@@ -54,8 +56,16 @@ public sealed class FaultTests(ITestOutputHelper output) : IAsyncLifetime
             }
         }
 
+        var totals = new Totals(_accounts.Sum(account => account.Confirmed), _accounts.Sum(account => account.ExpectedBalance));
+        await Wait.UntilAsync("the sample's ledger has all events", async () => await north.GetTotalsAsync() == totals);
+
+        // The accounts move back to Sharding.
+        await Task.WhenAll(branches.Select(branch => branch.Process.StopAsync()));
+        await PlainAkka.DepositThroughShardingAsync(database, _accounts);
+        await projection.CheckProjectionAsync(_accounts);
+
         var total = _accounts.Sum(account => account.Confirmed);
-        output.WriteLine($"{total:N0} messages took effect once and in order.");
+        output.WriteLine($"{total:N0} messages took effect, and reached the projection, once and in order.");
         Assert.True(total >= 20_000, $"Only {total} messages were sent.");
     }
 

@@ -25,7 +25,10 @@ internal sealed record KeyMetadata(KeySubscriptions Subscriptions, KeyExpiry? Ex
     /// <summary>Whether each owner of the key activates it without a call. See <see cref="IKeyActivation"/>.</summary>
     public bool KeepsActive { get; init; }
 
-    public bool IsEmpty => Subscriptions.IsEmpty && Expiry is null && !KeepsActive;
+    /// <inheritdoc cref="IKeyJournal.JournalPosition"/>
+    public JournalPosition? Journal { get; init; }
+
+    public bool IsEmpty => Subscriptions.IsEmpty && Expiry is null && !KeepsActive && Journal is null;
 
     /// <summary>Reads the entry; returns null if it is an ordinary reminder.</summary>
     /// <exception cref="JsonException">The entry is malformed.</exception>
@@ -38,7 +41,11 @@ internal sealed record KeyMetadata(KeySubscriptions Subscriptions, KeyExpiry? Ex
 
         var stored = entry.Arguments.Deserialize<Arguments>(ContractJson.Options)!;
         var expiry = stored.ChangedAt is { } changedAt ? new KeyExpiry(changedAt, stored.Version, entry.Due) : null;
-        return new(KeySubscriptions.FromNames(stored.Subscriptions ?? []), expiry) { KeepsActive = stored.KeepsActive };
+        return new(KeySubscriptions.FromNames(stored.Subscriptions ?? []), expiry)
+        {
+            KeepsActive = stored.KeepsActive,
+            Journal = stored.Journal > 0 ? new(stored.Journal) : null,
+        };
     }
 
     public StoredReminder ToEntry()
@@ -48,6 +55,7 @@ internal sealed record KeyMetadata(KeySubscriptions Subscriptions, KeyExpiry? Ex
             ChangedAt = Expiry?.ChangedAt,
             Version = Expiry?.Version ?? 0,
             KeepsActive = KeepsActive,
+            Journal = Journal?.SequenceNumber ?? 0,
             Subscriptions = Subscriptions.IsEmpty ? null : [.. Subscriptions.Names],
         };
         return new(Expiry?.CheckAt ?? Never, Method, JsonSerializer.SerializeToElement(stored, ContractJson.Options));
@@ -66,5 +74,8 @@ internal sealed record KeyMetadata(KeySubscriptions Subscriptions, KeyExpiry? Ex
 
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool KeepsActive { get; init; }
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public long Journal { get; init; }
     }
 }

@@ -20,7 +20,7 @@ namespace Mesh.Persistence;
 internal sealed class KeyChanges<T>(
     ServiceClass? service, WorkingCopySupport support, KeyVersion version, StateInMemory<T> state, ReminderColumn column,
     int loadNumber = 0)
-    : KeyState, IKeyOutbox, IKeyReminders, IKeyCollections
+    : KeyState, IKeyOutbox, IKeyReminders, IKeyCollections, IKeyJournal
     where T : class, new()
 {
     private static readonly bool HasIndexes = StateIndexes.AreDeclaredBy(typeof(T));
@@ -29,6 +29,7 @@ internal sealed class KeyChanges<T>(
     private List<OutgoingMessage>? _sent; // both lists are created on first use, because most requests need neither
     private List<MessageName>? _consumed;
     private List<MessageName>? _superseded;
+    private List<AddedRow>? _addedRows;
     private Action? _afterCommit;
     private Action? _afterUnknownOutcome;
     private KeyChanges<T>? _previous; // the uncommitted copy that this copy continues
@@ -69,6 +70,16 @@ internal sealed class KeyChanges<T>(
     /// <summary>The messages that were sent, in their order.</summary>
     public IReadOnlyList<OutgoingMessage> Sent => _sent ?? (IReadOnlyList<OutgoingMessage>)[];
 
+    /// <inheritdoc cref="KeyCommit.AddedRows"/>
+    public IReadOnlyList<AddedRow> AddedRows => _addedRows ?? (IReadOnlyList<AddedRow>)[];
+
+    /// <inheritdoc/>
+    public JournalPosition? JournalPosition
+    {
+        get => Metadata.Journal;
+        set => Metadata = Metadata with { Journal = value };
+    }
+
     /// <summary>Whether a method or a hook has started on this copy.</summary>
     public bool IsUsed { get; private set; }
 
@@ -96,7 +107,7 @@ internal sealed class KeyChanges<T>(
     /// <inheritdoc cref="KeyCommit.JobEnd"/>
     public JobEnd? JobEnd { get; set; }
 
-    /// <summary>The total size of the sent messages.</summary>
+    /// <summary>The total size of the sent messages and the added rows.</summary>
     public long SentBytes { get; private set; }
 
     /// <summary>See <see cref="EndBatch"/>.</summary>
@@ -149,6 +160,7 @@ internal sealed class KeyChanges<T>(
         foreach (var copy in copies)
         {
             merged.Send(copy.Sent);
+            copy._addedRows?.ForEach(merged.AddRow);
             merged._afterCommit += copy._afterCommit;
             merged._afterUnknownOutcome += copy._afterUnknownOutcome;
         }
@@ -178,7 +190,7 @@ internal sealed class KeyChanges<T>(
 
     /// <summary>Whether there is anything to commit, apart from the changes of the copies that this copy continues.</summary>
     /// <param name="before">The last committed state.</param>
-    public bool DiffersFrom(LoadedState<T> before) => _sent is not null || _consumed is not null || HasParticipants
+    public bool DiffersFrom(LoadedState<T> before) => _sent is not null || _consumed is not null || _addedRows is not null || HasParticipants
         || (_previous is { } previous
             ? DiffersFrom(previous.State, previous.Reminders, previous.Metadata) || !ReferenceEquals(Collections, previous.Collections)
             : DiffersFrom(before.State, before.Reminders, before.Metadata) || !Collections.IsEmpty);
@@ -204,6 +216,17 @@ internal sealed class KeyChanges<T>(
         (_sent ??= []).Add(message);
         SentBytes += message.Body.Length;
     }
+
+    /// <inheritdoc/>
+    public void AddRow(AddedRow row)
+    {
+        (_addedRows ??= []).Add(row);
+        SentBytes += row.Bytes;
+    }
+
+    /// <inheritdoc/>
+    public Task<long> ReadNumberAsync(string expression, string argument, CancellationToken cancellationToken) =>
+        Entries!.ReadNumberAsync(expression, argument, cancellationToken);
 
     /// <summary>Marks a message as processed.</summary>
     public void Consume(MessageName message) => (_consumed ??= []).Add(message);

@@ -65,6 +65,7 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
             Consumed = changes.GetRemovedMessages(),
             JobEnd = changes.JobEnd,
             Sent = changes.Sent,
+            AddedRows = changes.AddedRows,
             Reply = reply,
             Collections = changes.Collections.ToWrites(),
             IndexValues = changes.GetIndexValues(state),

@@ -57,6 +57,7 @@ internal sealed class StoredEntries(
             token => connection.Store.Collections.ReadAsync(read, token),
             borrowed => borrowed.ReadAsync(read),
             page => page.Version,
+            "a collection",
             cancellationToken);
     }
 
@@ -67,14 +68,28 @@ internal sealed class StoredEntries(
             token => connection.Store.Collections.CountAsync(version.Key, collection, excluded, token),
             borrowed => borrowed.CountAsync(version.Key, collection, excluded),
             count => count.Version,
+            "a collection",
             cancellationToken).ConfigureAwait(false);
         return counted.Count;
     }
 
+    /// <inheritdoc cref="IKeyJournal.ReadNumberAsync"/>
+    public async Task<long> ReadNumberAsync(string expression, string argument, CancellationToken cancellationToken)
+    {
+        var read = await RunAsync(
+            token => connection.Store.ReadNumberAsync(version.Key, expression, argument, token),
+            readBorrowed: null,
+            found => found.Version,
+            "the journal",
+            cancellationToken).ConfigureAwait(false);
+        return read.Number;
+    }
+
     private async Task<T> RunAsync<T>(
         Func<CancellationToken, Task<T>> read,
-        Func<IEntryReader, Task<T>> readBorrowed,
+        Func<IEntryReader, Task<T>>? readBorrowed,
         Func<T, RowVersion> getVersion,
+        string subject,
         CancellationToken cancellationToken)
     {
         ThrowIfFailed();
@@ -84,7 +99,8 @@ internal sealed class StoredEntries(
         T result;
         try
         {
-            result = Borrowed is { } borrowed && await borrowed.TryReadAsync(readBorrowed).ConfigureAwait(false) is (true, { } found)
+            result = readBorrowed is not null && Borrowed is { } borrowed
+                && await borrowed.TryReadAsync(readBorrowed).ConfigureAwait(false) is (true, { } found)
                 ? found
                 : await ReadFromStoreAsync(read, cancellationToken.CanBeCanceled ? deadline.OrStopped : deadline.Token)
                     .ConfigureAwait(false);
@@ -93,7 +109,7 @@ internal sealed class StoredEntries(
         {
             cancellationToken.ThrowIfCancellationRequested();
             health.OnNotReached(version.Key.Service, exception.Message);
-            throw Fail($"failed to read a collection of {version.Key}: {exception.Message}", isStale: false);
+            throw Fail($"failed to read {subject} of {version.Key}: {exception.Message}", isStale: false);
         }
 
         return _followsCommits || !node.Safeguards.IsOn(Safeguard.ReadsOneCommit) || IsExpected(getVersion(result))

@@ -7,8 +7,8 @@ internal enum CommitOutcome
     Committed,
 
     /// <summary>
-    /// Nothing is stored, because another node has claimed the key, its version differs, the request has a stored reply, or a consumed
-    /// message is missing. Claim the key again.
+    /// Nothing is stored, because another node has claimed the key, its version differs, the request has a stored reply, a consumed
+    /// message is missing, or an added row has a conflict. Claim the key again.
     /// </summary>
     ClaimLost,
 

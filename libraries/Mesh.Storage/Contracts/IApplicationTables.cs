@@ -27,6 +27,10 @@ internal interface IApplicationTables
     /// <summary>Notes that a method could not get a connection, through no fault of its statements.</summary>
     void ReportOutage();
 
+    /// <summary>Runs a statement once, on a connection of the store.</summary>
+    /// <exception cref="DatabaseException">The statement failed.</exception>
+    Task<List<T>> QueryAsync<T>(string sql, IReadOnlyList<object> values, Func<DbDataReader, T> read);
+
     /// <summary>Begins a read-committed transaction. If that fails, the caller must close the connection.</summary>
     /// <param name="connection">An open connection without a transaction. It must stay open until the transaction is disposed.</param>
     /// <param name="options">The time limit and the safeguards.</param>

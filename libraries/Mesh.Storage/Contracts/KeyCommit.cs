@@ -54,6 +54,9 @@ internal sealed record KeyCommit
     /// <summary>The values of <see cref="State"/> for the indexes that the writer knows. See <see cref="IIndexTables"/>.</summary>
     public IReadOnlyList<IndexValue> IndexValues { get; init; } = [];
 
+    /// <summary>The rows for tables of the application, in their order. They all have one writer. Only PostgreSQL stores them.</summary>
+    public IReadOnlyList<AddedRow> AddedRows { get; init; } = [];
+
     /// <summary>The open transaction with the changes to the application's tables; null for none. Such a commit joins no group.</summary>
     public IApplicationTransaction? Transaction { get; init; }
 
@@ -75,7 +78,8 @@ internal sealed record KeyCommit
 
     /// <summary>The total size of the data to store.</summary>
     public int Bytes => StateBytes + (Reply?.Answer.Length ?? 0) + Sent.Sum(message => message.Body.Length) + (Collections?.Bytes ?? 0)
-        + (MoreReplies.Count == 0 ? 0 : MoreReplies.Sum(reply => reply.Answer.Length));
+        + (MoreReplies.Count == 0 ? 0 : MoreReplies.Sum(reply => reply.Answer.Length))
+        + (AddedRows.Count == 0 ? 0 : AddedRows.Sum(row => row.Bytes));
 
     /// <summary>The size of state and reminders that counts toward the limit of a key.</summary>
     public int CountedBytes => StateBytes - UncountedBytes;

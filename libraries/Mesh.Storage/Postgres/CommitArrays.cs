@@ -20,6 +20,7 @@ internal static class CommitArrays
             group |= commit.Collections is null ? 0 : CommitGroup.WithCollections;
             group |= commit.IndexValues.Count == 0 ? 0 : CommitGroup.WithIndexes;
             group |= commit.MoreReplies.Count == 0 ? 0 : CommitGroup.WithMoreReplies;
+            group |= commit.AddedRows.Count == 0 ? 0 : CommitGroup.WithAddedRows;
             jobs |= commit.JobEnd is null ? 0 : CommitGroup.States | CommitGroup.WithJobEnds;
             jobs |= hasJobRecords && commit.JobEnd?.Record is not null ? CommitGroup.WithJobRecords : 0;
         }
@@ -76,6 +77,7 @@ internal static class CommitArrays
             CollectionCommit.AddParameters(parameters, [.. commits.Select(commit => commit.Collections)]);
         }
 
+        AddedRowCommit.Find(commits, group)?.AddParameters(parameters, commits);
         if (group.HasFlag(CommitGroup.WithIndexes))
         {
             IndexCommit.AddParameters(parameters, commits);

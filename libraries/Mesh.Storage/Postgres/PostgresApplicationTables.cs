@@ -56,6 +56,9 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
     }
 
     /// <inheritdoc/>
+    public Task<List<T>> QueryAsync<T>(string sql, IReadOnlyList<object> values, Func<DbDataReader, T> read) => connections.QueryAsync(sql, values, read);
+
+    /// <inheritdoc/>
     public async Task<IApplicationTransaction> BeginAsync(
         DbConnection connection, ApplicationTransactionOptions options, CancellationToken cancellationToken)
     {

@@ -14,7 +14,7 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     private readonly PostgresMailboxes _mailboxes;
     private readonly PostgresInbox _inbox;
     private readonly PostgresJobs _jobs;
-    private readonly ConcurrentDictionary<(CommitGroup Group, string Result), string> _commits = new();
+    private readonly ConcurrentDictionary<(CommitGroup Group, string Result, AddedRowCommit? Added), string> _commits = new();
     private readonly PostgresReplies _replies;
     private readonly PostgresInspector _inspector;
     private readonly PostgresApplicationTables _applicationTables;
@@ -157,7 +157,7 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     {
         KeyCommit[] commits = [commit];
         var group = CommitArrays.Of(commits, mayRecordJobs && _jobs.HasRecords);
-        var command = new NpgsqlBatchCommand(GetCommitSql(group, result));
+        var command = new NpgsqlBatchCommand(GetCommitSql(commits, group, result));
         CommitArrays.Add(command.Parameters, commits, group);
         return command;
     }
@@ -249,8 +249,8 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _connections.DisposeAsync();
 
-    private string GetCommitSql(CommitGroup group, string result = "n") => _commits.GetOrAdd(
-        (group, result), static kind => PostgresStatements.Commit(kind.Group, kind.Result));
+    private string GetCommitSql(IReadOnlyList<KeyCommit> commits, CommitGroup group, string result = "n") => _commits.GetOrAdd(
+        (group, result, AddedRowCommit.Find(commits, group)), static kind => PostgresStatements.Commit(kind.Group, kind.Result, kind.Added));
 
     private static void Add(NpgsqlParameterCollection parameters, DurableKey key)
     {
@@ -340,6 +340,6 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     {
         var group = CommitArrays.Of(commits, _jobs.HasRecords);
         return new(
-            GetCommitSql(group), parameters => CommitArrays.Add(parameters, commits, group), rows => ReadPlacesAsync(rows, commits.Count));
+            GetCommitSql(commits, group), parameters => CommitArrays.Add(parameters, commits, group), rows => ReadPlacesAsync(rows, commits.Count));
     }
 }

@@ -160,7 +160,8 @@ internal static class PostgresStatements
     /// </remarks>
     /// <param name="group">The group's contents: the fewer, the less PostgreSQL has to prepare each time.</param>
     /// <param name="result">The expression to return, in terms of the places <c>n</c>.</param>
-    public static string Commit(CommitGroup group, string result = "n")
+    /// <param name="added">The writers of the group's added rows.</param>
+    public static string Commit(CommitGroup group, string result = "n", AddedRowCommit? added = null)
     {
         if (group.HasFlag(CommitGroup.OnlyConsumes))
         {
@@ -189,6 +190,14 @@ internal static class PostgresStatements
             nextParameter += CollectionCommit.ParameterCount;
         }
 
+        var hasNoConflict = "";
+        for (; added is not null; added = added.Next)
+        {
+            hasNoConflict += $" and i.n <> all (array({added.Writer.GetConflicts(nextParameter)}))";
+            rest += added.Writer.GetSql(nextParameter);
+            nextParameter += added.Writer.ParameterCount;
+        }
+
         var hasIndexes = group.HasFlag(CommitGroup.WithIndexes);
         rest += hasIndexes ? IndexCommit.GetSql(nextParameter) : "";
         var isNew = "not exists (select from mesh_reply k where k.id = any (array[i.id]))"
@@ -206,7 +215,7 @@ internal static class PostgresStatements
                  and s.claim = i.claim
                  and s.version = i.version
                  and {isNew}
-                 {moreAreNew}
+                 {moreAreNew}{hasNoConflict}
                  {messagesAreThere}
               returning i.n, i.id, i.digest, i.answer{(group >= CommitGroup.WithCollections ? ", i.service, i.key" : "")}
             )
@@ -259,4 +268,6 @@ internal enum CommitGroup
 
     /// <summary>The ends of jobs are recorded.</summary>
     WithJobRecords = 128,
+
+    WithAddedRows = 256,
 }

@@ -16,9 +16,10 @@ public sealed class Accounts;
 
 public static class AccountRegistration
 {
-    /// <summary>Adds the service, and the route that turns each message into a call.</summary>
+    /// <summary>Adds the service with its journal, and the route that turns each message into a call.</summary>
     public static MeshBuilder AddAccounts(this MeshBuilder mesh) => mesh
         .AddService<IAccount, AccountService>()
+        .AddJournal<IAccount>(AccountActor.GetPersistenceId)
         .AddRoute<Accounts, IAccount>(route => route
             .On<Deposit>(m => m.Account).Call((account, m) => account.Deposit(m.Amount))
             .On<Withdraw>(m => m.Account).Call((account, m) => account.Withdraw(m.Amount))

@@ -40,25 +40,24 @@ public interface IAccount
 public sealed record AccountState
 {
     public long Cents { get; init; }
-
-    public bool IsImported { get; init; }
 }
 
-public sealed class AccountService(IState<AccountState> state, MeshKey key, AccountJournal journal) : IAccount
+public sealed class AccountService(IState<AccountState> state, MeshKey key, IAkkaJournal journal, AccountRecovery recovery) : IAccount
 {
     public async ValueTask<Balance> Deposit(long cents)
     {
         var account = await LoadAsync();
         state.Value = account with { Cents = account.Cents + cents };
+        journal.Append(new Deposited(cents));
         return new(state.Value.Cents);
     }
 
     public async ValueTask<Balance> GetBalance() => new((await LoadAsync()).Cents);
 
-    private async ValueTask<AccountState> LoadAsync() => state.Value.IsImported ? state.Value : await journal.ReadAsync(key.Value);
+    private async ValueTask<AccountState> LoadAsync() => await journal.IsAheadAsync() ? await recovery.ReadAsync(key.Value) : state.Value;
 }
 
-public sealed class AccountJournal(ActorSystem system)
+public sealed class AccountRecovery(ActorSystem system)
 {
     public async Task<AccountState> ReadAsync(string account)
     {
@@ -66,7 +65,7 @@ public sealed class AccountJournal(ActorSystem system)
         try
         {
             var balance = await actor.Ask<Balance>(new GetBalance(account), TimeSpan.FromSeconds(15));
-            return new() { Cents = balance.Cents, IsImported = true };
+            return new() { Cents = balance.Cents };
         }
         finally
         {

@@ -38,7 +38,7 @@ public sealed class MovingInTests(PostgresServer postgres) : Akka.TestKit.Xunit2
         var after = await replicas.StartAsync(
             mesh => AddAccounts(mesh).AllowMessages(typeof(Deposited))
                 .ConfigureAkka(akka => akka.WithSqlPersistence(connectionString, ProviderName.PostgreSQL15)),
-            services => services.AddSingleton<AccountJournal>());
+            services => services.AddSingleton<AccountRecovery>());
         var accounts = after.GetActor<AccountActor>();
 
         Assert.Equal(new Balance(5), await accounts.Ask<Balance>(new GetBalance("anna"), RealNodes.Patience));
@@ -52,7 +52,7 @@ public sealed class MovingInTests(PostgresServer postgres) : Akka.TestKit.Xunit2
     {
         await using var cluster = await MeshTestCluster.StartAsync(nodes: 3, new FakeTimeProvider(),
             mesh => AddAccounts(mesh),
-            new() { Services = services => services.AddSingleton<AccountJournal>() });
+            new() { Services = services => services.AddSingleton<AccountRecovery>() });
         var (accounts, probe) = (cluster.GetRoute<AccountActor>(), CreateTestProbe());
 
         accounts.Tell(new Deposit("anna", 5), probe);
@@ -81,6 +81,7 @@ public sealed class MovingInTests(PostgresServer postgres) : Akka.TestKit.Xunit2
 
     private static MeshBuilder AddAccounts(MeshBuilder mesh) => mesh
         .AddService<IAccount, AccountService>()
+        .AddJournal<IAccount>(key => $"account-{key}")
         .AddRoute<AccountActor, IAccount>(route => route
             .On<Deposit>(m => m.Account).Call((account, m) => account.Deposit(m.Cents))
             .On<GetBalance>(m => m.Account).Call((account, _) => account.GetBalance()));

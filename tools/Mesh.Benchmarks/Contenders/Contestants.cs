@@ -41,6 +41,7 @@ internal static class Contestants
         ("mesh-route", "akka-entities-tuned"),
         ("mesh-route-stored", "akka-journal"),
         ("mesh-route-stored", "akka-journal-tuned"),
+        ("mesh-route-journal", "akka-journal-tuned"),
         ("mesh-tls", "mesh"),
         ("mesh-observed", "mesh"),
         ("mesh-gateway-observed", "mesh-gateway"),
@@ -135,7 +136,7 @@ internal static class Contestants
 
     /// <summary>The same with state in PostgreSQL.</summary>
     internal static ImmutableArray<IContender> StoredRoutes { get; } =
-        [MeshContender.StoredRoute, ShardedOrdersContender.Stored, ShardedOrdersContender.StoredTuned];
+        [MeshContender.StoredRoute, MeshContender.JournalRoute, ShardedOrdersContender.Stored, ShardedOrdersContender.StoredTuned];
 
     private static IEnumerable<IContender> WithMessageBacklogs =>
         [MeshContender.Messages, MeshContender.TableMessages];

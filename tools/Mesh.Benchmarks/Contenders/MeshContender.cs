@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
 using Mesh.Benchmarks.Backlogs;
+using Mesh.Benchmarks.Contenders.Akka;
 using Mesh.Benchmarks.Contenders.Outbox;
 using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Contenders.Typed;
@@ -57,6 +58,9 @@ internal sealed class MeshContender : IContender
 
     /// <summary>Whether the state of its services is in PostgreSQL, not in memory.</summary>
     private bool IsStored { get; init; }
+
+    /// <summary>Whether the application has Akka.Persistence.Sql, with its default settings.</summary>
+    private bool HasJournal { get; init; }
 
     /// <summary>Whether its nodes run in replica mode, without seeds.</summary>
     private bool IsReplica { get; init; }
@@ -446,6 +450,19 @@ internal sealed class MeshContender : IContender
         IsReplica = true,
     };
 
+    /// <summary><see cref="StoredRoute"/> with an event in the journal of Akka.Persistence.Sql in each commit.</summary>
+    internal static MeshContender JournalRoute { get; } = new(
+        "mesh-route-journal",
+        "replica mode, which includes TLS between nodes; Ask through a route; each call changes the state, and appends one event as Akka's JSON",
+        mesh => AddRoute(mesh.AddService<IOrders, JournaledOrdersService>()).AddJournal<IOrders>(key => key).AllowMessages(typeof(Order)),
+        CreateRouteNode,
+        hasCallerOutside: false)
+    {
+        IsStored = true,
+        IsReplica = true,
+        HasJournal = true,
+    };
+
     /// <inheritdoc/>
     public string Name { get; }
 
@@ -470,6 +487,12 @@ internal sealed class MeshContender : IContender
 
         var config = ConfigOf(place).WithFallback(ConfigurationFactory.ParseString(SettingsAt(place)));
         Action<MeshBuilder> configure = place.HostsKeys ? _services : _ => { };
+        if (HasJournal)
+        {
+            var journal = ShardedOrdersContender.GetJournalSettings(place, isTuned: false);
+            configure += mesh => mesh.ConfigureAkka(akka => akka.AddHocon(journal, HoconAddMode.Prepend));
+        }
+
         if (JobRetention.Current is { DeletesSingly: true })
         {
             builder.Services.AddMesh(config, configure, Safeguards.All.Without(Safeguard.DeleteInBulk));
@@ -488,8 +511,9 @@ internal sealed class MeshContender : IContender
 
     private static ValueTask<Order> Read(IMesh mesh, string key, RequestOptions options) => mesh.Get<IOrders>(key, options).ReadAsync();
 
-    private static void AddOrdersRoute(MeshBuilder mesh) => mesh
-        .AddService<IOrders, OrdersService>()
+    private static void AddOrdersRoute(MeshBuilder mesh) => AddRoute(mesh.AddService<IOrders, OrdersService>());
+
+    private static MeshBuilder AddRoute(MeshBuilder mesh) => mesh
         .AddRoute<AddOrder, IOrders>(route => route.On<AddOrder>(message => message.Key).Call((orders, message) => orders.AddAsync(message.Order)));
 
     private static TypedNode CreateRouteNode(IHost host, ContenderPlace place)

@@ -49,7 +49,7 @@ internal sealed class ShardedOrdersContender(string name, bool isStored, bool is
     {
         var system = AkkaSettings.Start(place, $"""
             {(isTuned ? Serializer : "")}
-            {(isStored ? GetJournalSettings(place) : "")}
+            {(isStored ? GetJournalSettings(place, isTuned) : "")}
             {(place.Tuning is Tuning.Fast ? FastRetries : "")}
             """);
         if (isStored)
@@ -65,7 +65,7 @@ internal sealed class ShardedOrdersContender(string name, bool isStored, bool is
         return new OrdersNode(system, region, place);
     }
 
-    private string GetJournalSettings(ContenderPlace place) => $$"""
+    internal static string GetJournalSettings(ContenderPlace place, bool isTuned) => $$"""
         akka.persistence.journal {
           plugin = akka.persistence.journal.sql
           sql {

@@ -1,0 +1,16 @@
+using Mesh.Storage;
+
+namespace Mesh.Capabilities;
+
+/// <summary>A <see cref="KeyState"/> whose commit can append to an Akka.NET journal. Requires <see cref="ServiceNeeds.Collections"/>.</summary>
+internal interface IKeyJournal
+{
+    /// <summary>Null if the key has appended nothing since its state was last cleared.</summary>
+    JournalPosition? JournalPosition { get; set; }
+
+    void AddRow(AddedRow row);
+
+    /// <summary>See <see cref="StateStore.ReadNumberAsync"/>. A failure ends the call as a failed read of a collection does.</summary>
+    /// <exception cref="EntryReadException">The store could not be reached, or has another version of the key.</exception>
+    Task<long> ReadNumberAsync(string expression, string argument, CancellationToken cancellationToken);
+}

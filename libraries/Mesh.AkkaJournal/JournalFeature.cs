@@ -1,0 +1,47 @@
+using Mesh.Capabilities;
+using Mesh.Configuration;
+using Mesh.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.AkkaJournal;
+
+/// <summary>Provides <see cref="IAkkaJournal"/> to the services that <c>AddJournal</c> has named.</summary>
+internal sealed class JournalFeature : IKeyFeature, IMeshExtension
+{
+    /// <summary>The arguments of <c>AddJournal</c> by contract. The ID of the default plugin is empty.</summary>
+    public Dictionary<Type, (Func<string, string> GetPersistenceId, string PluginId)> Services { get; } = [];
+
+    /// <summary>A key reads the end of its journal in the same way as a collection, so a failed read is the store's fault, and not the method's.</summary>
+    public IEnumerable<ParameterBinding> Bindings => [new(typeof(IAkkaJournal), ServiceNeeds.Collections, Bind) { ActsOnlyThroughCommit = true }];
+
+    public void AddTo(IServiceCollection services, Deployment deployment, MeshOptions options) => services
+        .AddSingleton(provider => new JournalStartup(this, provider))
+        .AddSingleton<IStartupStep>(provider => provider.GetRequiredService<JournalStartup>());
+
+    public string? CheckRegistrations(ServiceParameters service, IServiceProvider services) =>
+        service.All.Any(parameter => parameter.ParameterType == typeof(IAkkaJournal)) && !Services.Keys.Any(service.Class.IsAssignableTo)
+            ? DescribeMissingJournal(service)
+            : null;
+
+    public void OnStateCleared(UnitOfWork work)
+    {
+        if (work.Target is IKeyJournal && Services.ContainsKey(work.Contract.Type))
+        {
+            JournalPart.Get(work).OnStateCleared();
+        }
+    }
+
+    private static string DescribeMissingJournal(ServiceParameters service) =>
+        $"{service.Class.Name} takes IAkkaJournal, but its keys have no persistence ID. Call mesh.AddJournal for its contract.";
+
+    private ParameterFactory Bind(ParameterSite site) => (in call) =>
+    {
+        if (!Services.TryGetValue(site.Contract.Type, out var service))
+        {
+            throw new InvalidOperationException(DescribeMissingJournal(site.Service));
+        }
+
+        var journal = site.Services.GetRequiredService<JournalStartup>().GetLink(service.PluginId);
+        return JournalPart.Get(call.Work).Use(journal, service.GetPersistenceId);
+    };
+}

@@ -47,10 +47,11 @@ public sealed class PlainAkka : IAsyncDisposable
         }));
     }
 
-    /// <summary>Starts one live <c>EventsByTag</c> query with the plugin's default settings.</summary>
+    /// <summary>Starts one live <c>EventsByTag</c> query. By default, a pause of a second on a busy machine would end it.</summary>
     public static async Task<PlainAkka> StartProjectionAsync(string database)
     {
-        var plain = new PlainAkka(database, _ => { });
+        var plain = new PlainAkka(database, akka => akka.AddHocon(
+            "akka.persistence.query.journal.sql { query-throttle-timeout = 60s, journal-sequence-retrieval.ask-timeout = 60s }", HoconAddMode.Prepend));
         await plain._host.StartAsync();
         var system = plain._host.Services.GetRequiredService<ActorSystem>();
         plain._projection = PersistenceQuery.Get(system).ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier)

@@ -12,7 +12,7 @@ public sealed class RecordedCallTests
         var call = RecordedCall.Record<IAccount>(account => account.Transfer("ben", 5), maxBytes: 100);
 
         Assert.Equal("transfer", call.Method);
-        Assert.Equal("""{"to":"ben","cents":5,"fails":false}""", Encoding.UTF8.GetString(call.Arguments));
+        Assert.Equal("""{"to":"ben","cents":5,"fails":false,"$defaults":["fails"]}""", Encoding.UTF8.GetString(call.Arguments));
     }
 
     [Fact]
@@ -29,7 +29,7 @@ public sealed class RecordedCallTests
         Assert.Contains("Show is [ReadOnly]", FaultOf(account => new(account.Show().AsTask())), StringComparison.Ordinal);
         Assert.Contains("to of Transfer is null", FaultOf(account => account.Transfer(null!, 1)), StringComparison.Ordinal);
         Assert.Contains("awaits something other", FaultOf(async _ => await new TaskCompletionSource().Task), StringComparison.Ordinal);
-        Assert.Contains("have 119 bytes as JSON; the maximum is 100", FaultOf(account => account.Transfer(new string('x', 86), 1)), StringComparison.Ordinal);
+        Assert.Contains("have 141 bytes as JSON; the maximum is 100", FaultOf(account => account.Transfer(new string('x', 86), 1)), StringComparison.Ordinal);
         Assert.Contains(
             "calls forget after deposit",
             FaultOf(async account =>

@@ -17,6 +17,9 @@ public sealed class PathTableTests(PathCluster app) : IClassFixture<PathCluster>
         "IWorkflowContext.ReceiveRequestAsync", "IWorkflowContext.LoopAsync", "IWorkflowContext.SetView", "IWorkflowRequest",
         "IWorkflowContext.RaceAsync",
 
+        // It reaches an Akka.NET actor, and no service. A route makes an ordinary call.
+        "IActors",
+
         // The application implements them.
         "IMeshFilter", "IMeshSendFilter", "IStepFilter", "IWorkflowDefinition", "IMeshStartup",
 

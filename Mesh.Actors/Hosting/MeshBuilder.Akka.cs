@@ -77,7 +77,7 @@ public sealed partial class MeshBuilder
     /// </summary>
     /// <remarks>
     /// <para>
-    /// A key's next method begins when its previous method has ended. The messages of one sender therefore take effect in order for each key,
+    /// A key's next call begins when its previous call has ended. The messages of one sender therefore take effect in order for each key,
     /// also across a failover. Only a call that has failed with <see cref="Outcome.Unknown"/> can take effect after later calls.
     /// </para>
     /// <para>

@@ -79,13 +79,6 @@ internal sealed class RouteShutdown(MessageRouteSet routes, SenderStore store, M
                 for (var bytes = 0; next < rest.Count && bytes < MaxBytesPerCommit && chunk.Count < RequestMessages.MaxMessages; next++)
                 {
                     var call = rest[next];
-                    if (call.Mesh?.Result is { } result) // the message has been sent ahead of its turn
-                    {
-                        lost += result.IsReplied ? 0 : 1;
-                        call.Mesh.Release();
-                        continue;
-                    }
-
                     if (!await call.HoldAsync(cancellationToken).ConfigureAwait(false))
                     {
                         continue;

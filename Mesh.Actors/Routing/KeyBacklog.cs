@@ -49,9 +49,6 @@ internal sealed class KeyBacklog<T>(int maxRunning)
         return (key, _waiting[key].Dequeue());
     }
 
-    /// <summary>Returns the waiting calls of a key that has a running call.</summary>
-    public IReadOnlyCollection<T> GetWaiting(string key) => _waiting[key];
-
     /// <summary>Records that the running call of a key has ended.</summary>
     public void End(string key)
     {

@@ -86,24 +86,6 @@ internal sealed class KeyQueues(ServiceDefinition service, WorkTracker? tracker)
         return Task.WhenAll(marks);
     }
 
-    /// <summary>Returns whether calls wait behind the running call of a key.</summary>
-    public bool HasWaiting(string key)
-    {
-        lock (_gate)
-        {
-            return _backlog.GetWaiting(key).Count > 0;
-        }
-    }
-
-    /// <summary>Returns the next calls behind the running call of a key. They stay in the queue.</summary>
-    public IOrderedCall[] Peek(string key, int maxCount)
-    {
-        lock (_gate)
-        {
-            return [.. _backlog.GetWaiting(key).Take(maxCount)];
-        }
-    }
-
     /// <summary>Starts no further call, but still accepts calls.</summary>
     public void Pause()
     {

@@ -137,13 +137,6 @@ internal static class RequestResults
         RetryAfter = RetryAfter,
     };
 
-    public static RequestResult SequenceInFlight { get; } = new()
-    {
-        Outcome = Outcome.Unknown,
-        Reason = Reason.Cancelled,
-        Detail = "this node stopped while the request was in flight. The request may have run.",
-    };
-
     public static RequestResult Resetting { get; } = new()
     {
         Outcome = Outcome.Rejected,

@@ -66,17 +66,11 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
         try
         {
             context.BeginMethod(new(request.Kind) { Payload = request.Payload });
-            request = request with { TimeLeft = call.Deadline.TimeLeft, IsStored = true };
-            if (SequenceRunner.IsSequence(request))
-            {
-                call.Reply = await SequenceRunner.RunAsync(context, request, changes, call.CancellationToken).ConfigureAwait(false);
-            }
-            else
-            {
-                call.Reply = request.Kind == RequestKind.Activation && context.Service.Class is not { CanKeepActive: true }
-                    ? Reply.Empty // only the commit is needed, which stops keeping the key active
-                    : await context.Service.HandleAsync(request, changes, call.CancellationToken).ConfigureAwait(false);
-            }
+            call.Reply = request.Kind == RequestKind.Activation && context.Service.Class is not { CanKeepActive: true }
+                ? Reply.Empty // only the commit is needed, which stops keeping the key active
+                : await context.Service
+                    .HandleAsync(request with { TimeLeft = call.Deadline.TimeLeft, IsStored = true }, changes, call.CancellationToken)
+                    .ConfigureAwait(false);
         }
         catch (Exception exception) // the application's code may throw anything
         {

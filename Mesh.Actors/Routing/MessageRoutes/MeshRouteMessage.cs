@@ -29,7 +29,7 @@ public sealed class MeshRouteMessage<TContract, TMessage>
 
     /// <summary>Turns each message into a call, whose result is the reply to the sender. A null result becomes <c>Status.Success</c>.</summary>
     /// <typeparam name="TResult">The type of the reply.</typeparam>
-    /// <param name="call">Calls the service, for the key of the message. The key's next message takes effect after its calls.</param>
+    /// <param name="call">Calls the service, for the key of the message. The key's next message waits until the task has ended.</param>
     [OverloadResolutionPriority(2)] // an async lambda fits all overloads, and its result must not be dropped
     public MeshRouteBuilder<TContract> Call<TResult>(Func<TContract, TMessage, ValueTask<TResult>> call) =>
         Add(call, async (mesh, service, message) => await mesh.Observe(call(service, message)).ConfigureAwait(false));
@@ -39,7 +39,7 @@ public sealed class MeshRouteMessage<TContract, TMessage>
         Add(call, async (mesh, service, message) => await mesh.Observe(call(service, message)).ConfigureAwait(false));
 
     /// <summary>Turns each message into a call without a result. The reply to the sender is <c>Status.Success</c>.</summary>
-    /// <param name="call">Calls the service, for the key of the message. The key's next message takes effect after its calls.</param>
+    /// <param name="call">Calls the service, for the key of the message. The key's next message waits until the task has ended.</param>
     [OverloadResolutionPriority(1)]
     public MeshRouteBuilder<TContract> Call(Func<TContract, TMessage, ValueTask> call) => Add(call, async (mesh, service, message) =>
     {

@@ -32,8 +32,6 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
 
     public RouteSender Sender => calls;
 
-    public SequenceSender Sequences { get; } = new(calls, queues);
-
     /// <summary>Null until the route's actor has started.</summary>
     public RouteRef? Reference { get; set; }
 

@@ -30,7 +30,4 @@ internal sealed record MessageRule(Type MessageType, Func<object, string?> GetKe
 {
     /// <summary>Whether the sender of a message gets the result or the failure.</summary>
     public bool Replies { get; init; } = true;
-
-    /// <summary>Whether the delegate's last run was <see cref="RouteMesh.IsOneCall"/>. Only then may it begin before its message's turn.</summary>
-    public bool WasOneCall { get; set; }
 }

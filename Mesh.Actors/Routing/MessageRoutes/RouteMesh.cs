@@ -12,7 +12,7 @@ namespace Mesh.Routing;
 /// <param name="holdsFirstCall">Whether the first call is held back.</param>
 internal sealed class RouteMesh(RouteSender sender, RoutedCall message, bool holdsFirstCall) : DelegatingMesh(sender.Mesh)
 {
-    private readonly TaskCompletionSource? _released = holdsFirstCall ? new() : null;
+    private readonly TaskCompletionSource<RequestResult?>? _released = holdsFirstCall ? new() : null;
     private TaskCompletionSource<RouteRequest>? _held = holdsFirstCall ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
     private (ClientMethod Method, object?[] Arguments, object Task) _lastCall;
     private int _calls;
@@ -23,18 +23,6 @@ internal sealed class RouteMesh(RouteSender sender, RoutedCall message, bool hol
 
     /// <summary>Whether the delegate has returned the task of its only call, so that none of its code follows that call.</summary>
     public bool IsOneCall { get; private set; }
-
-    /// <summary>The result that a sequence has brought for the held call; null if the call has had no effect.</summary>
-    public RequestResult? Result { get; set; }
-
-    /// <summary>Whether the held call was in a sequence that has had no effect, and must have its own request.</summary>
-    public bool RunsAlone { get; set; }
-
-    public bool MayJoinSequence =>
-        IsOneCall && !RunsAlone && Result is null && _held is { Task: { IsCompleted: true, Result.Options.IsReadOnly: false } };
-
-    /// <summary>Lets the held call return its <see cref="Result"/>, or be sent.</summary>
-    public void Release() => _released?.TrySetResult();
 
     public override object Call(ClientMethod method, ContractProxy proxy, object?[] arguments)
     {
@@ -47,7 +35,6 @@ internal sealed class RouteMesh(RouteSender sender, RoutedCall message, bool hol
     public TTask Observe<TTask>(TTask task)
     {
         IsOneCall = _calls == 1 && _lastCall.Task is TTask own && EqualityComparer<TTask>.Default.Equals(own, task);
-        message.Rule.WasOneCall = IsOneCall;
         return task;
     }
 
@@ -69,12 +56,8 @@ internal sealed class RouteMesh(RouteSender sender, RoutedCall message, bool hol
         var request = new RouteRequest(key, payload, options);
         if (_released is not null)
         {
-            var isFirst = _held!.TrySetResult(request);
+            _held!.TrySetResult(request);
             await _released.Task.ConfigureAwait(false);
-            if (isFirst && Result is { } shared)
-            {
-                return shared;
-            }
         }
 
         if (await sender.SendAsync(request, cancellationToken).ConfigureAwait(false) is { } result)

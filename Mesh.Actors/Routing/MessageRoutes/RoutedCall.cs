@@ -22,28 +22,13 @@ internal sealed record RoutedCall(MessageRoute Route, MessageRule Rule, string K
     /// <summary>Completes when the delegate has ended, and the sender has been answered.</summary>
     public Task Run { get; private set; } = Task.CompletedTask;
 
-    public async ValueTask RunAsync()
+    public ValueTask RunAsync()
     {
-        if (Route.Sequences.MayBegin(this))
-        {
-            await Route.Sequences.SendAsync(this).ConfigureAwait(false);
-        }
-
-        Begin(holdsFirstCall: false).Release();
-        await Run.ConfigureAwait(false);
+        Begin(holdsFirstCall: false);
+        return new(Run);
     }
 
-    public void Reject(in RequestResult rejection)
-    {
-        if (Mesh?.Result is null)
-        {
-            Route.Drop(Letter, rejection);
-        }
-        else
-        {
-            Mesh.Release(); // the message has been sent ahead of its turn
-        }
-    }
+    public void Reject(in RequestResult rejection) => Route.Drop(Letter, rejection);
 
     public void OnHeldForStop() => Route.OnHeldForStop(this);
 
@@ -59,8 +44,7 @@ internal sealed record RoutedCall(MessageRoute Route, MessageRule Rule, string K
         return !Run.IsCompleted;
     }
 
-    /// <summary>Starts the delegate, unless it has begun.</summary>
-    public RouteMesh Begin(bool holdsFirstCall)
+    private RouteMesh Begin(bool holdsFirstCall)
     {
         if (Mesh is null)
         {

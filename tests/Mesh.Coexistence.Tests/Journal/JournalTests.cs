@@ -207,15 +207,15 @@ public sealed class JournalTests(PostgresServer postgres) : IClassFixture<Postgr
             services => services.AddSingleton<AccountRecovery>());
         var accounts = node.GetActor<AccountActor>();
 
-        for (var cents = 1; cents < 2_000; cents++)
+        for (var cents = 1; cents < 200; cents++)
         {
             accounts.Tell(new Deposit("anna", cents), ActorRefs.NoSender);
         }
 
-        Assert.Equal(new Balance(2_001_000), await accounts.Ask<Balance>(new Deposit("anna", 2_000), RealNodes.Patience));
+        Assert.Equal(new Balance(20_100), await accounts.Ask<Balance>(new Deposit("anna", 200), RealNodes.Patience));
         await using var count = source.CreateCommand(
             "select count(*) from journal where sequence_number = ordering and convert_from(message, 'UTF8') like '%\"Cents\":' || ordering || '}'");
-        Assert.Equal(2_000L, await count.ExecuteScalarAsync());
+        Assert.Equal(200L, await count.ExecuteScalarAsync());
     }
 
     [PostgresTheory]

@@ -11,6 +11,8 @@ internal sealed class RouteScenarios(ScenarioContext context, ContainmentStage s
 {
     private const double OutageSeconds = 25;
     private const double FinishSeconds = 600;
+    private const double MinMessagesPerSecond = 100; // each message to one key takes a commit
+    private const int ShortSize = 20_000;
     private const int MessagesStoredEvent = 2947;
 
     /// <summary>Longer than a stopping node runs its messages.</summary>
@@ -31,7 +33,8 @@ internal sealed class RouteScenarios(ScenarioContext context, ContainmentStage s
     private static Scenario Create(string row, string fault, int fullSize, bool isOneKey, Func<RouteScenarios, Task> run) =>
         new(row, fault, Tier.Night, Needs.Postgres, async context =>
         {
-            var size = context.Size ?? context.FullOrShort(fullSize, fullSize / 5);
+            var size = context.Size ?? context.FullOrShort(fullSize, ShortSize);
+            context.ExtendTimeLimit(TimeSpan.FromSeconds(size / MinMessagesPerSecond));
             var stage = await ContainmentStage.StartAsync(context, RouteServices.Variable);
             await run(new(context, stage, isOneKey ? 1 : size, isOneKey ? size : 1));
         });
@@ -102,7 +105,7 @@ internal sealed class RouteScenarios(ScenarioContext context, ContainmentStage s
     private async Task CheckAsync()
     {
         var (watch, before) = (Stopwatch.StartNew(), await SumAsync("count"));
-        await stage.WaitUntilAsync(FinishSeconds, async () => await SumAsync("count") >= Total);
+        await stage.WaitUntilAsync(FinishSeconds + (Total / MinMessagesPerSecond), async () => await SumAsync("count") >= Total);
         context.ReportFigure("the remaining messages", $"{Total - before:N0} in {watch.Elapsed.TotalSeconds:0.0} s");
         await context.DelayAsync(2); // a doubled message would still be on its way
 

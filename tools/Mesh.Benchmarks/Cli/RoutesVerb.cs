@@ -4,22 +4,24 @@ using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders;
 using Mesh.Benchmarks.Contenders.Akka;
 using Mesh.Benchmarks.Failover;
+using Mesh.Benchmarks.Floods;
 using Mesh.Benchmarks.Reports;
 
 namespace Mesh.Benchmarks.Cli;
 
-/// <summary><c>routes</c>: a route beside Akka.Cluster.Sharding, in memory, with PostgreSQL, and after a kill.</summary>
+/// <summary><c>routes</c>: a route beside Akka.Cluster.Sharding, in memory, with PostgreSQL, in a flood, and after a kill.</summary>
 internal static class RoutesVerb
 {
     private const int KeyCount = 1_000;
 
-    private static readonly string[] PartNames = ["memory", "stored", "kill"];
+    private static readonly string[] PartNames = ["memory", "stored", "flood", "kill"];
 
     private static readonly Option<string> Parts = Options.List("--parts", "What to measure, in this order.", string.Join(',', PartNames));
     private static readonly Option<int> Runs = Options.Number("--runs", "How often the clusters of the closed loops are started.", 1);
-    private static readonly Option<int> Rounds = Options.Number("--rounds", "How often each load and each kill is measured.", 3);
+    private static readonly Option<int> Rounds = Options.Number("--rounds", "How often each load, flood and kill is measured.", 3);
     private static readonly Option<double> Seconds = Options.Seconds("--seconds", "How long each load is measured.", 2);
     private static readonly Option<int> Passes = Options.Number("--passes", "The maximum number of passes of the warm-up.", 7);
+    private static readonly Option<int> Messages = Options.Number("--messages", "The number of messages in a flood.", 10_000);
     private static readonly Option<bool> Quick = Options.Flag("--quick", "One short round, without Sharding's default timers: does it run?");
     private static readonly Option<FileInfo?> Document = Options.Document();
 
@@ -30,14 +32,19 @@ internal static class RoutesVerb
         Parts.Validators.Add(Options.All("--parts", PartNames.Contains, string.Join(", ", PartNames)));
         var command = new Command("routes", "Ask through a route, beside Akka.Cluster.Sharding with default and with tuned settings.")
         {
-            Parts, Runs, Rounds, Seconds, Passes, Quick, Document,
+            Parts, Runs, Rounds, Seconds, Passes, Messages, Quick, Document,
         };
         command.SetAction(async (result, cancellationToken) =>
         {
             var parts = new List<Findings>();
             foreach (var part in result.GetValue(Parts)!.Split(','))
             {
-                parts.Add(await (part == "kill" ? KillAsync(result, cancellationToken) : LoopAsync(result, part == "stored", cancellationToken)));
+                parts.Add(await (part switch
+                {
+                    "flood" => FloodAsync(result, cancellationToken),
+                    "kill" => KillAsync(result, cancellationToken),
+                    _ => LoopAsync(result, part == "stored", cancellationToken),
+                }));
             }
 
             return Report.Write(new([.. parts.SelectMany(part => part.Lines)], parts.All(part => part.IsWhole)), result.GetValue(Document));
@@ -70,6 +77,14 @@ internal static class RoutesVerb
         return isStored
             ? ClusterReport.Of("Routes with state in PostgreSQL", plan, medians, run.Faults, [.. notes, DurableReport.DatabaseLine])
             : ClusterReport.Of("Routes with state in memory", plan, medians, run.Faults, notes);
+    }
+
+    private static Task<Findings> FloodAsync(ParseResult result, CancellationToken cancellationToken)
+    {
+        var run = result.GetValue(Quick)
+            ? new FloodRun(messages: 2_000, warmUps: 0, rounds: 1, Console.Error)
+            : new(result.GetValue(Messages), warmUps: 3, result.GetValue(Rounds), Console.Error);
+        return run.RunAsync(cancellationToken);
     }
 
     private static async Task<Findings> KillAsync(ParseResult result, CancellationToken cancellationToken)

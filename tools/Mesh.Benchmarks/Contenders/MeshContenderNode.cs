@@ -11,6 +11,9 @@ internal abstract class MeshContenderNode(IHost host, ContenderPlace place, bool
 
     private readonly IMeshState _state = host.Services.GetRequiredService<IMeshState>();
 
+    /// <summary>The services of the node's host.</summary>
+    internal IServiceProvider HostServices => host.Services;
+
     /// <summary>An echo may run twice without harm. The deadline is the same for every contender.</summary>
     protected RequestOptions Options { get; } = new() { Deadline = place.Timeout, Idempotent = idempotent };
 

@@ -3,6 +3,7 @@ using Mesh.Benchmarks.Backlogs;
 using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Events;
 using Mesh.Benchmarks.Failover;
+using Mesh.Benchmarks.Floods;
 using Mesh.Benchmarks.Jobs;
 using Mesh.Benchmarks.Keys;
 using Mesh.Benchmarks.Overload;
@@ -16,6 +17,7 @@ namespace Mesh.Benchmarks.Processes;
 [JsonDerivedType(typeof(LoopFigures), "closed-loop")]
 [JsonDerivedType(typeof(OpenLoopFigures), "open-loop")]
 [JsonDerivedType(typeof(WaitFigures), "waits")]
+[JsonDerivedType(typeof(FloodTime), "flood")]
 [JsonDerivedType(typeof(CompiledMethods), "compiled")]
 [JsonDerivedType(typeof(RemoteKey), "remote-key")]
 [JsonDerivedType(typeof(HeapSize), "heap")]

@@ -4,6 +4,7 @@ using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders;
 using Mesh.Benchmarks.Events;
 using Mesh.Benchmarks.Failover;
+using Mesh.Benchmarks.Floods;
 using Mesh.Benchmarks.Idle;
 using Mesh.Benchmarks.Jobs;
 using Mesh.Benchmarks.Keys;
@@ -16,6 +17,7 @@ namespace Mesh.Benchmarks.Processes;
 [JsonDerivedType(typeof(RunClosedLoop), "closed-loop")]
 [JsonDerivedType(typeof(RunOpenLoop), "open-loop")]
 [JsonDerivedType(typeof(MeasureWaits), "measure-waits")]
+[JsonDerivedType(typeof(FloodKey), "flood-key")]
 [JsonDerivedType(typeof(SwitchTelemetry), "switch-telemetry")]
 [JsonDerivedType(typeof(CountCompiled), "count-compiled")]
 [JsonDerivedType(typeof(LoadKeys), "load-keys")]

@@ -14,6 +14,9 @@ internal class AkkaNode(
 {
     private readonly Cluster _cluster = Cluster.Get(system);
 
+    /// <summary>The router, or the shard region.</summary>
+    internal IActorRef Target => target;
+
     /// <inheritdoc/>
     public async Task ReadyAsync(CancellationToken cancellation)
     {

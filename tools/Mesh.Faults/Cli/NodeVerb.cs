@@ -63,6 +63,8 @@ internal static class NodeVerb
                 BacklogServices.AddTo(mesh);
                 ContainmentServices.AddTo(mesh);
                 RouteServices.AddTo(mesh);
+                AnnouncementServices.AddTo(mesh);
+                SingletonActor.AddTo(mesh);
                 OverloadServices.AddTo(mesh);
                 NumberList.AddTo(mesh);
                 if (Environment.GetEnvironmentVariable(TallyService.Variable) is { Length: > 0 })

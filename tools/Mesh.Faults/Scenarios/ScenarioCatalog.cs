@@ -17,7 +17,7 @@ internal static class ScenarioCatalog
             IndexScenarios.All, WorkflowScenarios.All, TableScenarios.All, BacklogScenarios.All, DueWorkflowScenarios.All,
             TakeScenarios.All, FloodScenarios.All, CulpritScenarios.All, HangScenarios.All, ConnectionScenarios.All,
             PausedWorkScenarios.All, ScheduleScenarios.All, OverloadScenarios.All, OwnerScenarios.All, ScaleScenarios.All, SoakScenarios.All,
-            StandAsideScenarios.All, JobScenarios.All, HistoryScenarios.All, RouteScenarios.All,
+            StandAsideScenarios.All, JobScenarios.All, HistoryScenarios.All, RouteScenarios.All, AnnouncementScenarios.All, SingletonScenarios.All,
         }
             .SelectMany(scenarios => scenarios)
             .OrderBy(scenario => int.Parse(scenario.Row.TrimEnd([.. "abcdefghijklmnopqrstuvwxyz"]), null))

@@ -41,7 +41,7 @@ internal sealed class ApplicationAkka(Action<AkkaConfigurationBuilder, IServiceP
             throw new MeshConfigurationException(errors);
         }
 
-        Settings = MergedConfig.Create(after, ApplicationDefaults.Create(MergedConfig.Create(deployment.Hocon, after)));
+        Settings = MergedConfig.Create(after, ApplicationDefaults.Create(MergedConfig.Create(deployment.Hocon, after), options.Lease.ExitAfter));
         akka.WithActorRefProvider(ProviderSelection.Cluster.Instance);
     }
 }

@@ -4,22 +4,34 @@ using Mesh.Primitives;
 
 namespace Mesh.Hosting;
 
-/// <summary>Restores those defaults of Akka.NET that an application's actors rely on, and that a node without such actors changes. Pure.</summary>
+/// <summary>The defaults that an application's actors rely on. Most are those of Akka.NET, which a node without such actors changes. Pure.</summary>
 internal static class ApplicationDefaults
 {
     private const string Shutdown = "akka.coordinated-shutdown";
+
+    /// <summary>The default of <c>mesh.lease.exit-after</c>.</summary>
+    private const int MinMarginSeconds = 15;
+
+    /// <summary>The default of <c>down-all-when-unstable</c>, which also ends a side that keeps splitting.</summary>
+    private const int MaxMarginSeconds = 30;
 
     /// <summary>The time that the host's own services get after the phases.</summary>
     private static readonly TimeSpan TimeForHost = TimeSpan.FromSeconds(5);
 
     /// <param name="given">The settings of the application and the deployment.</param>
-    public static Config Create(Config given)
+    /// <param name="exitAfter">How long a node runs without a lease.</param>
+    public static Config Create(Config given, TimeSpan exitAfter)
     {
+        // Singletons and shards move this long after their node was removed. Its lease has ended before the removal, so the node exits within
+        // exitAfter. Akka's margin is stable-after, which is too short for a side that keeps splitting and thereby postpones its own decision.
+        var marginSeconds = Math.Clamp((int)Math.Ceiling(exitAfter.TotalSeconds), MinMarginSeconds, MaxMarginSeconds);
+
         // A phase ends as soon as its tasks have ended, so these timeouts slow down no shutdown that does not need them.
         var phaseTimeout = SettingsTree.Quote(given.GetString($"{Shutdown}.default-phase-timeout", "5s"));
         return ConfigurationFactory.ParseString($$"""
             akka.loglevel = INFO
             akka.cluster.log-info = off # Mesh logs the changes of membership
+            akka.cluster.down-removal-margin = {{marginSeconds}}s
             akka.actor.ask-timeout = infinite
             {{Shutdown}} {
               default-phase-timeout = {{phaseTimeout}}

@@ -56,7 +56,7 @@ internal abstract class ClientMethod(ContractMethod method)
     {
         try
         {
-            return GetFormat(proxy) is { } format ? readFormatted(result.Payload, format) : json.Read(result.Payload.Span);
+            return GetFormat(proxy) is { } format ? readFormatted(result.Payload, format) : json.ReadChecked(result.Payload);
         }
         catch (Exception exception) when (InvalidValue.Caused(exception))
         {

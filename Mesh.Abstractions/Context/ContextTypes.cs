@@ -107,7 +107,12 @@ internal sealed class ContextType<T>(string name, bool identifiesCaller, JsonSer
             return shared;
         }
 
-        var read = _json.Read(value.Json);
+        var read = _json.Read(value.Json, out var isExactMatch);
+        if (!isExactMatch)
+        {
+            MemberRule.Check(value.Json.ToArray(), _json.Type);
+        }
+
         value.Shared = IsImmutable ? read : null;
         return read;
     }

@@ -45,6 +45,19 @@ internal sealed class ValueJson<T>(JsonSerializerOptions options, bool isStored 
     /// <exception cref="JsonException">The JSON is no such value.</exception>
     public T Read(ReadOnlySpan<byte> json) => Read(json, out _);
 
+    /// <summary>Reads a value that another version may have written, and applies <see cref="MemberRule"/>.</summary>
+    /// <exception cref="JsonException">The JSON is no such value, or has a renamed member.</exception>
+    public T ReadChecked(ReadOnlyMemory<byte> json)
+    {
+        var value = Read(json.Span, out var isExactMatch);
+        if (!isExactMatch)
+        {
+            MemberRule.Check(json, Type);
+        }
+
+        return value;
+    }
+
     /// <summary>Reads a value, and tells whether the JSON is known to have exactly the members that this build writes.</summary>
     /// <exception cref="JsonException">The JSON is no such value.</exception>
     public T Read(ReadOnlySpan<byte> json, out bool isExactMatch)

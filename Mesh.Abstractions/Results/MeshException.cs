@@ -71,10 +71,13 @@ public class MeshException : Exception
     internal bool IsRefusal => Call is null && WasRefusal;
 
     /// <summary>Whether it is a refusal, or was one until <see cref="WithOutcome"/> has corrected its outcome.</summary>
-    internal bool WasRefusal => Outcome == Outcome.Refused || _isLateRefusal;
+    private bool WasRefusal => Outcome == Outcome.Refused || _isLateRefusal;
 
-    /// <summary>Whether a service can pass it on as its own refusal. Invalid arguments of a nested call are the service's error.</summary>
-    internal bool CanBeForwarded => WasRefusal && Reason != Reason.Malformed;
+    /// <summary>
+    /// Whether the application has chosen to refuse. Arguments or state that a node cannot read are a fault of the code or of its deployment,
+    /// and another version may run the same request.
+    /// </summary>
+    internal bool IsDeliberateRefusal => WasRefusal && Reason != Reason.Malformed && Code is not ("state-unreadable" or "restart-required");
 
     /// <summary>The delay of <see cref="RetryLater"/>, also from a nested call; null for any other exception.</summary>
     internal TimeSpan? RetryLaterDelay =>

@@ -84,7 +84,7 @@ internal static class TopicEndpoint
             await ListenCall.AdmitAsync(filters, key.Topic, key.Key, attributes, context.RequestAborted);
             return true;
         }
-        catch (MeshException refusal) when (refusal.CanBeForwarded)
+        catch (MeshException refusal) when (refusal.IsDeliberateRefusal)
         {
             await ProblemResponse.WriteAsync(context, refusal);
             return false;

@@ -17,31 +17,32 @@ public sealed class MemberComparisonTests
     [InlineData("positional", """{"order":{"id":"a","count":1},"removed":3}""")]
     [InlineData("positional", "[1]")]
     [InlineData("positional", "{")]
-    [InlineData("defaults", """{"order":{"id":"a","removed":2},"removed":"x"}""")]
+    [InlineData("defaults", """{"order":{"id":"a","removed":"x"},"removed":3}""")]
     [InlineData("settable", """{"order":{"formerTotal":2}}""")]
     [InlineData("settable", """{"order":{"total":2,"removed":"x"}}""")]
     [InlineData("extensible", """{"order":{"amount":2}}""")]
     [InlineData("polymorphic", """{"shape":{"kind":"circle"}}""")]
     public void CompareArguments_NoValueIsLostToARename_ReportsNoRename(string method, string json) =>
-        Assert.False(Compare(method, json).HasRenamedMembers);
+        Assert.False(Compare(method, json) is { HasRenamedMembers: true });
 
     [Theory]
     [InlineData("positional", """{"order":{"id":"a","amount":"many"},"coupon":"x"}""", "order.count", "order.amount")]
     [InlineData("positional", """{"order":{"id":"a","count":1},"voucher":"x"}""", "coupon", "voucher")]
     [InlineData("positional", """{"id":"a","coupon":"x"}""", "order", "id")]
     [InlineData("settable", """{"order":{"amount":2}}""", "order.total, order.note", "order.amount")]
+    [InlineData("defaults", """{"order":{"id":"a","amount":2}}""", "order.count", "order.amount")]
     [InlineData("nested", """{"orders":{"a":[{"id":"a","n":1},{"id":"b","n":2}]}}""", "orders[][].count", "orders[][].n")]
     [InlineData("polymorphic", """{"shape":{"kind":"circle","r":2}}""", "shape.radius", "shape.r")]
     public void CompareArguments_MemberRenamed_NamesBothMembers(string method, string json, string missing, string unknown)
     {
-        var comparison = Compare(method, json);
+        var comparison = Compare(method, json)!;
 
         Assert.True(comparison.HasRenamedMembers);
         Assert.Equal($"Missing: {missing}. Unknown: {unknown}.", comparison.ToString());
     }
 
-    private static MemberComparison Compare(string method, string json) =>
-        MemberComparison.CompareArguments(ServiceContract.Of(typeof(IOrders)).Contract!.Find(method)!, Encoding.UTF8.GetBytes(json));
+    private static MemberComparison? Compare(string method, string json) =>
+        ArgumentComparison.Compare(ServiceContract.Of(typeof(IOrders)).Contract!.Find(method)!, Encoding.UTF8.GetBytes(json));
 
     [MeshService("orders")]
     public interface IOrders

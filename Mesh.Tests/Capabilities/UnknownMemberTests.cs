@@ -171,8 +171,8 @@ public sealed class UnknownMemberTests
     {
         var json = ContractJson.Options.GetTypeInfo(typeof(Cart));
 
-        Assert.False(StoredMembers.Check("""{"Lines":[{"sku":"tea","count":1}],"later":null}"""u8.ToArray(), json));
-        Assert.True(StoredMembers.Check("""{"lines":[{"sku":"tea","count":1,"x":1}]}"""u8.ToArray(), json));
+        Assert.False(MemberRule.Check("""{"Lines":[{"sku":"tea","count":1}],"later":null}"""u8.ToArray(), json));
+        Assert.True(MemberRule.Check("""{"lines":[{"sku":"tea","count":1,"x":1}]}"""u8.ToArray(), json));
     }
 
     private static IncompatibleStateException Refuses<T>(string stored, Func<T, T> change)

@@ -71,7 +71,7 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
         {
             report = new(Id, StepEnding.Blocked) { Error = fault.ToError() };
         }
-        catch (MeshException refusal) when (refusal.WasRefusal && definition.Safeguards.IsOn(Safeguard.RefusalsAreFinal))
+        catch (MeshException refusal) when (refusal.IsDeliberateRefusal && definition.Safeguards.IsOn(Safeguard.RefusalsAreFinal))
         {
             var error = StoredError.FromRefusal(refusal, definition.Values.Json);
             report = new(Id, StepEnding.Failed) { Error = error with { Failure = StoredFailure.Create(error.Message, refusal) } };

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using Mesh.Capabilities;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;

@@ -70,7 +70,7 @@ internal sealed class StateMap<TKey, TValue>(RequestCollections collections, str
         try
         {
             var read = json.Read(value, out var isExactMatch) ?? throw new JsonException("The stored value is null.");
-            if (!isExactMatch && StoredMembers.Check(value, json.Type))
+            if (!isExactMatch && MemberRule.Check(value, json.Type))
             {
                 collections.OnUnknownMembersRead(name, key, value);
             }
@@ -80,7 +80,7 @@ internal sealed class StateMap<TKey, TValue>(RequestCollections collections, str
         catch (Exception exception) when (exception is JsonException or NotSupportedException or FormatException or OverflowException
             && !LackOfMemory.Caused(exception))
         {
-            var problem = StoredMembers.FindRename(value, json.Type)
+            var problem = MemberRule.FindRename(value, json.Type)
                 ?? $"{exception.ReadMessage()} Restore the types that wrote the entry, or use a collection with another name.";
             throw IncompatibleStateException.ForUnreadable(
                 $"Cannot read the entry '{key}' of the collection '{name}' as {TypeNames.Of(typeof(IStateMap<TKey, TValue>))}: {problem}",

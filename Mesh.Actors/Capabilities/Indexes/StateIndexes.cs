@@ -66,7 +66,7 @@ internal sealed class StateIndexes
     {
         if (!usesView || ViewReader.FindType(State) is not { } view)
         {
-            return StoredMembers.FindRename(json, Json.GetTypeInfo(State));
+            return MemberRule.FindRename(json, Json.GetTypeInfo(State));
         }
 
         using var document = JsonDocument.Parse(json, new() { MaxDepth = int.MaxValue });

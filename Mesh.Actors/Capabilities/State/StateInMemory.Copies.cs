@@ -34,7 +34,7 @@ internal sealed partial class StateInMemory<T>
             return new(codec)
             {
                 _current = IsImmutable ? state : codec.Write(state), // as this version writes it, so that changes are detected
-                _fullJson = StoredMembers.Check(json, codec.Type) ? json : null,
+                _fullJson = MemberRule.Check(json, codec.Type) ? json : null,
                 _hasNewerNodes = hasNewerNodes,
             };
         }

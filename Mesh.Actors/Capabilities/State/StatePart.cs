@@ -95,7 +95,7 @@ internal sealed class StatePart
             }
             else if (JsonMembers.Find(Type, member, ref next) is { } known)
             {
-                if (StoredMembers.MayHaveParts(member.Value, known))
+                if (MemberRule.MayHaveParts(member.Value, known))
                 {
                     Add(member.Value, JsonMembers.TypeOf(Type.Options, known.PropertyType), known.Name);
                 }

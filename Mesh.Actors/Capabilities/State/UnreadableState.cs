@@ -21,7 +21,7 @@ internal sealed class UnreadableState(DurableKey key, byte[] json, JsonTypeInfo 
     /// </summary>
     public IncompatibleStateException ToException()
     {
-        var problem = StoredMembers.FindRename(json, type)
+        var problem = MemberRule.FindRename(json, type)
             ?? $"{JsonMismatch.Describe(json, type, cause)} Deploy the version that wrote the state. To discard the state, assign or clear "
             + $"it in a method without reading it, or run \"{DropCommand}\".";
         return IncompatibleStateException.ForUnreadable($"Cannot read the stored state as {TypeNames.Of(type.Type)}: {problem}", cause);

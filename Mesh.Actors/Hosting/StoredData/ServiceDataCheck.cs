@@ -17,26 +17,49 @@ internal sealed class ServiceDataCheck(Type? state, ServiceClass? service, CallC
 {
     private readonly IReadOnlyList<CollectionParameter> _collections = service is null ? [] : CollectionParameter.FindAll(service.Parameters);
 
+    /// <summary>For each unknown member, the number of accepted values that have it, among the items that were checked.</summary>
+    public SortedDictionary<string, long> UnknownMembers { get; } = new(StringComparer.Ordinal);
+
     /// <summary>Returns the name of each refused value of an item, with the problem and its remedy.</summary>
     public IEnumerable<(string Value, string Problem)> FindProblems(StoredItem item) =>
         from value in Check(item)
         where value.Problem is not null
         select (value.Name, value.Problem);
 
-    private static string? CheckValue(byte[] value, JsonTypeInfo type)
+    private static string DescribeReminder(string name, StoredReminder reminder) => reminder.IsDelayedMessage
+        ? $"delayed message {reminder.SetIn}"
+        : $"reminder '{name}'";
+
+    private string? CheckValue(byte[] value, JsonTypeInfo type, string place)
     {
-        if (StoredMembers.FindRename(value, type) is { } rename)
+        var comparison = MemberComparison.CompareValue(type, value);
+        if (comparison.Rename is { } rename)
         {
-            return rename;
+            return rename.Describe();
         }
 
         try
         {
-            return JsonSerializer.Deserialize(value, type) is null ? "the stored value is null." : null;
+            if (JsonSerializer.Deserialize(value, type) is null)
+            {
+                return "the stored value is null.";
+            }
         }
         catch (Exception exception) when (!LackOfMemory.Caused(exception)) // constructors and converters may throw anything
         {
             return $"{JsonMismatch.Describe(value, type, exception)} Restore the type that wrote the value.";
+        }
+
+        CountUnknownMembers(comparison, place);
+        return null;
+    }
+
+    private void CountUnknownMembers(MemberComparison? comparison, string place)
+    {
+        foreach (var path in comparison?.UnknownMembers ?? [])
+        {
+            var member = $"'{path}' in {place}";
+            UnknownMembers[member] = UnknownMembers.GetValueOrDefault(member) + 1;
         }
     }
 
@@ -51,10 +74,10 @@ internal sealed class ServiceDataCheck(Type? state, ServiceClass? service, CallC
 
     private string? CheckState(byte[]? value) => state is null || value is null
         ? null
-        : CheckValue(value, json.GetTypeInfo(state)) ?? StateIndexes.Get(state, json).FindRename(value, usesView: true);
+        : CheckValue(value, json.GetTypeInfo(state), "the state") ?? StateIndexes.Get(state, json).FindRename(value, usesView: true);
 
     private string? CheckEntry(EntryItem entry) => _collections.FirstOrDefault(collection => collection.Name == entry.Collection) is { } found
-        ? CheckValue(entry.Entry.Value, json.GetTypeInfo(found.ValueType))
+        ? CheckValue(entry.Entry.Value, json.GetTypeInfo(found.ValueType), $"the entries of '{entry.Collection}'")
         : null;
 
     private IEnumerable<(string Name, string? Problem)> CheckReminders(KeyItem key)
@@ -62,7 +85,7 @@ internal sealed class ServiceDataCheck(Type? state, ServiceClass? service, CallC
         try
         {
             return ReminderColumn.Parse(key.Stored.Reminders).Reminders.All
-                .Select(reminder => ($"reminder '{reminder.Key}'", CheckCall(key.Key, reminder.Value.ParseCall(), RequestKind.Reminder)));
+                .Select(reminder => (DescribeReminder(reminder.Key, reminder.Value), CheckCall(key.Key, reminder.Value.ParseCall(), RequestKind.Reminder)));
         }
         catch (JsonException exception)
         {
@@ -70,30 +93,37 @@ internal sealed class ServiceDataCheck(Type? state, ServiceClass? service, CallC
         }
     }
 
-    /// <summary>Skips Mesh's own calls, and the calls of methods that the contract lacks.</summary>
+    /// <summary>Skips Mesh's own calls.</summary>
     private string? CheckCall(DurableKey key, StoredCall? stored, RequestKind kind)
     {
-        if (calls is null || stored is not { } call || service?.FindCalledMethod(call.Method) is not { } method)
+        if (calls is null || stored is not { } call || MessageCodec.IsSystemMethod(call.Method))
         {
             return null;
         }
 
-        ReadOnlyMemory<byte> arguments = call.Arguments;
-        if (EventMethod.TopicOf(call.Method) is not null)
-        {
-            (kind, arguments) = (RequestKind.Event, method.On!.ArgumentsOf(method.Parameters[0], arguments));
-        }
-
+        var isEvent = EventMethod.TopicOf(call.Method) is not null;
         var request = new Request(key.Service, key.Key, Payload: default, TimeSpan.Zero)
         {
-            Kind = kind,
+            Kind = isEvent ? RequestKind.Event : kind,
             Metadata = RequestMetadata.Create(context: call.Context),
         };
+        if (service?.FindCalledMethod(call.Method) is not { } method)
+        {
+            return calls.RejectUnknownMethod(request, call.Method).Detail;
+        }
+
         if (calls.FindRejection(request, method, formatName: default) is { } rejection)
         {
             return rejection.Detail;
         }
 
-        return calls.ReadArguments(request, method, arguments, isJson: true, out rejection) is null ? rejection.Detail : null;
+        ReadOnlyMemory<byte> arguments = isEvent ? method.On!.ArgumentsOf(method.Parameters[0], call.Arguments) : call.Arguments;
+        if (calls.ReadArguments(request, method, arguments, isJson: true, out rejection) is null)
+        {
+            return rejection.Detail;
+        }
+
+        CountUnknownMembers(ArgumentComparison.Compare(method, arguments), $"the arguments of {method.Name}");
+        return null;
     }
 }

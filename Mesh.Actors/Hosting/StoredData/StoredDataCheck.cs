@@ -62,6 +62,14 @@ internal sealed class StoredDataCheck(MeshOptions options, IReadOnlyList<Service
             }
         }
 
+        foreach (var (service, check) in checks.OrderBy(check => check.Key, StringComparer.Ordinal))
+        {
+            foreach (var (member, count) in check.UnknownMembers)
+            {
+                await errors.WriteLineAsync($"Unknown member, not refused: {member} of '{service}'. Values: {count}.").ConfigureAwait(false);
+            }
+        }
+
         otherServices.Remove(PauseRow.Key.Service);
         if (otherServices.Count > 0)
         {

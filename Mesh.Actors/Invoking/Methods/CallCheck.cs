@@ -63,7 +63,14 @@ internal sealed class CallCheck(ServiceClass service, ContextTypes contextTypes,
             return null;
         }
 
-        rejection = arguments is null ? Reply.Malformed(ErrorText.Join("bad-arguments", error!)) : default;
+        if (!isExactMatch && !request.Kind.IsDeferred() && FindMemberMismatch(method, bytes, request.IsExternal) is { } problem)
+        {
+            rejection = Reply.Rejected(Reason.UnknownMethod, problem);
+            return null;
+        }
+
+        // A reply with an outcome is not stored for its request ID, so that another version can still run the request.
+        rejection = arguments is null ? Reply.Malformed(ErrorText.Join("bad-arguments", error!)) with { Outcome = Outcome.Refused } : default;
         return arguments;
     }
 
@@ -87,6 +94,23 @@ internal sealed class CallCheck(ServiceClass service, ContextTypes contextTypes,
 
     private static string DescribeLostArgument(ContractMethod method, string argument) =>
         $"this version of {method.Name} has no parameter for the argument '{argument}'";
+
+    private static string DescribeDisallowedMember(ContractMethod method, string member) =>
+        $"this version of {method.Name} does not know the member '{member}', and the argument's type disallows unknown members";
+
+    /// <summary>Returns why a direct call must not run with this version's argument types; null if it may run.</summary>
+    /// <remarks>An HTTP caller may omit optional members and add others. The serializer refuses its disallowed members as bad arguments.</remarks>
+    private static string? FindMemberMismatch(ContractMethod method, ReadOnlyMemory<byte> arguments, bool isExternal)
+    {
+        // Mesh keeps its own methods compatible.
+        var comparison = method.IsSystem ? null : ArgumentComparison.CompareMembers(method, arguments, mayOmitOptional: isExternal);
+        if (comparison?.DisallowedMember is { } member)
+        {
+            return isExternal ? null : $"{DescribeDisallowedMember(method, member)}. Retry after all nodes have the new member.";
+        }
+
+        return comparison?.Rename is { } rename ? $"an argument does not match this version of {method.Name}: {rename.Describe()}" : null;
+    }
 
     private Reply RejectFormat(ContractMethod method, ReadOnlySpan<byte> formatName)
     {
@@ -132,12 +156,16 @@ internal sealed class CallCheck(ServiceClass service, ContextTypes contextTypes,
     /// <summary>Returns why a deferred call must not run with this version's parameters; null if it may run.</summary>
     private string? FindMismatch(ContractMethod method, in Request request, ReadOnlyMemory<byte> arguments, string? lost)
     {
-        var comparison = MemberComparison.CompareArguments(method, arguments);
+        if (method.IsSystem || ArgumentComparison.Compare(method, arguments) is not { } comparison)
+        {
+            return null;
+        }
+
         if (comparison.HasRenamedMembers)
         {
             return $"the arguments do not match this version of {method.Name}, so the call waits. {comparison} "
                 + "Restore a renamed parameter's name, or a renamed member's JSON name with [JsonPropertyName]. "
-                + "If the missing values are new, give them default values."
+                + "If the old member was removed on purpose, declare it with [JsonIgnore]."
                 + (method.On is null ? "" : " If two event types share the topic by accident, separate them with [MeshTopic].");
         }
 
@@ -147,11 +175,16 @@ internal sealed class CallCheck(ServiceClass service, ContextTypes contextTypes,
                 + "restore it until the stored calls have run.";
         }
 
+        if (comparison.DisallowedMember is { } disallowed)
+        {
+            return $"{DescribeDisallowedMember(method, disallowed)}, so the call waits for another version.";
+        }
+
         if (comparison.HasReplacedMembers)
         {
             warnings.OnArgumentsReplaced(Contract.Name, request.Key, method, comparison);
         }
-        else if (method.On is null && comparison.FirstUnknownMember is { } member) // a subscriber may declare only some members
+        else if (method.On is null && comparison.UnknownMembers.FirstOrDefault() is { } member) // a subscriber may declare only some members
         {
             warnings.OnMemberIgnored(Contract.Name, request.Key, method, member);
         }
@@ -174,7 +207,7 @@ internal sealed class CallCheck(ServiceClass service, ContextTypes contextTypes,
             {
                 return $"the context value '{value.Name}' does not match this version of {TypeNames.Of(type.Type)}, so the call waits. "
                     + $"{comparison} Restore a renamed member's JSON name with [JsonPropertyName]. "
-                    + "If the missing values are new, give them default values.";
+                    + "If the old member was removed on purpose, declare it with [JsonIgnore].";
             }
         }
 

@@ -47,7 +47,7 @@ internal sealed class PreparedMethod
     public bool IsAnswer(Exception exception) =>
         exception is IncompatibleStateException or EntryReadException or PostponedException or RelayException
             or MeshException { IsRefusal: true }
-        || (_forwardsRefusals && exception is MeshException { CanBeForwarded: true })
+        || (_forwardsRefusals && exception is MeshException { IsDeliberateRefusal: true })
         || ((_forwardsRefusals || _method.On is not null) && RetryLaterRules.Unwrap(exception) is MeshException { RetryLaterDelay: not null });
 
     /// <summary>Converts an exception for which <see cref="IsAnswer"/> is true.</summary>

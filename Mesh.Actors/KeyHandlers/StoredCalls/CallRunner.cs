@@ -1,5 +1,4 @@
 using System.Runtime.ExceptionServices;
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.MailDelivery;
 using Mesh.Persistence;
@@ -211,10 +210,10 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
         }
     }
 
-    /// <summary>Applies <see cref="StoredMembers"/> to the stored result of a call.</summary>
+    /// <summary>Applies <see cref="MemberRule"/> to the stored result of a call.</summary>
     private string? FindRename(ReadOnlySpan<byte> call, ReadOnlyMemory<byte> result) =>
         TypedCall.TryRead(call, out var name, out var format, out _) && format.IsEmpty
         && context.Service.Class?.Contract.Find(name) is { IsStream: false, ResultType: { } resultType } method
-            ? StoredMembers.FindRename(result, method.Json.GetTypeInfo(resultType))
+            ? MemberRule.FindRename(result, method.Json.GetTypeInfo(resultType))
             : null;
 }

@@ -165,7 +165,7 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
     private void Fail(RoutedCall call, Exception exception)
     {
         var letter = call.Letter;
-        if (letter.Sender is null || exception is not MeshException { WasRefusal: true })
+        if (letter.Sender is null || exception is not MeshException { IsDeliberateRefusal: true })
         {
             Interlocked.Increment(ref _failed);
             node.ThrottledLog.Of($"{Service} {letter.TypeName}")

@@ -33,7 +33,7 @@ public sealed class RenamedArgumentTests(ITestOutputHelper output) : IAsyncLifet
     }
 
     [Fact]
-    public async Task Reminder_OptionalValuesAddedAndOthersRemoved_Runs()
+    public async Task Reminder_MemberRemovedAndOneOfAnotherKindAdded_Runs()
     {
         await _test.StartAsync(mesh => mesh.AddService<IInvoice, Invoice>());
         await _test.Cluster.Get<IInvoice>("a").Remind();
@@ -41,8 +41,8 @@ public sealed class RenamedArgumentTests(ITestOutputHelper output) : IAsyncLifet
         await _test.RedeployAsync(mesh => mesh.AddService<IExtended, Extended>());
         await _test.AdvanceUntilAsync(() => !_test.Calls.Received.IsEmpty, Minute);
 
-        Assert.Equal(["500 EUR none"], _test.Calls.Received);
-        Mentions.Any(_test.Log, "Warning", "payment.currency", "payment.payer");
+        Assert.Equal(["500 True none"], _test.Calls.Received);
+        Mentions.Any(_test.Log, "Warning", "payment.isUrgent", "payment.payer");
     }
 
     [Fact]
@@ -90,11 +90,26 @@ public sealed class RenamedArgumentTests(ITestOutputHelper output) : IAsyncLifet
         Assert.Empty(_test.Calls.Received);
     }
 
+    [Fact]
+    public async Task Listen_MemberRenamed_Throws()
+    {
+        await _test.StartAsync(mesh => mesh.AddService<IPublisher, Publisher>());
+        await using var events = _test.Cluster.Listen<RenamedPaid>("a").GetAsyncEnumerator();
+        var next = events.MoveNextAsync().AsTask();
+        await _test.Cluster.Settle();
+
+        await _test.Cluster.Get<IPublisher>("a").Publish();
+
+        var error = await Assert.ThrowsAsync<MeshException>(() => next.WaitAsync(Minute));
+        Assert.Equal("unreadable-event", error.Code);
+        Mentions.All(error.Message, "'amount'", "'cents'");
+    }
+
     public sealed record Payment(string Payer, long Amount);
 
     public sealed record RenamedPayment(string Customer, long Cents);
 
-    public sealed record ExtendedPayment(long Amount, string Currency = "EUR");
+    public sealed record ExtendedPayment(long Amount, bool IsUrgent = true);
 
     [MeshTopic("paid")]
     public sealed record Paid(long Amount);
@@ -102,7 +117,7 @@ public sealed class RenamedArgumentTests(ITestOutputHelper output) : IAsyncLifet
     [MeshTopic("paid")]
     public sealed record RenamedPaid
     {
-        public long Cents { get; init; }
+        public long? Cents { get; init; }
     }
 
     [MeshService("invoice")]
@@ -171,7 +186,7 @@ public sealed class RenamedArgumentTests(ITestOutputHelper output) : IAsyncLifet
         public ValueTask Charge(ExtendedPayment payment, string? coupon, string note)
         {
             reminders.Cancel("due");
-            return calls.Record($"{payment.Amount} {payment.Currency} {note}");
+            return calls.Record($"{payment.Amount} {payment.IsUrgent} {note}");
         }
     }
 

@@ -36,6 +36,12 @@ public sealed class RenamedMemberTests(ITestOutputHelper output) : IAsyncLifetim
         ValueTask Remind();
     }
 
+    [MeshService("wallet")]
+    public interface IClosedWallet
+    {
+        ValueTask<long> GetBalance();
+    }
+
     public interface ISum
     {
         long Add(long cents);
@@ -150,6 +156,10 @@ public sealed class RenamedMemberTests(ITestOutputHelper output) : IAsyncLifetim
     [InlineData(typeof(Line), """{"sku":"tea","amount":2}""", "amount")]
     [InlineData(typeof(RequiredSum), """{"balance":2}""", "balance")]
     [InlineData(typeof(Line[]), """[null,{"name":"tea","count":2}]""", "[].name")]
+    [InlineData(typeof(Account), """{"balance":500,"owner":{"name":"anna"}}""", "balance")]
+    [InlineData(typeof(Account), """{"funds":{"sum":{"cents":1}},"name":"anna","owner":{}}""", "name")]
+    [InlineData(typeof(Account), """{"funds":{"sum":{"cents":1},"owner":{"name":"anna"}}}""", "funds.owner")]
+    [InlineData(typeof(Renamed), """{"funds":{"sum":{"cents":500}}}""", "funds")]
     public void FindRename_MissingMemberCouldHoldTheValue_NamesTheStoredMember(Type type, string json, string path) =>
         Assert.Contains($"'{path}'", FindRename(json, type, ContractJson.Options));
 
@@ -161,6 +171,22 @@ public sealed class RenamedMemberTests(ITestOutputHelper output) : IAsyncLifetim
     [InlineData("""{"sku":"tea","amount":null}""")]
     public void FindRename_NoMissingMemberCouldHoldAValue_ReturnsNull(string json) =>
         Assert.Null(FindRename(json, typeof(Line), ContractJson.Options));
+
+    [Theory]
+    [InlineData(typeof(Account), """{"isBlocked":true,"owner":{"name":"anna"}}""")]
+    [InlineData(typeof(Account), """{"funds":{"sum":{"cents":1}},"note":"new","owner":{}}""")]
+    [InlineData(typeof(Renamed), """{"owner":{"name":"anna","age":null}}""")]
+    public void FindRename_UnrelatedMembersAtOtherDepths_ReturnsNull(Type type, string json) =>
+        Assert.Null(FindRename(json, type, ContractJson.Options));
+
+    [Fact]
+    public void FindRename_MemberReplacedInTwoDeployments_NeedsTheIgnoredMemberInBoth()
+    {
+        Assert.NotNull(FindRename("""{"balance":500}""", typeof(Renamed), ContractJson.Options));
+        Assert.Null(FindRename("""{"balance":500}""", typeof(Ignored), ContractJson.Options));
+        Assert.NotNull(FindRename("""{"cents":1}""", typeof(Original), ContractJson.Options));
+        Assert.Null(FindRename("""{"cents":1}""", typeof(Removed), ContractJson.Options));
+    }
 
     [Fact]
     public void FindRename_OptionsOmitNulls_CountsOnlyMembersThatAreAlwaysWritten()
@@ -219,11 +245,46 @@ public sealed class RenamedMemberTests(ITestOutputHelper output) : IAsyncLifetim
             line => Mentions.All(line, "wallet\tanna\tentry '2027' of 'default'\t", "'balance'", "JsonPropertyName"));
     }
 
+    [Fact]
+    public async Task StoredDataCheck_MemberOnlyRemoved_CountsItAndSucceeds()
+    {
+        _directory = Directory.CreateTempSubdirectory("mesh-renamed.");
+        await StoreAsync<Extended>($"mesh.state.directory = {JsonSerializer.Serialize(_directory.FullName)}");
+        await _test.Cluster.Get<IWallet>("ben").AddToState(1);
+        await _test.RedeployAsync(Add<Original>);
+        using var summary = new StringWriter();
+
+        Assert.Equal((0, ""), await CheckAsync(summary));
+
+        Assert.Equal(
+            [
+                "Unknown member, not refused: 'last' in the entries of 'default' of 'wallet'. Values: 1.",
+                "Unknown member, not refused: 'last' in the state of 'wallet'. Values: 2.",
+            ],
+            summary.ToString().Split(Environment.NewLine).Where(line => line.StartsWith("Unknown", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task StoredDataCheck_MethodRemoved_ListsItsDelayedMessage()
+    {
+        _directory = Directory.CreateTempSubdirectory("mesh-renamed.");
+        await StoreAsync<Original>($"mesh.state.directory = {JsonSerializer.Serialize(_directory.FullName)}");
+        await _test.Cluster.SendAsync(messages => messages.To<IWallet>("anna").SendAfter(Minute, wallet => wallet.Deposit(1), "bonus"));
+        await _test.Cluster.Settle();
+        Assert.Equal((0, ""), await CheckAsync());
+
+        await _test.RedeployAsync(mesh => mesh.AddService<IClosedWallet, ClosedWallet>());
+        var (code, text) = await CheckAsync();
+
+        Assert.Equal(1, code);
+        Mentions.All(text, "wallet\tanna\tdelayed message ", "no method 'deposit'");
+    }
+
     private static void Add<TSum>(MeshBuilder mesh)
         where TSum : class, ISum, new() => mesh.AddService<IWallet, WalletService<TSum>>();
 
     private static string? FindRename(string json, Type type, JsonSerializerOptions options) =>
-        StoredMembers.FindRename(Encoding.UTF8.GetBytes(json), options.GetTypeInfo(type));
+        MemberRule.FindRename(Encoding.UTF8.GetBytes(json), options.GetTypeInfo(type));
 
     private static async Task AssertRefusedAsync(Func<Task> call)
     {
@@ -233,10 +294,10 @@ public sealed class RenamedMemberTests(ITestOutputHelper output) : IAsyncLifetim
         Assert.Matches("""'balance'.*'cents'.*\[JsonPropertyName\("balance"\)\].*\[JsonIgnore\]""", refusal.Message);
     }
 
-    private async Task<(int Code, string Text)> CheckAsync()
+    private async Task<(int Code, string Text)> CheckAsync(TextWriter? summary = null)
     {
         using var text = new StringWriter();
-        var code = await _test.Cluster.Nodes.Single().Services.GetRequiredService<StoredDataCheck>().RunAsync(text, TextWriter.Null);
+        var code = await _test.Cluster.Nodes.Single().Services.GetRequiredService<StoredDataCheck>().RunAsync(text, summary ?? TextWriter.Null);
         return (code, text.ToString());
     }
 
@@ -260,6 +321,18 @@ public sealed class RenamedMemberTests(ITestOutputHelper output) : IAsyncLifetim
     public sealed record Order(Line[] Lines);
 
     public sealed record Line(string? Sku, int Count = 1);
+
+    public sealed record Account(Money? Funds, Person? Owner);
+
+    public sealed record Money(Renamed Sum, Money? Limit = null);
+
+    public sealed record Person(string? Name);
+
+    public sealed record Removed
+    {
+        [JsonIgnore]
+        public long Balance { get; init; }
+    }
 
     public sealed record RequiredSum
     {
@@ -337,6 +410,11 @@ public sealed class RenamedMemberTests(ITestOutputHelper output) : IAsyncLifetim
     internal sealed record StateWithView(JsonElement View) : IStateWithView<Renamed>
     {
         public string GetViewJson() => View.GetRawText();
+    }
+
+    private sealed class ClosedWallet(IState<Original> state) : IClosedWallet
+    {
+        public ValueTask<long> GetBalance() => new(state.Value.Balance);
     }
 
     private sealed class WalletService<TSum>(IState<TSum> state, IStateMap<string, TSum> years, IReminders<IWallet> reminders, Calls calls)

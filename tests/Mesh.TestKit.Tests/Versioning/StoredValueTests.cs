@@ -94,6 +94,17 @@ public sealed class StoredValueTests(ITestOutputHelper output) : IAsyncLifetime
         Assert.Empty(_test.Calls.Received);
     }
 
+    [Fact]
+    public async Task Call_MemberOfIdentityRenamed_DoesNotRunWithAnEmptyIdentity()
+    {
+        await _test.RedeployAsync(Add<long, Booking, RenamedTenant>);
+
+        await Assert.ThrowsAsync<MeshException>(() => _test.Cluster.WithContext(new Tenant("acme")).Get<ILedger<Booking>>("a").Audit().AsTask());
+
+        Assert.Empty(_test.Calls.Received);
+        Mentions.Any(_test.Log, "'id'", "'name'");
+    }
+
     private static void Add<TKey, TValue, TTenant>(MeshBuilder mesh)
         where TKey : struct
         where TValue : class

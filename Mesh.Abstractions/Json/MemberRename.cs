@@ -1,6 +1,6 @@
-namespace Mesh.Capabilities;
+namespace Mesh.TypedServices;
 
-/// <summary>An unknown member of stored JSON, and a missing member that could hold its value.</summary>
+/// <summary>An unknown member of JSON, and a missing member that could hold its value.</summary>
 /// <param name="StoredName">The unknown member's name in JSON.</param>
 /// <param name="StoredPath">The unknown member's location, such as <c>lines[].amount</c>.</param>
 /// <param name="MissingPath">The missing member's location.</param>

@@ -1,14 +1,13 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.TypedServices;
 
 /// <summary>
-/// The rule for every reader of state, entries and stored replies: a value is unreadable if one of its objects has an unknown member, and
-/// lacks a member that could hold it. Reading that value would replace stored data with a default.
+/// The rule for every reader of JSON that another version may have written: a value is unreadable if it has an unknown member, and lacks
+/// a member that could hold it. Reading that value would replace data with a default.
 /// </summary>
-internal static class StoredMembers
+internal static class MemberRule
 {
     /// <summary>Applies the rule. Returns whether the value has unknown members, which a writer must keep.</summary>
     /// <exception cref="JsonException">The value has a renamed member, or is not JSON.</exception>
@@ -26,7 +25,7 @@ internal static class StoredMembers
             return false;
         }
 
-        return MemberComparison.CompareState(declared, json).Rename is { } rename ? throw new JsonException(rename.Describe()) : true;
+        return MemberComparison.CompareValue(declared, json).Rename is { } rename ? throw new JsonException(rename.Describe()) : true;
     }
 
     /// <summary>Returns why the rule refuses a value, with the remedies; null if the rule accepts the value.</summary>
@@ -39,7 +38,7 @@ internal static class StoredMembers
         }
         catch (JsonException)
         {
-            return MemberComparison.CompareState(type, json).Rename?.Describe(); // the code that reads invalid JSON reports that error
+            return MemberComparison.CompareValue(type, json).Rename?.Describe(); // the code that reads invalid JSON reports that error
         }
     }
 
@@ -50,7 +49,7 @@ internal static class StoredMembers
         value.ValueKind is JsonValueKind.Object or JsonValueKind.Array && member.CustomConverter is null && JsonMembers.IsRead(member);
 
     /// <summary>Searches for unknown members without allocating, because it runs for each key that is loaded.</summary>
-    private static bool HasUnknown(JsonElement json, JsonTypeInfo declared)
+    public static bool HasUnknown(JsonElement json, JsonTypeInfo declared)
     {
         if (!JsonMembers.IsKnown(json, declared))
         {

@@ -1,22 +1,24 @@
 using Akka.Actor;
 using Mesh.Contracts;
 using Mesh.Primitives;
+using Mesh.Telemetry;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Capabilities;
 
 /// <summary>Provides <see cref="IActors"/>.</summary>
 internal sealed class ActorFeature : IKeyFeature
 {
-    public IEnumerable<ParameterBinding> Bindings => [new(typeof(IActors), ServiceNeeds.UnitOfWork, _ => GetPart) { ActsOnlyThroughCommit = true }];
+    public IEnumerable<ParameterBinding> Bindings => [new(typeof(IActors), ServiceNeeds.UnitOfWork, Bind) { ActsOnlyThroughCommit = true }];
 
-    private static TellPart GetPart(in MethodContext call)
+    private static ParameterFactory Bind(ParameterSite site) => (in call) =>
     {
         var context = call.Context;
-        return call.Work.GetPart(work => new TellPart(work, context));
-    }
+        return call.Work.GetPart(work => new TellPart(work, context, site.Services));
+    };
 
     /// <summary>The messages of one call. Thread-safe.</summary>
-    private sealed class TellPart(UnitOfWork work, RequestContext? context) : WorkPart, IActors
+    private sealed class TellPart(UnitOfWork work, RequestContext? context, IServiceProvider services) : WorkPart, IActors
     {
         private readonly List<(ICanTell Receiver, object Message, IActorRef? Sender)> _messages = [];
 
@@ -56,7 +58,20 @@ internal sealed class ActorFeature : IKeyFeature
         {
             using (CallersContext.Hide())
             {
-                AmbientContext.Run(context, () => _messages.ForEach(one => one.Receiver.Tell(one.Message, one.Sender)));
+                AmbientContext.Run(context, () => _messages.ForEach(one => Send(one.Receiver, one.Message, one.Sender)));
+            }
+        }
+
+        private void Send(ICanTell receiver, object message, IActorRef? sender)
+        {
+            try
+            {
+                receiver.Tell(message, sender);
+            }
+            catch (Exception exception) // a router runs the application's code in Tell, and the call has already committed
+            {
+                var (service, type) = (work.Contract.Name, message.GetType().Name);
+                services.GetRequiredService<NodeContext>().ThrottledLog.Of($"{service} {type}").TellFailed(type, work.Key, service, exception);
             }
         }
     }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Hosting;
@@ -68,6 +69,22 @@ public sealed class TellAfterCommitTests(PostgresServer postgres) : Akka.TestKit
 
         await ExpectMsgAsync(1);
         await ExpectMsgAsync(2);
+    }
+
+    [Fact]
+    public async Task Tell_ReceiverThrows_TheCallSucceedsAndTheOtherMessagesLeave()
+    {
+        var log = new ConcurrentQueue<string>();
+        await using var cluster = await MeshTestCluster.StartAsync(
+            1,
+            new FakeTimeProvider(),
+            mesh => mesh.AddService<ICrier, Crier>().ConfigureAkka(_ => { }),
+            new() { Services = services => services.AddSingleton(TestActor), Log = log.Enqueue });
+
+        Assert.Equal(1, await cluster.Get<ICrier>("a").Cry());
+
+        await ExpectMsgAsync("second");
+        Mentions.Any(log, "Tell failed after the commit", "'crier'");
     }
 
     [Fact]
@@ -156,5 +173,27 @@ public sealed class TenantAsker(IActors actors, IRequiredActor<Ledgers> route, I
     {
         actors.Tell(route.ActorRef, new FindTenant("a"), replyTo);
         return default;
+    }
+}
+
+[MeshService("crier")]
+public interface ICrier
+{
+    ValueTask<int> Cry();
+}
+
+public sealed class Crier(IState<Entries> state, IActors actors, IActorRef listener) : ICrier
+{
+    public ValueTask<int> Cry()
+    {
+        state.Value = new() { All = state.Value.All.Add(1) };
+        actors.Tell(new BrokenReceiver(), "first");
+        actors.Tell(listener, "second");
+        return new(state.Value.All.Count);
+    }
+
+    private sealed class BrokenReceiver : ICanTell
+    {
+        public void Tell(object message, IActorRef sender) => throw new InvalidOperationException("The message has no customer.");
     }
 }

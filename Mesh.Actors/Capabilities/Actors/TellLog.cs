@@ -1,0 +1,14 @@
+using Microsoft.Extensions.Logging;
+
+namespace Mesh.Capabilities;
+
+/// <summary>Log events about <see cref="IActors"/>: 2680 to 2689 of <c>docs/reference/log-events.md</c>.</summary>
+internal static partial class TellLog
+{
+    [LoggerMessage(
+        2680,
+        LogLevel.Error,
+        "Tell failed after the commit: the receiver of a {MessageType} from key '{Key}' of service '{Service}' threw an exception. The call "
+        + "has taken effect, but this message is lost. Fix the receiver, for example the hash mapping of its router.")]
+    public static partial void TellFailed(this ILogger log, string messageType, string key, string service, Exception exception);
+}

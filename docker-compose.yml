@@ -26,7 +26,7 @@ x-node: &node
     - --config
     - /certs/operator/operator.conf # contains the hash of the operator's token
   restart: on-failure
-  stop_grace_period: 30s
+  stop_grace_period: 45s
   pids_limit: 200
   mem_limit: 512m
   cpus: 1

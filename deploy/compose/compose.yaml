@@ -10,7 +10,7 @@ services:
     image: mesh
     depends_on: [database] # a node waits until the database accepts connections
     restart: on-failure # a node that loses its cluster exits, and must be restarted
-    stop_grace_period: 30s # time for a node to finish its requests and hand over its keys
+    stop_grace_period: 45s # time for a node to finish its requests and hand over its keys
     read_only: true
     tmpfs: "/tmp:rw,noexec,nosuid,nodev,size=16m"
     cap_drop: [ALL]

@@ -8,7 +8,7 @@ x-node: &node
   depends_on:
     database: { condition: service_healthy }
   restart: on-failure # a node that loses its cluster exits, and must be restarted
-  stop_grace_period: 30s # time for a node to finish its requests and hand over its keys
+  stop_grace_period: 45s # time for a node to finish its requests and hand over its keys
 
 x-settings: &settings
   ConnectionStrings__bank: Host=database;Database=bank;Username=bank;Password=bank

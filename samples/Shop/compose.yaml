@@ -8,7 +8,7 @@ x-replica: &replica
     database: { condition: service_healthy } # a replica applies the migrations when it starts
     broker: { condition: service_started } # a replica also works while the broker is unavailable
   restart: on-failure # a node that loses its cluster exits, and must be restarted
-  stop_grace_period: 30s # time for a node to finish its requests and hand over its keys
+  stop_grace_period: 45s # time for a node to finish its requests and hand over its keys
   environment:
     # By default, PostgreSQL prefers a schema with the user's name. EF Core would miss its history once the schema `shop` exists.
     ConnectionStrings__shop: Host=database;Database=shop;Username=shop;Password=shop;Search Path=public;Maximum Pool Size=20;Max Auto Prepare=20

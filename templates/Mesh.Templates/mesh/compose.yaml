@@ -8,7 +8,7 @@ services:
     build: .
     depends_on: [database]
     restart: on-failure # a node that loses its cluster exits, and must be restarted
-    stop_grace_period: 30s # time for a node to finish its requests and hand over its keys
+    stop_grace_period: 45s # time for a node to finish its requests and hand over its keys
     environment:
       MESH_CLUSTER_POSTGRES: Host=database;Database=mesh;Username=mesh;Password=mesh # the nodes find each other in this database
       MESH_GATEWAY_ANONYMOUS: "on"

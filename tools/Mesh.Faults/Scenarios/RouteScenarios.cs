@@ -66,7 +66,7 @@ internal sealed class RouteScenarios(ScenarioContext context, ContainmentStage s
         var watch = Stopwatch.StartNew();
         sender.Terminate();
         await stage.RequireAsync("the sender to stop", () => !sender.IsRunning || sender.StartedAt != startedAt);
-        context.Promise("the stop ends within the grace period of a container", 30, watch.Elapsed);
+        context.Promise("the stop ends within the grace period of a container", 45, watch.Elapsed);
         await stage.RequireAsync("the sender to start again", () => sender.StartedAt != startedAt);
 
         var stored = stage.ReadLog().FirstOrDefault(line => line.EventId == MessagesStoredEvent);

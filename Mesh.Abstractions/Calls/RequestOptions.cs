@@ -60,6 +60,9 @@ public readonly record struct RequestOptions
     /// <summary>Null unless the call comes from a route or has passed outgoing filters, which can repeat it.</summary>
     internal CallAttempts? Attempts { get; init; }
 
+    /// <summary>Null unless the call comes from a route.</summary>
+    internal RouteAttempts? Route { get; init; }
+
     /// <summary>The request context; null for none.</summary>
     internal RequestContext? Context { get; init; }
 

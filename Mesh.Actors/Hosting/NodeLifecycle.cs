@@ -31,13 +31,16 @@ internal sealed class NodeLifecycle(ILogger log)
     /// <summary>Whether a graceful stop could neither run nor store all messages of the node's routes.</summary>
     public bool HasLostMessages { get; set; }
 
+    /// <summary>Whether the application has sent a message to a route that a graceful stop had already closed.</summary>
+    public bool HasDroppedLateMessages { get; set; }
+
     /// <summary>Whether the node has ended, whatever else the process does.</summary>
     public bool HasEnded => _system?.WhenTerminated.IsCompleted == true;
 
     private ActorSystem System => _system ?? throw new InvalidOperationException("this node has not started yet");
 
     /// <summary>Returns the exit code of the process, given the code that it would have if no message were lost.</summary>
-    public int AdjustExitCode(int code) => code == ExitCode.Stopped && HasLostMessages ? ExitCode.LostMessages : code;
+    public int AdjustExitCode(int code) => code == ExitCode.Stopped && (HasLostMessages || HasDroppedLateMessages) ? ExitCode.LostMessages : code;
 
     /// <summary>Called when the node's actor system runs; the node can end from then on.</summary>
     public void Start(ActorSystem system)

@@ -67,15 +67,16 @@ internal sealed class RouteShutdown(MessageRouteSet routes, SenderStore store, M
     /// <summary>Returns the number of messages that may be lost.</summary>
     private async Task<int> StoreRestAsync(MessageRoute route, CancellationToken cancellationToken)
     {
-        var (rest, lost) = route.Close(NotStored);
+        var (rest, lost) = route.Close(NotStored, () => ReportLateMessage(route));
         var (chunk, messages) = (new List<RoutedCall>(), new List<OutgoingMessage>());
         var (next, stored, startedAt) = (0, 0, runtime.Node.Clock.GetTimestamp());
+        var chunkResult = NotStored;
         var cause = "A call had not ended, or a route's delegate had more to do than one call.";
         try
         {
             while (next < rest.Count)
             {
-                var open = await OpenStoreAsync(route, cancellationToken).ConfigureAwait(false);
+                cancellationToken.ThrowIfCancellationRequested();
                 for (var bytes = 0; next < rest.Count && bytes < MaxBytesPerCommit && chunk.Count < RequestMessages.MaxMessages; next++)
                 {
                     var call = rest[next];
@@ -85,7 +86,7 @@ internal sealed class RouteShutdown(MessageRouteSet routes, SenderStore store, M
                     }
 
                     var message = ToMessage(route, call);
-                    var isWhole = call.Mesh!.IsOneCall && (message is not null || call.Mesh.Held.Result.Options.IsReadOnly);
+                    var isWhole = call.Mesh!.Held.Result.Options.IsReadOnly || (call.Mesh.IsOneCall && message is not null);
                     lost += isWhole ? 0 : 1;
                     if (message is null)
                     {
@@ -98,10 +99,16 @@ internal sealed class RouteShutdown(MessageRouteSet routes, SenderStore store, M
                     bytes += message.Body.Length;
                 }
 
-                await CommitAsync(open, messages, cancellationToken).ConfigureAwait(false);
+                if (messages.Count > 0)
+                {
+                    var open = await OpenStoreAsync(route, cancellationToken).ConfigureAwait(false);
+                    chunkResult = InDoubt;
+                    await CommitAsync(open, messages, cancellationToken).ConfigureAwait(false);
+                }
+
                 chunk.ForEach(call => call.Letter.Sender?.Tell(new Status.Failure(MeshException.Of(route.Service, Stored)), call.Letter.Route));
                 stored += chunk.Count;
-                (chunk, messages) = ([], []);
+                (chunk, messages, chunkResult) = ([], [], NotStored);
             }
         }
         catch (Exception exception) // no later message is stored, because it would take effect although an earlier message has not
@@ -120,9 +127,16 @@ internal sealed class RouteShutdown(MessageRouteSet routes, SenderStore store, M
             runtime.Node.Log.RoutedMessagesLost(lost, route.Service, cause);
         }
 
-        chunk.ForEach(call => call.Reject(InDoubt));
+        chunk.ForEach(call => call.Reject(chunkResult));
         rest[next..].ForEach(call => call.Reject(NotStored));
         return lost;
+    }
+
+    private void ReportLateMessage(MessageRoute route)
+    {
+        runtime.Lifecycle.HasDroppedLateMessages = true;
+        runtime.Node.ThrottledLog.Of(route.Service).RoutedMessagesLost(
+            1, route.Service, "The message came after the route had closed. Register the hosted service that sends it after AddMesh.");
     }
 
     private ValueTask<StateStore> OpenStoreAsync(MessageRoute route, CancellationToken cancellationToken)
@@ -150,9 +164,8 @@ internal sealed class RouteShutdown(MessageRouteSet routes, SenderStore store, M
     /// <summary>The limit of a mailbox does not apply, because the messages are already accepted. The nodes' sweep finds them.</summary>
     private static async Task CommitAsync(StateStore open, List<OutgoingMessage> messages, CancellationToken cancellationToken)
     {
-        if (messages.Count > 0
-            && await open.SendAsync([new(Guid.NewGuid(), InboxRetention, messages)], cancellationToken).ConfigureAwait(false)
-                is { Outcome: not CommitOutcome.Committed } failure)
+        if (await open.SendAsync([new(Guid.NewGuid(), InboxRetention, messages)], cancellationToken).ConfigureAwait(false)
+            is { Outcome: not CommitOutcome.Committed } failure)
         {
             throw new InvalidOperationException($"The store has not confirmed them within mesh.drain.timeout: {failure.Detail}.");
         }

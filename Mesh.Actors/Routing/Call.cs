@@ -22,6 +22,7 @@ namespace Mesh.Routing;
 /// <param name="MayHaveRun">Whether the request on whose behalf it is sent may have run before, and this one with it.</param>
 /// <param name="IsRepeated">See <see cref="InFlightRequest.IsRepeated"/>.</param>
 /// <param name="PinnedTo">See <see cref="RequestOptions.PinnedTo"/>.</param>
+/// <param name="Route">See <see cref="RequestOptions.Route"/>.</param>
 internal readonly record struct Call(
     string Service,
     string? Key,
@@ -40,7 +41,8 @@ internal readonly record struct Call(
     bool IsReadOnly = false,
     bool MayHaveRun = false,
     bool IsRepeated = false,
-    uint PinnedTo = NodeTag.None)
+    uint PinnedTo = NodeTag.None,
+    RouteAttempts? Route = null)
 {
     /// <summary>Whether the key's row could answer the call. Only the owner knows request IDs, and a key with a dollar sign can be a query.</summary>
     public bool MayReadRow => IsReadOnly && Idempotent && IsStrict && !IsPart && RequestId is null && Key is not ['$', ..];

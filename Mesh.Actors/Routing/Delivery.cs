@@ -126,7 +126,7 @@ internal sealed class Delivery(
     /// </summary>
     private int LossesOf(PendingRequest request)
     {
-        var own = request.Retry?.Losses ?? 0;
+        var own = (request.Retry?.Losses ?? 0) + (request.Route?.Losses ?? 0);
         return request.RequestId is { } id && Losses.IsPoisonous(request.Service, id) ? Math.Max(own, RetryPolicy.MaxLosses) : own;
     }
 

@@ -14,6 +14,9 @@ internal sealed class KeyBacklog<T>(int maxRunning)
 
     public int Running { get; private set; }
 
+    /// <summary>The number of running calls that do not count toward the maximum. Each still keeps its key's turn.</summary>
+    public int SetAside { get; set; }
+
     /// <summary>The keys that have a call.</summary>
     public IEnumerable<string> Keys => _waiting.Keys;
 
@@ -40,7 +43,7 @@ internal sealed class KeyBacklog<T>(int maxRunning)
     /// <summary>Returns a call that may start; null if there is none. Each <see cref="TryAdd"/> or <see cref="End"/> allows at most one.</summary>
     public (string Key, T Call)? StartNext()
     {
-        if (Running >= maxRunning || !_ready.TryDequeue(out var key))
+        if (Running - SetAside >= maxRunning || !_ready.TryDequeue(out var key))
         {
             return null;
         }

@@ -12,7 +12,10 @@ namespace Mesh.Routing;
 internal sealed class KeyQueues(ServiceDefinition service, WorkTracker? tracker)
 {
     /// <summary>Enough to fill the commits of a store, and well below the default limits of an owner and of its store.</summary>
-    private const int MaxRunning = 1_000;
+    public const int MaxRunning = 1_000;
+
+    /// <summary>A call that has begun needs far more memory than a call that waits.</summary>
+    private const int MaxSetAside = 10_000;
 
     /// <summary>Local calls can end without an await. After this many, a worker lets other work use its thread.</summary>
     private const int CallsPerThread = 64;
@@ -42,7 +45,8 @@ internal sealed class KeyQueues(ServiceDefinition service, WorkTracker? tracker)
             + $"mesh.services.{service.Name}.mailbox-limit and mesh.services.{service.Name}.queue-limit.");
 
     /// <summary>Queues a call, or rejects it if the limit is reached or the queues are closed. The call never runs on the current thread.</summary>
-    public void Add(string key, IOrderedCall call, BacklogLimit limit)
+    /// <returns>Whether the call is queued.</returns>
+    public bool Add(string key, IOrderedCall call, BacklogLimit limit)
     {
         RequestResult? rejection;
         (string, IOrderedCall)? started;
@@ -57,15 +61,39 @@ internal sealed class KeyQueues(ServiceDefinition service, WorkTracker? tracker)
             started = StartNext();
         }
 
-        if (started is { } first)
-        {
-            using var tracked = tracker?.Enter();
-            WorkPool.Queue(new Worker(this, first), preferLocal: false);
-        }
-
+        StartWorker(started);
         if (rejection is not null)
         {
             call.Reject(rejection.Value);
+        }
+
+        return rejection is null;
+    }
+
+    /// <summary>Gives the place of a running call to another key, until <see cref="EndSetAside"/>. Returns false if too many calls have done so.</summary>
+    public bool TrySetAside()
+    {
+        (string, IOrderedCall)? started;
+        lock (_gate)
+        {
+            if (_backlog.SetAside >= MaxSetAside)
+            {
+                return false;
+            }
+
+            _backlog.SetAside++;
+            started = StartNext();
+        }
+
+        StartWorker(started);
+        return true;
+    }
+
+    public void EndSetAside()
+    {
+        lock (_gate)
+        {
+            _backlog.SetAside--;
         }
     }
 
@@ -118,6 +146,15 @@ internal sealed class KeyQueues(ServiceDefinition service, WorkTracker? tracker)
 
         waiting.RemoveAll(call => call is Mark mark && mark.TrySetResult());
         return waiting;
+    }
+
+    private void StartWorker((string, IOrderedCall)? started)
+    {
+        if (started is { } first)
+        {
+            using var tracked = tracker?.Enter();
+            WorkPool.Queue(new Worker(this, first), preferLocal: false);
+        }
     }
 
     private (string Key, IOrderedCall Call)? StartNext() => _isPaused ? null : _backlog.StartNext();

@@ -42,6 +42,9 @@ internal sealed class PendingRequest(RequestTable table, int index)
     /// <inheritdoc cref="RequestOptions.PinnedTo"/>
     public uint PinnedTo { get; private set; }
 
+    /// <inheritdoc cref="RequestOptions.Route"/>
+    public RouteAttempts? Route { get; private set; }
+
     /// <summary>Whether the request is a read that the key's row could answer, and has not tried that yet.</summary>
     public bool MayReadRow { get; private set; }
 
@@ -94,6 +97,7 @@ internal sealed class PendingRequest(RequestTable table, int index)
         Idempotent = call.Idempotent;
         IsStrict = call.IsStrict;
         PinnedTo = call.PinnedTo;
+        Route = call.Route;
         MayReadRow = call.MayReadRow;
         ReadsRow = false;
         RequestId = call.RequestId;
@@ -159,6 +163,7 @@ internal sealed class PendingRequest(RequestTable table, int index)
     public void Complete(in RequestResult result, ReplyBatch? batch = null, bool resumesInline = false)
     {
         Retry?.Budget?.Release();
+        Route?.OnRequestEnded(Retry?.Losses ?? 0, wasDelayed: Attempts > 1 || Retry is { HasWaited: true } || Peer is { IsSuspect: true });
         _trackedWait?.Dispose();
         _trackedWait = null;
         _result = result;
@@ -195,6 +200,7 @@ internal sealed class PendingRequest(RequestTable table, int index)
         Trace = null;
         Metadata = null;
         Retry = null;
+        Route = null;
         Peer = null;
         Load = null;
         Attempts = 0;

@@ -154,9 +154,10 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
             return Refused(routes, RequestResults.Resetting);
         }
 
-        if (options.RequestId is { } id && _delivery.Losses.IsPoisonous(service, id))
+        var earlierId = options.Attempts?.Id;
+        if ((options.RequestId ?? earlierId) is { } id && _delivery.Losses.IsPoisonous(service, id))
         {
-            return Refused(routes, RequestResults.Poisonous(id));
+            return Refused(routes, NotSent(RequestResults.Poisonous(id), mayHaveRun: earlierId is not null));
         }
 
         var isIdempotent = options.Idempotent ?? (routes!.IsDurable || routes.Definition.Idempotent);
@@ -167,7 +168,6 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
 
         // Only durable services recognize a repeated call on every node, and forget the calls that failed.
         var caller = options.RequestId is null && !options.IsReadOnly && routes!.IsDurable ? options.Caller : null;
-        var earlierId = options.Attempts?.Id;
         var requestId = earlierId ?? caller?.NextId(service, key, payload.Span) ?? options.RequestId;
         if (options is { Attempts: { } attempts, Idempotent: not false } && routes!.KeepsState)
         {
@@ -193,7 +193,8 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
             IsReadOnly: options.IsReadOnly,
             MayHaveRun: (earlierId is not null && !options.Attempts!.WereAllRejected) || caller is { MayHaveRun: true },
             IsRepeated: earlierId is not null,
-            PinnedTo: options.IsForOwner ? routes.FindMailboxOwner(key!) : options.PinnedTo);
+            PinnedTo: options.IsForOwner ? routes.FindMailboxOwner(key!) : options.PinnedTo,
+            Route: options.Route);
         return Hedging.Covers(routes, call) ? new(SendHedgedAsync(call, routes, now, cancellation)) : Send(call, now, routes, cancellation);
     }
 

@@ -13,6 +13,9 @@ namespace Mesh.Routing;
 internal sealed class RequestSweeps(
     RequestTable requests, WaitingRequests waiting, Dispatcher dispatcher, Delivery delivery, TimeProvider clock)
 {
+    /// <summary>How long after the deadline a route waits for the owner, whose answer says whether the method or the store took the time.</summary>
+    private static readonly TimeSpan TimeForLateAnswer = TimeSpan.FromSeconds(3);
+
     private int _scanning; // 1 while a thread scans for overdue requests
     private volatile bool _isWaitingInVain;
 
@@ -145,7 +148,7 @@ internal sealed class RequestSweeps(
     private void Check(PendingRequest request, long generation, TimeSpan now)
     {
         delivery.Budgets.Count(request.Service);
-        if (request.Deadline <= now)
+        if (request.Deadline + (request.Route is null || IsWaiting(request) ? TimeSpan.Zero : TimeForLateAnswer) <= now)
         {
             if (request.TryClaim(generation))
             {

@@ -33,6 +33,7 @@ internal sealed class WaitingRequests : IPeer
     {
         var retryState = request.EnsureRetryState();
         retryState.Node = request.Peer is null or WaitingRequests ? retryState.Node : request.Peer.Name;
+        retryState.HasWaited = true;
         retryState.NotBefore = notBefore;
         retryState.WakesOnRouteChange = wakesOnRouteChange;
         request.Peer = this;

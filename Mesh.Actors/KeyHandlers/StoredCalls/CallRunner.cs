@@ -76,6 +76,7 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
             call.Exception = ExceptionDispatchInfo.Capture(exception);
         }
 
+        call.HasEndedLate = call.Deadline.HasPassed;
         if (!context.TryEndMethod())
         {
             call.Exception = ExceptionDispatchInfo.Capture(new MethodAbandonedException());
@@ -138,7 +139,8 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
         var stale = result.Outcome == CommitOutcome.Refused && context.Current.MayRunOnStaleState
             ? await VerifyStateAsync(call, loaded).ConfigureAwait(false)
             : null;
-        return stale ?? StoreReplies.FromCommit(result, call.Reply);
+        var answer = stale ?? StoreReplies.FromCommit(result, call.Reply);
+        return call.HasEndedLate && answer.Reason == Reason.StoreUnavailable ? StoreReplies.MethodEndedLate : answer;
     }
 
     /// <summary>

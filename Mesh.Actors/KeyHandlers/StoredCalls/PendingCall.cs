@@ -33,6 +33,9 @@ internal sealed class PendingCall<TState>(Request request, StoreDeadline deadlin
     /// </summary>
     public CommitDecision Decision { get; set; }
 
+    /// <summary>Whether the method has ended after the deadline, so that its commit has no time.</summary>
+    public bool HasEndedLate { get; set; }
+
     /// <summary>The reply that the commit stores; null for none.</summary>
     public StoredReply? StoredReply { get; set; }
 

@@ -23,6 +23,8 @@ internal sealed class StoreDeadline(TimeProvider clock, TimeSpan timeLeft, Cance
     /// <summary>The deadline, as monotonic time.</summary>
     public TimeSpan At => _deadline;
 
+    public bool HasPassed => _deadline <= clock.Monotonic();
+
     /// <summary>The time to the deadline.</summary>
     public TimeSpan TimeLeft => AtLeast(MinTimeout, _deadline - clock.Monotonic());
 

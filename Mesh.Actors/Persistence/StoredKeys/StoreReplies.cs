@@ -17,6 +17,10 @@ internal static class StoreReplies
         Reply.Unknown(Reason.StoreUnavailable, "another node claimed the key while the request ran. The method ran, but the changes of "
             + "this attempt were not stored.");
 
+    /// <summary>The method has used up the time of its commit, so the store is not to blame.</summary>
+    public static Reply MethodEndedLate { get; } =
+        Reply.Unknown(Reason.DeadlineExceeded, "the deadline passed while the method was running. Its changes may have been stored.");
+
     public static Reply RequestIdReused { get; } = Reply.Rejected(
         Reason.RequestIdReused, "the request ID was already used with a different payload or caller. Use a new ID for each request.");
 

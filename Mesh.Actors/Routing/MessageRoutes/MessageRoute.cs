@@ -21,6 +21,7 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
 
     private readonly List<RoutedCall> _heldForStop = []; // also the lock
     private RequestResult? _closedWith;
+    private volatile Action? _onLateLoss;
     private long _failed;
 
     /// <summary>Only tests change the limit.</summary>
@@ -73,7 +74,11 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
         {
             // Some dispatchers run all messages of an actor's mailbox in the execution context of the sender that has woken the actor.
             var context = IsInActor() ? null : AmbientContext.Current;
-            queues.Add(key!, new RoutedCall(this, rule, key!, letter, Activity.Current?.Context ?? default, context), Limit);
+            var isQueued = queues.Add(key!, new RoutedCall(this, rule, key!, letter, Activity.Current?.Context ?? default, context), Limit);
+            if (!isQueued && letter.Sender is null && message is not AllDeadLetters)
+            {
+                _onLateLoss?.Invoke();
+            }
         }
 
         return true;
@@ -106,15 +111,18 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
         }
     }
 
-    /// <summary>Rejects all later messages. Returns the remaining messages in the order of each key, and the number of calls still in flight.</summary>
-    public (List<RoutedCall> Remaining, int InFlight) Close(RequestResult rejection)
+    /// <summary>Rejects all later messages. Returns the remaining messages in the order of each key, and the number of writes still in flight.</summary>
+    /// <param name="rejection">The answer to later messages.</param>
+    /// <param name="onLateLoss">Called for each later message that has no sender who could get that answer.</param>
+    public (List<RoutedCall> Remaining, int InFlight) Close(RequestResult rejection, Action onLateLoss)
     {
+        _onLateLoss = onLateLoss;
         var waiting = queues.Close(rejection);
         waiting.FindAll(call => call is not RoutedCall).ForEach(request => request.Reject(rejection));
         lock (_heldForStop)
         {
             _closedWith = rejection;
-            return ([.. _heldForStop, .. waiting.OfType<RoutedCall>()], queues.Running - _heldForStop.Count);
+            return ([.. _heldForStop, .. waiting.OfType<RoutedCall>()], Math.Max(0, queues.Running - _heldForStop.Count - calls.Reading));
         }
     }
 

@@ -17,6 +17,10 @@ internal static class RouteRetryRules
         && RetryLaterRules.FindReason(result.Outcome, result.Reason, result.Detail) is null
         && result.Detail != RequestResults.Resetting.Detail;
 
+    /// <summary>Returns whether a call may have crashed two nodes, or has had a whole deadline at its owner without an answer about the store.</summary>
+    public static bool IsCausedByMessage(in RequestResult result, RouteAttempts attempts) =>
+        attempts.Losses >= RetryPolicy.MaxLosses || (result.Reason == Reason.DeadlineExceeded && !attempts.WasDelayed);
+
     private static bool IsTransient(Reason reason) => reason is Reason.Overloaded or Reason.Draining or Reason.Expired or Reason.UnknownService
         or Reason.NoCandidate or Reason.NoLease or Reason.DeadlineExceeded or Reason.ConnectionLost or Reason.Cancelled or Reason.Moved
         or Reason.StoreUnavailable;

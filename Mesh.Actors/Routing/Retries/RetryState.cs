@@ -29,6 +29,9 @@ internal sealed class RetryState
     /// <summary>How often an answer made the request wait.</summary>
     public int Waits { get; set; }
 
+    /// <summary>Whether the request has waited on this node.</summary>
+    public bool HasWaited { get; set; }
+
     /// <summary>How often the method may have run without a commit, for example because another node has claimed its key.</summary>
     public int DiscardedRuns { get; set; }
 

@@ -37,6 +37,38 @@ public sealed class RouteRetryTests
         Assert.False(RouteRetryRules.MayRepeat(RequestResults.Resetting, true));
     }
 
+    [Theory]
+    [InlineData(Reason.DeadlineExceeded, 0, false, true)]
+    [InlineData(Reason.DeadlineExceeded, 0, true, false)]
+    [InlineData(Reason.StoreUnavailable, 0, false, false)]
+    [InlineData(Reason.ConnectionLost, 1, true, false)]
+    [InlineData(Reason.ConnectionLost, 2, true, true)]
+    public void IsCausedByMessage_Attempts_IsTrueForAWholeDeadlineOrTwoLosses(Reason reason, int losses, bool wasDelayed, bool expected)
+    {
+        var attempts = new RouteAttempts();
+        attempts.OnRequestEnded(losses, wasDelayed);
+
+        Assert.Equal(expected, RouteRetryRules.IsCausedByMessage(Lost with { Reason = reason }, attempts));
+    }
+
+    [Fact]
+    public async Task Send_AllPlacesWaitForARetry_AnotherKeyRuns()
+    {
+        await using var cluster = await StartAsync();
+        var (sender, queues) = CreateSender(cluster, (_, _) => new(Outage with { RetryAfter = TimeSpan.FromHours(1) }));
+        var quiet = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        for (var key = 0; key < 2 * KeyQueues.MaxRunning; key++)
+        {
+            queues.Add($"k{key}", new ScriptedCall(() => sender.SendAsync(Append, default).AsTask()), BacklogLimit.None);
+        }
+
+        queues.Add("quiet", new ScriptedCall(() => Task.FromResult(quiet.TrySetResult())), BacklogLimit.None);
+
+        await quiet.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        Assert.InRange(queues.Running, 2 * KeyQueues.MaxRunning, (2 * KeyQueues.MaxRunning) + 1);
+        sender.Pause();
+    }
+
     [Fact]
     public async Task Send_RepliesAreLost_TakesEffectOnce()
     {
@@ -106,6 +138,13 @@ public sealed class RouteRetryTests
     }
 
     private delegate ValueTask<RequestResult> Script(int attempt, Func<ValueTask<RequestResult>> send);
+
+    private sealed class ScriptedCall(Func<Task> run) : IOrderedCall
+    {
+        public ValueTask RunAsync() => new(run());
+
+        public void Reject(in RequestResult rejection) => Assert.Fail(rejection.Detail ?? "rejected");
+    }
 
     private sealed class ScriptedMesh(ProxyMesh inner, Script script) : DelegatingMesh(inner)
     {

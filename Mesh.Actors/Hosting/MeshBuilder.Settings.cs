@@ -21,6 +21,9 @@ public sealed partial class MeshBuilder
     /// <summary>The random number in the default name of a replica.</summary>
     internal int NameSuffix { get; set; } = NodeEnvironment.CreateNameSuffix();
 
+    /// <summary>Whether the node has the default store of the Development environment, whatever the host's environment is.</summary>
+    internal bool IsDevelopment { get; set; }
+
     /// <summary>Whether the application has no seeds, and a test host has added them.</summary>
     internal bool HasSeedsOfTest { get; set; }
 

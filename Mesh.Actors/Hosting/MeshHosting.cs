@@ -96,7 +96,11 @@ public static class MeshHosting
         AkkaHostCheck.ThrowIfAkkaWasAdded(services, allowedCalls: 0);
         builder.UseRegistrations(new ServiceRegistrations(services));
         var hocon = deployment.Hocon;
-        var machine = NodeEnvironment.OfThisMachine with { NameSuffix = builder.NameSuffix, IsDevelopment = IsDevelopment(services) };
+        var machine = NodeEnvironment.OfThisMachine with
+        {
+            NameSuffix = builder.NameSuffix,
+            IsDevelopment = builder.IsDevelopment || IsDevelopment(services),
+        };
         var (read, faults) = MeshOptionsReader.Read(hocon, Environment.GetEnvironmentVariable, machine);
         if (!faults.IsEmpty || builder.Faults.Count > 0)
         {

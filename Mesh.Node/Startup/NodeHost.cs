@@ -53,6 +53,7 @@ internal sealed class NodeHost : IAsyncDisposable
             mesh =>
             {
                 mesh.NameSuffix = NodeEnvironment.NameSuffixOfThisProcess; // the plan has the same name
+                mesh.IsDevelopment = plan.IsDevelopment;
                 ServiceFolder.Configure(mesh, builder.Services);
                 extras.AddServices(mesh);
             },

@@ -18,6 +18,9 @@ internal sealed record NodePlan(Config Config, MeshOptions Options, GatewayOptio
 {
     internal string Name => Options.Node.Name;
 
+    /// <summary>Whether the node has the default store of the Development environment.</summary>
+    internal bool IsDevelopment { get; init; }
+
     /// <summary>
     /// Variables and sections that nothing reads, a sentence each; see <see cref="UnknownVariables"/> and <see cref="UnreadSections"/>.
     /// They concern the whole process, and its first node logs them.

@@ -33,14 +33,16 @@ internal static class NodePlans
             return ([], faults);
         }
 
-        var (first, firstFaults) = ReadOne(config);
+        // Several nodes in one process are an experiment, which must also run in a development container.
+        var isDevelopment = nodes > 1 || string.Equals(environment("DOTNET_ENVIRONMENT"), Environments.Development, StringComparison.OrdinalIgnoreCase);
+        var (first, firstFaults) = ReadOne(config, isDevelopment);
         if (first is null || nodes == 1)
         {
             return first is null ? ([], firstFaults) : ([first], []);
         }
 
         var read = Enumerable.Range(1, nodes)
-            .Select(number => ReadOne(OfNode(first, number, nodes).WithFallback(config)))
+            .Select(number => ReadOne(OfNode(first, number, nodes).WithFallback(config), isDevelopment))
             .ToImmutableArray();
         faults = [.. read.SelectMany(one => one.Faults).Distinct()];
         var hasLogLevel = SetsLogLevel(sources, environment);
@@ -69,9 +71,10 @@ internal static class NodePlans
         return keys.Any(key => config.GetString(key) != Unset);
     }
 
-    private static (NodePlan? Plan, ImmutableArray<string> Faults) ReadOne(Config config)
+    private static (NodePlan? Plan, ImmutableArray<string> Faults) ReadOne(Config config, bool isDevelopment)
     {
-        var (options, faults) = MeshOptionsReader.Read(config);
+        var machine = NodeEnvironment.OfThisMachine with { IsDevelopment = isDevelopment };
+        var (options, faults) = MeshOptionsReader.Read(config, Environment.GetEnvironmentVariable, machine);
         var settings = new SettingsReader(config, Config.Empty);
         foreach (var section in UnreadSections.Find(settings).Where(section => section.Meant is not null))
         {
@@ -96,7 +99,9 @@ internal static class NodePlans
 
         faults = [.. faults, .. settings.Faults, .. options is null ? []
             : NodeCertificates.Read(options.Tls, options.Node, TimeProvider.System).Faults];
-        return options is null || !faults.IsEmpty ? (null, faults) : (new NodePlan(config, options, gateway, telemetry), []);
+        return options is null || !faults.IsEmpty
+            ? (null, faults)
+            : (new NodePlan(config, options, gateway, telemetry) { IsDevelopment = isDevelopment }, []);
     }
 
     /// <summary>

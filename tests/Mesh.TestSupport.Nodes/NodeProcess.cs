@@ -84,8 +84,14 @@ internal sealed partial class NodeProcess : IAsyncDisposable
     public static NodeProcess StartWithVault(string name, NodePorts ports, IEnumerable<NodePorts> seeds, params string[] args) =>
         Start(["dotnet"], "Mesh.TestSupport.Nodes.dll", name, ports, seeds, certificates: null, args);
 
+    /// <summary>Starts a node with the variable that .NET's container images set.</summary>
+    public static NodeProcess StartInContainer(string environment, NodePorts ports, params string[] args) => Start(
+        ["dotnet"], "Mesh.Node.dll", "node1", ports, [ports], certificates: null, args,
+        ("DOTNET_RUNNING_IN_CONTAINER", "true"), ("DOTNET_ENVIRONMENT", environment));
+
     private static NodeProcess Start(
-        string[] command, string program, string name, NodePorts ports, IEnumerable<NodePorts> seeds, string? certificates, string[] args)
+        string[] command, string program, string name, NodePorts ports, IEnumerable<NodePorts> seeds, string? certificates, string[] args,
+        params (string Name, string Value)[] variables)
     {
         var start = new ProcessStartInfo(command[0], [.. command[1..], Path.Combine(AppContext.BaseDirectory, program), .. args])
         {
@@ -100,8 +106,14 @@ internal sealed partial class NodeProcess : IAsyncDisposable
         start.Environment["MESH_SEEDS"] = string.Join(',', seeds.Select(seed => $"127.0.0.1:{seed.Control}"));
         start.Environment["MESH_TLS_DIRECTORY"] = certificates ?? "";
         start.Environment["XDG_STATE_HOME"] = StateHome; // what one run of the tests stores is not for the next
-        start.Environment["DOTNET_RUNNING_IN_CONTAINER"] = ""; // or it would store nothing, wherever the tests run in one
+        start.Environment["DOTNET_RUNNING_IN_CONTAINER"] = ""; // or it would have no store, wherever the tests run in one
+        start.Environment["KUBERNETES_SERVICE_HOST"] = "";
         start.Environment["DOTNET_TC_CallCountingDelayMs"] = "FFFFF"; // optimizing hot code would take a third of its short life
+        foreach (var (variable, value) in variables)
+        {
+            start.Environment[variable] = value;
+        }
+
         var node = new NodeProcess(name, ports, start);
         node._process.Start();
         node._process.BeginOutputReadLine();

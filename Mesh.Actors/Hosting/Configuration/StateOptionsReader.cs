@@ -68,7 +68,8 @@ internal static class StateOptionsReader
             return StateOptions.Without(NeedDatabase);
         }
 
-        if (NodeEnvironment.IsContainer(environment) && !machine.IsDevelopment)
+        var isContainer = NodeEnvironment.IsContainer(environment) || !string.IsNullOrEmpty(environment("KUBERNETES_SERVICE_HOST"));
+        if (isContainer && !machine.IsDevelopment)
         {
             return StateOptions.Without("files in a container are lost when the container is removed");
         }

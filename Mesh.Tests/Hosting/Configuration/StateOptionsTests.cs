@@ -88,6 +88,17 @@ public sealed class StateOptionsTests
         Assert.Equal(new SqliteStoreProvider(state.GetLocation(), syncs).SharingKey, state.Provider!.SharingKey);
     }
 
+    [Theory]
+    [InlineData("10.96.0.1", false, false)]
+    [InlineData("10.96.0.1", true, true)]
+    [InlineData("", false, true)]
+    public void Default_InAKubernetesPod_ExistsOnlyInDevelopment(string serviceHost, bool isDevelopment, bool hasStore)
+    {
+        var state = StateOf("", Machine with { IsDevelopment = isDevelopment }, ("KUBERNETES_SERVICE_HOST", serviceHost));
+
+        Assert.Equal((hasStore, hasStore), (state.Provider is not null, state.WhyMissing is null));
+    }
+
     [Fact]
     public void Default_WithoutAHome_IsMissing() =>
         Assert.StartsWith("there is no default directory for the state file", StateOf("", Machine, ("HOME", null)).WhyMissing, StringComparison.Ordinal);

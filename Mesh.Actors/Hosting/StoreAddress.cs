@@ -39,6 +39,9 @@ internal sealed record StoreAddress(string Database, string? Role, string? Searc
     /// <summary>Whether the search path continues with a schema of another address. Mesh uses the tables of any schema on the path.</summary>
     public bool FallsBackTo(StoreAddress other) => Database == other.Database && GetSchemas().Skip(1).Contains(other.GetSchemas()[0]);
 
+    /// <summary>Whether the schema of another address is anywhere on the search path.</summary>
+    public bool Reaches(StoreAddress other) => Database == other.Database && GetSchemas().Contains(other.GetSchemas()[0]);
+
     public override string ToString() =>
         Database + (Role is null ? "" : $", role {Role}") + (SearchPath is null ? "" : $", schema {SearchPath}");
 

@@ -59,7 +59,7 @@ internal sealed class TestDatabase(TestOverrides test)
     /// <exception cref="StoreRefusedException">The database is the developer's.</exception>
     public void ThrowIfOfDeveloper(PostgresTarget target, IConfiguration final)
     {
-        if (Describe(target) is { } database && FindDevelopmentFile(final, target) is { } file)
+        if (Describe(target) is { } database && FindDevelopmentFile(final, target) is { } file && !HasSchemaOfTest(target))
         {
             throw new StoreRefusedException(
                 $"A test cannot use the development database {database}, which the application's {file} names, because the test would run "
@@ -180,6 +180,12 @@ internal sealed class TestDatabase(TestOverrides test)
             ? ($"{unnamed}", $"a DbContext or data source uses {unnamed}, which the test has not chosen")
             : null;
     }
+
+    /// <summary>Whether a setting of the test is part of the search path, and that path reaches no schema of the application's settings.</summary>
+    private bool HasSchemaOfTest(PostgresTarget target) =>
+        StoreAddress.Parse(target) is { SearchPath: { } path } store
+        && test.Values.Any(value => path.Contains(value, StringComparison.Ordinal))
+        && !ParseAll(test.ApplicationValues.Select(setting => setting.Value)).Any(store.Reaches);
 
     /// <summary>Returns the development file that names Mesh's database; null if none does, or if another source does too.</summary>
     private string? FindDevelopmentFile(IConfiguration final, PostgresTarget configured)

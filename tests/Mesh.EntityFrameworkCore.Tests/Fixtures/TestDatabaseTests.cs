@@ -50,6 +50,23 @@ public sealed class TestDatabaseTests : IDisposable
         Assert.Equal(isRefused, refusal is not null);
     }
 
+    [Theory]
+    [InlineData("t3", "t3", false)]
+    [InlineData("t3", "test_t3", false)]
+    [InlineData("t3", "mesh", true)] // the application's code always adds this schema
+    [InlineData("t3", "t3,public", true)]
+    [InlineData("public", "public", true)]
+    public void ThrowIfOfDeveloper_CodeAddsASearchPath_AcceptsOnlyASchemaOfTheTest(string setting, string searchPath, bool isRefused)
+    {
+        AddFile("shop", Development);
+        _settings.AddCommandLine([$"--Schema={setting}"]);
+        var database = new TestDatabase(new(_settings, _services));
+
+        var refusal = Record.Exception(() => database.ThrowIfOfDeveloper(new($"{Development};Search Path={searchPath}", new()), _settings));
+
+        Assert.Equal(isRefused, refusal is not null);
+    }
+
     [Fact]
     public void Choose_LiteralOrVariableBeatsUseSetting_RefusesTheReset()
     {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Mesh.Hosting;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
@@ -5,11 +6,11 @@ using Microsoft.Extensions.Hosting;
 
 namespace Mesh.FunctionalTests.Hosting;
 
-/// <summary>An application whose node exits before it has joined a cluster, and that never stops its host.</summary>
+/// <summary>An application whose node exits before it has joined a cluster, and whose host keeps running.</summary>
 public sealed class ExitedNodeTests
 {
     [Fact]
-    public async Task SendAsync_NodeExitsWhileStarting_FailsWithTheReasonAndSetsTheExitCode()
+    public async Task SendAsync_NodeExitsWhileStarting_FailsWithTheReasonAndReportsTheExit()
     {
         var exitCode = new RecordedExitCode();
         var builder = Host.CreateEmptyApplicationBuilder(new());
@@ -27,10 +28,17 @@ public sealed class ExitedNodeTests
         Assert.All(results, result => Assert.Equal((Outcome.Unreachable, Reason.NoCandidate), (result.Outcome, result.Reason)));
         Assert.All(results, result => Mentions.All(result.Detail!, "exited with code 78", "mesh.node.name is taken", "Correct the configuration"));
         await Eventually.Async(() => exitCode.Value == ExitCode.BadConfiguration, () => $"The exit code is {exitCode.Value}.", Patience);
+        await Eventually.Async(() => !exitCode.Errors.IsEmpty, () => "Standard error is empty.", Patience);
+        await host.StopAsync().WaitAsync(Patience);
+        Assert.Equal(["mesh.node.name is taken."], exitCode.Errors);
     }
 
     private sealed class RecordedExitCode : ProcessExitCode
     {
         public override int Value { get; set; }
+
+        public ConcurrentQueue<string> Errors { get; } = new();
+
+        public override void PrintError(string text) => Errors.Enqueue(text);
     }
 }

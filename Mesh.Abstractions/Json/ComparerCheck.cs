@@ -57,9 +57,7 @@ internal sealed class ComparerCheck
             var others = restored!.FindAll(other => other.Place == use.Place);
             if (others.Count > 0 && !others.Exists(other => CollectionComparers.AreSame(use.Comparer, other.Comparer)))
             {
-                return $"{use.Place.Name} has {Describe(use.Comparer)}, but would have {Describe(others[0].Comparer)} when it is loaded "
-                    + "again, because JSON does not store comparers. Use the default comparer and normalize the keys, or apply the comparer in "
-                    + "the property's set or init accessor, or in the constructor of a subclass.";
+                return DescribeLoss(use, others[0].Comparer);
             }
 
             use.Place.Proven = use;
@@ -70,8 +68,15 @@ internal sealed class ComparerCheck
 
     private static bool HasComparers(JsonTypeInfo type) => StoredTypes.GetAll(type).Any(CollectionComparers.AreUsedBy);
 
+    private static string DescribeLoss(Use use, object? loaded) => use.Comparer == CollectionComparers.DefaultOrder && loaded is null
+        ? $"{use.Place.Name} is sorted, but would not be sorted when it is loaded again, because JSON does not store comparers. Declare it "
+            + $"as the sorted class, not as {TypeNames.Of(use.Place.Type)}."
+        : $"{use.Place.Name} has {Describe(use.Comparer)}, but would have {Describe(loaded)} when it is loaded again, because JSON does not "
+            + "store comparers. Use the default comparer and normalize the keys, or apply the comparer in the property's set or init accessor, "
+            + "or in the constructor of a subclass.";
+
     private static string Describe(object? comparer) =>
-        comparer is null ? "the default comparer" : $"the comparer {TypeNames.Of(comparer.GetType())}";
+        comparer is null || comparer == CollectionComparers.DefaultOrder ? "the default comparer" : $"the comparer {TypeNames.Of(comparer.GetType())}";
 
     private static Member[] FindMembers(JsonTypeInfo type) =>
     [

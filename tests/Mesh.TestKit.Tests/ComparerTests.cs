@@ -92,10 +92,37 @@ public sealed class ComparerTests(ITestOutputHelper output) : ClusterTest(output
         AssertRefused<IReadOnlyDictionary<string, int>>(counts.AsReadOnly());
         AssertRefused<ISet<string>>(new HashSet<string>(AnyCase));
         AssertRefused<ICollection<string>>(new HashSet<string>(AnyCase));
+        AssertRefused<IReadOnlyCollection<string>>(new HashSet<string>(AnyCase));
+        AssertRefused<IEnumerable<string>>(ImmutableHashSet.Create<string>(AnyCase));
         AssertRefused(new List<Dictionary<string, int>> { new(), counts });
         AssertRefused(ImmutableDictionary<int, ImmutableArray<Dictionary<string, int>>>.Empty.Add(1, [counts]));
         AssertRefused<Shape>(new Group([new Group([]), new Tagged(counts)]));
         AssertRefused(new Populated { Codes = [] });
+    }
+
+    [Fact]
+    public void Set_SortedCollectionWouldLoadUnsorted_IsRefused()
+    {
+        AssertRefused<IDictionary<int, string>>(new SortedDictionary<int, string>());
+        AssertRefused<IDictionary<string, int>>(new SortedList<string, int>(StringComparer.Ordinal));
+        AssertRefused<IImmutableDictionary<int, string>>(ImmutableSortedDictionary<int, string>.Empty);
+        AssertRefused<ISet<int>>(new SortedSet<int>());
+        AssertRefused<ICollection<int>>(new SortedSet<int>());
+        AssertRefused<IImmutableSet<int>>(ImmutableSortedSet<int>.Empty);
+        Mentions.All(Assert.Throws<ArgumentException>(() => new FakeState<Auction>()).Message, "Auction.Bids is sorted", "the sorted class");
+    }
+
+    [Fact]
+    public void Set_InterfaceKeepsTheOrder_IsAccepted()
+    {
+        var bids = new SortedDictionary<int, string> { [50] = "anna", [10] = "bob" };
+
+        Assert.Equal([10, 50], RoundTrip<IReadOnlyDictionary<int, string>>(bids).Keys);
+        Assert.Equal([10, 50], RoundTrip<IReadOnlyDictionary<int, string>>(bids.AsReadOnly()).Keys);
+        Assert.Equal([10, 50], RoundTrip<IReadOnlyCollection<int>>(new SortedSet<int> { 50, 10 }));
+        Assert.Equal([50, 10], RoundTrip<IReadOnlyCollection<int>>([50, 10]));
+        Assert.Equal([10, 50], RoundTrip(bids.Keys.Where(bid => bid > 0)));
+        Assert.IsType<SortedDictionary<int, string>>(RoundTrip(new PopulatedAuction { Bids = { [50] = "anna" } }).Bids);
     }
 
     [Fact]
@@ -197,6 +224,17 @@ public sealed class ComparerTests(ITestOutputHelper output) : ClusterTest(output
     {
         [JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)]
         public HashSet<string> Codes { get; set; } = new(AnyCase);
+    }
+
+    private sealed class Auction
+    {
+        public IDictionary<int, string> Bids { get; set; } = new SortedDictionary<int, string>();
+    }
+
+    private sealed class PopulatedAuction
+    {
+        [JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)]
+        public IDictionary<int, string> Bids { get; } = new SortedDictionary<int, string>();
     }
 
     private sealed class AnyCaseSet() : HashSet<string>(AnyCase);

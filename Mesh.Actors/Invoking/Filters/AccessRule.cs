@@ -9,8 +9,10 @@ namespace Mesh.Invoking;
 internal static class AccessRule
 {
     public const string Remedy =
-        "Add a filter that checks the key (AddFilter), or [Authorize] together with WithUser() on the endpoint. If every user of the "
-        + "endpoint may use every key, add [AllowAnonymous]. To hide a method from HTTP callers, add [MeshInternal].";
+        "Add a filter that compares the key with the user (AddFilter), or [Authorize] with a role or a policy, together with WithUser() on "
+        + "the endpoint. Any incoming filter lifts this check for all services, even a filter that checks no key. A bare [Authorize] admits "
+        + "every user to every key. If every user of the endpoint may use every key, add [AllowAnonymous] to each listed method or event "
+        + "type. To hide a method from HTTP callers, add [MeshInternal].";
 
     /// <summary>Whether the attributes of a method, a query or an event type say who may use it.</summary>
     public static bool IsDeclared(IEnumerable<object> attributes) =>

@@ -2,6 +2,7 @@ using System.Reflection;
 using Mesh.Capabilities;
 using Mesh.Invoking;
 using Mesh.TypedServices;
+using Microsoft.AspNetCore.Authorization;
 
 namespace Mesh.Hosting;
 
@@ -10,7 +11,10 @@ internal static class IgnoredCode
 {
     /// <summary>Returns the cause and the remedy for each finding in a typed service.</summary>
     public static IEnumerable<string> Find(ServiceClass service) => service.Fake is null
-        ? [.. FindIgnoredAttributes(service), .. MethodOptions.FindIgnored(service), .. IgnoredHooks.Find(service.Type), .. FindIgnoredHandler(service)]
+        ? [
+            .. FindIgnoredAttributes(service), .. FindIgnoredAuthorization(service), .. MethodOptions.FindIgnored(service),
+            .. IgnoredHooks.Find(service.Type), .. FindIgnoredHandler(service),
+        ]
         : [];
 
     /// <summary>Returns the cause and the remedy for each finding in a byte-level service.</summary>
@@ -36,6 +40,31 @@ internal static class IgnoredCode
         {
             yield return $"{TypeNames.Of(service.Type)} has TryHandleAsync, but not the interface. Add IFailedMessageHandler to the class.";
         }
+    }
+
+    private static IEnumerable<string> FindIgnoredAuthorization(ServiceClass service)
+    {
+        var methods = service.Contract.Methods;
+        var overridden = methods.Where(method => IsRestrictionOverridden(service, method)).Select(method => method.Name).ToArray();
+        if (overridden.Length > 0)
+        {
+            yield return $"[AllowAnonymous] on {TypeNames.Of(service.Type)}, its base class or its contract overrides [Authorize] for "
+                + $"{string.Join(", ", overridden)}. Put [AllowAnonymous] only on the methods that every user may call.";
+        }
+
+        var attributes = methods.SelectMany(method => service.GetAttributes(method));
+        foreach (var finding in AttributePolicy.FindMvcFilters(attributes, $"{TypeNames.Of(service.Type)} or its methods").Distinct())
+        {
+            yield return finding;
+        }
+    }
+
+    /// <summary>Whether the most specific access rule of a method restricts it, and a more general <c>[AllowAnonymous]</c> opens it.</summary>
+    private static bool IsRestrictionOverridden(ServiceClass service, ContractMethod method)
+    {
+        MemberInfo?[] places = [service.FindImplementation(method), method.Info, service.MethodBodies.GetValueOrDefault(method.Name), service.Type];
+        var nearest = places.Select(place => place?.GetCustomAttributes(inherit: false) ?? []).FirstOrDefault(AccessRule.IsDeclared);
+        return nearest is not null && AttributePolicy.IsRequired(nearest) && service.GetAttributes(method).OfType<IAllowAnonymous>().Any();
     }
 
     private static IEnumerable<string> FindIgnoredAttributes(ServiceClass service)

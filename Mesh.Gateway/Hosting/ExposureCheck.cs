@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
 using Mesh.Gateway.Events;
 using Mesh.Hosting;
 using Mesh.Invoking;
+using Microsoft.AspNetCore.Authorization;
 
 namespace Mesh.Gateway.Hosting;
 
@@ -28,6 +30,29 @@ internal static class ExposureCheck
         {
             throw new MeshConfigurationException(
                 [$"MapMeshServices(\"{prefix}\") would let every user use every key of {string.Join("; ", unguarded)}. {AccessRule.Remedy}"]);
+        }
+    }
+
+    /// <param name="topics">The attributes of the event types, by the names of their topics.</param>
+    /// <exception cref="MeshConfigurationException">An authorization attribute of an event type can have no effect.</exception>
+    public static void ThrowIfAuthorizationIsIgnored(IEnumerable<KeyValuePair<string, ImmutableArray<object>>> topics)
+    {
+        var findings = new List<string>();
+        foreach (var (topic, attributes) in topics)
+        {
+            findings.AddRange(AttributePolicy.FindMvcFilters(attributes, $"the event type of '{topic}'"));
+            if (attributes.OfType<IAllowAnonymous>().Any()
+                && EventTypeCatalog.Attributes.GetValueOrDefault(topic, []).Except(attributes).Any(AttributePolicy.Restricts))
+            {
+                findings.Add(
+                    $"[AllowAnonymous] on the event type of '{topic}' overrides [Authorize] on a derived type. Remove [AllowAnonymous], or "
+                    + "publish the restricted events to another topic.");
+            }
+        }
+
+        if (findings.Count > 0)
+        {
+            throw new MeshConfigurationException([.. findings.Select(finding => $"Cannot expose a topic: {finding}")]);
         }
     }
 

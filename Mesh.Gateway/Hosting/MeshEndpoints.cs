@@ -166,6 +166,7 @@ public static class MeshEndpoints
         var topics = eventTypes.Select(Topic.Identify)
             .Select(topic => KeyValuePair.Create(topic.Name ?? "", topic.Type.GetCustomAttributes(inherit: true).ToImmutableArray()))
             .ToArray();
+        ExposureCheck.ThrowIfAuthorizationIsIgnored(topics);
         builder.Add(endpoint =>
         {
             var earlier = endpoint.Metadata.OfType<ExposedTopics>().LastOrDefault() ?? ExposedTopics.None;

@@ -1,4 +1,7 @@
+using Mesh.TypedServices;
 using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Mvc;
+using Microsoft.AspNetCore.Mvc.Filters;
 
 namespace Mesh.Invoking;
 
@@ -7,6 +10,15 @@ internal static class AttributePolicy
 {
     /// <summary>Whether an attribute restricts access.</summary>
     public static bool Restricts(object attribute) => attribute is IAuthorizeData or IAuthorizationRequirementData;
+
+    /// <summary>Returns the cause and the remedy for each attribute that is an authorization filter of MVC, which Mesh cannot run.</summary>
+    /// <param name="attributes">The attributes.</param>
+    /// <param name="target">The name of what has the attributes.</param>
+    public static IEnumerable<string> FindMvcFilters(IEnumerable<object> attributes, string target) => attributes
+        .OfType<IFilterMetadata>()
+        .Where(IsAuthorizationFilter)
+        .Select(filter => $"{TypeNames.Of(filter.GetType())} on {target} is an authorization filter of MVC, which runs only for controllers. "
+            + "Use [Authorize] with a policy, or check the caller in an IMeshFilter.");
 
     /// <summary>Whether a caller must pass a policy.</summary>
     public static bool IsRequired(IReadOnlyList<object> attributes)
@@ -34,5 +46,17 @@ internal static class AttributePolicy
         return policy is not null && requirements.Length == 0
             ? policy
             : new([.. policy?.Requirements ?? [], .. requirements], policy?.AuthenticationSchemes ?? []);
+    }
+
+    private static bool IsAuthorizationFilter(IFilterMetadata filter)
+    {
+        var type = filter switch
+        {
+            TypeFilterAttribute created => created.ImplementationType,
+            ServiceFilterAttribute resolved => resolved.ServiceType,
+            _ => filter.GetType(),
+        };
+        return type.IsAssignableTo(typeof(IAuthorizationFilter))
+            || type.IsAssignableTo(typeof(IAsyncAuthorizationFilter));
     }
 }

@@ -120,6 +120,27 @@ public sealed class AccessRuleTests : IAsyncLifetime
         await gateway.Services.GetRequiredService<IMesh>().Get<INotes>("a").Write();
     }
 
+    [Fact]
+    public async Task Start_AnonymousWorkflowWithProtectedRun_Fails()
+    {
+        var app = Build(mesh => mesh.AddWorkflow<IReview, AnonymousReview>());
+
+        var refusal = await Assert.ThrowsAsync<MeshConfigurationException>(() => StartAsync(app));
+
+        Mentions.All(refusal.Message, "AnonymousReview", "overrides [Authorize]", "start");
+    }
+
+    [Fact]
+    public void WithTopics_AuthorizationAttributeWithoutEffect_Fails()
+    {
+        var endpoint = Build(_ => { }).MapMeshServices("/api").AllowAnonymous();
+
+        var refusal = Assert.Throws<MeshConfigurationException>(() => endpoint.WithTopics(typeof(Posted), typeof(Filtered), typeof(Announced)));
+
+        Mentions.All(refusal.Message, "'rule-posted' overrides [Authorize]", "'rule-filtered' is an authorization filter of MVC");
+        Assert.DoesNotContain("rule-announced", refusal.Message, StringComparison.Ordinal);
+    }
+
     private static async Task StartAsync(WebApplication app)
     {
         await Task.Run(() => app.StartAsync()).WaitAsync(Patience);
@@ -164,6 +185,24 @@ public sealed class AccessRuleTests : IAsyncLifetime
     [AllowAnonymous]
     public sealed record Announced(int Count);
 
+    [MeshTopic("rule-posted")]
+    [AllowAnonymous]
+    public record Posted;
+
+    [Authorize(Roles = "admin")]
+    public sealed record PostedToAdmins : Posted;
+
+    [MeshTopic("rule-filtered")]
+    [Microsoft.AspNetCore.Mvc.RequireHttps]
+    public sealed record Filtered;
+
+    [AllowAnonymous]
+    public sealed class AnonymousReview : IWorkflowDefinition<int, int>
+    {
+        [Authorize(Roles = "admin")]
+        public Task<int> RunAsync(IWorkflowContext context, int input, CancellationToken cancellationToken) => Task.FromResult(input);
+    }
+
     public class Notes(IState<Tally> state) : INotes
     {
         public ValueTask Write()
@@ -180,7 +219,11 @@ public sealed class AccessRuleTests : IAsyncLifetime
     }
 
     [AllowAnonymous]
-    public sealed class SharedNotes(IState<Tally> state) : Notes(state);
+    public sealed class SharedNotes(IState<Tally> state) : Notes(state), INotes
+    {
+        [AllowAnonymous]
+        ValueTask INotes.Erase() => Erase();
+    }
 
     public sealed record Tally
     {

@@ -11,10 +11,13 @@ public sealed class FakeBroker : IBroker
 
     public ConcurrentQueue<ShopEvent> Events { get; } = new();
 
-    public async Task DeliverAsync(string messageId, Payment payment)
+    public async Task DeliverAsync(string messageId, Payment payment) => Assert.True(await TryDeliverAsync(messageId, payment));
+
+    /// <summary>Returns false if the consumer rejects the message.</summary>
+    public async Task<bool> TryDeliverAsync(string messageId, Payment payment)
     {
         var receive = await _receiver.Task;
-        Assert.True(await receive(messageId, JsonSerializer.SerializeToUtf8Bytes(payment, JsonSerializerOptions.Web), default));
+        return await receive(messageId, JsonSerializer.SerializeToUtf8Bytes(payment, JsonSerializerOptions.Web), default);
     }
 
     public Task PublishEventAsync(string messageId, byte[] body, CancellationToken cancellationToken)

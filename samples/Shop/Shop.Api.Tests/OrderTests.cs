@@ -86,6 +86,16 @@ public sealed class OrderTests(ShopFactory shop, ITestOutputHelper output) : ICl
     }
 
     [PostgresFact]
+    public async Task Payment_IdOfAnotherSend_IsRejected()
+    {
+        await PlaceAsync(count: 2);
+        await shop.Services.GetRequiredService<IMesh>().SendAsync(
+            messages => messages.To<IOrder>("1").Send(order => order.CancelAsync()), new() { MessageId = "payments/payment-1" });
+
+        Assert.False(await shop.Broker.TryDeliverAsync("payment-1", new("1", 5m)));
+    }
+
+    [PostgresFact]
     public async Task Withdraw_Unpaid_ReleasesTheItems()
     {
         await PlaceAsync(count: 4);

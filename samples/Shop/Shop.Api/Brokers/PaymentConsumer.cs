@@ -49,7 +49,8 @@ public sealed partial class PaymentConsumer(IBroker broker, IMesh mesh, TimeProv
                 cancellationToken);
             return true;
         }
-        catch (Exception exception) when (exception is JsonException or ArgumentException or MeshException { Outcome: Outcome.Refused })
+        catch (Exception exception) when (exception is JsonException or ArgumentException
+            or MeshException { Outcome: Outcome.Refused } or MeshException { Reason: Reason.RequestIdReused })
         {
             LogInvalid(messageId, exception.Message);
             return false;

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Mesh.Client;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
@@ -83,16 +84,24 @@ public static class MeshClientServiceCollectionExtensions
 
     private static void ThrowIfKeepsScopedService(Type filter, IServiceCollection services)
     {
-        var needed = filter.GetConstructors().SelectMany(constructor => constructor.GetParameters()).Select(parameter => parameter.ParameterType);
-        if (needed.Prepend(filter).FirstOrDefault(IsScoped) is { } scoped)
+        var needed = filter.GetConstructors().SelectMany(constructor => constructor.GetParameters())
+            .Where(parameter => IsScoped(parameter.ParameterType, parameter.GetCustomAttribute<FromKeyedServicesAttribute>()?.Key));
+        if ((IsScoped(filter, key: null) ? filter : needed.FirstOrDefault()?.ParameterType) is { } scoped)
         {
             throw new InvalidOperationException(
                 $"Cannot create the Mesh client: one instance of the filter {TypeNames.Of(filter)} handles all calls, but "
                 + $"{TypeNames.Of(scoped)} is scoped. In a filter, resolve scoped services from MeshCall.Services.");
         }
 
-        bool IsScoped(Type type) =>
-            services.LastOrDefault(service => service.ServiceType == type && !service.IsKeyedService)?.Lifetime == ServiceLifetime.Scoped;
+        bool IsScoped(Type type, object? key)
+        {
+            var isList = type.IsConstructedGenericType && type.GetGenericTypeDefinition() == typeof(IEnumerable<>);
+            var suppliers = isList && !Find(type, key).Any() ? Find(type.GenericTypeArguments[0], key) : Find(type, key).TakeLast(1);
+            return suppliers.Any(service => service.Lifetime == ServiceLifetime.Scoped);
+        }
+
+        IEnumerable<ServiceDescriptor> Find(Type type, object? key) =>
+            services.Where(service => service.ServiceType == type && Equals(service.ServiceKey, key));
     }
 
     private static HttpMesh Create(IServiceProvider provider, IServiceCollection services, MeshClientBuilder builder, string httpClientName)

@@ -41,26 +41,29 @@ internal static class SharedScopeCheck
         var (registrations, features) = (provider.GetRequiredService<ServiceRegistrations>(), provider.GetRequiredService<KeyFeatures>());
         var known = provider.GetService<IServiceProviderIsService>();
         var isFilter = !type.IsAssignableTo(typeof(KeyedActor)) && !type.IsAssignableTo(typeof(IServiceHandler));
-        var visited = new HashSet<Type>();
-        var pending = new Queue<Type>([type]);
+        var visited = new HashSet<(Type Type, object? Key)>();
+        var pending = new Queue<(Type Type, object? Key)>([(type, null)]);
         while (visited.Count < MaxTypes && pending.TryDequeue(out var current))
         {
-            var constructor = current.GetConstructors()
+            var constructor = current.Type.GetConstructors()
                 .Where(candidate => candidate.GetParameters().All(IsAvailable))
                 .MaxBy(candidate => (candidate.IsDefined(typeof(ActivatorUtilitiesConstructorAttribute)), candidate.GetParameters().Length));
-            var dependencies = (constructor?.GetParameters() ?? [])
-                .Where(parameter => !IsKeyed(parameter))
-                .Select(parameter => parameter.ParameterType)
-                .Where(dependency => ((isFilter && current == type) || !features.Provides(dependency)) && visited.Add(dependency));
-            foreach (var dependency in dependencies)
+            var suppliers = (constructor?.GetParameters() ?? [])
+                .Where(parameter => (isFilter && current.Type == type) || !features.Provides(parameter))
+                .Select(parameter => (Type: parameter.ParameterType, Key: FindKey(parameter, current.Key)))
+                .Where(visited.Add)
+                .SelectMany(dependency => registrations.FindSuppliers(dependency.Type, dependency.Key), (dependency, supplier) => (dependency, supplier));
+            foreach (var (dependency, supplier) in suppliers)
             {
-                switch (registrations.FindWithGeneric(dependency))
+                if (supplier.Lifetime == ServiceLifetime.Scoped)
                 {
-                    case { Lifetime: ServiceLifetime.Scoped }:
-                        return dependency;
-                    case { Lifetime: ServiceLifetime.Transient, ImplementationType: { IsGenericTypeDefinition: false } implementation }:
-                        pending.Enqueue(implementation);
-                        break;
+                    return dependency.Type;
+                }
+
+                var implementation = supplier.IsKeyedService ? supplier.KeyedImplementationType : supplier.ImplementationType;
+                if (supplier.Lifetime == ServiceLifetime.Transient && implementation is { IsGenericTypeDefinition: false })
+                {
+                    pending.Enqueue((implementation, dependency.Key));
                 }
             }
         }
@@ -71,5 +74,11 @@ internal static class SharedScopeCheck
             || features.Provides(parameter.ParameterType) || known?.IsService(parameter.ParameterType) != false;
 
         static bool IsKeyed(ParameterInfo parameter) => parameter.IsDefined(typeof(FromKeyedServicesAttribute));
+    }
+
+    private static object? FindKey(ParameterInfo parameter, object? ownerKey)
+    {
+        var keyed = parameter.GetCustomAttribute<FromKeyedServicesAttribute>();
+        return keyed?.LookupMode == ServiceKeyLookupMode.InheritKey ? ownerKey : keyed?.Key;
     }
 }

@@ -69,6 +69,19 @@ public sealed class ClientSafeguardTests : IAsyncLifetime
         Mentions.All(refusal.Message, nameof(SessionFilter), nameof(Session), "MeshCall.Services");
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("own")]
+    public void AddOutgoingFilter_ScopedDependencyInAListOrUnderAKey_RefusesToCreateTheClient(string? key)
+    {
+        _services.AddKeyedScoped(key, (_, _) => new Session("anna")).AddSingleton(new Session("nobody"));
+        AddScriptedClient([Reply], client => client.AddOutgoingFilter<SessionsFilter>());
+
+        var refusal = Assert.Throws<InvalidOperationException>(() => Mesh);
+
+        Mentions.All(refusal.Message, nameof(SessionsFilter), "is scoped");
+    }
+
     [Fact]
     public async Task AddOutgoingFilter_SingletonDependency_IsAccepted()
     {
@@ -287,6 +300,11 @@ public sealed class ClientSafeguardTests : IAsyncLifetime
         public bool IsDisposed { get; private set; }
 
         public void Dispose() => IsDisposed = true;
+    }
+
+    internal sealed class SessionsFilter(IEnumerable<Session> all, [FromKeyedServices("own")] Session own) : IMeshFilter
+    {
+        public ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next) => all.Contains(own) ? default : next(call);
     }
 
     internal sealed class SessionFilter(Session session) : IMeshFilter

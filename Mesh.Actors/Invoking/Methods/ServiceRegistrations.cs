@@ -22,6 +22,19 @@ internal sealed class ServiceRegistrations(IServiceCollection services)
     /// <summary>Returns the registration of a type, or else of its generic definition.</summary>
     public ServiceDescriptor? FindWithGeneric(Type type) => Find(type) ?? (type.IsConstructedGenericType ? Find(type.GetGenericTypeDefinition()) : null);
 
+    /// <summary>Returns the registrations that supply a dependency: one, or for an <see cref="IEnumerable{T}"/> all of its elements.</summary>
+    /// <param name="type">The type of the dependency.</param>
+    /// <param name="key">The service key; null for none.</param>
+    public IEnumerable<ServiceDescriptor> FindSuppliers(Type type, object? key)
+    {
+        if ((FindAll(type, key).LastOrDefault() ?? (key is null ? null : FindAll(type, KeyedService.AnyKey).LastOrDefault())) is { } single)
+        {
+            return [single];
+        }
+
+        return type.IsConstructedGenericType && type.GetGenericTypeDefinition() == typeof(IEnumerable<>) ? FindAll(type.GenericTypeArguments[0], key) : [];
+    }
+
     /// <summary>Whether a type, or its generic definition, is registered as a singleton.</summary>
     public bool IsSingleton(Type type) => FindWithGeneric(type)?.Lifetime == ServiceLifetime.Singleton;
 
@@ -39,6 +52,13 @@ internal sealed class ServiceRegistrations(IServiceCollection services)
     public bool ResolvesActor(Type actor) => _resolvedActors.GetValueOrDefault(actor);
 
     public void SetResolvesActor(Type actor) => _resolvedActors[actor] = true;
+
+    /// <summary>The registrations of the type itself come last, because the container prefers them to those of its generic definition.</summary>
+    private IEnumerable<ServiceDescriptor> FindAll(Type type, object? key)
+    {
+        Type[] types = type.IsConstructedGenericType ? [type.GetGenericTypeDefinition(), type] : [type];
+        return types.SelectMany(candidate => services.Where(service => service.ServiceType == candidate && Equals(service.ServiceKey, key)));
+    }
 
     private static bool TakesOptionally(Type implementation, Type type)
     {

@@ -110,6 +110,28 @@ public sealed class ContainerRegistrationTests(ITestOutputHelper output) : IAsyn
     }
 
     [Fact]
+    public async Task Handlers_WithAScopedServiceInAListOrUnderAKey_FailTheStartup()
+    {
+        var error = await _test.FailToStartAsync(
+            mesh => mesh.AddService<ListHandler>("list").AddService<KeyedClientHandler>("keyed"),
+            services => services.AddScoped<HttpClient, RecordingClient>().AddSingleton(_ => new HttpClient())
+                .AddKeyedScoped("shared", (_, _) => new HttpClient()));
+
+        Mentions.All(error, "KeyedClientHandler is created outside of any scope", "ListHandler is created outside of any scope");
+    }
+
+    [Fact]
+    public async Task Handler_WithAListWhoseScopedServicesHaveAKey_Starts()
+    {
+        await _test.StartAsync(
+            mesh => mesh.AddService<ListHandler>("list"),
+            services => services.AddSingleton(_ => new HttpClient()).AddTransient(_ => new HttpClient())
+                .AddKeyedScoped("own", (_, _) => new HttpClient()));
+
+        Assert.Equal("2", await SendAsync("list"));
+    }
+
+    [Fact]
     public async Task Handlers_ThatDoNotGetTheScopedRegistration_Start()
     {
         await _test.StartAsync(
@@ -237,6 +259,12 @@ public sealed class ContainerRegistrationTests(ITestOutputHelper output) : IAsyn
     {
         public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
             new(Reply.With(Encoding.UTF8.GetBytes($"{http.BaseAddress}")));
+    }
+
+    internal sealed class ListHandler(IEnumerable<HttpClient> clients) : IServiceHandler
+    {
+        public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken) =>
+            new(Reply.With(Encoding.UTF8.GetBytes($"{clients.Count()}")));
     }
 
     internal sealed class KeyedClientHandler([FromKeyedServices("shared")] HttpClient http) : IServiceHandler

@@ -20,10 +20,15 @@ public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<
     [InlineData("3f2a-0", "{}", null)]
     [InlineData("acme/0", "{}", "")]
     [InlineData("a", """{"order":{"id":0,"name":"a"}}""", "")]
-    [InlineData("a", """{"orderId":"00000000-0000-0000-0000-000000000000"}""", "")]
+    [InlineData("a", """{"orderId":"00000000-0000-0000-0000-000000000000"}""", "Guid")]
+    [InlineData("acme/00000000-0000-0000-0000-000000000000", "{}", "Guid")]
+    [InlineData("a", """{"orderId":{"value":0}}""", "")]
+    [InlineData("a", """{"orderIds":[7,0]}""", "")]
+    [InlineData("a", """{"ids":[{"value":"00000000-0000-0000-0000-000000000000"}]}""", "Guid")]
+    [InlineData("a", """{"price":{"value":0},"bids":[0],"stockById":{"7":0},"orderId":{"value":7,"version":0}}""", null)]
     [InlineData("10", """{"orderId":10,"paid":0,"zipId":"01234"}""", null)]
     public void UnsetIds_KeyAndJson_AreRecognized(string key, string json, string? expected) =>
-        Assert.Equal(expected, UnsetIds.FindEntity(key, Encoding.UTF8.GetBytes(json)));
+        Assert.Equal(expected, UnsetIds.Find(key, Encoding.UTF8.GetBytes(json)).Select(id => id.IsGuid ? "Guid" : id.Entity).SingleOrDefault());
 
     [PostgresFact]
     public async Task Dispose_WithoutASaveAfterTheSend_WarnsWithAndWithoutAPool()
@@ -90,10 +95,12 @@ public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<
         db.Messages().To<IJournal>("0").Send(journal => journal.Add("intended"));
         var order = db.Orders.Add(new()).Entity;
         Send(db, "no ID is sent");
+        db.Messages().Publish("a", new Related(Guid.Empty, []));
 
         var refusal = Assert.Throws<InvalidOperationException>(() => db.Messages().To<IJournal>($"{order.Id}").Send(journal => journal.Add("early")));
         Assert.Throws<InvalidOperationException>(() => db.Messages().Publish($"{order.Id}", new OrderPlaced("early")));
         Assert.Throws<InvalidOperationException>(() => db.Messages().Publish("a", new Numbered(order.Id)));
+        Assert.Throws<InvalidOperationException>(() => db.Messages().Publish("a", new Related(Guid.NewGuid(), [new(order.Id)])));
         Assert.Throws<InvalidOperationException>(() => db.Messages().Enqueue<IReceipts>(receipts => receipts.Send(order.Id, default)));
         await db.SaveChangesAsync();
         db.Messages().To<IJournal>($"{order.Id}").Send(journal => journal.Add("saved"));
@@ -102,6 +109,21 @@ public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<
         Mentions.All(refusal.Message, "journal", "added Order", "call SaveChanges", "before you add the row");
         await app.ExpectAsync("0", "intended");
         await app.ExpectAsync($"{order.Id}", "saved");
+    }
+
+    [Theory]
+    [InlineData("0", true)]
+    [InlineData("00000000-0000-0000-0000-000000000000", false)]
+    public void Send_StronglyTypedKeyOrGuidIsNotGeneratedYet_RefusesOnlyTheDefaultOfThatType(string key, bool isNumber)
+    {
+        Assert.Equal((isNumber, !isNumber), (IsRefused(new TypedRow()), IsRefused(new GuidRow())));
+
+        bool IsRefused(object row)
+        {
+            using var db = new KeysDb();
+            db.Add(row);
+            return Record.Exception(() => new UnsetIds().ThrowIfInSend(db, new("journal", key), new("add", []))) is InvalidOperationException;
+        }
     }
 
     [PostgresFact]
@@ -234,4 +256,28 @@ public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<
     private static int CountWarnings(ShopApp app, string text) => app.Log.Count(line => line.Contains(text, StringComparison.Ordinal));
 
     public sealed record Numbered(int OrderId);
+
+    public sealed record Related(Guid ParentId, IReadOnlyList<TypedId> OrderIds);
+
+    public readonly record struct TypedId(int Value);
+
+    private sealed class TypedRow
+    {
+        public TypedId Id { get; set; }
+    }
+
+    private sealed class GuidRow
+    {
+        public Guid Id { get; set; }
+    }
+
+    /// <summary>Only tracks rows, and never connects.</summary>
+    private sealed class KeysDb() : DbContext(new DbContextOptionsBuilder().UseNpgsql().Options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder)
+        {
+            modelBuilder.Entity<TypedRow>().Property(row => row.Id).HasConversion(id => id.Value, value => new(value)).UseIdentityByDefaultColumn();
+            modelBuilder.Entity<GuidRow>().Property(row => row.Id).HasDefaultValueSql("gen_random_uuid()");
+        }
+    }
 }

@@ -9,9 +9,9 @@ public readonly record struct SendOptions
     /// </summary>
     /// <remarks>
     /// A key that has received messages under this ID within <c>mesh.state.inbox-retention</c> (seven days by default) receives no further
-    /// messages under this ID. A send that calls another method of that key is rejected with <see cref="Reason.RequestIdReused"/>. Mesh
-    /// does not compare the arguments. <c>RetryLater</c> in a message to a stateless service extends the retention of its IDs, except
-    /// those of an attempt that has crashed or was abandoned.
+    /// messages under this ID. A send to that key with another method, event type or caller identity is rejected with
+    /// <see cref="Reason.RequestIdReused"/>. Mesh does not compare the arguments. <c>RetryLater</c> in a message to a stateless service
+    /// extends the retention of its IDs, except those of an attempt that has crashed or was abandoned.
     /// </remarks>
     public string? MessageId { get; init; }
 

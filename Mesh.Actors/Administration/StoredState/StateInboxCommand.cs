@@ -52,7 +52,7 @@ internal static class StateInboxCommand
         var text = row is null
             ? $"The inbox does not have this ID for {receiver}. The ID was never sent to that key, or has expired."
             : $"The inbox has this ID for {receiver} until {StoredKeyOutput.TimeOf(row.Expires)} UTC. Duplicates dropped: {row.Repeats}. "
-                + $"Methods: {row.Methods ?? "not recorded"}.";
+                + $"Methods and callers: {row.Methods ?? "not recorded"}.";
         return new(
             new JsonObject { ["isKnown"] = row is not null, ["expiresAt"] = row?.Expires, ["duplicates"] = row?.Repeats, ["methods"] = row?.Methods },
             [Output.LineOf(text)]);

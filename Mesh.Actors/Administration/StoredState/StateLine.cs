@@ -19,7 +19,7 @@ namespace Mesh.Administration;
 /// {"service":"account","key":"anna","version":7,"shape":0,"state":{"cents":90},"reminders":{…},"wake":"2026-12-24T18:00:00Z"}
 /// {"service":"account","key":"ben","method":"deposit","arguments":{"cents":10},"tries":20,"parked":true,"id":"5bd3…"}
 /// {"service":"account","key":"anna","collection":"ledger","entry":"0000000000000000001","value":{"cents":90}}
-/// {"inboxId":"0c1f…","expires":"2026-12-31T18:00:00Z","repeats":0,"methods":"deposit"}
+/// {"inboxId":"0c1f…","expires":"2026-12-31T18:00:00Z","repeats":0,"methods":"deposit @anonymous"}
 /// {"keys":1,"messages":1,"entries":1,"inboxIds":1}
 /// </code>
 /// <c>answers</c> has what other services have answered to a message that has failed, or to reminders: they get the same answers the next time.

@@ -28,6 +28,13 @@ internal static class EventCheck
                 nameof(value));
     }
 
+    /// <summary>Returns the name that a derived type of a topic has in JSON; null for any other type.</summary>
+    public static string? FindDiscriminator(Type type, JsonSerializerOptions json)
+    {
+        var derived = Topic.Read(type, json).Topic is { } topic ? json.GetTypeInfo(topic.Type).PolymorphismOptions?.DerivedTypes : null;
+        return derived?.FirstOrDefault(candidate => candidate.DerivedType == type).TypeDiscriminator?.ToString();
+    }
+
     /// <summary>
     /// Serializes an event. The static type determines the topic. The runtime type is used only if the static type cannot hold the value.
     /// </summary>

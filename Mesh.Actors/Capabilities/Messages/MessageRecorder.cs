@@ -13,6 +13,11 @@ internal interface IMessageDestination
     /// <param name="call">The call to store.</param>
     /// <param name="source">The call as the application has made it; null for an event or a cancellation.</param>
     void Add(DurableKey to, StoredCall call, RecordedCall? source);
+
+    /// <param name="to">The topic key.</param>
+    /// <param name="call">The call to store.</param>
+    /// <param name="type">The runtime type of the event.</param>
+    void AddEvent(DurableKey to, StoredCall call, Type type) => Add(to, call, source: null);
 }
 
 /// <summary>
@@ -136,7 +141,7 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         }
 
         var body = new TopicMessage { Value = json }.ToJson();
-        Destination.Add(to.ToDurable(), new(TopicMessage.Publish, body) { Context = context }, source: null);
+        Destination.AddEvent(to.ToDurable(), new(TopicMessage.Publish, body) { Context = context }, value.GetType());
         return null;
     }
 

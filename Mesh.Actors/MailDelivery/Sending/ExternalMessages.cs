@@ -24,6 +24,9 @@ internal readonly record struct PendingMessage(OutgoingMessage Message, SendCall
 
     /// <summary>The method that the application has called; null for an event or a cancellation.</summary>
     public ContractMethod? Method { get; init; }
+
+    /// <summary>The discriminator of an event that has a derived type; otherwise null.</summary>
+    public string? EventType { get; init; }
 }
 
 /// <summary>What the inbox and the outbox share: recording messages, and admitting them before they are stored. Thread-safe.</summary>
@@ -60,7 +63,7 @@ internal sealed class ExternalMessages(SenderStore store, OutboxSettings setting
     /// <param name="chooseJobKey">Chooses the keys of jobs; null for new keys.</param>
     public IOutgoingMessages CreateRecorder(
         RequestContext? context, DurableKey? sender, Action<PendingMessage> add, ChooseJobKey? chooseJobKey = null) =>
-        new MessageRecorder(settings, new Destination(store, sender is null ? authorization : null, add))
+        new MessageRecorder(settings, new Destination(store, settings, sender is null ? authorization : null, add))
         {
             Context = context,
             Sender = sender,
@@ -120,18 +123,24 @@ internal sealed class ExternalMessages(SenderStore store, OutboxSettings setting
     /// <summary>Returns the log for warnings about a message. It limits repeated warnings for each service.</summary>
     public ILogger GetLog(OutgoingMessage message) => settings.Log.Of(message.To.Service);
 
-    private sealed class Destination(SenderStore store, SendAuthorization? authorization, Action<PendingMessage> add) : IMessageDestination
+    private sealed class Destination(SenderStore store, OutboxSettings settings, SendAuthorization? authorization, Action<PendingMessage> add)
+        : IMessageDestination
     {
-        public void Add(DurableKey to, StoredCall call, RecordedCall? source)
+        public void Add(DurableKey to, StoredCall call, RecordedCall? source) => add(Prepare(to, call, source));
+
+        public void AddEvent(DurableKey to, StoredCall call, Type type) =>
+            add(Prepare(to, call, source: null) with { EventType = EventCheck.FindDiscriminator(type, settings.Json) });
+
+        private PendingMessage Prepare(DurableKey to, StoredCall call, RecordedCall? source)
         {
             store.CheckReceiver(to.Service);
             var (stored, check) = authorization?.Prepare(to, call, source) ?? (call, null);
-            add(new(MessageTrace.AddCurrent([stored.ToMessage(to)]).Single(), check)
+            return new(MessageTrace.AddCurrent([stored.ToMessage(to)]).Single(), check)
             {
                 Call = call,
                 IsJob = source is { IsJob: true },
                 Method = source?.Source.Method,
-            });
+            };
         }
     }
 

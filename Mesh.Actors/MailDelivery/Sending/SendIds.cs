@@ -40,7 +40,11 @@ internal sealed class SendIds(string? messageId, TimeSpan retention, MessageSend
         }
 
         // All names of a method count, so that a duplicate is still recognized after a rename.
-        var methods = receiver.Select(pending => pending.Method?.Names.AsEnumerable() ?? [pending.Call.Method]);
-        return new(InboxItem.CreateId(receiver.Key!.Value, messageId), retention, messages) { Methods = InboxMethods.Format(methods) };
+        var methods = receiver.Select(pending => pending.Method?.Names.AsEnumerable() ?? [GetName(pending)]);
+        var callers = receiver.Select(pending => pending.Call.Context?.Identity ?? Guid.Empty);
+        return new(InboxItem.CreateId(receiver.Key!.Value, messageId), retention, messages) { Methods = InboxMethods.Format(methods, callers) };
     }
+
+    private static string GetName(PendingMessage pending) =>
+        pending.EventType is null ? pending.Call.Method : $"{pending.Call.Method}:{Uri.EscapeDataString(pending.EventType)}";
 }

@@ -23,11 +23,11 @@ internal abstract class SenderStore : IAsyncDisposable, IDisposable
     public static MeshException Rejected(Reason reason, string detail) =>
         new(EnumNames.Of(reason), $"Failed to send messages: {detail}", Outcome.Rejected, reason) { RetryAfter = RetryAfter };
 
-    /// <summary>Creates the exception for a send whose message ID a receiver knows with another method. No retry can succeed.</summary>
+    /// <summary>Creates the exception for a send whose message ID a receiver knows from another send. No retry can succeed.</summary>
     public static MeshException CreateIdReused() => new(
         EnumNames.Of(Reason.RequestIdReused),
-        "Failed to send messages: a receiver has already received this MessageId with another method. Give each send its own ID, for "
-        + "example \"pay/order-17\" and \"refund/order-17\".",
+        "Failed to send messages: a receiver has already received this MessageId with another method, event type or caller. Give "
+        + "each send its own ID, for example \"pay/order-17\" and \"refund/order-17\".",
         Outcome.Rejected,
         Reason.RequestIdReused);
 

@@ -97,6 +97,17 @@ public sealed class FilterRecipeTests
     }
 
     [Fact]
+    public void TenantFilter_SharedKeyEnqueuesForATenant_PrefersTheTenantOfTheCaller()
+    {
+        string?[] prefixes = [GetPrefix(new("acme")), GetPrefix(new("", HasAllTenants: true)), GetPrefix(null)];
+
+        Assert.Equal("acme/ system/ system/", string.Join(' ', prefixes));
+
+        static string? GetPrefix(Caller? caller) =>
+            new TenantFilter(new FakeContext<Caller>(caller)).GetJobKeyPrefix(new(MeshSendKind.Message, "wallet", "1") { SenderKey = "system/billing" });
+    }
+
+    [Fact]
     public async Task ValidationFilter_CallOrStreamThrows_Refuses()
     {
         await using var cluster = await StartAsync(mesh => mesh.AddFilter<ValidationFilter>());
@@ -244,8 +255,20 @@ public sealed class FilterRecipeTests
         }
 
         // A job's ID is its key, so OnSend also keeps other tenants from canceling the job.
-        public string? GetJobKeyPrefix(MeshSend send) => send.SenderKey.Split('/') is [var tenant, _, ..] ? $"{tenant}/"
-            : send.IsOperator || caller.Value.HasAllTenants ? null : $"{caller.Value.Tenant}/";
+        public string? GetJobKeyPrefix(MeshSend send)
+        {
+            if (caller.TryGetValue(out var known) && !known.HasAllTenants)
+            {
+                return $"{known.Tenant}/";
+            }
+
+            if (send.SenderKey.Split('/') is [var tenant, _, ..])
+            {
+                return $"{tenant}/";
+            }
+
+            return send.IsOperator || known is not null ? null : throw MeshException.Unauthenticated("A job needs a caller.");
+        }
 
         private void ThrowIfForeign(string key)
         {

@@ -29,8 +29,20 @@ public sealed class TenantFilter(IMeshContext<Caller> caller) : IMeshSendFilter
     }
 
     // A job's ID is its key, so OnSend also keeps other tenants from canceling the job.
-    public string? GetJobKeyPrefix(MeshSend send) => send.SenderKey.Split('/') is [var tenant, _, ..] ? $"{tenant}/"
-        : send.IsOperator || caller.Value.HasAllTenants ? null : $"{caller.Value.Tenant}/";
+    public string? GetJobKeyPrefix(MeshSend send)
+    {
+        if (caller.TryGetValue(out var known) && !known.HasAllTenants)
+        {
+            return $"{known.Tenant}/";
+        }
+
+        if (send.SenderKey.Split('/') is [var tenant, _, ..])
+        {
+            return $"{tenant}/";
+        }
+
+        return send.IsOperator || known is not null ? null : throw MeshException.Unauthenticated("A job needs a caller.");
+    }
 
     private void ThrowIfForeign(string key)
     {

@@ -26,13 +26,19 @@ internal static class PlainContextCheck
     /// <summary>Called for each command of a context that has no session.</summary>
     public static void OnExecuting(CommandEventData eventData)
     {
-        var isWrite = eventData.CommandSource
-            is CommandSource.SaveChanges or CommandSource.ExecuteUpdate or CommandSource.ExecuteDelete or CommandSource.ExecuteSqlRaw;
-        if (isWrite && eventData.Context is { } context && FindStatefulCall(context) is { } call)
+        if (eventData.Context is { } context && FindStatefulCall(context) is { } call && IsWrite(eventData.CommandSource, eventData.Command.CommandText))
         {
             ThrowIfInScope(call, context);
         }
     }
+
+    private static bool IsWrite(CommandSource source, string sql) => source switch
+    {
+        CommandSource.SaveChanges or CommandSource.ExecuteUpdate or CommandSource.ExecuteDelete => true,
+        CommandSource.ExecuteSqlRaw => !RawSql.HasOnlySettings(sql),
+        CommandSource.FromSqlQuery => RawSql.ChangesRows(sql),
+        _ => sql.Contains(RawSqlTagger.Tag, StringComparison.Ordinal) && RawSql.ChangesRows(sql),
+    };
 
     /// <summary>Returns null outside a stateful method, and for a context that uses the transaction of that method.</summary>
     private static RunningCall? FindStatefulCall(DbContext context) =>

@@ -1,3 +1,4 @@
+using Mesh.EntityFrameworkCore.Tables;
 using Mesh.EntityFrameworkCore.Tests.Support;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
@@ -31,7 +32,7 @@ public sealed class PlainContextTests(SharedPostgres postgres) : IClassFixture<S
     public async Task StatefulMethod_UsesTheContextOfItsScope_CanReadButNotWrite(bool isPooled)
     {
         await using var stock = await StartAsync(isPooled);
-        foreach (var how in new[] { "save", "repository", "update", "delete", "sql" })
+        foreach (var how in new[] { "save", "repository", "update", "delete", "sql", "returning", "composed" })
         {
             await stock.Cluster.Get<ITill>(how).Use(how);
             await AssertRefusedAsync(how);
@@ -76,6 +77,17 @@ public sealed class PlainContextTests(SharedPostgres postgres) : IClassFixture<S
         Assert.DoesNotContain(stock.Log, line => line.Contains("IMeshDb", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("SET LOCAL app.note = 'a; delete from lines'; RESET ROLE;", true, false)]
+    [InlineData("-- tenant\nselect set_config('app.tenant', @p0, false)", true, false)]
+    [InlineData("set role clerk; delete from lines", false, true)]
+    [InlineData("select settle_accounts()", false, false)]
+    [InlineData("with own as (select * from lines for update of lines) select \"insert into\" from own /* delete from */", false, false)]
+    [InlineData("UPDATE shop.\"Lines\" AS l SET code = 'a' RETURNING id", false, true)]
+    [InlineData("merge into lines using other on true when matched then delete returning id", false, true)]
+    public void RawSql_Statements_AreRecognized(string sql, bool hasOnlySettings, bool changesRows) =>
+        Assert.Equal((hasOnlySettings, changesRows), (RawSql.HasOnlySettings(sql), RawSql.ChangesRows(sql)));
+
     private async Task<StockCluster> StartAsync(bool isPooled)
     {
         var connection = await postgres.CreateDatabaseAsync();
@@ -112,6 +124,8 @@ public sealed class PlainContextTests(SharedPostgres postgres) : IClassFixture<S
                 "update" => db.Lines.ExecuteUpdateAsync(line => line.SetProperty(row => row.Code, "changed")),
                 "delete" => db.Lines.ExecuteDeleteAsync(),
                 "sql" => db.Database.ExecuteSqlAsync($"insert into lines (key) values ('till')"),
+                "returning" => db.Database.SqlQuery<int>($"insert into lines (key) values ('till') returning 1").ToListAsync(),
+                "composed" => db.Database.SqlQuery<int>($"with gone as (delete from lines returning 1) select * from gone").SingleAsync(),
                 "read" => ReadAsync(),
                 "factory" => WriteSeparatelyAsync(),
                 _ => WriteInCommitAsync(),
@@ -129,7 +143,11 @@ public sealed class PlainContextTests(SharedPostgres postgres) : IClassFixture<S
 
         private async Task ReadAsync()
         {
+            await db.Database.OpenConnectionAsync();
+            await db.Database.ExecuteSqlAsync($"set app.tenant = 'acme'");
+            Assert.Equal(["acme"], await db.Database.SqlQuery<string>($"select current_setting('app.tenant')").ToListAsync());
             await db.Lines.ToListAsync();
+            await db.Database.CloseConnectionAsync();
             await db.SaveChangesAsync();
         }
 

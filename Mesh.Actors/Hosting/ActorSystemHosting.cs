@@ -79,7 +79,7 @@ internal static class ActorSystemHosting
             actorRefs?.System = system;
             if (isReplica)
             {
-                system.ActorPipelineResolver.Register(new SingletonRefusal(provider.GetRequiredService<MeshRuntime>().Lifecycle));
+                system.ActorPipelineResolver.Register(new SingletonRefusal(provider.GetRequiredService<MeshRuntime>().End));
             }
 
             return (ActorSystem)system;

@@ -9,7 +9,7 @@ public interface IAkkaJournal
     /// <summary>Appends events in the method's commit. They are stored together with the key's state, or not at all.</summary>
     /// <remarks>
     /// The journal's event adapters and serializers run in this call. If an actor has written to the persistence ID since the key's last
-    /// append, the method fails, unless it has called <see cref="IsAheadAsync"/>.
+    /// append, or before its first, the method fails, unless it has called <see cref="IsAheadAsync"/>.
     /// </remarks>
     /// <param name="events">What the actor would pass to <c>Persist</c>. An event can be a <c>Tagged</c>.</param>
     /// <exception cref="InvalidOperationException">The method is read-only, or its request has ended.</exception>

@@ -72,7 +72,7 @@ internal sealed class JournalPart(UnitOfWork work, IKeyJournal key) : WorkPart, 
         }
 
         _end = await FindEndAsync(cancellationToken).ConfigureAwait(false);
-        if (_position is not null && _end > Position)
+        if (_end > Position)
         {
             throw new InvalidOperationException(
                 $"Cannot append to the journal of '{PersistenceId}', because another writer has added the events {Position + 1} to {_end}, "

@@ -7,12 +7,12 @@ namespace Mesh.Hosting;
 /// Ends a replica that starts a Cluster Singleton, or Cluster Sharding, whose coordinator is a singleton. Akka.NET calls this plugin for each
 /// new actor, before the actor's first message.
 /// </summary>
-internal sealed class SingletonRefusal(NodeLifecycle lifecycle) : ActorProducerPluginBase<ClusterSingletonManager>
+internal sealed class SingletonRefusal(Action<int, string> exit) : ActorProducerPluginBase<ClusterSingletonManager>
 {
     public override void AfterIncarnated(ClusterSingletonManager actor, IActorContext context)
     {
         context.Stop(context.Self);
-        lifecycle.End(
+        exit(
             ExitCode.BadConfiguration,
             $"Cannot start {context.Self.Path.ToStringWithoutAddress()}: Cluster Singleton and Cluster Sharding need seed mode, because "
             + "replicas that cannot reach each other would each run the actor. Replace it with a typed service behind AddRoute, or use "

@@ -52,8 +52,9 @@ public sealed class JournalTests(PostgresServer postgres) : IClassFixture<Postgr
         await rig.RunAsync("delete from journal where sequence_number = 1; update journal set deleted = true");
         await rig.RunAsync("insert into journal_metadata values ('account-moved', 40)");
 
-        await mesh.Get<ITill>("marked").AddWithoutRecovery(7);
-        await mesh.Get<ITill>("moved").AddWithoutRecovery(8);
+        await Assert.ThrowsAsync<MeshException>(async () => await mesh.Get<ITill>("marked").AddWithoutRecovery(7));
+        await mesh.Get<ITill>("marked").Add([7]);
+        await mesh.Get<ITill>("moved").Add([8]);
 
         Assert.Equal("2 3 41", await rig.ReadNumbersAsync());
         Assert.Equal((7, 8), (await rig.RunActorAsync("marked"), await rig.RunActorAsync("moved")));

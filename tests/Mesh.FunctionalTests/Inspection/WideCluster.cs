@@ -23,7 +23,7 @@ public sealed class WideCluster : IAsyncLifetime
         await Nodes.AddAsync("node3", "petabridge.cmd.port = 0");
         await Nodes.AgreedAsync();
         var inspector = await Nodes[2].System.ActorSelection("/user/mesh/inspector").ResolveOne(TimeSpan.FromMinutes(1));
-        await inspector.GracefulStop(TimeSpan.FromMinutes(1));
+        ((IInternalActorRef)inspector).Suspend(); // a stopped inspector would end its node
     }
 
     public async Task DisposeAsync() => await Nodes.DisposeAsync();

@@ -18,9 +18,9 @@ internal sealed class FloodRun(int messages, int warmUps, int rounds, TextWriter
 
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
 
-    private static IContender Route => MeshContender.StoredRoute;
+    private static MeshContender Route => MeshContender.StoredRoute;
 
-    private static IContender Sharding => ShardedOrdersContender.StoredTuned;
+    private static ShardedOrdersContender Sharding => ShardedOrdersContender.StoredTuned;
 
     /// <summary>Measures all rounds. A contender that does not start, or loses a message, is reported in place of the figures.</summary>
     internal async Task<Findings> RunAsync(CancellationToken cancellationToken)

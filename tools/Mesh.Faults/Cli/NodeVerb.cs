@@ -64,7 +64,7 @@ internal static class NodeVerb
                 ContainmentServices.AddTo(mesh);
                 RouteServices.AddTo(mesh);
                 AnnouncementServices.AddTo(mesh);
-                SingletonActor.AddTo(mesh);
+                SingletonHosting.AddTo(mesh);
                 OverloadServices.AddTo(mesh);
                 NumberList.AddTo(mesh);
                 if (Environment.GetEnvironmentVariable(TallyService.Variable) is { Length: > 0 })

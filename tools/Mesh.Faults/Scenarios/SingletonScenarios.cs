@@ -23,7 +23,7 @@ internal static class SingletonScenarios
     {
         context.IsObserved = false;
         var cluster = context.Prepare(nodes, Voters, (setup, number) =>
-            setup with { Variables = setup.Variables.SetItem(SingletonActor.Variable, GetPath(context, number)) });
+            setup with { Variables = setup.Variables.SetItem(SingletonHosting.Variable, GetPath(context, number)) });
         await Cluster.StartAsync(cluster.Nodes);
         if (await cluster.AgreeWithinAsync(WaitSeconds, cluster.Nodes) is null)
         {

@@ -8,23 +8,9 @@ namespace Mesh.Faults.Services;
 /// <summary>A Cluster Singleton that appends the time to its node's file when it starts, while it runs, and when it stops.</summary>
 internal sealed class SingletonActor(string path) : UntypedActor, IWithTimers
 {
-    /// <summary>The variable with the path of the node's file. Without it, a node has no singleton.</summary>
-    internal const string Variable = "FAULTS_SINGLETON";
-
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     public ITimerScheduler Timers { get; set; } = null!;
-
-    internal static void AddTo(MeshBuilder mesh)
-    {
-        if (Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } file)
-        {
-            mesh.ConfigureAkka(akka => akka.WithActors((system, _) => system.ActorOf(
-                ClusterSingletonManager.Props(
-                    Props.Create(() => new SingletonActor(file)), PoisonPill.Instance, ClusterSingletonManagerSettings.Create(system)),
-                "singleton")));
-        }
-    }
 
     protected override void PreStart()
     {
@@ -37,4 +23,22 @@ internal sealed class SingletonActor(string path) : UntypedActor, IWithTimers
     protected override void PostStop() => Record();
 
     private void Record() => File.AppendAllText(path, $"{Monotonic.Now}\n");
+}
+
+/// <summary>Gives a node the <see cref="SingletonActor"/>.</summary>
+internal static class SingletonHosting
+{
+    /// <summary>The variable with the path of the node's file. Without it, a node has no singleton.</summary>
+    internal const string Variable = "FAULTS_SINGLETON";
+
+    internal static void AddTo(MeshBuilder mesh)
+    {
+        if (Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } file)
+        {
+            mesh.ConfigureAkka(akka => akka.WithActors((system, _) => system.ActorOf(
+                ClusterSingletonManager.Props(
+                    Props.Create(() => new SingletonActor(file)), PoisonPill.Instance, ClusterSingletonManagerSettings.Create(system)),
+                "singleton")));
+        }
+    }
 }

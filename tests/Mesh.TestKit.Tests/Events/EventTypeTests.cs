@@ -85,7 +85,7 @@ public sealed class EventTypeTests(ITestOutputHelper output) : IAsyncLifetime
     {
         public sealed record Cancelled(string Id, decimal Refund) : IDomainEvent
         {
-            public string? Coupon { get; init; } // a copy that has Reason instead is still compatible
+            public string? Coupon { get; init; } // it could not hold IsLate of the copy, so this is no rename
         }
     }
 
@@ -118,7 +118,7 @@ public sealed class EventTypeTests(ITestOutputHelper output) : IAsyncLifetime
         public static class Order
         {
             [MeshTopic("order-cancelled")]
-            public sealed record Cancelled(string Id, decimal Refund, string Reason);
+            public sealed record Cancelled(string Id, decimal Refund, bool IsLate);
         }
     }
 
@@ -138,7 +138,7 @@ public sealed class EventTypeTests(ITestOutputHelper output) : IAsyncLifetime
                     events.Publish(new Compatible.Order.Cancelled("17", 4));
                     break;
                 case "copy":
-                    events.Publish(new Copy.Order.Cancelled("17", 4, "late"));
+                    events.Publish(new Copy.Order.Cancelled("17", 4, IsLate: true));
                     break;
                 case "interface":
                     events.Publish<IDomainEvent>(new Order.Cancelled("17", 4));

@@ -114,6 +114,9 @@ internal sealed class OrderCallers : IAsyncDisposable
 
     private static bool IsRead(long number) => number % 2 == 0;
 
+    private static bool IsUnknownMethod(Exception exception) => exception is MeshException { Code: "unknown-method" }
+        || (exception is HttpRequestException { StatusCode: HttpStatusCode.NotFound } && exception.Message.Contains("unknown-method", StringComparison.Ordinal));
+
     private async Task RepeatAsync(string caller, Func<long, string, string, Task> ask)
     {
         using var timer = new PeriodicTimer(Between);
@@ -129,6 +132,10 @@ internal sealed class OrderCallers : IAsyncDisposable
             catch (MeshException unknown) when (unknown.Code == "unknown-method" && caller == "new method")
             {
                 Interlocked.Increment(ref _unknownMethods);
+            }
+            catch (Exception unknown) when (caller.StartsWith("new ", StringComparison.Ordinal) && IsUnknownMethod(unknown))
+            {
+                // An old node refuses a call whose argument it would drop.
             }
             catch (Exception fault) when (fault is MeshException or JsonException || HttpFaults.IsUnanswered(fault))
             {
@@ -146,7 +153,7 @@ internal sealed class OrderCallers : IAsyncDisposable
             : await _http.PostAsJsonAsync(new Uri(gateway, $"/v1/services/orders/{key}/put"), arguments);
         return answer.StatusCode == HttpStatusCode.OK
             ? (await answer.Content.ReadFromJsonAsync<T>())!
-            : throw new HttpRequestException($"{(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync()}");
+            : throw new HttpRequestException($"{(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync()}", null, answer.StatusCode);
     }
 
     private void Compare(string caller, long number, string item, Order order)
@@ -157,10 +164,10 @@ internal sealed class OrderCallers : IAsyncDisposable
         }
     }
 
-    /// <summary>An old node leaves the count out. The default would mean that the argument was lost on its way to a new one.</summary>
+    /// <summary>Another count means that a node has run the call without its argument.</summary>
     private void Compare(string caller, long number, string item, NextOrder order)
     {
-        if (order.Number != number || order.Item != item || order.Count is not (0 or Count))
+        if (order.Number != number || order.Item != item || order.Count != Count)
         {
             _misread.Enqueue($"{caller}: {number} {item} {Count} became {order}");
         }

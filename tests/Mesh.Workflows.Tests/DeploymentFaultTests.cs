@@ -18,6 +18,12 @@ public sealed class DeploymentFaultTests(ITestOutputHelper output) : WorkflowTes
         ValueTask<string> Add(string cents);
     }
 
+    [MeshService("wallet")]
+    public interface INextWallet
+    {
+        ValueTask<string> Add(long cents, bool dryRun = false);
+    }
+
     [MeshService("job")]
     public interface IRenamedJob
     {
@@ -49,6 +55,31 @@ public sealed class DeploymentFaultTests(ITestOutputHelper output) : WorkflowTes
             "charge", step => GetMesh(step).Get<ITextWallet>("anna").Add(step.Attempt == 1 ? "one" : "1").AsTask()));
 
         Assert.Equal("1", await CompleteAsync());
+    }
+
+    [Fact]
+    public async Task Step_CalledNodeWouldDropAnArgument_DoesNotRunTheMethod()
+    {
+        Configure = mesh => mesh.AddService<IWallet, OriginalWallet>();
+        await StartAsync(run => run.Context.StepAsync(
+            "charge", step => GetMesh(step).Get<INextWallet>("anna").Add(step.Attempt, dryRun: step.Attempt == 1).AsTask()));
+
+        Assert.Equal("2", await CompleteAsync());
+    }
+
+    [Fact]
+    public async Task Call_CalledNodeWouldDropAnArgument_WaitsForTheNewVersion()
+    {
+        Script script = run => run.Context.To<INextWallet>("anna").CallAsync("charge", wallet => wallet.Add(1, dryRun: true));
+        Configure = mesh => mesh.AddService<IWallet, OriginalWallet>();
+        await StartAsync(script);
+        await Cluster.AdvanceAsync(TimeSpan.FromMinutes(2));
+        Assert.Equal("0", await Cluster.Get<IWallet>("anna").Add(0));
+
+        Configure = mesh => mesh.AddService<INextWallet, NextWallet>();
+        await DeployAsync<FirstBuild>(script);
+
+        Assert.Equal("dry run", await CompleteAsync());
     }
 
     [Fact]
@@ -95,6 +126,11 @@ public sealed class DeploymentFaultTests(ITestOutputHelper output) : WorkflowTes
     private sealed class OriginalWallet(IState<Original> state) : IWallet
     {
         public ValueTask<string> Add(long cents) => new($"{state.Value.Balance += cents}");
+    }
+
+    private sealed class NextWallet(IState<Original> state) : INextWallet
+    {
+        public ValueTask<string> Add(long cents, bool dryRun) => new(dryRun ? "dry run" : $"{state.Value.Balance += cents}");
     }
 
     private sealed class RenamedWallet(IState<Renamed> state) : IWallet

@@ -12,7 +12,8 @@ public sealed partial class StatefulParametersTests
     {
         var bound = BuiltInFeatures.All.With(new DbContextFeature()).Bindings
             .Where(binding => binding.Needs.HasFlag(ServiceNeeds.KeyQueue))
-            .Select(binding => binding.Type.Name.Split('`')[0]);
+            .Select(binding => binding.Type.Name.Split('`')[0])
+            .Append("IAkkaJournal"); // of a package that this project does not reference
 
         var sentence = Definition().Match(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "services.md")));
 

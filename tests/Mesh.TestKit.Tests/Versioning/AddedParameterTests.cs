@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Versioning;
@@ -44,6 +45,19 @@ public sealed class AddedParameterTests(ITestOutputHelper output) : IAsyncLifeti
         await AssertRejectedAsync("'hidden'", () => files.List(hidden: true).ToListAsync().AsTask());
 
         Assert.Empty(_test.Calls.Received);
+    }
+
+    [Fact]
+    public async Task Route_NewArgument_RunsOnlyWithItsDefault()
+    {
+        await _test.StartAsync(mesh => mesh.AddService<IOldFiles, OldFiles>()
+            .AddRoute<IFiles, IFiles>(route => route.On<bool>(_ => "a").Call((files, dryRun) => files.Purge("route", dryRun))));
+        var route = _test.Cluster.GetRoute<IFiles>();
+
+        await AssertRejectedAsync("'dryRun'", () => route.Ask<object>(true, Minute));
+        await route.Ask<object>(false, Minute);
+
+        Assert.Equal(["old route"], _test.Calls.Received);
     }
 
     [Fact]

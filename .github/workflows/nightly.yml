@@ -29,6 +29,7 @@ jobs:
           - jobs rules
           - bank replicas events alerts
           - applications brokers routes upgrades
+          - floods
           - containers memory compose branches systemd release
           - kubernetes
     steps:

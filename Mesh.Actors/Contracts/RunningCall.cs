@@ -61,9 +61,6 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
     /// <summary>Whether the key has preferred affinity, so that its term fences nothing.</summary>
     public bool LacksTerm { get; init; }
 
-    /// <summary>Called when the read-only method of a stored key begins, after the wait for the store; usually null.</summary>
-    public Action? OnReadBegan { get; init; }
-
     /// <summary>Returns a term that the application's code reads.</summary>
     /// <exception cref="InvalidOperationException">The term fences nothing.</exception>
     public static long CheckTerm(long term) => Own is { LacksTerm: true } call

@@ -398,10 +398,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
 
     private ServiceHost CreateHost(ServiceDefinition service, NodeSubstitutes? substitutes)
     {
-        var waitLimit = service is { MaxQueueWait: { } max, ShedsLoad: true }
-            ? new QueueWaitLimit(max, substitutes?.TestClock ?? Node.RequestClock, isTestClock: substitutes?.TestClock is not null)
-            : null;
-        var threads = waitLimit is not null && substitutes is null ? new ThreadQueue(waitLimit, ProcessThreads.Instance) : null;
+        var waitLimit = service.MaxQueueWait is { } max ? new QueueWaitLimit(max, substitutes?.TestClock ?? Node.RequestClock) : null;
+        var threads = waitLimit is not null && substitutes is null ? new ThreadQueue(waitLimit, ProcessThreads.Instance, Node.RequestClock) : null;
         return service.IsKeyed
             ? new KeyedHost(service, Options.Requests.MaxPayloadBytes, Node.RequestClock, _running, waitLimit)
             {

@@ -50,8 +50,8 @@ public sealed class ServiceSettings
     public int? MailboxLimit { get; set; }
 
     /// <summary>
-    /// How long a call can wait behind other calls before it is rejected as <see cref="Reason.Overloaded"/>.
-    /// <see cref="Timeout.InfiniteTimeSpan"/> means until its deadline.
+    /// The wait after which a call is rejected as <see cref="Reason.Overloaded"/> if its queue keeps growing. A burst or one slow call
+    /// causes no rejection. <see cref="Timeout.InfiniteTimeSpan"/> lets every call wait until its deadline.
     /// </summary>
     public TimeSpan? MaxQueueWait { get; set; }
 

@@ -56,12 +56,9 @@ internal sealed partial class Activation
     {
         using (_gate.Enter())
         {
-            CountWait();
             _method = _isAbandoned ? throw new MethodAbandonedException() : method;
             _overdueChecks = 0;
         }
-
-        GetRunning()?.OnMethodBegan();
 
         if (_stopsJob)
         {
@@ -75,7 +72,6 @@ internal sealed partial class Activation
         GetRunning()?.OnMethodEnded();
         using (_gate.Enter())
         {
-            CountWait();
             _method = null;
             return !_isAbandoned;
         }

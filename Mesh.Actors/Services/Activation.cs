@@ -44,9 +44,6 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     /// <inheritdoc cref="IKeyHandler.HasDeactivationHook"/>
     public bool HasDeactivationHook => Actor is not null || Handler.HasDeactivationHook;
 
-    /// <summary>Null until a call has waited.</summary>
-    public OverloadRule? Overload { get; private set; }
-
     /// <summary>Why the key was closed.</summary>
     public DeactivationReason StopReason { get; private set; }
 
@@ -108,6 +105,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
 
             if (_waiting + 1 >= limit || _isStuck)
             {
+                _overload?.OnArrived();
                 return Entry.Full;
             }
 
@@ -126,8 +124,6 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
         Volatile.Write(ref _lastUsed, now.Ticks);
         using (_gate.Enter())
         {
-            CountWait();
-            _hasEndedCall |= _running?.Kind == RequestKind.Call;
             (_isStuck, _overdueChecks) = (false, 0);
             _isHeld = false;
             _method = null; // still set if Mesh's own code has thrown
@@ -173,7 +169,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
             }
 
             Remove(call, before: null);
-            (_running, _isStuck, _hasEndedCall) = (call, false, true);
+            (_running, _isStuck) = (call, false);
             return true;
         }
     }
@@ -278,14 +274,11 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
 
     private void Append(KeyedCall call)
     {
-        var now = call.Host.Now;
-        CountWait();
-        call.BeginWait(now);
+        call.BeginWait();
         if (_last is null)
         {
-            _meter = call.Host.WaitLimit is { } waitLimit ? _meter ?? new(waitLimit) : null;
-            _meter?.Advance(wasBehindCalls: false);
-            (Overload ??= new()).Restart(now);
+            _overload ??= call.Host.WaitLimit is null ? null : new();
+            _overload?.Restart();
             _first = call;
         }
         else
@@ -294,7 +287,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
         }
 
         _last = call;
-        call.MeterAtEntry = MeterTotal;
+        _overload?.OnArrived();
         _waiting++;
         Shares?.OnTaken(Places);
     }
@@ -312,7 +305,6 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
 
         _last = _last == call ? before : _last;
         call.Next = null;
-        call.Waited = MeterTotal - call.MeterAtEntry;
         _waiting--;
         Shares?.OnReleased(Places);
     }

@@ -7,18 +7,16 @@ namespace Mesh.Services;
 /// <summary>Limits how many requests of a handler run at once, and queues the rest. Thread-safe.</summary>
 /// <remarks>Places are taken and released without the lock. It only guards the queue, which is empty for most services.</remarks>
 /// <param name="definition">The number of places, and how many requests may wait.</param>
-/// <param name="clock">Measures the waits.</param>
+/// <param name="clock">Says how much time a request has left.</param>
 /// <param name="waitLimit">Null if requests wait until their deadlines.</param>
 internal sealed class ConcurrencyLimiter(ServiceDefinition definition, TimeProvider clock, QueueWaitLimit? waitLimit)
 {
     private readonly Lock _gate = new();
-    private readonly Queue<(QueuedRequest Queued, TimeSpan MeterAtEntry)> _waiting = new();
-    private readonly WaitMeter? _meter = waitLimit is null ? null : new(waitLimit);
+    private readonly Queue<QueuedRequest> _waiting = new();
+    private readonly OverloadRule _overload = new();
     private int _running; // at most the concurrency
     private int _waitingCount; // length of _waiting, for readers without the lock
     private volatile TaskCompletionSource? _drained; // not null once draining
-
-    public OverloadRule Overload { get; } = new();
 
     /// <summary>Requests that run.</summary>
     public int Running => Volatile.Read(ref _running);
@@ -72,13 +70,7 @@ internal sealed class ConcurrencyLimiter(ServiceDefinition definition, TimeProvi
 
         lock (_gate)
         {
-            if (!_waiting.TryPeek(out var entry))
-            {
-                return false;
-            }
-
-            first = entry.Queued with { Waited = ReadMeter() - entry.MeterAtEntry };
-            if (!condition(first, state))
+            if (!_waiting.TryPeek(out first) || !condition(first, state))
             {
                 return false;
             }
@@ -86,6 +78,32 @@ internal sealed class ConcurrencyLimiter(ServiceDefinition definition, TimeProvi
             _waiting.Dequeue();
             Interlocked.Decrement(ref _waitingCount);
             return true;
+        }
+    }
+
+    /// <summary>Called when a request has run.</summary>
+    public void OnRunEnded(bool isAnswered)
+    {
+        if (Waiting == 0)
+        {
+            return;
+        }
+
+        lock (_gate)
+        {
+            if (_waiting.TryPeek(out var first) && first.Wait is { } oldest)
+            {
+                _overload.OnEnded(waitLimit!.Now, oldest, isAnswered);
+            }
+        }
+    }
+
+    /// <inheritdoc cref="OverloadRule.Rejects"/>
+    public bool Rejects(in QueueWait wait)
+    {
+        lock (_gate)
+        {
+            return _overload.Rejects(waitLimit!.Now, wait);
         }
     }
 
@@ -97,7 +115,7 @@ internal sealed class ConcurrencyLimiter(ServiceDefinition definition, TimeProvi
         lock (_gate)
         {
             _drained ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            waiting = [.. _waiting.Select(entry => entry.Queued.Request)];
+            waiting = [.. _waiting.Select(queued => queued.Request)];
             _waiting.Clear();
             Volatile.Write(ref _waitingCount, 0);
         }
@@ -125,29 +143,23 @@ internal sealed class ConcurrencyLimiter(ServiceDefinition definition, TimeProvi
                 return AdmissionResult.Now;
             }
 
+            _overload.OnArrived();
             if (_waiting.Count == definition.QueueLimit || abandoned.IsFull)
             {
                 return AdmissionResult.Never;
             }
 
-            var now = clock.Monotonic();
             if (_waiting.Count == 0)
             {
-                Overload.Restart(now);
+                _overload.Restart();
             }
 
-            _waiting.Enqueue((new(request, now), ReadMeter()));
+            _waiting.Enqueue(new(request, waitLimit?.BeginWait(request.WaitedForUntil - clock.Monotonic())));
             Interlocked.Increment(ref _waitingCount);
         }
 
         // A thread that released a place at this moment may have missed the queued request.
         return TryTake() ? AdmissionResult.AsNext : AdmissionResult.Later;
-    }
-
-    private TimeSpan ReadMeter()
-    {
-        _meter?.Advance(waitLimit!.IsWarm);
-        return _meter?.Total ?? TimeSpan.Zero;
     }
 
     private bool TryTake()

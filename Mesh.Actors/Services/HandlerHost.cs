@@ -58,17 +58,18 @@ internal sealed class HandlerHost(
             return;
         }
 
+        Threads?.OnCallArrived();
         switch (_limiter.Admit(request, _abandoned))
         {
             case AdmissionResult.Now when MustWaitForThread(request):
-                WaitForThread(new(request, QueuedAt: null));
+                WaitForThread(new(request, Wait: null));
                 break;
             case AdmissionResult.Now when !CanRunHere():
                 WorkPool.Queue(
-                    static work => work.host.RunWaiting(new(work.request, QueuedAt: null)), (host: this, request), preferLocal: false);
+                    static work => work.host.RunWaiting(new(work.request, Wait: null)), (host: this, request), preferLocal: false);
                 break;
             case AdmissionResult.Now:
-                if (RunsSynchronously(request, wait: null))
+                if (RunsSynchronously(request))
                 {
                     RunNext();
                 }
@@ -107,7 +108,7 @@ internal sealed class HandlerHost(
     {
         while (_limiter.TryDequeue(static (first, sweep) => sweep.host.MustLeave(first, sweep.now), (host: this, now), out var left))
         {
-            left.Request.Answer(left.Request.WaitedForUntil <= now ? Expired : Reject(left));
+            left.Request.Answer(left.Request.WaitedForUntil <= now ? Expired : Shed.RejectInQueue(left.Request, WaitLimit!, _throttledLog));
         }
 
         _abandoned.LogNew(now, LacksProcessor());
@@ -134,46 +135,31 @@ internal sealed class HandlerHost(
     private static bool CanRunHere() =>
         TaskScheduler.Current == TaskScheduler.Default && RuntimeHelpers.TryEnsureSufficientExecutionStack();
 
-    private bool MustLeave(in QueuedRequest queued, TimeSpan now)
-    {
-        var wait = new QueueWait(queued.QueuedAt ?? now, now, queued.Request.WaitedForUntil);
-        return wait.Deadline <= now
-            || ExceedsWaitLimit(queued.Request, queued.Waited)
-            || (_limiter.Overload.RejectsWaiting(wait, _limiter.Waiting - 1) && MayShed(queued.Request));
-    }
+    private bool MustLeave(in QueuedRequest queued, TimeSpan now) => queued.Request.WaitedForUntil <= now || IsExcess(queued);
 
-    private AttemptReply Reject(in QueuedRequest queued) => ExceedsWaitLimit(queued.Request, queued.Waited)
-        ? Shed.RejectAfterWait(queued.Request, WaitLimit!, queued.ThreadWait ?? TimeSpan.Zero, _throttledLog)
-        : Shed.Reject(queued.Request, _throttledLog);
+    private bool IsExcess(in QueuedRequest queued) =>
+        queued.Wait is { } wait && wait.IsLate(WaitLimit!.Now) && MayShed(queued.Request) && _limiter.Rejects(wait);
 
-    /// <summary>Runs or rejects a request that may have waited; false if its handler continues asynchronously.</summary>
-    private bool RunsSynchronously(in QueuedRequest queued)
+    /// <summary>Rejects a late request whose turn has come. The sweep misses such a request if it waits behind one that is exempt.</summary>
+    private bool TryReject(in QueuedRequest queued)
     {
-        var request = queued.Request;
-        QueueWait? wait = queued.QueuedAt is { } queuedAt ? new(queuedAt, Now, request.WaitedForUntil) : null;
-        var isExcess = wait is not null && _limiter.Overload.RejectsStart(wait.Value, _limiter.Waiting) && MayShed(request);
-        if (isExcess || ExceedsWaitLimit(request, queued.Waited))
+        var isExcess = IsExcess(queued);
+        if (isExcess)
         {
-            request.Answer(Reject(queued));
-            return true;
+            queued.Request.Answer(Shed.RejectInQueue(queued.Request, WaitLimit!, _throttledLog));
         }
 
-        return RunsSynchronously(request, wait, hasWaitedForThread: queued.ThreadWait is not null);
+        return isExcess;
     }
 
     /// <summary>
     /// Runs the request; false if its handler continues asynchronously, in which case its end starts the next request.
     /// </summary>
-    private bool RunsSynchronously(in IncomingRequest request, in QueueWait? wait, bool hasWaitedForThread = false)
+    private bool RunsSynchronously(in IncomingRequest request, bool hasWaitedForThread = false)
     {
         if (Begin(request) is not { } begun)
         {
             return true;
-        }
-
-        if (hasWaitedForThread)
-        {
-            Threads!.OnMethodBegan();
         }
 
         var cancellation = new CancellationTokenSource(); // never reused or disposed: the handler may keep the token
@@ -192,12 +178,17 @@ internal sealed class HandlerHost(
                 BackgroundFlow.Enter();
             }
 
+            if (hasWaitedForThread)
+            {
+                Threads!.EnterCall();
+            }
+
             try
             {
                 var reply = _handler!.HandleAsync(begun, cancellation.Token);
                 if (!reply.IsCompleted)
                 {
-                    _ = FinishAsync(reply, Running.Add(request, cancellation, this), span, wait, hasWaitedForThread);
+                    _ = FinishAsync(reply, Running.Add(request, cancellation, this), span);
                     return false;
                 }
 
@@ -210,26 +201,18 @@ internal sealed class HandlerHost(
         }
 
         span?.End(answer);
-        RecordEnd(wait, hasWaitedForThread, answer.Outcome, isCanceled: false);
+        RecordEnd(IsUseful(answer, isCanceled: false));
         request.Answer(answer);
         return true;
     }
 
-    private void RecordEnd(in QueueWait? wait, bool hasWaitedForThread, Outcome outcome, bool isCanceled)
+    private void RecordEnd(bool isAnswered)
     {
-        if (hasWaitedForThread)
-        {
-            Threads!.OnMethodEnded();
-        }
-
-        WaitLimit?.OnCallEnded();
-        if (wait is { } waited)
-        {
-            _limiter.Overload.OnEnded(waited, Now, outcome, isCanceled, hasWaitLimit: WaitLimit is not null);
-        }
+        _limiter.OnRunEnded(isAnswered);
+        Threads?.OnCallEnded(isAnswered);
     }
 
-    private async Task FinishAsync(ValueTask<Reply> reply, RunningRequest request, HandlerSpan? span, QueueWait? wait, bool hasWaitedForThread)
+    private async Task FinishAsync(ValueTask<Reply> reply, RunningRequest request, HandlerSpan? span)
     {
         AttemptReply answer;
         try
@@ -246,7 +229,7 @@ internal sealed class HandlerHost(
         }
 
         span?.End(answer);
-        RecordEnd(wait, hasWaitedForThread, answer.Outcome, request.IsCancelled);
+        RecordEnd(IsUseful(answer, request.IsCancelled));
         if (Running.TryEnd(request))
         {
             request.Request.Answer(answer);
@@ -280,7 +263,8 @@ internal sealed class HandlerHost(
         }
     }
 
-    private void WaitForThread(in QueuedRequest queued) => Threads!.Add(new ThreadWaiter(this, queued), queued.Waited);
+    private void WaitForThread(in QueuedRequest queued) =>
+        Threads!.Add(new ThreadWaiter(this, queued), queued.Wait ?? WaitLimit!.BeginWait(queued.Request.WaitedForUntil - Now));
 
     /// <summary>
     /// Runs waiting requests while they complete synchronously, up to a limit, so that other work in the thread pool gets its
@@ -288,7 +272,7 @@ internal sealed class HandlerHost(
     /// </summary>
     private void RunWaiting(QueuedRequest request)
     {
-        for (var i = 1; RunsSynchronously(request); i++)
+        for (var i = 1; TryReject(request) || RunsSynchronously(request.Request); i++)
         {
             if (i == Burst || Threads is { HoldsCalls: true })
             {
@@ -316,15 +300,21 @@ internal sealed class HandlerHost(
 
     private sealed class ThreadWaiter(HandlerHost host, QueuedRequest queued) : IThreadWaiter
     {
-        public bool Resume(TimeSpan threadWait)
+        public bool Resume()
         {
-            var hasEnded = host.RunsSynchronously(queued with { Waited = queued.Waited + threadWait, ThreadWait = threadWait });
+            var hasEnded = host.TryReject(queued) || host.RunsSynchronously(queued.Request, hasWaitedForThread: true);
             if (hasEnded)
             {
                 host.RunNext();
             }
 
             return hasEnded;
+        }
+
+        public void Reject()
+        {
+            queued.Request.Answer(host.Shed.RejectWithoutThread(host.WaitLimit!, host._throttledLog));
+            host.RunNext();
         }
     }
 }

@@ -48,15 +48,15 @@ internal sealed partial class KeyedCall
     /// <summary>Ends a call after its handler. Returns the one that has the turn now.</summary>
     private KeyedCall? End(in AttemptReply answer)
     {
-        if (_leftQueueAt != Never && !activation.Handler.StoreMayBeLost)
+        var isUseful = ServiceHost.IsUseful(answer, IsInterrupted);
+        if (!IsReader)
         {
-            var wait = new QueueWait(_queuedAt, _leftQueueAt, Deadline);
-            activation.Overload!.OnEnded(wait, host.Now, answer.Outcome, IsInterrupted, hasWaitLimit: host.WaitLimit is not null);
+            activation.OnRunEnded(isUseful);
         }
 
-        if (IsFromCaller)
+        if (request.InternalKind is null)
         {
-            host.WaitLimit?.OnCallEnded();
+            host.Threads?.OnCallEnded(isUseful);
         }
 
         var isAnswered = (SharesTurn || activation.IsAbandoned) && Interlocked.Exchange(ref _isAnswered, 1) == 1;

@@ -36,15 +36,13 @@ internal sealed partial class KeyedCall(
     private static readonly TimeSpan Never = TimeSpan.MinValue; // a nullable time would make every call larger
 
     private TimeSpan _queuedAt = Never;
-    private TimeSpan _leftQueueAt = Never;
-    private TimeSpan _threadWait = Never; // set if the call was in the ThreadQueue
     private CancellationTokenSource? _cancellation; // never reused: the method may keep the token
     private RunningRequest? _tracked;
     private HandlerSpan? _span;
     private RunningCall? _running; // from the start of the handler's code
     private byte _cyclicSweeps;
     private int _isAnswered; // reliable only in a shared turn and in an abandoned activation, where two threads may answer
-    private bool _isMethodReported; // to the ThreadQueue
+    private bool _hasWaitedForThread;
     private bool _hasMethodEnded;
     private bool _ownsThread; // the thread has no further work once the call has ended
 
@@ -73,14 +71,11 @@ internal sealed partial class KeyedCall(
     /// <summary>The call behind it in the activation's queue, guarded by its lock.</summary>
     public KeyedCall? Next { get; set; }
 
-    /// <summary>The reading of the key's <see cref="WaitMeter"/> when the call entered the queue, guarded by the activation's lock.</summary>
-    public TimeSpan MeterAtEntry { get; set; }
+    /// <summary>Set by <see cref="BeginWait"/> if the service has <c>max-queue-wait</c>.</summary>
+    public QueueWait Wait { get; private set; }
 
-    /// <summary>How long the call has waited behind other calls of its key. Set when the call leaves the queue.</summary>
-    public TimeSpan Waited { get; set; }
-
-    /// <summary>Whether the call has its key's turn, and is in the <see cref="ThreadQueue"/>.</summary>
-    public bool AwaitsThread { get; set; }
+    /// <inheritdoc cref="ServiceHost.MayShed"/>
+    public bool MayShed => IsFromCaller && host.MayShed(request);
 
     /// <inheritdoc cref="ServiceHost.MustWaitForThread"/>
     public bool MustWaitForThread => IsFromCaller && host.MustWaitForThread(request);
@@ -116,57 +111,38 @@ internal sealed partial class KeyedCall(
         }
 
         // A method that blocks on a call with a short deadline must still learn of the cycle.
-        var mayWait = caller.IsSynchronous && (_queuedAt == Never || !new QueueWait(_queuedAt, host.Now, Deadline).IsLate);
+        var mayWait = caller.IsSynchronous && (kind != RequestKind.Call || host.Now - _queuedAt <= TimeLeft);
         return ++_cyclicSweeps >= (mayWait ? CallCycle.SweepsWhileSynchronous : CallCycle.SweepsWhileAwaiting);
     }
 
-    /// <summary>Sets the time from which the <see cref="OverloadRule"/> counts the wait of a caller's request.</summary>
-    public void BeginWait(TimeSpan now) => _queuedAt = kind == RequestKind.Call ? now : Never;
-
-    /// <summary>Whether the <see cref="OverloadRule"/> removes the call from the queue.</summary>
-    public bool IsExcess(TimeSpan now, int callsBehind) =>
-        _queuedAt != Never && activation.Overload!.RejectsWaiting(new(_queuedAt, now, Deadline), callsBehind) && host.MayShed(request);
-
-    /// <summary>Whether <c>max-queue-wait</c> rejects the call after a given wait.</summary>
-    public bool ExceedsWaitLimit(TimeSpan waited) => IsFromCaller && host.ExceedsWaitLimit(request, waited);
-
-    /// <summary>Records that the call is rejected because it has waited too long, and returns the answer.</summary>
-    public AttemptReply Shed() => ExceedsWaitLimit(Waited)
-        ? host.Shed.RejectAfterWait(request, host.WaitLimit!, _threadWait == Never ? TimeSpan.Zero : _threadWait, host.Log)
-        : host.Shed.Reject(request, host.Log);
-
-    /// <summary>Called when the application's code begins. For a stored key, that is after the key has been loaded.</summary>
-    public void OnMethodBegan()
+    /// <summary>Called when the call enters a queue. The wait for a thread continues the wait for the key.</summary>
+    public void BeginWait()
     {
-        if (_threadWait != Never && !_isMethodReported)
+        if (_queuedAt == Never)
         {
-            _isMethodReported = true;
-            host.Threads!.OnMethodBegan();
+            _queuedAt = host.Now;
+            Wait = host.WaitLimit?.BeginWait(Deadline - _queuedAt) ?? default;
         }
     }
 
     /// <summary>Called when the application's code has returned, and again when the call ends.</summary>
-    public void OnMethodEnded()
+    public void OnMethodEnded() => _hasMethodEnded = true;
+
+    /// <inheritdoc/>
+    public bool Resume()
     {
-        _hasMethodEnded = true;
-        if (_isMethodReported)
-        {
-            _isMethodReported = false;
-            host.Threads!.OnMethodEnded();
-        }
+        _hasWaitedForThread = true;
+        Run(Burst);
+        return _hasMethodEnded;
     }
 
     /// <inheritdoc/>
-    public bool Resume(TimeSpan threadWait)
+    public void Reject()
     {
-        (_threadWait, Waited) = (threadWait, Waited + threadWait);
-        if (!IsReader)
+        if (EndUnbegun(host.RefusalAtBegin(activation) ?? host.Shed.RejectWithoutThread(host.WaitLimit!, host.Log)) is { } next)
         {
-            activation.OnThreadWaitEnded(this, threadWait);
+            host.Run(next);
         }
-
-        Run(Burst);
-        return _hasMethodEnded;
     }
 
     /// <summary>Runs the call, which has the turn, on the thread that delivers it.</summary>
@@ -201,20 +177,6 @@ internal sealed partial class KeyedCall(
         if (host.RefusalAtBegin(activation) is { } refusal)
         {
             return EndUnbegun(refusal);
-        }
-
-        if (_queuedAt != Never && _leftQueueAt == Never)
-        {
-            _leftQueueAt = host.Now;
-            if (activation.Overload!.RejectsStart(new(_queuedAt, _leftQueueAt, Deadline), activation.WaitingCount) && host.MayShed(request))
-            {
-                return EndUnbegun(Shed());
-            }
-        }
-
-        if (ExceedsWaitLimit(Waited))
-        {
-            return EndUnbegun(Shed());
         }
 
         if (host.Begin(request) is not { } begun)
@@ -296,20 +258,16 @@ internal sealed partial class KeyedCall(
             _span.Enter();
         }
 
-        _running ??= new(request.Service, activation.Key, request.Chain)
-        {
-            LacksTerm = !host.Definition.IsStrict,
-            OnReadBegan = IsReader && _threadWait != Never ? OnMethodBegan : null,
-        };
+        _running ??= new(request.Service, activation.Key, request.Chain) { LacksTerm = !host.Definition.IsStrict };
         _running.Enter();
         if (!IsFromCaller || request.Metadata is { IsBackground: true })
         {
             BackgroundFlow.Enter();
         }
 
-        if (_threadWait != Never && !IsStored)
+        if (_hasWaitedForThread)
         {
-            OnMethodBegan();
+            host.Threads!.EnterCall();
         }
     }
 }

@@ -43,12 +43,18 @@ internal sealed partial class KeyedHost
     /// <summary>Counts a request as unanswered, or rejects it if the service's queue is full.</summary>
     private bool TryEnterQueue(in IncomingRequest request)
     {
+        if (request.InternalKind is null)
+        {
+            Threads?.OnCallArrived();
+        }
+
         if (FitsQueue(request, Interlocked.Increment(ref _unanswered) - Volatile.Read(ref _timerTurns)))
         {
             return true;
         }
 
         Interlocked.Decrement(ref _unanswered);
+        Activations.GetValueOrDefault(request.Key!)?.OnTurnedAway();
         Overload(request, $"service '{Definition.Name}' is overloaded on this node: {Definition.QueueLimit} requests are already "
             + "waiting or running (queue-limit). Retry later.");
         return false;

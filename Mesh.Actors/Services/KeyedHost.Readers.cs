@@ -19,7 +19,7 @@ internal sealed partial class KeyedHost
     /// Whether further reads must go to their owners. A read from a row counts against no limit of its key, so the slow or hung reads of one key
     /// could otherwise fill the service's queue, and abandoned reads would have no limit at all.
     /// </summary>
-    private bool HasTooManyRowReads => Volatile.Read(ref _rowReads) >= Math.Max(1, Definition.QueueLimit / 4);
+    private bool HasTooManyRowReads => Volatile.Read(ref _rowReads) >= Definition.SideWorkLimit;
 
     /// <summary>Returns why this node's <see cref="RowReader"/> must not be used now; null if it may be.</summary>
     public string? FindRowReadObstacle(IRowReader reader)
@@ -29,7 +29,9 @@ internal sealed partial class KeyedHost
             return "this node is starting, is stopping or stands aside";
         }
 
-        return HasTooManyRowReads ? "the reads that this node is answering from rows have reached a quarter of queue-limit" : reader.FindObstacle();
+        return HasTooManyRowReads
+            ? $"this node is already answering {Definition.SideWorkLimit} reads from rows (a quarter of queue-limit, and at most 1024)"
+            : reader.FindObstacle();
     }
 
     /// <summary>A read-only request may always be abandoned: it counts against its key's limit until it ends.</summary>

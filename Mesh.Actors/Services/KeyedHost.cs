@@ -28,7 +28,7 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
         : base(definition, maxPayloadBytes, clock, running, waitLimit)
     {
         _clock = clock;
-        Background = new(definition.BackgroundLimit ?? Math.Max(1, definition.QueueLimit / 4), Schedule, clock);
+        Background = new(definition.BackgroundLimit ?? definition.SideWorkLimit, Schedule, clock);
         HangWatch = new(this);
     }
 
@@ -265,7 +265,7 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
 
         foreach (var call in excess)
         {
-            TurnAway(call.Request, call.Shed());
+            TurnAway(call.Request, Shed.RejectInQueue(call.Request, WaitLimit!, Log));
         }
 
         foreach (var call in cyclic)
@@ -328,8 +328,8 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
         var mayStall = !call.IsReader && Strict?.StandAside is { IsPoolHealthy: false };
         if (call.MustWaitForThread)
         {
-            call.AwaitsThread = true;
-            Threads!.Add(call, call.Waited);
+            call.BeginWait();
+            Threads!.Add(call, call.Wait);
         }
         else if (Pool is null && runsHere && !mayStall && DirectExecutor.CanRunHere())
         {

@@ -56,10 +56,10 @@ public sealed record ServiceDefinition
     /// </summary>
     public required bool Hedge { get; init; }
 
-    /// <summary>The value of <c>load-shedding</c>.</summary>
-    internal bool ShedsLoad { get; init; } = true;
+    /// <summary>How many places of the queue background work can take by default. The same limit applies to reads from rows.</summary>
+    internal int SideWorkLimit => Math.Clamp(QueueLimit / 4, 1, 1_024);
 
-    /// <summary>How long a call may wait behind other calls; null for no limit.</summary>
+    /// <summary>The wait after which an overloaded queue rejects a call; null if calls wait until their deadlines.</summary>
     internal TimeSpan? MaxQueueWait { get; init; }
 
     /// <summary>
@@ -96,7 +96,7 @@ public sealed record ServiceDefinition
 
     /// <summary>
     /// The maximum number of keys that can run messages, events and reminders on one node at the same time. The minimum is 1. Null means a
-    /// quarter of <see cref="QueueLimit"/>.
+    /// quarter of <see cref="QueueLimit"/>, and at most 1,024.
     /// </summary>
     public int? BackgroundLimit { get; init; }
 

@@ -29,7 +29,7 @@ internal abstract class ServiceHost(
     /// <summary>The code that still runs after its deadline. The mailboxes of a stateless service have their own list.</summary>
     public HungMethods Hangs { get; } = new();
 
-    /// <summary>The calls that were rejected because they had waited too long in a queue.</summary>
+    /// <summary>The calls that overloaded queues have rejected.</summary>
     public ShedCalls Shed { get; } = new(definition.Name, RetryAfter);
 
     /// <summary>Null if calls wait until their deadlines.</summary>
@@ -121,19 +121,16 @@ internal abstract class ServiceHost(
         return null;
     }
 
-    /// <summary>Whether the <see cref="OverloadRule"/> may reject a call. Events and Mesh's own calls continue accepted work.</summary>
+    /// <summary>Whether the <see cref="OverloadRule"/> may reject a call. Background work and Mesh's own calls continue accepted work.</summary>
     public bool MayShed(in IncomingRequest request)
     {
         var isInternal = IsTyped && TypedCall.TryRead(request.Payload.Span, out var method, out _, out _)
             && (method.StartsWith("$"u8) || EventMethod.TopicOf(method) is not null);
-        return !isInternal && Definition.ShedsLoad && !HasOwnFlowControl && Safeguards.IsOn(Safeguard.LoadShedding);
+        return !isInternal && request.Metadata is not { IsBackground: true } && !HasOwnFlowControl && Safeguards.IsOn(Safeguard.LoadShedding);
     }
 
-    /// <summary>Whether a call must be rejected after it has waited for a given time behind other calls.</summary>
-    public bool ExceedsWaitLimit(in IncomingRequest request, TimeSpan waited) => waited >= WaitLimit?.Max && HasWaitLimit(request);
-
     /// <summary>Whether a call that could start must be added to <see cref="Threads"/>.</summary>
-    public bool MustWaitForThread(in IncomingRequest request) => Threads is { HoldsCalls: true } && HasWaitLimit(request);
+    public bool MustWaitForThread(in IncomingRequest request) => Threads is { HoldsCalls: true } && MayShed(request);
 
     /// <summary>Returns the code that has ignored its deadline for at least a given time, including that of messages.</summary>
     public HungMethod[] ListHungFor(TimeSpan time)
@@ -159,6 +156,9 @@ internal abstract class ServiceHost(
     /// <summary>Whether a handler refuses its request with an exception: that is a reply, and no fault of the handler.</summary>
     public static bool IsRefusal(Exception fault) =>
         RetryLaterRules.Unwrap(fault) is MeshException { IsRefusal: true } or MeshException { Call: null, RetryLaterDelay: not null };
+
+    /// <summary>Whether a run was of use to its caller. A commit gives up shortly before the deadline, when the token is not yet canceled.</summary>
+    public static bool IsUseful(in AttemptReply answer, bool isCanceled) => !isCanceled && answer.Reason != Reason.StoreUnavailable;
 
     /// <summary>Whether an exception reports a cancellation, or wraps one that does.</summary>
     public static bool IsCancellation(Exception? fault) => fault.GetChain().Any(link => link is OperationCanceledException);
@@ -198,6 +198,4 @@ internal abstract class ServiceHost(
     /// <summary>Answers that a bounded queue is full.</summary>
     protected static void Overload(in IncomingRequest request, string what) =>
         request.Answer(AttemptReply.Overloaded(what, RetryAfter));
-
-    private bool HasWaitLimit(in IncomingRequest request) => request.Metadata is not { IsBackground: true } && MayShed(request);
 }

@@ -41,7 +41,8 @@ internal sealed class BatchRig : IAsyncDisposable
             Affinity = Affinity.Preferred,
             SharedCommits = setting,
         };
-        Host = new(definition, 10_000, Clock, new(Clock, TimeSpan.FromMinutes(1))) { Safeguards = safeguards, IsTyped = true };
+        var waitLimit = new QueueWaitLimit(definition.MaxQueueWait!.Value, Clock);
+        Host = new(definition, 10_000, Clock, new(Clock, TimeSpan.FromMinutes(1)), waitLimit) { Safeguards = safeguards, IsTyped = true };
         Activation = Host.Activations[Key.Key] = Host.NewActivation(Key.Key);
     }
 

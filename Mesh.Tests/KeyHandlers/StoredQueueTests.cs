@@ -11,28 +11,43 @@ public sealed class StoredQueueTests
     private const string Cycle = "Rejected CallCycle";
 
     [Theory]
-    [InlineData(SharedCommits.On, false)]
-    [InlineData(SharedCommits.Off, false)]
-    [InlineData(SharedCommits.On, true)]
-    public async Task LateCall_WhileTheKeySheds_IsRejectedAndDoesNotRun(SharedCommits setting, bool sweeps)
+    [InlineData(SharedCommits.On)]
+    [InlineData(SharedCommits.Off)]
+    public async Task Calls_DatabasePausesForThreeSeconds_AreNotRejected(SharedCommits setting)
+    {
+        await using var rig = await BatchRig.StartAsync(setting: setting);
+        var answers = (await rig.QueueAsync()).ToList();
+        var database = rig.StopDatabase();
+        rig.First.Release();
+        await database.Reached;
+        for (var call = 0; call < 30; call++)
+        {
+            answers.Add(rig.Call("add 1"));
+            rig.Clock.Advance(TimeSpan.FromMilliseconds(100));
+            Sweep(rig, 1);
+        }
+
+        database.Release();
+
+        Assert.Equal(Enumerable.Range(101, 31).Select(cents => $"{cents}"), await Task.WhenAll(answers));
+    }
+
+    [Theory]
+    [InlineData(SharedCommits.On)]
+    [InlineData(SharedCommits.Off)]
+    public async Task LateCall_WhileTheKeyIsOverloaded_IsRejectedAndDoesNotRun(SharedCommits setting)
     {
         await using var rig = await BatchRig.StartAsync(setting: setting);
         var answers = await rig.QueueAsync("export");
-        var queuedAt = rig.Host.Now;
-        rig.Clock.Advance(TimeSpan.FromSeconds(28));
-        for (var call = 0; call < OverloadRule.TimeoutsUntilShedding; call++)
+        for (var check = 0; check <= OverloadRule.RisesUntilOverloaded; check++)
         {
-            rig.Activation.Overload!.OnEnded(
-                new(queuedAt, rig.Host.Now, rig.Host.Now), rig.Host.Now, Outcome.Unknown, isCanceled: false, hasWaitLimit: false);
+            rig.Clock.Advance(OverloadRule.CheckInterval);
+            rig.Activation.OnTurnedAway();
+            rig.Activation.OnRunEnded(isAnswered: false);
         }
 
         var recent = rig.Call("add 5");
-        if (sweeps)
-        {
-            Sweep(rig, 1);
-            await answers[1];
-        }
-
+        Sweep(rig, 1);
         rig.First.Release();
 
         Assert.Equal(["101", "Rejected Overloaded", "106"], await Task.WhenAll([.. answers, recent]));

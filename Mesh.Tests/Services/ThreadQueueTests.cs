@@ -16,13 +16,14 @@ public sealed class ThreadQueueTests : IPoolThreads, IServiceHandler
     private readonly List<int> _started = [];
     private readonly HandlerHost _host;
     private Action<int>? _method;
+    private Func<Task>? _rest; // what each method does asynchronously
     private bool _areThreadsBlocked;
 
     public ThreadQueueTests()
     {
         var limit = new QueueWaitLimit(TimeSpan.FromSeconds(1), _clock);
         var definition = TestOptions.Of().ServiceDefaults with { Name = "s" };
-        _host = new(definition, this, 100, _clock, _log, new(_clock, TimeSpan.Zero), limit) { Threads = new(limit, this) };
+        _host = new(definition, this, 100, _clock, _log, new(_clock, TimeSpan.Zero), limit) { Threads = new(limit, this, _clock) };
         Send(0); // the first call, which also queues a probe
     }
 
@@ -41,35 +42,81 @@ public sealed class ThreadQueueTests : IPoolThreads, IServiceHandler
     }
 
     [Fact]
-    public async Task Calls_MethodsKeepThePoolBusy_AreRejectedAtTheLimit()
+    public void Burst_MethodsKeepThePoolBusy_RunsInOrder()
     {
         FallBehind();
         _method = _ => _clock.Advance(TimeSpan.FromMilliseconds(200));
-        Send(1, 2, 3, 4, 5, 6, 7, 8);
+        int[] numbers = [.. Enumerable.Range(1, 50)];
+        Send(numbers);
         Assert.Empty(_started);
         RunPool();
 
-        Assert.Equal([1, 2, 3, 8, 7], _started); // the newest calls come first after half of the limit
-        Assert.Equal(Reason.Overloaded, (await _answers.AnswerTo(4)).Reason);
-        Assert.Equal((3, 0), (_host.Shed.Count, _host.Pending));
+        Assert.Equal(numbers, _started);
+    }
+
+    [Fact]
+    public async Task Calls_QueueKeepsGrowing_AreRejectedAtTheLimit()
+    {
+        FallBehind();
+        var sent = 2;
+        _method = _ =>
+        {
+            _clock.Advance(TimeSpan.FromMilliseconds(250));
+            Send([.. Enumerable.Range(0, sent < 100 ? 4 : 0).Select(_ => ++sent)]);
+        };
+        Send(1, 2);
+        RunPool();
+
+        var firstRejected = Enumerable.Range(1, sent).Except(_started).First();
+        Assert.InRange(firstRejected, 10, 16); // after about 3 s
+        Assert.Equal(Reason.Overloaded, (await _answers.AnswerTo((ulong)firstRejected)).Reason);
+        Assert.NotEqual(_started.Order(), _started); // the newest calls come first
+        Assert.Equal((sent - _started.Count, 0), (_host.Shed.Count, _host.Pending));
         Mentions.Any(_log.All, "Processor overloaded", "'s'", "for a thread");
     }
 
     [Fact]
-    public void Calls_OtherCodeBlocksThePool_AreNotRejected()
+    public Task Calls_OtherCodeDelaysEachRoundWhileMethodsAwait_AreNotRejected() => Task.Run(() =>
     {
         FallBehind();
-        Send(1, 2);
-        for (var step = 0; step < 20; step++)
+        var payment = new TaskCompletionSource();
+        _rest = () => payment.Task;
+        for (var round = 0; round < 10; round++)
         {
-            _clock.Advance(TimeSpan.FromMilliseconds(100));
-            Send(3 + step);
+            Send([.. Enumerable.Range(1 + (20 * round), 20)]);
+            _clock.Advance(TimeSpan.FromSeconds(1.5));
+            var ended = payment;
+            payment = new();
+            RunRound();
+            ended.SetResult();
         }
 
         RunPool();
 
-        Assert.Equal(22, _started.Count);
-    }
+        Assert.Equal((200, 0), (_started.Count, _host.Shed.Count));
+    });
+
+    [Fact]
+    public Task Wait_WhileAMethodComputesAfterAnAwait_Counts() => Task.Run(() =>
+    {
+        FallBehind();
+        var query = new TaskCompletionSource();
+        _rest = async () =>
+        {
+            await query.Task.ConfigureAwait(false);
+            _clock.Advance(TimeSpan.FromSeconds(2));
+        };
+        Send(1);
+        RunPool();
+        _host.Threads!.Add(new IdleWaiter(), _host.WaitLimit!.BeginWait(TimeSpan.FromSeconds(20)));
+        var before = _host.WaitLimit.Now;
+
+        _clock.Advance(TimeSpan.FromSeconds(5));
+        query.SetResult();
+        _clock.Advance(TimeSpan.FromSeconds(5));
+
+        Assert.Equal(TimeSpan.FromSeconds(2), _host.WaitLimit.Now - before);
+    });
 
     [Theory]
     [InlineData(false, 1)]
@@ -134,7 +181,13 @@ public sealed class ThreadQueueTests : IPoolThreads, IServiceHandler
     {
         _started.Add(request.Payload.Span[0]);
         _method?.Invoke(_started[^1]);
-        return new(Reply.Empty);
+        return _rest is null ? new(Reply.Empty) : ReplyAfterAsync(_rest());
+    }
+
+    private static async ValueTask<Reply> ReplyAfterAsync(Task rest)
+    {
+        await rest.ConfigureAwait(false);
+        return Reply.Empty;
     }
 
     /// <summary>The next call finds that the probe of the first call has not run.</summary>
@@ -153,11 +206,27 @@ public sealed class ThreadQueueTests : IPoolThreads, IServiceHandler
         }
     }
 
+    /// <summary>Runs the items that the pool has at this moment.</summary>
+    private void RunRound()
+    {
+        for (var left = _pool.Count; left > 0; left--)
+        {
+            _pool.Dequeue().Execute();
+        }
+    }
+
     private void RunPool()
     {
         while (_pool.TryDequeue(out var work))
         {
             work.Execute();
         }
+    }
+
+    private sealed class IdleWaiter : IThreadWaiter
+    {
+        public bool Resume() => true;
+
+        public void Reject() => Assert.Fail("The call was rejected.");
     }
 }

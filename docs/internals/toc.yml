@@ -154,8 +154,6 @@
     href: decisions/0051-takes-ahead.md
   - name: 52. Starts are paced, so that a limit keeps up with them
     href: decisions/0052-floods-of-starts.md
-  - name: 53. A queue sheds load only after it has missed deadlines
-    href: decisions/0053-load-shedding.md
   - name: 54. A replica that cannot serve stands aside
     href: decisions/0054-standing-aside.md
   - name: 55. A job is one row
@@ -166,7 +164,7 @@
     href: decisions/0057-connection-shares.md
   - name: 58. An Akka.NET application keeps its actors, and reaches services through routes
     href: decisions/0058-akka-applications.md
-  - name: 60. A call waits one second behind other calls
+  - name: 60. A call is rejected only while a late queue keeps growing
     href: decisions/0060-max-queue-wait.md
   - name: 61. Any replica answers a read from the key's row
     href: decisions/0061-row-reads.md

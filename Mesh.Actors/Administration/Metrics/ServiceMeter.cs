@@ -33,7 +33,7 @@ internal static class ServiceMeter
             "mesh.service.shed",
             () => Each(hosts, host => host.Shed.Count),
             "{request}",
-            "Requests that this node has rejected because they had waited too long in a queue.");
+            "Requests that this node has rejected because their queue was overloaded.");
         meter.CreateObservableUpDownCounter(
             "mesh.service.keys", () => Each(hosts, host => host.Keys), "{key}", "Number of active keys of the service on this node.");
         meter.CreateObservableUpDownCounter(

@@ -26,8 +26,6 @@ internal static class IneffectiveSettings
         new("expire-after", (service, isGiven) => service.ExpireAfter > TimeSpan.Zero && !service.IsDurable && !isGiven("forget-after"),
             "it applies only to stored state, and this node stores none for the service. For state in memory, set forget-after."),
         new("message-order", (service, _) => service.MessageOrder == MessageOrder.Strict && !service.ReceivesMessages, OnlyStored),
-        new("max-queue-wait", (service, _) => service is { MaxQueueWait: not null, ShedsLoad: false },
-            "it applies only with load-shedding = on. Remove one of the two settings."),
         new("max-staleness", (service, _) => service.StaleReads == StaleReads.Never,
             "it applies only together with stale-reads. Set stale-reads to during-outage or always, or remove the setting."),
         new("shared-commits",

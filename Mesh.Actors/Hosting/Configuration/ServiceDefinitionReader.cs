@@ -99,7 +99,6 @@ internal static class ServiceDefinitionReader
             $"{section}.slow-start", TimeSpan.Zero, TimeSpan.FromMinutes(10), $"{Defaults}.slow-start"),
         Affinity = AffinityOf(settings.Choice($"{section}.affinity", ["auto", "preferred", "strict"], $"{Defaults}.affinity")),
         Idempotent = settings.Flag($"{section}.idempotent", $"{Defaults}.idempotent"),
-        ShedsLoad = settings.Flag($"{section}.load-shedding", $"{Defaults}.load-shedding"),
         MaxQueueWait = settings.DurationOr(
             "off", $"{section}.max-queue-wait", TimeSpan.FromMilliseconds(10), TimeSpan.FromHours(1), $"{Defaults}.max-queue-wait"),
         Hedge = settings.Flag($"{section}.hedge", $"{Defaults}.hedge"),

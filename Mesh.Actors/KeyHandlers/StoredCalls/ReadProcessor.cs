@@ -22,7 +22,6 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
 
         if (context.Current.FindForRead(request) is { } loaded)
         {
-            OnMethodBegins();
             return context.Service.HandleAsync(request, GetStateForRead(loaded), cancellationToken);
         }
 
@@ -44,8 +43,6 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
         }
     }
 
-    private static void OnMethodBegins() => RunningCall.Own?.OnReadBegan?.Invoke();
-
     private async ValueTask<Reply> LoadAndReadAsync(Request request, CancellationToken cancellationToken)
     {
         using var deadline = context.CreateDeadline(request.TimeLeft);
@@ -55,7 +52,6 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
             return rejection;
         }
 
-        OnMethodBegins();
         return await context.Service.HandleAsync(request with { TimeLeft = deadline.TimeLeft }, GetStateForRead(loaded), cancellationToken)
             .ConfigureAwait(false);
     }
@@ -105,7 +101,6 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
 
         var view = context.BeginChanges(loaded, deadline);
         view.Served = context.Served;
-        OnMethodBegins();
         try
         {
             reply = await context.Service.HandleAsync(request with { TimeLeft = deadline.TimeLeft }, view, cancellationToken).ConfigureAwait(false);

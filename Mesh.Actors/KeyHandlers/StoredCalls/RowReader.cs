@@ -86,7 +86,6 @@ internal sealed class RowReader<TState>(
 
         // A service that takes messages, reminders or events needs a working copy even to read.
         KeyState state = service.Class.Sends ? loaded.BeginChanges(service.Class, support.WorkingCopies) : loaded.State;
-        RunningCall.Own?.OnReadBegan?.Invoke();
         var reply = await service.HandleAsync(request with { TimeLeft = timeLeft }, state, cancellation).ConfigureAwait(false);
         return reply.Reason == Reason.UnknownMethod ? AskOwner : reply; // the owner's version may have the parameter that this version lacks
     }

@@ -8,13 +8,6 @@ internal static partial class OverloadLog
     private const string ProcessorRemedy = "Give the process more CPU, add nodes, or look for code that blocks threads.";
 
     [LoggerMessage(
-        3300,
-        LogLevel.Warning,
-        "Queue overloaded: service '{Service}' gets more calls than it can run before their deadlines, and rejects the excess, such as a "
-        + "call for key '{Key}'. Make its methods faster, use more keys or nodes, or raise the concurrency of a stateless service.")]
-    public static partial void QueueOverloaded(this ILogger log, string service, string? key);
-
-    [LoggerMessage(
         3301,
         LogLevel.Information,
         "Memory is short: the heap uses {HeapMebibytes} of {AvailableMebibytes} MiB, so idle stored keys are unloaded early. Their next "
@@ -24,15 +17,15 @@ internal static partial class OverloadLog
     [LoggerMessage(
         3302,
         LogLevel.Warning,
-        "Queue wait exceeded: calls of service '{Service}', such as a call for key '{Key}', have waited {MaxQueueWait} behind other calls, "
-        + "and are rejected. Make its methods faster, use more keys or nodes, or raise max-queue-wait.")]
+        "Queue wait exceeded: a queue of service '{Service}', such as that of key '{Key}', is overloaded. It keeps growing, so calls that have "
+        + "waited {MaxQueueWait} (max-queue-wait) are rejected. Make its methods faster, or use more keys or nodes.")]
     public static partial void QueueWaitExceeded(this ILogger log, string service, string? key, string maxQueueWait);
 
     [LoggerMessage(
         3303,
         LogLevel.Warning,
-        "Processor overloaded: calls of service '{Service}' have waited {MaxQueueWait} for a thread (max-queue-wait), and are rejected. "
-        + ProcessorRemedy)]
+        "Processor overloaded: ever more calls of service '{Service}' wait for a thread, so calls that have waited {MaxQueueWait} "
+        + "(max-queue-wait) are rejected. " + ProcessorRemedy)]
     public static partial void ThreadWaitExceeded(this ILogger log, string service, string maxQueueWait);
 
     [LoggerMessage(

@@ -2,32 +2,37 @@ using Mesh.Primitives;
 
 namespace Mesh.Services;
 
-/// <summary>The <c>max-queue-wait</c> of one service, with the clock that measures the waits. Thread-safe.</summary>
-/// <param name="max">How long a call may wait behind other calls.</param>
-/// <param name="clock">Measures the waits.</param>
-/// <param name="isTestClock">Whether the clock moves only when a test moves it, so that a jump is no pause of the process.</param>
-internal sealed class QueueWaitLimit(TimeSpan max, TimeProvider clock, bool isTestClock = false)
+/// <summary>The <c>max-queue-wait</c> of one service, with the stopwatch that measures the waits in all of its queues. Thread-safe.</summary>
+/// <param name="max">The wait after which a call is late.</param>
+/// <param name="clock">Drives the stopwatch.</param>
+internal sealed class QueueWaitLimit(TimeSpan max, TimeProvider clock)
 {
-    /// <summary>Queues are swept far more often, so a longer gap between two readings means that the process was paused.</summary>
-    private static readonly TimeSpan LongestGap = TimeSpan.FromMilliseconds(250);
-
-    private volatile bool _isWarm;
+    // One field, so that a reading needs no lock. While the stopwatch runs, it holds the ticks by which the stopwatch is behind the clock.
+    // While the stopwatch is paused, it holds the complement of the reading, which is negative.
+    private long _state;
 
     public TimeSpan Max => max;
 
-    public TimeSpan Now => clock.Monotonic();
-
-    /// <summary>Whether a call of the service has ended on this node. The first calls compile code and open connections.</summary>
-    public bool IsWarm => _isWarm;
-
-    public void OnCallEnded()
+    /// <summary>The monotonic time, without the pauses.</summary>
+    public TimeSpan Now
     {
-        if (!_isWarm) // avoids a write to shared memory for each call
+        get
         {
-            _isWarm = true;
+            var state = Volatile.Read(ref _state);
+            return new(state < 0 ? ~state : clock.Monotonic().Ticks - state);
         }
     }
 
-    /// <summary>Returns the time between two readings of the clock, without a pause of the process.</summary>
-    public TimeSpan RemovePause(TimeSpan gap) => isTestClock || gap < LongestGap ? gap : LongestGap;
+    /// <summary>Begins the wait of a call. A call with a short deadline is late after half of its time, so that it can still run.</summary>
+    public QueueWait BeginWait(TimeSpan timeLeft) => new(Now, new(Math.Min(max.Ticks, timeLeft.Ticks / 2)));
+
+    /// <summary>Pauses or resumes the stopwatch. Only the service's <see cref="ThreadQueue"/> calls it, under its lock.</summary>
+    public void SetPaused(bool isPaused)
+    {
+        if (isPaused != _state < 0)
+        {
+            var reading = Now.Ticks;
+            Volatile.Write(ref _state, isPaused ? ~reading : clock.Monotonic().Ticks - reading);
+        }
+    }
 }

@@ -1,3 +1,5 @@
+using Mesh.Primitives;
+
 namespace Mesh.Services;
 
 /// <summary>
@@ -11,7 +13,8 @@ namespace Mesh.Services;
 /// </remarks>
 /// <param name="limit">The limit of the service.</param>
 /// <param name="pool">Runs the rounds.</param>
-internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool) : IThreadPoolWorkItem
+/// <param name="clock">Measures the rounds.</param>
+internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool, TimeProvider clock) : IThreadPoolWorkItem
 {
     /// <summary>A method may compute after an await, when the round no longer measures its time.</summary>
     public const int AwaitingCallsPerRound = 8;
@@ -24,16 +27,20 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool) : ITh
 
     private static readonly TimeSpan QuickRound = TimeSpan.FromMilliseconds(5);
 
+    /// <summary>The queue that has started the current call. The runtime reports each thread that enters or leaves the call's code.</summary>
+    private static readonly AsyncLocal<ThreadQueue?> Starter = new(OnThreadSwitched);
+
     private readonly Lock _gate = new();
-    private readonly LinkedList<Waiter> _waiting = new(); // the longest total wait first
+    private readonly LinkedList<Waiter> _waiting = new(); // in the order in which the calls become late
     private readonly LinkedList<Func<bool>> _threads = new(); // those that are inside a call from this queue, the latest first
-    private readonly WaitMeter _meter = new(limit);
+    private readonly OverloadRule _rule = new();
     private readonly PoolProbe _probe = new();
     private long _probedAtTicks = long.MinValue;
     private volatile bool _holdsCalls;
+    private volatile bool _hasWaiters; // spares other calls the lock
     private TimeSpan? _roundQueuedAt; // null while the pool has no item of this queue
     private int _quickRounds; // in a row
-    private int _methods; // those that this queue has started, and that have not ended
+    private int _occupiedThreads; // by the calls that this queue has started, also after an await
 
     /// <summary>Whether a call must be added to this queue instead of running.</summary>
     public bool HoldsCalls => _holdsCalls;
@@ -63,21 +70,51 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool) : ITh
 
     /// <summary>Adds a call that could start.</summary>
     /// <param name="call">The call.</param>
-    /// <param name="earlierWait">How long the call has waited in the queue of its key or its service.</param>
-    public void Add(IThreadWaiter call, TimeSpan earlierWait)
+    /// <param name="wait">Includes the call's wait in the queue of its key or its service.</param>
+    public void Add(IThreadWaiter call, QueueWait wait)
     {
         lock (_gate)
         {
-            CountWait();
-            var waiter = new Waiter(call, _meter.Total, WaitsSince: _meter.Total - earlierWait);
+            if (_waiting.Count == 0)
+            {
+                _rule.Restart();
+            }
+
             var older = _waiting.Last;
-            while (older is not null && older.Value.WaitsSince > waiter.WaitsSince)
+            while (older is not null && older.Value.Wait.LateAt > wait.LateAt)
             {
                 older = older.Previous;
             }
 
-            _ = older is null ? _waiting.AddFirst(waiter) : _waiting.AddAfter(older, waiter);
-            QueueRound();
+            _ = older is null ? _waiting.AddFirst(new Waiter(call, wait)) : _waiting.AddAfter(older, new Waiter(call, wait));
+            OnChanged();
+        }
+    }
+
+    /// <summary>Called for each call of the service, because this queue has only one call of a key, and the others wait behind that call.</summary>
+    public void OnCallArrived()
+    {
+        if (_hasWaiters)
+        {
+            lock (_gate)
+            {
+                _rule.OnArrived();
+            }
+        }
+    }
+
+    /// <summary>Called for each call of the service that has run.</summary>
+    public void OnCallEnded(bool isAnswered)
+    {
+        if (_hasWaiters)
+        {
+            lock (_gate)
+            {
+                if (_waiting.First is { } oldest)
+                {
+                    _rule.OnEnded(limit.Now, oldest.Value.Wait, isAnswered);
+                }
+            }
         }
     }
 
@@ -90,15 +127,13 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool) : ITh
         }
     }
 
-    /// <summary>Called when the method of a call from this queue begins. Waits count only while such a method runs.</summary>
-    public void OnMethodBegan() => ChangeMethods(1);
-
-    public void OnMethodEnded() => ChangeMethods(-1);
+    /// <summary>Marks the current execution context as that of a call from this queue.</summary>
+    public void EnterCall() => Starter.Value = this;
 
     /// <summary>Runs one round.</summary>
     void IThreadPoolWorkItem.Execute()
     {
-        var startedAt = limit.Now;
+        var startedAt = clock.Monotonic();
         TimeSpan? queuedAt;
         lock (_gate)
         {
@@ -107,12 +142,18 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool) : ITh
 
         var thread = new LinkedListNode<Func<bool>>(pool.WatchCurrentThread());
         var (hasStarted, awaiting) = (false, 0);
-        while (awaiting < AwaitingCallsPerRound && (!hasStarted || limit.Now - startedAt < QuickRound) && TakeNext(thread) is var (call, wait))
+        while (awaiting < AwaitingCallsPerRound && (!hasStarted || clock.Monotonic() - startedAt < QuickRound) && TakeNext(thread) is { } call)
         {
-            hasStarted |= thread.List is not null;
+            if (thread.List is null)
+            {
+                call.Reject();
+                continue;
+            }
+
+            hasStarted = true;
             try
             {
-                awaiting += call.Resume(wait) ? 0 : 1;
+                awaiting += call.Resume() ? 0 : 1;
             }
             finally
             {
@@ -122,12 +163,21 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool) : ITh
 
         if (hasStarted)
         {
-            CountRound(isQuick: limit.Now - queuedAt < QuickRound);
+            CountRound(isQuick: clock.Monotonic() - queuedAt < QuickRound);
         }
     }
 
-    /// <summary>Returns a call that must be rejected, or a call that may start on the given thread; null if there is neither.</summary>
-    private (IThreadWaiter Call, TimeSpan Wait)? TakeNext(LinkedListNode<Func<bool>> thread)
+    private static void OnThreadSwitched(AsyncLocalValueChangedArgs<ThreadQueue?> change)
+    {
+        if (Thread.CurrentThread.IsThreadPoolThread) // a thread that a method has created keeps no call waiting
+        {
+            change.PreviousValue?.AddOccupiedThreads(-1);
+            change.CurrentValue?.AddOccupiedThreads(1);
+        }
+    }
+
+    /// <summary>Returns a call that must be rejected, or a call that may start, for which it lists the thread; null if there is neither.</summary>
+    private IThreadWaiter? TakeNext(LinkedListNode<Func<bool>> thread)
     {
         lock (_gate)
         {
@@ -136,9 +186,8 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool) : ITh
                 return null;
             }
 
-            CountWait();
-            var oldestWait = _meter.Total - next.Value.WaitsSince;
-            if (oldestWait < limit.Max)
+            var (now, oldest) = (limit.Now, next.Value.Wait);
+            if (!_rule.Rejects(now, oldest))
             {
                 if (AreProcessorsTaken())
                 {
@@ -146,13 +195,13 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool) : ITh
                 }
 
                 // Adaptive LIFO: a busy processor makes methods slow, so a call that starts just before the limit would answer too late.
-                next = oldestWait > limit.Max / 2 ? _waiting.Last! : next;
+                next = _rule.IsOverloaded(now) && oldest.IsHalfLate(now) ? _waiting.Last! : next;
                 _threads.AddFirst(thread);
             }
 
             _waiting.Remove(next);
-            QueueRound(); // now, because the call may keep this thread for a long time
-            return (next.Value.Call, _meter.Total - next.Value.MeterAtEntry);
+            OnChanged(); // queues the next round, because the call may keep this thread for a long time
+            return next.Value.Call;
         }
     }
 
@@ -160,8 +209,8 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool) : ITh
     {
         lock (_gate)
         {
-            thread.List?.Remove(thread);
-            QueueRound();
+            _threads.Remove(thread);
+            OnChanged();
         }
     }
 
@@ -178,28 +227,35 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool) : ITh
     private bool AreProcessorsTaken() =>
         _threads.Count >= pool.MaxComputing && _threads.Take(4 * pool.MaxComputing).Count(isComputing => isComputing()) >= pool.MaxComputing;
 
-    private void ChangeMethods(int change)
+    private void AddOccupiedThreads(int change)
     {
         lock (_gate)
         {
-            CountWait();
-            _methods += change;
+            _occupiedThreads += change;
+            PauseWaitsBehindOtherCode();
         }
     }
 
-    private void CountWait() => _meter.Advance(_methods > 0 && limit.IsWarm);
+    private void OnChanged()
+    {
+        _hasWaiters = _waiting.Count > 0;
+        PauseWaitsBehindOtherCode();
+        QueueRound();
+    }
+
+    /// <summary>If calls wait although no call has a thread, other code holds up the pool, and rejections would not help.</summary>
+    private void PauseWaitsBehindOtherCode() => limit.SetPaused(_waiting.Count > 0 && _threads.Count == 0 && _occupiedThreads == 0);
 
     private void QueueRound()
     {
         if (_roundQueuedAt is null && _waiting.Count > 0)
         {
             pool.Queue(this);
-            _roundQueuedAt = limit.Now;
+            _roundQueuedAt = clock.Monotonic();
         }
     }
 
-    /// <summary>Both times are readings of the meter. <paramref name="WaitsSince"/> includes the call's wait in an earlier queue.</summary>
-    private readonly record struct Waiter(IThreadWaiter Call, TimeSpan MeterAtEntry, TimeSpan WaitsSince);
+    private readonly record struct Waiter(IThreadWaiter Call, QueueWait Wait);
 
     private sealed class PoolProbe : IThreadPoolWorkItem
     {
@@ -212,8 +268,10 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool) : ITh
 /// <summary>A call in a <see cref="ThreadQueue"/>.</summary>
 internal interface IThreadWaiter
 {
-    /// <summary>Runs the call on the current thread, or rejects the call if its waits have reached the limit.</summary>
-    /// <param name="threadWait">How long the call has waited for this thread behind other calls.</param>
+    /// <summary>Runs the call on the current thread.</summary>
     /// <returns>Whether the call will run no more code of the application.</returns>
-    bool Resume(TimeSpan threadWait);
+    bool Resume();
+
+    /// <summary>Answers that the service is overloaded.</summary>
+    void Reject();
 }

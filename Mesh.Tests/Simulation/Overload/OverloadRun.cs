@@ -14,6 +14,9 @@ public enum QueueKind
 
     /// <summary>A key whose calls fail in their last 100 ms, as a commit does.</summary>
     StoredKey,
+
+    /// <summary>A stored key whose time goes into commits.</summary>
+    CommittingKey,
 }
 
 /// <summary>A real host with default limits in virtual time. Its method only waits. Use it without a synchronization context.</summary>
@@ -24,16 +27,16 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
     private readonly TimeSpan _methodTime;
     private readonly ServiceHosts _hosts;
     private readonly List<SimulatedCall> _calls = [];
+    private TimeSpan _stalledUntil;
 
-    public OverloadRun(
-        QueueKind kind, int methodMilliseconds, Safeguards? safeguards = null, ulong seed = 1, string hocon = "", TimeSpan? maxQueueWait = null)
+    public OverloadRun(QueueKind kind, int methodMilliseconds, Safeguards? safeguards = null, ulong seed = 1, string hocon = "")
     {
         (_world, _kind, _methodTime) = (new(seed, new(isOn: false)), kind, TimeSpan.FromMilliseconds(methodMilliseconds));
         var clock = new WorldClock(_world);
         var running = new RunningRequests(clock, TimeSpan.FromMinutes(1));
         var definition = TestOptions.Of(hocon).ServiceDefaults with { Name = "s", Affinity = Affinity.Preferred };
         safeguards ??= Safeguards.All;
-        var limit = maxQueueWait is { } max ? new QueueWaitLimit(max, clock) : null;
+        var limit = definition.MaxQueueWait is { } max ? new QueueWaitLimit(max, clock) : null;
         Host = kind == QueueKind.Stateless
             ? new HandlerHost(definition, this, 100, clock, Log, running, limit) { Safeguards = safeguards }
             : new KeyedHost(definition, 100, clock, running, limit) { Safeguards = safeguards, Log = new ThrottledLog(Log, clock) };
@@ -49,7 +52,7 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
     /// <summary>The calls that the service can answer in a second.</summary>
     public double Capacity { get; }
 
-    public TimeSpan Deadline => TimeSpan.FromSeconds(_kind == QueueKind.StoredKey ? 20 : 5);
+    public TimeSpan Deadline => TimeSpan.FromSeconds(IsStored ? 20 : 5);
 
     public TimeSpan Now => _world.Now;
 
@@ -71,16 +74,15 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
     /// <summary>Methods and retry delays have fixed durations, so that calls end and return in waves.</summary>
     public bool HasFixedTimes { get; init; }
 
-    /// <summary>Every second call returns at once.</summary>
-    public bool HasQuickCalls { get; init; }
-
     /// <summary>While this is set, no call succeeds.</summary>
     public bool StoreMayBeLost { get; set; }
 
-    public bool AwaitsStore => StoreMayBeLost;
+    public bool AwaitsStore => StoreMayBeLost || _kind == QueueKind.CommittingKey;
+
+    public bool IsStored => _kind is QueueKind.StoredKey or QueueKind.CommittingKey;
 
     /// <summary>Sends calls at random times, at a multiple of the capacity. Returns the share of the capacity that was answered.</summary>
-    public double Offer(double load, double seconds)
+    public double Offer(double load, double seconds, TimeSpan? deadline = null)
     {
         var (start, end) = (Now, Now + TimeSpan.FromSeconds(seconds));
         _world.After(TimeSpan.Zero, Arrive);
@@ -91,7 +93,7 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
         {
             if (Now < end)
             {
-                SendWithRetries(Retries);
+                SendWithRetries(Retries, deadline ?? Deadline);
                 _world.After(TimeSpan.FromSeconds(-Math.Log(1 - _world.Random.NextDouble()) / load / Capacity), Arrive);
             }
         }
@@ -103,6 +105,9 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
 
     /// <summary>Starts a caller that sends its next call as soon as it has an answer.</summary>
     public void StartWorker() => Send("a", Deadline, kind: null, _ => StartWorker());
+
+    /// <summary>Lets the calls that start in the next seconds wait until those seconds are over.</summary>
+    public void Stall(double seconds) => _stalledUntil = Now + TimeSpan.FromSeconds(seconds);
 
     public void Cancel(SimulatedCall call) => _world.After(TimeSpan.Zero, () =>
     {
@@ -124,18 +129,12 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
 
     public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
     {
-        var number = BitConverter.ToInt32(request.Payload.Span);
-        var call = _calls[number];
-        call.StartedAt = Now;
-        if (HasQuickCalls && number % 2 == 0)
-        {
-            return new(Reply.Empty);
-        }
-
+        _calls[BitConverter.ToInt32(request.Payload.Span)].StartedAt = Now;
         var reply = new TaskCompletionSource<Reply>();
         var spread = HasFixedTimes ? TimeSpan.Zero : _methodTime * 0.2;
         var time = StoreMayBeLost ? request.TimeLeft : _world.Random.Between(_methodTime - spread, _methodTime + spread);
-        var missesCommit = _kind == QueueKind.StoredKey && request.TimeLeft - time < TimeSpan.FromMilliseconds(100);
+        time += _stalledUntil > Now ? _stalledUntil - Now : TimeSpan.Zero;
+        var missesCommit = IsStored && request.TimeLeft - time < TimeSpan.FromMilliseconds(100);
         var registration = IgnoresToken
             ? default
             : cancellationToken.Register(() => reply.TrySetResult(Reply.Rejected(Reason.Cancelled, "cut off")));
@@ -147,11 +146,11 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
         return new(reply.Task);
     }
 
-    private void SendWithRetries(int retries) => Send("a", Deadline, kind: null, call =>
+    private void SendWithRetries(int retries, TimeSpan deadline) => Send("a", deadline, kind: null, call =>
     {
         if (!call.HasSucceeded && retries > 0)
         {
-            _world.After(HasFixedTimes ? TimeSpan.FromSeconds(0.1) : _world.Random.Seconds(0, 0.2), () => SendWithRetries(retries - 1));
+            _world.After(HasFixedTimes ? TimeSpan.FromSeconds(0.1) : _world.Random.Seconds(0, 0.2), () => SendWithRetries(retries - 1, deadline));
         }
     });
 

@@ -1,4 +1,5 @@
 using Mesh.Contracts;
+using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation.Overload;
@@ -9,17 +10,41 @@ public sealed class OverloadTests(ITestOutputHelper output)
     private static readonly double[] Loads = [1.2, 2, 10];
     private static readonly (bool IgnoresToken, int Retries)[] Behaviors = [(false, 0), (true, 0), (false, 2), (true, 2)];
 
-    /// <summary>Each duration is long enough for the queue to fill, or for its wait to reach the deadline.</summary>
     [Theory]
-    [InlineData(QueueKind.Stateless, 10, 1)]
-    [InlineData(QueueKind.Stateless, 200, 20)]
+    [InlineData(QueueKind.StoredKey, 50)]
+    [InlineData(QueueKind.CommittingKey, 50)]
+    [InlineData(QueueKind.CommittingKey, 2)] // reaches mailbox-limit
+    [InlineData(QueueKind.KeyInMemory, 50)]
+    [InlineData(QueueKind.Stateless, 50)]
+    public Task ImpatientCallers_AboveTheCapacity_GetTheRateAndQuickOutcomes(QueueKind kind, int methodMilliseconds) => Task.Run(() =>
+    {
+        foreach (var (load, cancels) in new[] { (1.5, true), (1.5, false), (4, true), (4, false), (10, true), (10, false) })
+        {
+            var run = new OverloadRun(kind, methodMilliseconds, hocon: "mesh.service-defaults.concurrency = 8")
+            {
+                Patience = TimeSpan.FromSeconds(2),
+                CallersCancel = cancels,
+            };
+
+            Assert.InRange(run.Offer(load, seconds: 15), 0.85, 1.05);
+
+            run.Pass(2);
+            var fromFifthSecond = run.Calls.Where(call => call.SentAt.TotalSeconds >= 4).ToArray();
+            var slowOutcomes = fromFifthSecond.Count(call => (call.AnsweredAt!.Value - call.SentAt).TotalSeconds >= 1.5);
+            Assert.InRange(slowOutcomes, 0, fromFifthSecond.Length / 100);
+            Assert.NotEqual(0, run.Host.Shed.Count);
+            Assert.Equal(0, run.Host.Pending);
+            Mentions.Any(run.Log.All, "Queue wait exceeded", "'s'", "is overloaded", "1s");
+        }
+    });
+
+    [Theory]
+    [InlineData(QueueKind.Stateless, 200, 10)]
     [InlineData(QueueKind.Stateless, 2_000, 100)]
-    [InlineData(QueueKind.KeyInMemory, 10, 80)]
+    [InlineData(QueueKind.KeyInMemory, 10, 30)]
     [InlineData(QueueKind.KeyInMemory, 200, 300)]
-    [InlineData(QueueKind.KeyInMemory, 2_000, 3_000)]
-    [InlineData(QueueKind.StoredKey, 10, 80)]
+    [InlineData(QueueKind.StoredKey, 10, 30)]
     [InlineData(QueueKind.StoredKey, 200, 300)]
-    [InlineData(QueueKind.StoredKey, 2_000, 900)]
     public Task Queue_AboveItsCapacity_KeepsItsRate(QueueKind kind, int methodMilliseconds, int seconds) => Task.Run(() =>
     {
         var (rates, seed) = (new List<double>(), 0UL);
@@ -38,9 +63,7 @@ public sealed class OverloadTests(ITestOutputHelper output)
             }
         }
 
-        // A deadline of 5 s leaves room for only one waiting call of 2 s, so random arrivals leave that key idle at times.
-        var minRate = (kind, methodMilliseconds) is (QueueKind.KeyInMemory, 2_000) ? 0.8 : 0.9;
-        Assert.All(rates, rate => Assert.InRange(rate, minRate, 1.05));
+        Assert.All(rates, rate => Assert.InRange(rate, 0.9, 1.05));
     });
 
     [Theory]
@@ -53,7 +76,7 @@ public sealed class OverloadTests(ITestOutputHelper output)
         run.Burst(640);
         run.Offer(load, seconds: 9);
 
-        Assert.InRange(run.Offer(load, seconds: 40), 0.98, 1.05);
+        Assert.InRange(run.Offer(load, seconds: 40), 0.9, 1.05);
     });
 
     [Theory]
@@ -71,20 +94,16 @@ public sealed class OverloadTests(ITestOutputHelper output)
     [Theory]
     [InlineData(QueueKind.Stateless, 1_000, 768)]
     [InlineData(QueueKind.StoredKey, 50, 380)]
-    public Task Burst_BeforeAndAfterAnOverload_Succeeds(QueueKind kind, int methodMilliseconds, int count) => Task.Run(() =>
+    public Task Burst_TenSecondsAfterAnOverload_Succeeds(QueueKind kind, int methodMilliseconds, int count) => Task.Run(() =>
     {
         var run = new OverloadRun(kind, methodMilliseconds);
-        var before = run.Burst(count);
-        run.Pass(20);
-        run.Offer(2, seconds: 50);
-        run.Pass((run.Deadline.TotalSeconds / 10) + 0.15);
-        var after = run.Burst(count);
+        run.Offer(2, seconds: 20);
+        run.Pass(11.1);
+        var burst = run.Burst(count);
         run.Pass(20);
 
         Assert.NotEqual(0, run.Host.Shed.Count);
-        Assert.InRange(run.Log.All.Count(line => line.StartsWith("Queue overloaded", StringComparison.Ordinal)), 1, 6);
-        Assert.All([.. before, .. after], call => Assert.True(call.HasSucceeded));
-        Assert.Equal(0, run.Host.Pending);
+        Assert.All(burst, call => Assert.True(call.HasSucceeded));
     });
 
     [Theory]
@@ -108,90 +127,63 @@ public sealed class OverloadTests(ITestOutputHelper output)
     });
 
     [Fact]
-    public Task Workers_ThatKeepTheQueueLongAfterAnOverload_SucceedAgain() => Task.Run(() =>
-    {
-        var run = new OverloadRun(QueueKind.StoredKey, 50);
-        for (var worker = 0; worker < 300; worker++)
-        {
-            run.StartWorker();
-        }
-
-        run.Offer(2, seconds: 10);
-        run.Pass(run.Deadline.TotalSeconds);
-        run.Pass(run.Deadline.TotalSeconds);
-        var shed = run.Host.Shed.Count;
-        run.Pass(60);
-
-        Assert.NotEqual(0, shed);
-        Assert.Equal(shed, run.Host.Shed.Count);
-    });
-
-    [Fact]
     public Task Queue_SettingIsOff_ShedsNothing() => Task.Run(() =>
     {
-        var run = new OverloadRun(QueueKind.KeyInMemory, 200, hocon: "mesh.service-defaults.load-shedding = off");
+        var run = new OverloadRun(QueueKind.KeyInMemory, 200, hocon: "mesh.service-defaults.max-queue-wait = off");
         run.Offer(2, seconds: 50);
 
-        Assert.Equal(0, run.Host.Shed.Count);
-    });
-
-    [Fact]
-    public Task Burst_WithALongerDeadlineWhileTheQueueSheds_Succeeds() => Task.Run(() =>
-    {
-        var run = new OverloadRun(QueueKind.KeyInMemory, 200);
-        run.Offer(2, seconds: 40);
-        var burst = run.Burst(10, deadline: TimeSpan.FromSeconds(9));
-        run.Pass(20);
-
-        Assert.All(burst, call => Assert.True(call.HasSucceeded));
-    });
-
-    [Fact]
-    public Task Call_WithLittleTimeLeftLongAfterAnOverload_Succeeds() => Task.Run(() =>
-    {
-        var run = new OverloadRun(QueueKind.KeyInMemory, 1_000) { HasFixedTimes = true };
-        run.Offer(2, seconds: 40);
-        run.Pass(25);
-        run.Burst(4);
-        run.Pass(0.15);
-        var last = run.Burst(1)[0];
-        run.Pass(20);
-
-        Assert.True(last.HasSucceeded);
-    });
-
-    [Fact]
-    public Task Queue_WhoseQuickCallsStillSucceed_Sheds() => Task.Run(() =>
-    {
-        var run = new OverloadRun(QueueKind.KeyInMemory, 200) { HasQuickCalls = true };
-        run.Offer(4, seconds: 50);
-
-        Assert.NotEqual(0, run.Host.Shed.Count);
-    });
-
-    [Fact]
-    public Task Burst_BehindShortDeadlinesThatTimeOut_Succeeds() => Task.Run(() =>
-    {
-        var run = new OverloadRun(QueueKind.KeyInMemory, 200);
-        for (var call = 0; call < 20; call++)
-        {
-            run.Burst(1, deadline: TimeSpan.FromMilliseconds(500 + (50 * call)));
-        }
-
-        var burst = run.Burst(15);
-        run.Pass(20);
-
-        Assert.NotEqual(0, run.Host.Shed.Count);
-        Assert.All(burst, call => Assert.True(call.HasSucceeded));
-    });
-
-    [Fact]
-    public Task Calls_WaitingForAnUnavailableStore_AreNotShed() => Task.Run(() =>
-    {
-        var run = new OverloadRun(QueueKind.StoredKey, 50) { StoreMayBeLost = true };
-        run.Offer(0.5, seconds: 60);
-
         Assert.DoesNotContain(run.Calls, call => call.IsOverloaded);
+    });
+
+    [Theory]
+    [InlineData(QueueKind.KeyInMemory)]
+    [InlineData(QueueKind.Stateless)]
+    public Task Calls_WithDeadlinesBelowTheLimit_KeepTheRate(QueueKind kind) => Task.Run(() =>
+    {
+        var run = new OverloadRun(kind, 100, hocon: "mesh.service-defaults.concurrency = 8");
+        run.Offer(3, seconds: 5, TimeSpan.FromMilliseconds(600));
+
+        Assert.InRange(run.Offer(3, seconds: 20, TimeSpan.FromMilliseconds(600)), 0.9, 1.05);
+    });
+
+    [Theory]
+    [InlineData(QueueKind.StoredKey, "mailbox-limit = 60")]
+    [InlineData(QueueKind.StoredKey, "queue-limit = 60")]
+    [InlineData(QueueKind.Stateless, "queue-limit = 60, concurrency = 1")]
+    public Task Queue_TooFullToGrow_IsStillOverloaded(QueueKind kind, string settings) => Task.Run(() =>
+    {
+        var run = new OverloadRun(kind, 50, hocon: $"mesh.service-defaults {{ {settings} }}") { Patience = TimeSpan.FromSeconds(2) };
+        run.Offer(10, seconds: 4);
+
+        Assert.InRange(run.Offer(10, seconds: 10), 0.9, 1.05);
+    });
+
+    [Fact]
+    public Task OtherKey_BesideAnOverloadedKey_GetsItsBurstAnswered() => Task.Run(() =>
+    {
+        var run = new OverloadRun(QueueKind.StoredKey, 50);
+        run.Offer(4, seconds: 5);
+        var burst = run.Burst(300, "other");
+        run.Offer(4, seconds: 20);
+
+        Assert.All(burst, call => Assert.True(call.HasSucceeded));
+    });
+
+    [Theory]
+    [InlineData(QueueKind.StoredKey)]
+    [InlineData(QueueKind.Stateless)]
+    public Task CallsOfBackgroundWork_InAnOverloadedQueue_WaitWhileOthersAreRejected(QueueKind kind) => Task.Run(() =>
+    {
+        var run = new OverloadRun(kind, 50, hocon: "mesh.service-defaults.concurrency = 1");
+        run.Offer(4, seconds: 5);
+        run.Metadata = RequestMetadata.Create(isBackground: true);
+        var exempt = run.Burst(40);
+        run.Metadata = null;
+        var behind = run.Burst(1)[0];
+        run.Pass(5);
+
+        Assert.All(exempt, call => Assert.True(call.HasSucceeded));
+        Assert.True(behind.IsOverloaded);
     });
 
     [Fact]
@@ -229,7 +221,8 @@ public sealed class OverloadTests(ITestOutputHelper output)
     [InlineData(false, false)]
     public Task QuietKey_BesideFourFullKeys_IsAnsweredOnlyWithShares(bool areReads, bool hasShares) => Task.Run(() =>
     {
-        var run = new OverloadRun(QueueKind.StoredKey, 10, hasShares ? null : Safeguards.All.Without(Safeguard.QueueShares));
+        var safeguards = hasShares ? null : Safeguards.All.Without(Safeguard.QueueShares);
+        var run = new OverloadRun(QueueKind.StoredKey, 10, safeguards, hocon: "mesh.service-defaults.queue-limit = 4096");
         var kind = areReads ? RequestKind.ReadOnlyCall : RequestKind.Call;
         var full = Enumerable.Range(0, 4).SelectMany(key => run.Burst(1_024, $"full-{key}", kind: kind)).ToArray();
         var quiet = run.Burst(10, "quiet");

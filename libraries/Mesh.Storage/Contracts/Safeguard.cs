@@ -108,7 +108,7 @@ internal enum Safeguard
     /// <summary>A few full keys do not take the places of all other keys of their service.</summary>
     QueueShares,
 
-    /// <summary>A queue that cannot meet its deadlines rejects the excess.</summary>
+    /// <summary>A late queue that keeps growing rejects the excess.</summary>
     LoadShedding,
 
     /// <summary>A call that is about to time out does not share a commit with calls that have time.</summary>

@@ -13,7 +13,7 @@ internal static class OverloadCallersVerb
     private const int BurstCalls = 1_000;
 
     private static readonly Option<string> Methods = Options.List(
-        "--methods", $"Any of {string.Join(", ", CallersMethod.All.Select(method => method.Name))}, or none.", "await-50,await-700,compute");
+        "--methods", $"Any of {string.Join(", ", CallersMethod.All.Select(method => method.Name))}, or none.", "await-50,await-700,compute,commit");
 
     private static readonly Option<string> Loads = Options.List("--loads", "Multiples of the capacity.", "1.5,4,10");
     private static readonly Option<string> Tokens = Options.List("--tokens", "Whether the endpoint passes its cancellation token.", "true,false");
@@ -44,6 +44,7 @@ internal static class OverloadCallersVerb
         {
             var server = new Uri(await process.StandardOutput.ReadLineAsync(cancellationToken) ?? throw new IOException("The server has exited."));
             var bursts = await MeasureBurstsAsync(server, cancellationToken);
+            database.Execute(CallersServer.DelayCommitsSql);
             var overloads = await MeasureOverloadsAsync(server, result, cancellationToken);
             return Report.Write(
                 new(["# Impatient callers", "", .. Surroundings.Lines(), "", .. bursts, "", .. overloads], IsWhole: true), result.GetValue(Document));
@@ -94,10 +95,12 @@ internal static class OverloadCallersVerb
             from token in result.GetValue(Tokens)!.Split(',')
             select (Method: method, HasToken: bool.Parse(token));
         List<string> lines =
-            [.. Report.Head("Method", "Token", "Load", "Capacity/s", "Replies/s", "Share", "99%, s", "Unanswered", "Median 2 s later, s")];
+        [
+            .. Report.Head(
+                "Method", "Token", "Load", "Capacity/s", "Replies/s", "Share", "99%, s", "99% from second 5, s", "Unanswered", "Median 2 s later, s"),
+        ];
 
-        // Methods that only await can run side by side.
-        foreach (var group in shapes.GroupBy(shape => shape.Method.ComputeMilliseconds > 0 ? shape : default))
+        foreach (var group in shapes.GroupBy(shape => shape.Method.OnlyAwaits ? default : shape))
         {
             foreach (var load in result.GetValue(Loads)!.Split(',').Select(text => double.Parse(text, null)))
             {
@@ -113,6 +116,7 @@ internal static class OverloadCallersVerb
                         $"{sample.Rate:N1}",
                         $"{100 * sample.Rate / sample.Capacity:N0}%",
                         $"{sample.Percentile99:N2}",
+                        $"{sample.SettledPercentile99:N2}",
                         $"{sample.Others:N0}",
                         $"{sample.MedianAfter:N2}");
                 })));

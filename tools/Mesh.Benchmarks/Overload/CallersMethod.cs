@@ -13,7 +13,11 @@ internal sealed record CallersMethod(string Name, string Service, int Keys, int 
         new("compute-one-key", CallersServer.Stored, Keys: 1, AwaitMilliseconds: 0, ComputeMilliseconds: 50),
         new("compute-stateless", CallersServer.Stateless, Keys: 300, AwaitMilliseconds: 0, ComputeMilliseconds: 50),
         new("await-then-compute", CallersServer.Stored, Keys: 300, AwaitMilliseconds: 1, ComputeMilliseconds: 50),
+        new("commit", CallersServer.SlowCommits, Keys: 1, AwaitMilliseconds: 0, ComputeMilliseconds: 0),
     ];
+
+    /// <summary>Whether the method needs neither the processor nor the database for long, so that it can run beside others.</summary>
+    internal bool OnlyAwaits => AwaitMilliseconds > 0 && ComputeMilliseconds == 0;
 
     /// <summary>Calls with and without a token have separate keys, so that both loads can run at the same time.</summary>
     internal string GetPath(int key, bool hasToken) =>

@@ -26,6 +26,13 @@ internal static partial class CallersServer
     internal const string Stored = "stored";
     internal const string Unshared = "unshared";
     internal const string Stateless = "stateless";
+    internal const string SlowCommits = "slow-commits";
+
+    /// <summary>Makes each commit of the service <see cref="SlowCommits"/> take 50 ms, as with a distant database.</summary>
+    internal const string DelayCommitsSql = $"""
+        create function delay_commit() returns trigger language plpgsql as 'begin perform pg_sleep(0.05); return null; end';
+        create trigger delay_commit after update on mesh_state for each row when (new.service = '{SlowCommits}') execute function delay_commit();
+        """;
 
     private const int ThreadCpuClock = 3;
 
@@ -43,6 +50,8 @@ internal static partial class CallersServer
             .AddService<IWork, StoredWork>(Stored)
             .AddService<IWork, StoredWork>(Unshared)
             .ConfigureService(Unshared, service => service.SharedCommits = Configuration.SharedCommits.Off)
+            .AddService<IWork, StoredWork>(SlowCommits)
+            .ConfigureService(SlowCommits, service => service.SharedCommits = Configuration.SharedCommits.Off)
             .AddService<IWork, StatelessWork>(Stateless));
 
         await using var app = builder.Build();

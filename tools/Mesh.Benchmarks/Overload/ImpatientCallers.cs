@@ -7,14 +7,16 @@ namespace Mesh.Benchmarks.Overload;
 /// <param name="Capacity">The replies per second without overload, just before the load.</param>
 /// <param name="Rate">The replies per second during the overload.</param>
 /// <param name="Percentile99">Of the seconds until a reply, a rejection, or the caller's timeout.</param>
+/// <param name="SettledPercentile99">The same, for the calls that were sent from the fifth second of the overload.</param>
 /// <param name="Others">The calls during the overload that got neither a reply nor status 429 with <c>Retry-After</c>.</param>
 /// <param name="MedianAfter">The median seconds of the calls that were sent from 2 s after the overload.</param>
-internal sealed record CallersSample(double Capacity, double Rate, double Percentile99, int Others, double MedianAfter);
+internal sealed record CallersSample(double Capacity, double Rate, double Percentile99, double SettledPercentile99, int Others, double MedianAfter);
 
 /// <summary>HTTP callers of one method that leave after two seconds.</summary>
 internal sealed class ImpatientCallers(Uri server, CallersMethod method, bool hasToken) : IDisposable
 {
     private const double SettlingSeconds = 2;
+    private const double StartOfFifthSecond = 4;
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = server, Timeout = TimeSpan.FromSeconds(2) };
     private readonly Stopwatch _clock = Stopwatch.StartNew();
@@ -49,6 +51,7 @@ internal sealed class ImpatientCallers(Uri server, CallersMethod method, bool ha
             capacity,
             replies / (end - countedFrom),
             GetPercentile(during, 0.99),
+            GetPercentile(during.Where(call => call.SentAt >= start + StartOfFifthSecond), 0.99),
             during.Count(call => call.Ending == Ending.Other),
             GetPercentile(ended.Where(call => call.SentAt >= end + SettlingSeconds), 0.5));
     }

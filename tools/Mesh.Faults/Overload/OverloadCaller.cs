@@ -32,9 +32,7 @@ internal sealed class OverloadCaller(IMesh mesh, WaitingService service, Stopwat
         var began = Now;
         var overloadEnd = began + overload.LeadInSeconds + overload.MeasuredSeconds;
         var end = overloadEnd + overload.RecoverySeconds;
-
-        // A burst fills the queue. At 1.2 times the capacity, the wait would otherwise reach the deadline only after six deadlines.
-        var calls = Enumerable.Range(0, (int)(service.Capacity * service.DeadlineSeconds)).Select(_ => CallAsync(1, end)).ToList();
+        var calls = new List<Task>();
         await OfferAsync(service.Capacity * overload.LoadPercent / 100, began, overloadEnd);
         await OfferAsync(service.Capacity / 2, overloadEnd, end);
         await Task.WhenAll(calls);

@@ -54,8 +54,7 @@ internal static class OverloadServices
     /// <summary>Returns the HOCON lines that lower the concurrency of some of a replica's services.</summary>
     internal static IEnumerable<string> GetSettings(int replica) => All
         .Where(service => replica == StatelessReplica && !service.IsStored && service.Concurrency != WaitingService.DefaultConcurrency)
-        .Select(service => $"mesh.services.{service.Name}.concurrency = {service.Concurrency}")
-        .Append("mesh.service-defaults.max-queue-wait = off"); // the cases test the shedding after timeouts, with methods of up to 2 s
+        .Select(service => $"mesh.services.{service.Name}.concurrency = {service.Concurrency}");
 
     private static Task WaitAsync(int number, int milliseconds, CancellationToken cancellationToken)
     {

@@ -12,9 +12,6 @@ internal sealed record WaitingService(string Name, bool IsStored, int Millisecon
     /// <summary>The calls per second if only the wait took time.</summary>
     internal double Capacity => Concurrency * 1000.0 / Milliseconds;
 
-    /// <summary>Mesh's default deadline. The callers set no deadline.</summary>
-    internal int DeadlineSeconds => IsStored ? 20 : 5;
-
     /// <summary>The same method with one call at a time, which is never overloaded.</summary>
     internal WaitingService Reference => new($"reference-{(IsStored ? "stored" : "stateless")}-{Milliseconds}", IsStored, Milliseconds, 1);
 }

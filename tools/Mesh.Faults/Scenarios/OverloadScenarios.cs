@@ -12,7 +12,7 @@ internal static class OverloadScenarios
     /// <summary>If the normal rate is a smaller share of the capacity, the processor is the limit, and the case proves nothing.</summary>
     private const double MinNormalShare = 0.5;
 
-    /// <summary>A queue learns from timeouts that it is overloaded, so a few calls may end in another way.</summary>
+    /// <summary>A queue needs several runs to find an overload, so a few calls may end in another way.</summary>
     private const int ToleratedFailures = 3;
 
     internal static Scenario[] All { get; } = [new("70", "three replicas: overload with default queues", Tier.Night, Needs.Postgres, RunAsync)];

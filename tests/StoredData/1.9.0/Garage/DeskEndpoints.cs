@@ -62,12 +62,12 @@ public static class DeskEndpoints
         desk.MapGet("/causes", () => new[] { (int)SuspicionCause.StoreLost, (int)SuspicionCause.DataPortUnreachable });
         desk.MapGet("/explain", (string service, string key, IMeshState node) => new { node.Explain(service, key)?.Reads });
 
-        // A call waits behind Hold for longer than the lift's max-queue-wait. The last call shows whether the waiting call has run.
+        // The lift's mailbox-limit rejects a call behind Hold. The last call shows whether that call has run.
         desk.MapPost("/queue", async (IMesh mesh, Site site) =>
         {
             var key = Guid.NewGuid().ToString();
             var lift = mesh.Get<ILift>(key);
-            await lift.Raise(); // the wait behind a key's first call does not count
+            await lift.Raise();
             var holding = lift.Hold();
             await Task.WhenAny(holding, site.WaitAsync($"holding {key}"));
             var waiting = lift.Raise();

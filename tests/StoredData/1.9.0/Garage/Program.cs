@@ -15,7 +15,7 @@ builder.AddMesh(mesh =>
         .AddService<IWorkshop, Workshop>()
         .AddService<IBay, Bay>()
         .AddService<IGauge, Gauge>()
-        .AddService<ILift, Lift>(lift => (lift.MaxQueueWait, lift.RowReads) = (TimeSpan.FromMilliseconds(100), RowReads.Off))
+        .AddService<ILift, Lift>(lift => (lift.MailboxLimit, lift.RowReads) = (1, RowReads.Off))
         .AddService<Tickets>("tickets")
         .AddSchedule<IWorkshop>("sweep", "0 6 1 6 *", "UTC", workshop => workshop.Repair("sweep"), options => options.AllowOverlap = true)
         .AddSchedule<IWorkshop>("audit", "0 6 1 6 *", "UTC", workshop => workshop.Repair("audit"))

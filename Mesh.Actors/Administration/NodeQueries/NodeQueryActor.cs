@@ -40,7 +40,7 @@ internal sealed class NodeQueryActor : ReceiveActor
 
         _inFlight++;
         var (sender, self) = (Sender, Self);
-        _ = Task.Run(() => self.Tell(new Answered(sender, Answer(query))));
+        _ = NodeQueryHandler.StartAsync(query, () => new Answered(sender, Answer(query)), CancellationToken.None).PipeTo(self);
     }
 
     private NodeQueryAnswer? Answer(NodeQuery query)

@@ -46,7 +46,7 @@ internal sealed class NodeQueryClient(ActorSystem system, IMeshState state, Node
     {
         try
         {
-            var answer = await Task.Run(() => handler.Answer(query, cancellation), cancellation).ConfigureAwait(false);
+            var answer = await NodeQueryHandler.StartAsync(query, () => handler.Answer(query, cancellation), cancellation).ConfigureAwait(false);
             return new(state.NodeName, answer.End, answer.Body);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)

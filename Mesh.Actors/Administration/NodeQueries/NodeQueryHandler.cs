@@ -21,6 +21,13 @@ internal sealed class NodeQueryHandler
         _handlers = handlers.ToFrozenDictionary(handler => handler.Kind);
     }
 
+    /// <summary>Runs the work for a query on the thread pool, or on a thread of its own if the query waits for the store.</summary>
+    public static Task<T> StartAsync<T>(NodeQuery query, Func<T> work, CancellationToken cancellationToken)
+    {
+        var options = query.Kind == NodeQueryKinds.Pauses.Name ? TaskCreationOptions.LongRunning : TaskCreationOptions.None;
+        return Task.Factory.StartNew(work, cancellationToken, options, TaskScheduler.Default);
+    }
+
     /// <summary>Answers one query on the calling thread.</summary>
     /// <exception cref="OperationCanceledException">The caller has stopped waiting.</exception>
     public NodeQueryAnswer Answer(NodeQuery query, CancellationToken cancellation)

@@ -27,6 +27,9 @@ internal sealed class OverdueStatements : IAsyncDisposable
         _timer = TimeProvider.System.CreateTimer(_ => _ = CancelOverdueAsync(), null, pace, pace);
     }
 
+    /// <summary>How long a statement may take, which may be <see cref="Timeout.InfiniteTimeSpan"/>.</summary>
+    public TimeSpan Limit => _limit == TimeSpan.Zero ? Timeout.InfiniteTimeSpan : _limit;
+
     /// <summary>Whether there are no sessions.</summary>
     public bool IsEmpty => _sessions.IsEmpty;
 
@@ -50,7 +53,7 @@ internal sealed class OverdueStatements : IAsyncDisposable
         {
             if (_sessions.Any(session => session.Key.HasRunFor(_limit)) && !await _mayWaitAsync().ConfigureAwait(false))
             {
-                await Task.WhenAll(_sessions.Keys.Where(session => session.HasRunFor(_limit)).Select(session => Task.Run(session.Cancel)))
+                await Task.WhenAll(_sessions.Keys.Where(session => session.HasRunFor(_limit)).Select(session => session.CancelAsync()))
                     .ConfigureAwait(false);
             }
         }

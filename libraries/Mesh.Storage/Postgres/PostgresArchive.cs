@@ -77,11 +77,13 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
                 command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = value });
             }
 
-            await using var rows = await TryAsync(session, () => command.ExecuteReaderAsync(cancellation)).ConfigureAwait(false);
-            while (await TryAsync(session, () => rows.ReadAsync(cancellation)).ConfigureAwait(false))
+            await using var rows = await RunAsync(() => command.ExecuteReaderAsync(CancellationToken.None)).ConfigureAwait(false);
+            while (await RunAsync(() => rows.ReadAsync(CancellationToken.None)).ConfigureAwait(false))
             {
                 yield return read(rows);
             }
+
+            Task<T> RunAsync<T>(Func<Task<T>> run) => TryAsync(session, () => run().CancelWithAsync(command.Cancel, cancellation));
         }
     }
 

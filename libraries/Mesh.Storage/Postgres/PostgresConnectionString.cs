@@ -7,13 +7,14 @@ internal static class PostgresConnectionString
 {
     /// <summary>
     /// Requests use at most 10 connections at a time. Background jobs, exports and imports take turns with them if the pool is exhausted.
-    /// Firewalls and load balancers drop idle connections, some silently. The server ends statements after 5 s by itself.
+    /// The server ends statements after 5 s by itself.
     /// </summary>
     private const string Defaults =
-        "Application Name=mesh;Maximum Pool Size=11;Connection Idle Lifetime=30;Timeout=5;Command Timeout=6;Keepalive=15;";
+        "Application Name=mesh;Maximum Pool Size=11;Connection Idle Lifetime=30;Timeout=5;Command Timeout=6;";
 
     /// <summary>
-    /// For commits that wait for a standby, since <c>Keepalive</c> asks idle connections only. A Unix socket does not know them.
+    /// Firewalls and load balancers drop quiet connections, some silently. Npgsql's own <c>Keepalive</c> would block a pool thread for each
+    /// idle connection while the server is silent. A Unix socket does not know these settings.
     /// </summary>
     private const string TcpDefaults = "Tcp Keepalive Time=15;Tcp Keepalive Interval=5;";
 

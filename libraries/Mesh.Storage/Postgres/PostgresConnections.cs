@@ -7,6 +7,11 @@ namespace Mesh.Storage.Postgres;
 /// <summary>The connections to a PostgreSQL. Each statement is a transaction of its own.</summary>
 internal sealed class PostgresConnections : IAsyncDisposable
 {
+    /// <summary>Longer than a cancellation takes while the server is silent.</summary>
+    private const int CancellationSeconds = 15;
+
+    private const int MaxStatementSeconds = 86_400;
+
     private readonly PostgresSource _source;
     private readonly PostgresSessions _sessions;
     private readonly PostgresSource _reserve;
@@ -34,11 +39,15 @@ internal sealed class PostgresConnections : IAsyncDisposable
             PoolSize = access.GetPoolSize(settings);
             var idleLifetime = TimeSpan.FromSeconds(settings.ConnectionIdleLifetime);
             settings.ConnectionIdleLifetime = settings.ConnectionPruningInterval; // what comes back to Npgsql's pool was idle for that long
+            var seconds = Math.Min(settings.CommandTimeout, MaxStatementSeconds);
+
+            // Npgsql applies this timeout to each preparation, so it must not pass before Mesh's own cancellation has ended.
+            settings.CommandTimeout = seconds == 0 ? 0 : seconds + CancellationSeconds;
             _source = new PostgresSource(settings, target, access);
             (settings.MinPoolSize, settings.MaxPoolSize) = (0, 2); // requests may have taken one
             _reserve = new PostgresSource(settings, target, access);
             _reserved = new ReservedConnection(_reserve.ConnectAsync, OnReservedLost);
-            var limit = TimeSpan.FromSeconds(settings.CommandTimeout);
+            var limit = TimeSpan.FromSeconds(seconds);
             _overdue = new OverdueStatements(limit, () => MayWaitForStandbyAsync(limit / 2)); // the server has it a moment later
             _sessions = new PostgresSessions(ConnectForRequestsAsync, OnCut, _overdue, PoolSize, idleLifetime)
             {
@@ -242,6 +251,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
             {
                 OnCut();
                 await _sessions.ClearAsync().ConfigureAwait(false);
+                _source.CloseIdle(); // Npgsql would test them with its own timeout, whose cancellation blocks a pool thread
                 throw fault;
             }
 
@@ -284,7 +294,8 @@ internal sealed class PostgresConnections : IAsyncDisposable
         connection.Notice += OnNotice;
         try
         {
-            await using var reader = await batch.ExecuteReaderAsync(giveUp).ConfigureAwait(false);
+            await using var reader = await batch.ExecuteReaderAsync(CancellationToken.None).CancelWithAsync(batch.Cancel, giveUp)
+                .ConfigureAwait(false);
             while (await reader.ReadAsync(CancellationToken.None).ConfigureAwait(false))
             {
                 databaseId = reader.GetValue(0) as Guid?;
@@ -350,9 +361,8 @@ internal sealed class PostgresConnections : IAsyncDisposable
                 async connection =>
                 {
                     // The timeout starts only now: the check before may have waited for the standby, too.
-                    using var timeout = new CancellationTokenSource(_reserve.Limit);
-                    await using var command = new NpgsqlCommand(PostgresStatements.WaitsForStandby(time), connection);
-                    return await command.ExecuteScalarAsync(timeout.Token).ConfigureAwait(false) is true;
+                    await using var command = new NpgsqlCommand(PostgresStatements.WaitsForStandby(time), connection) { CommandTimeout = 0 };
+                    return await command.ExecuteScalarAsync().CancelAfterAsync(_reserve.Limit, command.Cancel).ConfigureAwait(false) is true;
                 },
                 default).ConfigureAwait(false);
         }

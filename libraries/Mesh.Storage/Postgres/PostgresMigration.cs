@@ -116,11 +116,12 @@ internal static class PostgresMigration
     }
 
     /// <summary>Reads the id of the database; null if there is none.</summary>
-    public static async Task<Guid?> ReadIdAsync(NpgsqlConnection connection)
+    public static async Task<Guid?> ReadIdAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
         try
         {
-            return await ExecuteAsync(connection, "select id from mesh_schema").ConfigureAwait(false) as Guid?;
+            await using var command = new NpgsqlCommand("select id from mesh_schema", connection);
+            return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) as Guid?;
         }
         catch (PostgresException error) when (error.SqlState is PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.UndefinedColumn)
         {

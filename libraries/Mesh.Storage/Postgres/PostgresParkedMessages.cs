@@ -38,13 +38,14 @@ internal sealed class PostgresParkedMessages(PostgresConnections connections) : 
         await using var batch = new NpgsqlBatch(session.Connection) { Timeout = 0 };
         batch.BatchCommands.Add(new($"{PostgresStatements.SettingsOfTransaction}, set_config('statement_timeout', '0', true)"));
         batch.BatchCommands.Add(query);
-        await using var rows = await PostgresArchive.TryAsync(session, () => batch.ExecuteReaderAsync(cancellationToken))
-            .ConfigureAwait(false);
-        await PostgresArchive.TryAsync(session, () => rows.NextResultAsync(cancellationToken)).ConfigureAwait(false);
-        while (await PostgresArchive.TryAsync(session, () => rows.ReadAsync(cancellationToken)).ConfigureAwait(false))
+        await using var rows = await TryAsync(() => batch.ExecuteReaderAsync(CancellationToken.None)).ConfigureAwait(false);
+        await TryAsync(() => rows.NextResultAsync(CancellationToken.None)).ConfigureAwait(false);
+        while (await TryAsync(() => rows.ReadAsync(CancellationToken.None)).ConfigureAwait(false))
         {
             yield return rows.GetInt64(0);
         }
+
+        Task<T> TryAsync<T>(Func<Task<T>> run) => PostgresArchive.TryAsync(session, () => run().CancelWithAsync(batch.Cancel, cancellationToken));
     }
 
     /// <inheritdoc/>

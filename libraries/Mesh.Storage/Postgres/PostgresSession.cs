@@ -10,6 +10,7 @@ internal sealed class PostgresSession : IAsyncDisposable
     private volatile IDisposable? _running; // a command or a batch
     private long _began; // its start
     private bool _isUnconfirmed;
+    private volatile Task _cancellation = Task.CompletedTask;
 
     /// <param name="connection">It is open, and belongs to the session from then on.</param>
     /// <param name="release">Takes the session back when it is disposed.</param>
@@ -21,6 +22,9 @@ internal sealed class PostgresSession : IAsyncDisposable
 
     /// <summary>The connection, for what takes more than one statement.</summary>
     public NpgsqlConnection Connection { get; }
+
+    /// <summary>How long the server may take to prepare a statement, which never waits for a standby.</summary>
+    public TimeSpan PrepareLimit { get; init; } = Timeout.InfiniteTimeSpan;
 
     /// <summary>Since when it is idle: a timestamp of <see cref="Stopwatch"/>.</summary>
     public long IdleSince { get; set; }
@@ -39,18 +43,23 @@ internal sealed class PostgresSession : IAsyncDisposable
     public async Task<T> RunAsync<T>(
         string sql, Action<NpgsqlParameterCollection> parameters, Func<NpgsqlDataReader, Task<T>> read, int seconds)
     {
-        await using var command = new NpgsqlCommand(sql, Connection) { CommandTimeout = seconds };
+        await using var command = new NpgsqlCommand(sql, Connection) { CommandTimeout = 0 };
         parameters(command.Parameters);
-        await command.PrepareAsync().ConfigureAwait(false);
+        await Cancellations.RunWithinAsync(PrepareLimit, command.PrepareAsync).ConfigureAwait(false);
         Begin(command);
         try
         {
-            await using var rows = await command.ExecuteReaderAsync().ConfigureAwait(false);
-            return await ReadAsync(rows, read).ConfigureAwait(false);
+            return await LimitAsync(ExecuteAsync(), seconds).ConfigureAwait(false);
         }
         finally
         {
-            _running = null;
+            await EndAsync().ConfigureAwait(false);
+        }
+
+        async Task<T> ExecuteAsync()
+        {
+            await using var rows = await command.ExecuteReaderAsync().ConfigureAwait(false);
+            return await ReadAsync(rows, read).ConfigureAwait(false);
         }
     }
 
@@ -62,7 +71,7 @@ internal sealed class PostgresSession : IAsyncDisposable
     public async Task<T> RunPooledAsync<T>(
         string sql, Action<NpgsqlParameterCollection> parameters, Func<NpgsqlDataReader, Task<T>> read, int seconds)
     {
-        await using var batch = new NpgsqlBatch(Connection) { Timeout = seconds };
+        await using var batch = new NpgsqlBatch(Connection) { Timeout = 0 };
         var command = new NpgsqlBatchCommand(sql);
         parameters(command.Parameters);
         batch.BatchCommands.Add(new NpgsqlBatchCommand(PostgresStatements.SettingsOfTransaction));
@@ -70,13 +79,18 @@ internal sealed class PostgresSession : IAsyncDisposable
         Begin(batch);
         try
         {
-            await using var rows = await batch.ExecuteReaderAsync().ConfigureAwait(false);
-            await rows.NextResultAsync().ConfigureAwait(false);
-            return await ReadAsync(rows, read).ConfigureAwait(false);
+            return await LimitAsync(ExecuteAsync(), seconds).ConfigureAwait(false);
         }
         finally
         {
-            _running = null;
+            await EndAsync().ConfigureAwait(false);
+        }
+
+        async Task<T> ExecuteAsync()
+        {
+            await using var rows = await batch.ExecuteReaderAsync().ConfigureAwait(false);
+            await rows.NextResultAsync().ConfigureAwait(false);
+            return await ReadAsync(rows, read).ConfigureAwait(false);
         }
     }
 
@@ -96,7 +110,7 @@ internal sealed class PostgresSession : IAsyncDisposable
         Add(second);
         if (!isPooled)
         {
-            await batch.PrepareAsync().ConfigureAwait(false);
+            await Cancellations.RunWithinAsync(PrepareLimit, batch.PrepareAsync).ConfigureAwait(false);
         }
 
         var mayHaveCommitted = false;
@@ -122,7 +136,7 @@ internal sealed class PostgresSession : IAsyncDisposable
         }
         finally
         {
-            _running = null;
+            await EndAsync().ConfigureAwait(false);
         }
 
         void Add<T>(SqlStatement<T> statement)
@@ -151,7 +165,7 @@ internal sealed class PostgresSession : IAsyncDisposable
         }
         finally
         {
-            _running = null;
+            await EndAsync().ConfigureAwait(false);
         }
     }
 
@@ -162,17 +176,10 @@ internal sealed class PostgresSession : IAsyncDisposable
     public bool HasRunFor(TimeSpan time) => _running is not null && Stopwatch.GetElapsedTime(Volatile.Read(ref _began)) >= time;
 
     /// <summary>Cancels its statement, and breaks the connection off if that does not help. It may take seconds.</summary>
-    public void Cancel()
+    public Task CancelAsync()
     {
-        switch (_running)
-        {
-            case NpgsqlCommand command:
-                command.Cancel();
-                break;
-            case NpgsqlBatch batch:
-                batch.Cancel();
-                break;
-        }
+        var statement = _running;
+        return _cancellation = Cancellations.RunAsync(() => Cancel(statement));
     }
 
     /// <summary>Returns the connection to Npgsql's pool, which closes it if it is lost.</summary>
@@ -189,6 +196,29 @@ internal sealed class PostgresSession : IAsyncDisposable
         }
 
         return true;
+    }
+
+    private static void Cancel(IDisposable? statement)
+    {
+        switch (statement)
+        {
+            case NpgsqlCommand command:
+                command.Cancel();
+                break;
+            case NpgsqlBatch batch:
+                batch.Cancel();
+                break;
+        }
+    }
+
+    private Task<T> LimitAsync<T>(Task<T> running, int seconds) =>
+        seconds == 0 ? running : running.CancelAfterAsync(TimeSpan.FromSeconds(seconds), () => Cancel(_running));
+
+    /// <summary>Waits for a cancellation that is still on its way, which the next statement would wait for synchronously.</summary>
+    private async ValueTask EndAsync()
+    {
+        _running = null;
+        await _cancellation.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private void OnNotice(object sender, NpgsqlNoticeEventArgs notice) =>

@@ -252,7 +252,10 @@ internal sealed class PostgresSessions(
     {
         var clearings = Volatile.Read(ref _clearings);
         var connection = await connect(cancellation).ConfigureAwait(false);
-        var session = new PostgresSession(connection, used => ReturnAsync(used, isCurrent: clearings == Volatile.Read(ref _clearings)));
+        var session = new PostgresSession(connection, used => ReturnAsync(used, isCurrent: clearings == Volatile.Read(ref _clearings)))
+        {
+            PrepareLimit = overdue.Limit,
+        };
         overdue.Add(session);
         lock (_lock)
         {

@@ -134,11 +134,11 @@ internal sealed class PostgresSource : IAsyncDisposable
 
     /// <summary>Makes sure that a connection leads to the database that was opened.</summary>
     /// <exception cref="NpgsqlException">It does not.</exception>
-    public async Task IdentifyAsync(NpgsqlConnection connection)
+    public async Task IdentifyAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
         if (Database is not null)
         {
-            Identify(await PostgresMigration.ReadIdAsync(connection).ConfigureAwait(false));
+            Identify(await PostgresMigration.ReadIdAsync(connection, cancellationToken).ConfigureAwait(false));
         }
     }
 
@@ -180,8 +180,10 @@ internal sealed class PostgresSource : IAsyncDisposable
             .ConfigureCommandFilter(_ => IsInTrace)
             .ConfigureBatchFilter(_ => IsInTrace)
             .EnablePhysicalOpenTracing(false));
-        builder.UsePhysicalConnectionInitializer(_ => throw new NotSupportedException(
-                    "Cannot get the PostgreSQL password synchronously. Mesh opens connections only asynchronously, so report this as a bug in Mesh."), SetAsync);
+        builder.UsePhysicalConnectionInitializer(
+            _ => throw new NotSupportedException(
+                "Cannot get the PostgreSQL password synchronously. Mesh opens connections only asynchronously, so report this as a bug in Mesh."),
+            connection => Cancellations.RunWithinAsync(Limit, cancellationToken => SetAsync(connection, cancellationToken)));
 
         // A password in the connection string is the deployment's choice, and Npgsql refuses to have both.
         if (_access.Passwords is { } passwords && settings is { Password: null, Passfile: null })
@@ -197,10 +199,11 @@ internal sealed class PostgresSource : IAsyncDisposable
     private async Task<NpgsqlConnection> ConnectAsync(NpgsqlDataSource server, CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var opening = new CancellationTokenSource(); // Npgsql runs statements while it opens a connection
         limit.CancelAfter(Limit); // Npgsql's Timeout does not end a TLS handshake
         try
         {
-            return await OpenWithFreshStateAsync(server, limit.Token).ConfigureAwait(false);
+            return await OpenWithFreshStateAsync(server, opening.Token).CancelWithAsync(opening.Cancel, limit.Token).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is NpgsqlException or TimeoutException or OperationCanceledException
             && limit.IsCancellationRequested && _access.Passwords is { IsPending: true })
@@ -237,7 +240,7 @@ internal sealed class PostgresSource : IAsyncDisposable
         var connection = await OpenBorrowedAsync(server, cancellationToken).ConfigureAwait(false);
         try
         {
-            await IdentifyAsync(connection).ConfigureAwait(false);
+            await IdentifyAsync(connection, cancellationToken).ConfigureAwait(false);
             return connection;
         }
         catch
@@ -266,14 +269,14 @@ internal sealed class PostgresSource : IAsyncDisposable
     /// <summary>
     /// Applies the settings to a connection. A pooler reports a process id of its own, and shares its connections with other clients.
     /// </summary>
-    private async Task SetAsync(NpgsqlConnection connection)
+    private async Task SetAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
         await using var command = new NpgsqlCommand(PostgresStatements.SettingsOfConnection(connection.ProcessID), connection);
-        if (await command.ExecuteScalarAsync().ConfigureAwait(false) is true)
+        if (await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) is true)
         {
             _isPooled = true;
         }
 
-        await IdentifyAsync(connection).ConfigureAwait(false);
+        await IdentifyAsync(connection, cancellationToken).ConfigureAwait(false);
     }
 }

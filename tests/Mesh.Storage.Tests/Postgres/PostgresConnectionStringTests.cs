@@ -14,9 +14,9 @@ public sealed class PostgresConnectionStringTests
         Assert.Equal(target, PostgresConnectionString.Complete(given).Target);
 
     [Theory]
-    [InlineData("Host=db", 15, 15, 11)]
-    [InlineData("Host=/run/postgresql", 15, 0, 11)]
-    [InlineData("Host=db, /run/postgresql", 15, 0, 11)]
+    [InlineData("Host=db", 0, 15, 11)]
+    [InlineData("Host=/run/postgresql", 0, 0, 11)]
+    [InlineData("Host=db, /run/postgresql", 0, 0, 11)]
     [InlineData("Host=db;Keepalive=60;Tcp Keepalive Time=30;Maximum Pool Size=4", 60, 30, 4)]
     public void IdleConnectionsAreKeptAlive(string given, int seconds, int tcpSeconds, int connections)
     {

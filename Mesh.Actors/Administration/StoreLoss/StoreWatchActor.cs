@@ -180,12 +180,13 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
             return;
         }
 
-        if (!StoreLossPolicy.HasNewCause(_published, fault) && (!_hasBlamedProcessor || _node.LacksProcessor))
+        if (!StoreLossPolicy.HasNewCause(_published, fault) && (!_hasBlamedProcessor || _node.IsPoolStarved))
         {
             return;
         }
 
-        _hasBlamedProcessor = _node.LacksProcessor;
+        // A short delay, which raises the node's doubt for half a minute, does not explain a check that has failed.
+        _hasBlamedProcessor = _node.IsPoolStarved;
         if (_hasBlamedProcessor)
         {
             _node.Log.StoreCheckStarved(_health.CheckError ?? "");

@@ -31,7 +31,7 @@ internal static partial class OverloadLog
     [LoggerMessage(
         3304,
         LogLevel.Warning,
-        "Processor overloaded: a check of the state store has failed while this node lacks processor time or threads. The database may be "
+        "Processor overloaded: a check of the state store has failed while the thread pool of this node is starved. The database may be "
         + "healthy. " + ProcessorRemedy + " Error: {Why}")]
     public static partial void StoreCheckStarved(this ILogger log, string why);
 

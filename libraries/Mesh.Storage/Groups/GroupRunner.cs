@@ -9,8 +9,6 @@ namespace Mesh.Storage.Groups;
 internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt, int maxGroups, int maxWaiting, TimeProvider clock)
     : IAsyncDisposable
 {
-    private const string Busy = StoreOverload.Reason;
-
     /// <summary>
     /// An answer that is on its way comes within this time after the deadline of an entry, which is shortly before that of its request.
     /// </summary>
@@ -27,7 +25,8 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
     private readonly List<RunningGroup> _running = []; // oldest first; not empty while entries are waiting
     private readonly CancellationTokenSource _closing = new();
     private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private string _obstacle = Busy;
+    private string? _failure; // of the last group
+    private long _progressAt; // when a group last succeeded, or the runner was last idle
     private int _runningEntries;
     private ITimer? _slowGroupTimer;
     private bool _isSlowGroupTimerSet;
@@ -46,6 +45,11 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
             obstacle = Obstacle(entry);
             if (obstacle is null)
             {
+                if (_running.Count == 0)
+                {
+                    RecordProgress();
+                }
+
                 _queue.Add(entry);
                 started = TryStartGroup(ignoresPolicy: false);
             }
@@ -73,7 +77,7 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
                 return;
             }
 
-            obstacle = _obstacle;
+            obstacle = ExplainWait();
         }
 
         entry.Abandon(obstacle);
@@ -118,8 +122,12 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
     private string? Obstacle(GroupEntry entry) =>
         _isClosed ? "the store is closed"
         : entry.GiveUp.IsCancellationRequested ? "the deadline has passed"
-        : _queue.Count >= maxWaiting ? $"{maxWaiting} operations are already waiting for the store, and {_obstacle}"
+        : _queue.Count >= maxWaiting ? $"{maxWaiting} operations are already waiting for the store, and {ExplainWait()}"
         : null;
+
+    private string ExplainWait() => _failure ?? StoreOverload.Explain(clock.GetElapsedTime(Volatile.Read(ref _progressAt)));
+
+    private void RecordProgress() => Volatile.Write(ref _progressAt, clock.GetTimestamp());
 
     /// <summary>Takes a group from the queue, and counts it as running. Returns null if no group starts now. Call it under the lock.</summary>
     private RunningGroup? TryStartGroup(bool ignoresPolicy)
@@ -177,7 +185,7 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
             try
             {
                 await RunAsync(group).ConfigureAwait(false);
-                Return(group, Busy);
+                Return(group, failure: null);
                 pause.Reset();
             }
             catch (DatabaseException failure)
@@ -210,6 +218,7 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
         try
         {
             await attempt(group).ConfigureAwait(false);
+            RecordProgress();
         }
         catch (DatabaseException failure) when (failure.Fault is DatabaseFault.Refused or DatabaseFault.Delayed)
         {
@@ -260,12 +269,14 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
     }
 
     /// <summary>Puts back whatever of a group is not decided: in its old place, or behind all others if it went alone.</summary>
-    private void Return(List<GroupEntry> group, string obstacle)
+    private void Return(List<GroupEntry> group, string? failure)
     {
+        string obstacle;
         var abandoned = new List<GroupEntry>(0); // allocates nothing if all went well
         lock (_lock)
         {
-            _obstacle = obstacle;
+            _failure = failure;
+            obstacle = ExplainWait();
             for (var index = group.Count - 1; index >= 0; index--)
             {
                 var entry = group[index];

@@ -7,6 +7,7 @@ internal sealed class ReadQueue(int places, StoreOptions options)
 {
     private readonly FifoSemaphore _places = new(places, options.Resumption);
     private int _pending;
+    private long _progressAt; // when an operation last succeeded, or the queue was last idle
 
     /// <summary>Whether operations are waiting or running.</summary>
     public bool IsBusy => Volatile.Read(ref _pending) > 0;
@@ -21,9 +22,15 @@ internal sealed class ReadQueue(int places, StoreOptions options)
     {
         try
         {
-            return Interlocked.Increment(ref _pending) <= options.MaxWaiting || isUrgent
+            var pending = Interlocked.Increment(ref _pending);
+            if (pending == 1)
+            {
+                RecordProgress();
+            }
+
+            return pending <= options.MaxWaiting || isUrgent
                 ? await Retry.UntilAsync(() => TakeTurnAsync(attempt, isUrgent, cancellationToken), options, cancellationToken).ConfigureAwait(false)
-                : throw new StoreUnavailableException($"{options.MaxWaiting} reads are already waiting, and {StoreOverload.Reason}.");
+                : throw new StoreUnavailableException($"{options.MaxWaiting} reads are already waiting, and {ExplainWait()}.");
         }
         finally
         {
@@ -35,16 +42,22 @@ internal sealed class ReadQueue(int places, StoreOptions options)
     {
         if (!await _places.TakeAsync(isUrgent, cancellationToken).ConfigureAwait(false))
         {
-            throw new DatabaseException(DatabaseFault.Delayed, $"A read timed out in its queue: {StoreOverload.Reason}.");
+            throw new DatabaseException(DatabaseFault.Delayed, $"A read timed out in its queue: {ExplainWait()}.");
         }
 
         try
         {
-            return await attempt().ConfigureAwait(false);
+            var result = await attempt().ConfigureAwait(false);
+            RecordProgress();
+            return result;
         }
         finally
         {
             _places.Release();
         }
     }
+
+    private void RecordProgress() => Volatile.Write(ref _progressAt, options.Clock.GetTimestamp());
+
+    private string ExplainWait() => StoreOverload.Explain(options.Clock.GetElapsedTime(Volatile.Read(ref _progressAt)));
 }

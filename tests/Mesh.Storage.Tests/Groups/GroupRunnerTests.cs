@@ -36,6 +36,24 @@ public sealed class GroupRunnerTests : IAsyncDisposable
         Assert.Equal("a, b, c", Groups);
     }
 
+    [Theory]
+    [InlineData(900, true)]
+    [InlineData(1_000, false)]
+    public void GiveUp_EntryWaits_BlamesTheNodeOnlyWhileTheStoreAnswers(int silentMilliseconds, bool blamesNode)
+    {
+        Add("a", "b");
+        _clock.Advance(TimeSpan.FromSeconds(5));
+        Add("c");
+        End(0);
+        var waiting = new Entry("d");
+        _runner.Add(waiting);
+        _clock.Advance(TimeSpan.FromMilliseconds(silentMilliseconds));
+
+        _runner.GiveUp(waiting);
+
+        Assert.Equal(blamesNode, StoreOverload.IsReasonFor(waiting.Obstacle!));
+    }
+
     [Fact]
     public void AFullGroupDoesNotWaitForTheOneBefore()
     {
@@ -193,9 +211,11 @@ public sealed class GroupRunnerTests : IAsyncDisposable
 
         public override bool IsDone => _isDone;
 
+        public string? Obstacle { get; private set; }
+
         public void End() => _isDone = true;
 
-        public override void Abandon(string why) => End();
+        public override void Abandon(string why) => (Obstacle, _isDone) = (why, true);
 
         public override void Refuse(string why) => End();
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Mesh.Invoking;
 using Mesh.MailDelivery;
+using Mesh.Primitives;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.TestKit;
@@ -8,6 +9,7 @@ namespace Mesh.TestKit;
 /// <summary>Starts, stops and kills the nodes of a test cluster, and waits until the other nodes have noticed each change.</summary>
 internal sealed class ClusterNodes(NodeFactory factory, ClusterWaits waits, MeshTestOptions options)
 {
+    /// <summary>Nodes block threads while they start, and above its minimum the pool adds only one or two threads a second.</summary>
     private const int MinThreads = 64;
 
     /// <summary>How long services may take, in real time, to finish when their node stops.</summary>
@@ -34,7 +36,7 @@ internal sealed class ClusterNodes(NodeFactory factory, ClusterWaits waits, Mesh
 
     public async Task StartAllAsync(int count)
     {
-        RaiseMinThreads();
+        PoolMinimum.Process.Raise(MinThreads);
         All = [.. Enumerable.Range(1, count).Select(number => factory.Create(number))];
         _client = factory.CreateClient();
         _client.Services.GetRequiredService<TypedClient>().SendMessages =
@@ -92,16 +94,6 @@ internal sealed class ClusterNodes(NodeFactory factory, ClusterWaits waits, Mesh
         {
             await killed.CloseExternalStoreAsync().ConfigureAwait(false);
         }
-    }
-
-    /// <summary>
-    /// Raises the thread pool's minimum. Nodes block threads while they start, and above its minimum the pool adds only one or two threads
-    /// a second.
-    /// </summary>
-    private static void RaiseMinThreads()
-    {
-        ThreadPool.GetMinThreads(out var workers, out var completions);
-        ThreadPool.SetMinThreads(Math.Max(workers, MinThreads), completions);
     }
 
     /// <summary>Returns the sender of a running node, which stores the client's durable messages. The client's node has no store.</summary>

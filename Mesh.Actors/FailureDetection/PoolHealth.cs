@@ -22,6 +22,9 @@ internal readonly record struct PoolHealth
     /// <summary>Whether the pool could take the work of another replica.</summary>
     public bool IsHealthy => !IsStarved && ChecksSincePrompt < ChecksUntilLate;
 
+    /// <summary>The time since the pool last ran a probe promptly.</summary>
+    public TimeSpan LateFor => CheckInterval * ChecksSincePrompt;
+
     /// <summary>How long the pool has been starved without a break; null if it has recently run a probe promptly.</summary>
     public TimeSpan? StarvedFor => ChecksSincePrompt >= ChecksUntilStarved ? CheckInterval * (ChecksSincePrompt - ChecksUntilStarved) : null;
 

@@ -8,6 +8,7 @@ using Mesh.Gateway.Hosting;
 using Mesh.Gateway.Http;
 using Mesh.Hosting;
 using Mesh.Node.Telemetry;
+using Mesh.Primitives;
 using Mesh.Transport;
 using Mesh.Upstreams;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -113,7 +114,7 @@ internal sealed class NodeHost : IAsyncDisposable
 
     internal async Task StartAsync()
     {
-        RaiseMinThreads(Plan.Options.Node.MinThreads);
+        PoolMinimum.Process.Raise(Plan.Options.Node.MinThreads);
         await _app.StartAsync().ConfigureAwait(false);
         Upstreams.OwnGateway = Plan.GatewayEntry;
         LogExposure();
@@ -198,11 +199,5 @@ internal sealed class NodeHost : IAsyncDisposable
         {
             LogOf("Mesh.Gateway").TokensUnencrypted(gateway.ListenUrl);
         }
-    }
-
-    private static void RaiseMinThreads(int wanted)
-    {
-        ThreadPool.GetMinThreads(out var workers, out var completions);
-        ThreadPool.SetMinThreads(Math.Max(workers, wanted), completions);
     }
 }

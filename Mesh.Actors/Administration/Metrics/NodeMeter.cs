@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Mesh.FailureDetection;
+using Mesh.Primitives;
 using Mesh.Telemetry;
 using Mesh.Transport;
 
@@ -27,6 +28,11 @@ internal static class NodeMeter
             () => mesh.Doubt,
             "{level}",
             "Factor by which this node extends its failure detection timeouts while it is starved of processor time. 1 is normal.");
+        meter.CreateObservableGauge(
+            "mesh.node.added_threads",
+            () => PoolMinimum.Process.Added,
+            "{thread}",
+            "Threads by which Mesh has raised the minimum of the thread pool, because other threads are blocked.");
         meter.CreateObservableUpDownCounter(
             "mesh.node.alarms",
             () => mesh.Alarms.CountBy(alarm => alarm.Kind).Select(kind => Labels.Of(kind.Value, Labels.Alarm, kind.Key)),

@@ -39,4 +39,14 @@ internal static partial class StandAsideLog
         LogLevel.Error,
         "Ending the process with exit code {ExitCode}: its thread pool is starved, so the shutdown has not finished in {Seconds} s. " + Remedy)]
     public static partial void ExitForced(this ILogger log, int exitCode, double seconds);
+
+    [LoggerMessage(
+        1460,
+        LogLevel.Warning,
+        "Thread pool minimum raised to {Minimum}: the pool's threads are blocked, and work has waited for a second. "
+        + "Look for code that blocks threads, such as Task.Wait, Thread.Sleep or synchronous I/O.")]
+    public static partial void ThreadsAdded(this ILogger log, int minimum);
+
+    [LoggerMessage(1461, LogLevel.Information, "Thread pool minimum restored: the added threads are not needed. No action is needed.")]
+    public static partial void ThreadsRestored(this ILogger log);
 }

@@ -78,6 +78,9 @@ internal sealed class PoolWatch(ManagedNode node, StandAsideCoordinator? standAs
 
     private void Run(Func<CoordinatedShutdown.Reason?> getExitReason, Func<bool> hasEnded, ForcedExit? exit)
     {
+        var meter = new PoolUseMeter(node.Context.Clock);
+        using var threads = new ThreadSupply(PoolMinimum.Process, meter.Measure, node.Context.Log);
+
         // An application may keep running after its node has ended. Later starvation must not end that application.
         while (!_stopped.Task.Wait(PoolHealth.CheckInterval) && !hasEnded())
         {
@@ -86,6 +89,8 @@ internal sealed class PoolWatch(ManagedNode node, StandAsideCoordinator? standAs
                 var reason = getExitReason();
                 exit?.Check(reason, _health);
                 Check(isExiting: reason is not null);
+                meter.Advance();
+                threads.Check(_health);
             }
             catch (Exception)
             {

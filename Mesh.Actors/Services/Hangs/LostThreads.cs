@@ -8,8 +8,6 @@ namespace Mesh.Services;
 /// </remarks>
 internal sealed class LostThreads
 {
-    private static readonly Lock MinimumLock = new();
-
     private int _added;
 
     /// <summary>Adjusts the minimum to the number of abandoned methods that still run.</summary>
@@ -21,16 +19,8 @@ internal sealed class LostThreads
         }
 
         // Methods that await block no thread, so the busy threads are a second upper bound.
-        ThreadPool.GetMaxThreads(out var maximum, out _);
-        ThreadPool.GetAvailableThreads(out var available, out _);
-        var lost = Math.Min(abandoned, maximum - available);
-        lock (MinimumLock)
-        {
-            ThreadPool.GetMinThreads(out var workers, out var completions);
-            if (lost != _added && ThreadPool.SetMinThreads(Math.Max(workers + lost - _added, 1), completions))
-            {
-                _added = lost;
-            }
-        }
+        var lost = Math.Min(abandoned, ProcessThreads.Instance.Busy);
+        PoolMinimum.Process.AddLost(lost - _added);
+        _added = lost;
     }
 }

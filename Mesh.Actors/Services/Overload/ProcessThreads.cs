@@ -45,6 +45,21 @@ internal sealed class ProcessThreads : IPoolThreads
 
     public Func<bool> WatchCurrentThread() => _isComputing ??= OperatingSystem.IsLinux() ? FindState() : Never;
 
+    /// <summary>Counts the pool's threads that run or wait for a processor. Returns null if the operating system does not tell.</summary>
+    public static int? CountComputing()
+    {
+        try
+        {
+            return OperatingSystem.IsLinux()
+                ? Directory.EnumerateDirectories("/proc/self/task").Count(thread => IsRunnable($"{thread}/stat", "(.NET TP Worker"u8))
+                : null;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
     private static Func<bool> FindState()
     {
         try
@@ -60,7 +75,7 @@ internal sealed class ProcessThreads : IPoolThreads
 
     /// <summary>The file begins with <c>ID (name) STATE</c>. The name has at most 15 bytes, and only numbers follow the state.</summary>
     /// <remarks>Each call opens the file. An open file for each thread would outlive that thread, and a starved pool has hundreds of threads.</remarks>
-    private static bool IsRunnable(string path)
+    private static bool IsRunnable(string path, ReadOnlySpan<byte> name = default)
     {
         Span<byte> start = stackalloc byte[64];
         try
@@ -73,6 +88,6 @@ internal sealed class ProcessThreads : IPoolThreads
             return false;
         }
 
-        return start[(start.LastIndexOf((byte)')') + 1)..].StartsWith(" R"u8);
+        return start[(start.LastIndexOf((byte)')') + 1)..].StartsWith(" R"u8) && start.IndexOf(name) >= 0;
     }
 }

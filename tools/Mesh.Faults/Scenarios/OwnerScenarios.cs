@@ -9,6 +9,7 @@ internal static class OwnerScenarios
 {
     private const double WarmUpSeconds = 10;
     private const double StarvedSeconds = 40;
+    private const double BlockedSeconds = 25;
     private const double ReturnSeconds = 90;
 
     /// <summary>Half of the deadline, which leaves room for a busy machine.</summary>
@@ -30,13 +31,34 @@ internal static class OwnerScenarios
         using var load = new StoredCounterLoad(context, stage.Cluster.But(victim)) { SendsWork = true };
         await WarmUpAsync(context, load, victim);
 
-        var calls = await load.RunDuringAsync(StarvePoolAsync(context, victim));
-        context.Promise("slowest stored call", MaxSecondsWhileStarved, calls.Max(call => call.Took));
-        await CheckReturnAsync(context, load, victim);
+        await StarveDuringAsync("a blocking endpoint", PoolStarver.GetFile(context.Folder, victim.ProcessId), StarvedSeconds);
+
+        // The slow calls are payments: each has had its side effect when the pool is blocked.
+        var payments = StandAsideScenarios.CallSlowlyAsync(context, stage, victim, seconds: 3);
+        await context.DelayAsync(1.5);
+        await StarveDuringAsync("a fully blocked pool", PoolStarver.GetBlockFile(context.Folder, victim.ProcessId), BlockedSeconds);
+        await payments;
         await load.CheckAsync();
         await CheckWorkAsync(context, stage, load.WorkCount);
         var exited = stage.Cluster.But(victim).Count(node => !node.IsRunning);
         context.Promise("the healthy replicas keep running", exited == 0, $"{exited} exited");
+
+        async Task StarveDuringAsync(string fault, string file, double seconds)
+        {
+            var logStart = File.ReadAllText(victim.OutputPath).Length;
+            await File.WriteAllTextAsync(file, "");
+            var period = context.DelayAsync(seconds);
+            var calls = load.RunDuringAsync(period);
+            await period;
+            File.Delete(file);
+            context.Promise($"slowest stored call with {fault}", MaxSecondsWhileStarved, (await calls).Max(call => call.Took));
+            await load.RunDuringAsync(context.DelayAsync(12)); // two calm periods
+            var log = File.ReadAllText(victim.OutputPath)[logStart..];
+            var isRestored = log.LastIndexOf("minimum restored", StringComparison.Ordinal)
+                > log.LastIndexOf("minimum raised", StringComparison.Ordinal);
+            context.Promise($"the replica raises and restores its minimum of threads with {fault}", isRestored, isRestored ? "yes" : "no");
+            await CheckReturnAsync(context, load, victim);
+        }
     }
 
     private static async Task KillAsync(ScenarioContext context)
@@ -61,18 +83,6 @@ internal static class OwnerScenarios
         var served = calls.Count(call => call.Node == victim.Name);
         context.Promise("the replica serves keys before the fault", served > 0, $"{served} of {calls.Length} calls");
         context.ReportFigure("slowest call before the fault", calls.Max(call => call.Took));
-    }
-
-    private static async Task StarvePoolAsync(ScenarioContext context, FaultyNode victim)
-    {
-        var file = PoolStarver.GetFile(context.Folder, victim.ProcessId);
-        await File.WriteAllTextAsync(file, "");
-        var period = context.DelayAsync(StarvedSeconds);
-        await context.DelayAsync(StarvedSeconds / 4);
-        var isStarved = await victim.IsStarvedAsync();
-        context.Promise("the fault starves the replica", isStarved, isStarved ? "yes" : "no");
-        await period;
-        File.Delete(file);
     }
 
     internal static async Task CheckReturnAsync(ScenarioContext context, StoredCounterLoad load, FaultyNode victim)

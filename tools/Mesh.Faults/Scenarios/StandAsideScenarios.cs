@@ -133,7 +133,7 @@ internal static class StandAsideScenarios
     }
 
     /// <summary>Makes slow calls to keys outside the load, and checks that each has run once.</summary>
-    private static async Task CallSlowlyAsync(ScenarioContext context, BacklogStage stage, FaultyNode victim, int seconds)
+    internal static async Task CallSlowlyAsync(ScenarioContext context, BacklogStage stage, FaultyNode victim, int seconds)
     {
         using var caller = new RepeatingCaller(stage.Cluster.But(victim).Select(node => node.Address.Gateway)) { IsBehindLoadBalancer = true };
         var results = await Task.WhenAll(Enumerable.Range(0, SlowCalls).Select(number => caller.CallAsync(

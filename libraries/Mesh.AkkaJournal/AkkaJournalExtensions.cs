@@ -12,7 +12,7 @@ public static class AkkaJournalExtensions
     /// </remarks>
     /// <typeparam name="TContract">The contract of the service.</typeparam>
     /// <param name="mesh">The node's builder.</param>
-    /// <param name="getPersistenceId">Returns the <c>PersistenceId</c> of a key. Each key needs its own.</param>
+    /// <param name="getPersistenceId">Returns the <c>PersistenceId</c> of a key. Each key needs its own, which must never change.</param>
     /// <param name="journalPluginId">The actor's <c>JournalPluginId</c>; null for the default journal.</param>
     public static MeshBuilder AddJournal<TContract>(this MeshBuilder mesh, Func<string, string> getPersistenceId, string? journalPluginId = null)
         where TContract : class

@@ -8,18 +8,20 @@ public interface IAkkaJournal
 {
     /// <summary>Appends events in the method's commit. They are stored together with the key's state, or not at all.</summary>
     /// <remarks>
-    /// The journal's event adapters and serializers run in this call. If an actor has written to the persistence ID since the key's last
-    /// append, or before its first, the method fails, unless it has called <see cref="IsAheadAsync"/>.
+    /// The journal's event adapters and serializers run in this call. If an actor has written something that the key's state lacks,
+    /// the method fails, unless it has first called <see cref="IsAheadAsync"/>.
     /// </remarks>
     /// <param name="events">What the actor would pass to <c>Persist</c>. An event can be a <c>Tagged</c>.</param>
+    /// <exception cref="ArgumentException">An event is null, or a collection of your own structs.</exception>
     /// <exception cref="InvalidOperationException">The method is read-only, or its request has ended.</exception>
     void Append(params IEnumerable<object> events);
 
     /// <summary>
-    /// Returns whether the journal has events that an actor has written since the key's last append, or before its first. If so, recover
-    /// the state from the journal before you use it.
+    /// Returns whether an actor has written events or a snapshot that the key's state lacks. If so, recover the state before you use it.
+    /// The key has caught up when that method appends an event, or changes the state.
     /// </summary>
-    /// <remarks>Once the key has appended an event, this method queries the database only after the key was loaded.</remarks>
+    /// <remarks>Once the key has caught up or appended an event, this method queries the database only after the key was loaded.</remarks>
     /// <param name="cancellationToken">Cancels the wait for the database.</param>
+    /// <exception cref="InvalidOperationException">The key's persistence ID has changed, or the method has appended before it has recovered.</exception>
     ValueTask<bool> IsAheadAsync(CancellationToken cancellationToken = default);
 }

@@ -23,13 +23,7 @@ internal sealed class JournalFeature : IKeyFeature, IMeshExtension
             ? DescribeMissingJournal(service)
             : null;
 
-    public void OnStateCleared(UnitOfWork work)
-    {
-        if (work.Target is IKeyJournal && Services.ContainsKey(work.Contract.Type))
-        {
-            JournalPart.Get(work).OnStateCleared();
-        }
-    }
+    public void OnStateCleared(UnitOfWork work) => work.FindPart<JournalPart>()?.OnStateCleared();
 
     private static string DescribeMissingJournal(ServiceParameters service) =>
         $"{service.Class.Name} takes IAkkaJournal, but its keys have no persistence ID. Call mesh.AddJournal for its contract.";

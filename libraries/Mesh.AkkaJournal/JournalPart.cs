@@ -1,10 +1,11 @@
+using System.Collections;
 using Mesh.Capabilities;
 
 namespace Mesh.AkkaJournal;
 
 /// <summary>The events of one call. Thread-safe.</summary>
 /// <remarks>
-/// The key stores the sequence number of its last event, and its commit is stored only if the journal still ends there. Otherwise, the key is
+/// The key stores the sequence number up to which its state is current, and its events are stored only if the journal still ends there. Otherwise, the key is
 /// loaded again, which makes the next call read the journal's end.
 /// </remarks>
 internal sealed class JournalPart(UnitOfWork work, IKeyJournal key) : WorkPart, IAkkaJournal
@@ -14,13 +15,14 @@ internal sealed class JournalPart(UnitOfWork work, IKeyJournal key) : WorkPart, 
     private JournalLink _journal = null!; // set before the service gets this part
     private Func<string, string> _getPersistenceId = null!;
     private long? _end; // the highest sequence number before this call's events; null until it is known
-    private bool _isCleared; // after the last event
+    private Func<bool>? _hasChanged; // set when the method learns that the journal is ahead
+    private bool _isCleared;
 
     private string PersistenceId => field ??= _getPersistenceId(work.Key) is { Length: > 0 } id
         ? id
         : throw new InvalidOperationException($"Cannot use the journal of {work.Contract.Name}/{work.Key}, because AddJournal has returned no persistence ID.");
 
-    private long Position => _position?.SequenceNumber ?? 0;
+    private long Position => _position?.SequenceNumber ?? JournalTables.Nothing;
 
     public static JournalPart Get(UnitOfWork work) => work.GetPart(static work => new JournalPart(work, (IKeyJournal)work.Target));
 
@@ -33,12 +35,11 @@ internal sealed class JournalPart(UnitOfWork work, IKeyJournal key) : WorkPart, 
     public void Append(params IEnumerable<object> events)
     {
         ArgumentNullException.ThrowIfNull(events);
-        var added = events.Select(payload => _journal.Serialize(PersistenceId, payload ?? throw new ArgumentException("An event is null.", nameof(events)))).ToList();
+        var added = events.Select(Serialize).ToList();
         lock (work.Access)
         {
             work.Access.ThrowIfReadOnly("Events cannot be appended");
             _events.AddRange(added);
-            _isCleared &= added.Count == 0;
         }
     }
 
@@ -46,7 +47,13 @@ internal sealed class JournalPart(UnitOfWork work, IKeyJournal key) : WorkPart, 
     {
         work.Access.ThrowIfEnded();
         _end ??= await FindEndAsync(cancellationToken).ConfigureAwait(false);
-        return _end > Position && _events.Count == 0; // a method that has appended has also recovered its state
+        if (_end <= Position || _events.Count > 0) // a method that has appended has also recovered its state
+        {
+            return false;
+        }
+
+        _hasChanged ??= key.WatchChanges();
+        return true;
     }
 
     public void OnStateCleared() => _isCleared = true;
@@ -66,18 +73,9 @@ internal sealed class JournalPart(UnitOfWork work, IKeyJournal key) : WorkPart, 
 
     public override async ValueTask PrepareAsync(CancellationToken cancellationToken)
     {
-        if (_events.Count == 0 || _end is not null)
+        if (_events.Count > 0 || _isCleared)
         {
-            return;
-        }
-
-        _end = await FindEndAsync(cancellationToken).ConfigureAwait(false);
-        if (_end > Position)
-        {
-            throw new InvalidOperationException(
-                $"Cannot append to the journal of '{PersistenceId}', because another writer has added the events {Position + 1} to {_end}, "
-                + $"which the state of {work.Contract.Name}/{work.Key} lacks. Stop the persistent actor. In the method, recover the state if "
-                + "IAkkaJournal.IsAheadAsync returns true.");
+            _end ??= await FindEndAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -93,19 +91,47 @@ internal sealed class JournalPart(UnitOfWork work, IKeyJournal key) : WorkPart, 
     {
         if (_events.Count > 0)
         {
-            _journal.AddToCommit(work.Target, _events, _end!.Value + 1, followsOwnEvent: _end == _position?.SequenceNumber);
-            key.JournalPosition = new(_end.Value + _events.Count) { IsConfirmed = true };
-        }
-
-        if (_isCleared)
-        {
-            key.JournalPosition = null;
-            work.Target.EndBatch(); // the next call reads the journal's end, which must include the events that wait for this commit
+            var last = Math.Max(_end!.Value, 0);
+            _journal.AddToCommit(work.Target, _events, last + 1, followsOwnEvent: _end == Position && _position is { IsOwnEvent: true });
+            key.JournalPosition = new(PersistenceId, last + _events.Count, isOwnEvent: true) { IsConfirmed = true };
         }
     }
 
+    /// <summary>A change without an event also ends the recovery, which would otherwise undo that change. Only now have all parts applied their changes.</summary>
+    public override ValueTask EndAsync(bool wasAccepted)
+    {
+        if (wasAccepted && !work.Access.IsReadOnly && _events.Count == 0 && _end > Position && (_isCleared || _hasChanged?.Invoke() == true))
+        {
+            key.JournalPosition = new(PersistenceId, _end.Value, isOwnEvent: false) { IsConfirmed = true };
+        }
+
+        return default;
+    }
+
+    /// <summary>C# passes a collection of structs as one argument, because it is no <c>IEnumerable&lt;object&gt;</c>.</summary>
+    private static bool IsCollectionOfStructEvents(object payload) => payload is ICollection
+        && (payload.GetType().GetElementType() ?? payload.GetType().GenericTypeArguments.FirstOrDefault()) is { IsValueType: true } element
+        && element.Assembly != typeof(object).Assembly;
+
+    private JournalEvent Serialize(object payload)
+    {
+        ArgumentNullException.ThrowIfNull(payload);
+        return IsCollectionOfStructEvents(payload)
+            ? throw new ArgumentException("Cannot append a collection of structs, because it would become one event. Pass events.Cast<object>().", nameof(payload))
+            : _journal.Serialize(PersistenceId, payload);
+    }
+
+    /// <exception cref="InvalidOperationException">The key has another persistence ID, or the method has appended to a state that is behind.</exception>
     private async ValueTask<long> FindEndAsync(CancellationToken cancellationToken)
     {
+        if (_position is not null && _position.PersistenceId != PersistenceId)
+        {
+            throw new InvalidOperationException(
+                $"Cannot use the journal of {work.Contract.Name}/{work.Key}, because AddJournal returns '{PersistenceId}', but the key's events are "
+                + $"stored under '{_position.PersistenceId}'. Return the former ID for this key. If you have renamed its events, export the key, "
+                + "change its persistenceId, and import it.");
+        }
+
         if (_position is { IsConfirmed: true } || _journal.Plugin is not { } plugin)
         {
             return Position;
@@ -113,6 +139,14 @@ internal sealed class JournalPart(UnitOfWork work, IKeyJournal key) : WorkPart, 
 
         var end = await key.ReadNumberAsync(plugin.Tables.HighestSequenceNumber, PersistenceId, cancellationToken).ConfigureAwait(false);
         _position?.IsConfirmed = end <= Position;
+        if (end > Position && _events.Count > 0)
+        {
+            throw new InvalidOperationException(
+                $"Cannot append to the journal of '{PersistenceId}', because another writer has stored events or a snapshot up to the sequence number "
+                + $"{end}, which the state of {work.Contract.Name}/{work.Key} lacks. Stop the persistent actor. Before the method appends, recover the "
+                + "state if IAkkaJournal.IsAheadAsync returns true.");
+        }
+
         return Math.Max(end, Position);
     }
 }

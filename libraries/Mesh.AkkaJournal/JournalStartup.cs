@@ -4,6 +4,7 @@ using Akka.Persistence;
 using Akka.Persistence.Sql;
 using Akka.Persistence.Sql.Config;
 using Akka.Persistence.Sql.Journal;
+using Akka.Persistence.Sql.Snapshot;
 using LinqToDB;
 using LinqToDB.Data;
 using Mesh.Hosting;
@@ -69,6 +70,14 @@ internal sealed class JournalStartup(JournalFeature feature, IServiceProvider pr
         return await store.QueryAsync("select pg_try_advisory_xact_lock($1)", [lockId], row => row.GetBoolean(0)).ConfigureAwait(false) is [false];
     }
 
+    /// <summary>Returns the quoted schema in which the plugin's connections find a table; null if the table does not exist.</summary>
+    private static Task<string?> FindSchemaAsync(DataConnection plugin, string? schema, string table, CancellationToken cancellationToken)
+    {
+        var name = string.IsNullOrEmpty(schema) ? JournalTables.Quote(table) : $"{JournalTables.Quote(schema)}.{JournalTables.Quote(table)}";
+        return plugin.ExecuteAsync<string?>(
+            "select relnamespace::regnamespace::text from pg_class where oid = to_regclass(@name)", cancellationToken, new DataParameter("name", name));
+    }
+
     /// <summary>Runs the statements without rows, which checks their tables, columns and privileges.</summary>
     private static async Task CheckAsync(JournalTables tables, string orderingColumn, IApplicationTables store)
     {
@@ -109,27 +118,48 @@ internal sealed class JournalStartup(JournalFeature feature, IServiceProvider pr
         }
 
         await StartPluginAsync(persistence.JournalFor(pluginId), cancellationToken).ConfigureAwait(false);
-        var (schemaName, tableName) = (config.TableConfig.SchemaName, JournalTables.Quote(config.TableConfig.EventJournalTable.Name));
-        var table = new DataParameter("name", string.IsNullOrEmpty(schemaName) ? tableName : $"{JournalTables.Quote(schemaName)}.{tableName}");
-        var schema = await plugin
-            .ExecuteAsync<string?>("select relnamespace::regnamespace::text from pg_class where oid = to_regclass(@name)", cancellationToken, table)
-            .ConfigureAwait(false);
-        var tables = new JournalTables(
-            config, schema ?? throw Refuse($"the journal's table {table.Value} does not exist. Create its tables, or turn on auto-initialize."));
+        var table = config.TableConfig.EventJournalTable.Name;
+        var schema = await FindSchemaAsync(plugin, config.TableConfig.SchemaName, table, cancellationToken).ConfigureAwait(false)
+            ?? throw Refuse($"the journal's table '{table}' does not exist. Create its tables, or turn on auto-initialize.");
+        var tables = new JournalTables(config, schema, await GetLastSnapshotSqlAsync(pluginId, plugin, cancellationToken).ConfigureAwait(false));
         await CheckAsync(tables, config.TableConfig.EventJournalTable.ColumnNames.Ordering, store).ConfigureAwait(false);
         return new(System, config, persistence.AdaptersFor(pluginId), tables, provider.GetRequiredService<TimeProvider>());
+    }
+
+    /// <summary>An actor's state can be in a snapshot alone. A journal's snapshot store is the default store, or the store with the journal's name.</summary>
+    private async Task<string> GetLastSnapshotSqlAsync(string pluginId, DataConnection plugin, CancellationToken cancellationToken)
+    {
+        var path = pluginId.Length > 0
+            ? $"akka.persistence.snapshot-store.{pluginId.Split('.')[^1]}"
+            : System.Settings.Config.GetString("akka.persistence.snapshot-store.plugin");
+        if (FindPlugin(path, typeof(SqlSnapshotStore)) is not { } hocon)
+        {
+            return "null";
+        }
+
+        var config = new SnapshotConfig(hocon.WithFallback(SqlPersistence.DefaultSnapshotConfiguration)).TableConfig;
+        var (table, columns) = (config.SnapshotTable.Name, config.SnapshotTable.ColumnNames);
+        var (id, number) = (JournalTables.Quote(columns.PersistenceId), JournalTables.Quote(columns.SequenceNumber));
+
+        // As for the events, only the primary key can answer a comparison of rows.
+        return await FindSchemaAsync(plugin, config.SchemaName, table, cancellationToken).ConfigureAwait(false) is { } schema
+            ? $"(select {number} from {schema}.{JournalTables.Quote(table)} where ({id}, {number}) between ($1, 0) and ($1, {long.MaxValue}) "
+                + $"order by {id} desc, {number} desc limit 1)"
+            : "null";
+    }
+
+    /// <summary>Returns the settings of a plugin; null if it is missing, or has another class.</summary>
+    private Akka.Configuration.Config? FindPlugin(string? path, Type type)
+    {
+        var hocon = string.IsNullOrEmpty(path) ? null : System.Settings.Config.GetConfig(path);
+        return hocon?.GetString("class") is { } name && type.IsAssignableFrom(Type.GetType(name)) ? hocon : null;
     }
 
     private JournalConfig ReadConfig(string pluginId)
     {
         SqlPersistence.Get(System); // adds the plugin's defaults
         var path = pluginId.Length > 0 ? pluginId : System.Settings.Config.GetString("akka.persistence.journal.plugin");
-        var hocon = string.IsNullOrEmpty(path) ? null : System.Settings.Config.GetConfig(path);
-        if (hocon?.GetString("class") is not { } name || !typeof(SqlWriteJournal).IsAssignableFrom(Type.GetType(name)))
-        {
-            throw Refuse($"the journal '{path}' is not a journal of Akka.Persistence.Sql. {UseSamePlugin}");
-        }
-
+        var hocon = FindPlugin(path, typeof(SqlWriteJournal)) ?? throw Refuse($"the journal '{path}' is not a journal of Akka.Persistence.Sql. {UseSamePlugin}");
         var (config, setup) = (new JournalConfig(hocon.WithFallback(SqlPersistence.DefaultJournalConfiguration)), System.Settings.Setup);
         DataOptions? options = null;
         if (config.PluginId is not null && setup.Get<MultiDataOptionsSetup>() is { HasValue: true } named)

@@ -12,6 +12,9 @@ namespace Mesh.AkkaJournal;
 /// </remarks>
 internal sealed record JournalTables : IRowWriter
 {
+    /// <summary>The <see cref="HighestSequenceNumber"/> of an unused persistence ID. An actor without events saves its snapshots under 0.</summary>
+    public const long Nothing = -1;
+
     /// <summary>How far back the first append after an actor's events looks for a writer that has returned.</summary>
     private const int CheckedEvents = 10_000;
 
@@ -23,7 +26,8 @@ internal sealed record JournalTables : IRowWriter
 
     /// <param name="config">The plugin's settings.</param>
     /// <param name="schema">The schema in which the plugin's connections find the tables, quoted.</param>
-    public JournalTables(JournalConfig config, string schema)
+    /// <param name="lastSnapshot">An expression for the sequence number of the last snapshot of <c>$1</c>.</param>
+    public JournalTables(JournalConfig config, string schema, string lastSnapshot)
     {
         var (tables, columns) = (config.TableConfig, config.TableConfig.EventJournalTable.ColumnNames);
         Journal = $"{schema}.{Quote(tables.EventJournalTable.Name)}";
@@ -38,8 +42,9 @@ internal sealed record JournalTables : IRowWriter
         var metadata = tables.MetadataTable.ColumnNames;
         var deletedTo = config.DaoConfig.SqlCommonCompatibilityMode
             ? $"(select max({Quote(metadata.SequenceNumber)}) from {schema}.{Quote(tables.MetadataTable.Name)} where {Quote(metadata.PersistenceId)} = $1)"
-            : "0";
-        HighestSequenceNumber = $"greatest(0::bigint, {deletedTo}, (select (select j.{number} {newestFirst} limit 1) from (select $1, 0::bigint) as e(id, number)))";
+            : "null";
+        var lastEvent = $"(select (select j.{number} {newestFirst} limit 1) from (select $1, 0::bigint) as e(id, number))";
+        HighestSequenceNumber = FormattableString.Invariant($"greatest({Nothing}::bigint, {deletedTo}, {lastEvent}, {lastSnapshot})");
 
         var (names, values) = ($"{id}, {number}, {Quote(columns.Created, columns.Message, columns.Manifest, columns.Identifier, columns.Deleted)}",
             "id, number, created, message, manifest, serializer, false");
@@ -72,7 +77,7 @@ internal sealed record JournalTables : IRowWriter
     /// <summary>The table of the events with its schema, quoted.</summary>
     public string Journal { get; }
 
-    /// <summary>An expression for the highest sequence number of the persistence ID <c>$1</c>, including deleted events.</summary>
+    /// <summary>An expression for the highest sequence number of the persistence ID <c>$1</c>, including deleted events and snapshots.</summary>
     public string HighestSequenceNumber { get; }
 
     public int ParameterCount => 10;

@@ -44,7 +44,7 @@ internal sealed record KeyMetadata(KeySubscriptions Subscriptions, KeyExpiry? Ex
         return new(KeySubscriptions.FromNames(stored.Subscriptions ?? []), expiry)
         {
             KeepsActive = stored.KeepsActive,
-            Journal = stored.Journal > 0 ? new(stored.Journal) : null,
+            Journal = stored.Journal,
         };
     }
 
@@ -55,7 +55,7 @@ internal sealed record KeyMetadata(KeySubscriptions Subscriptions, KeyExpiry? Ex
             ChangedAt = Expiry?.ChangedAt,
             Version = Expiry?.Version ?? 0,
             KeepsActive = KeepsActive,
-            Journal = Journal?.SequenceNumber ?? 0,
+            Journal = Journal,
             Subscriptions = Subscriptions.IsEmpty ? null : [.. Subscriptions.Names],
         };
         return new(Expiry?.CheckAt ?? Never, Method, JsonSerializer.SerializeToElement(stored, ContractJson.Options));
@@ -75,7 +75,7 @@ internal sealed record KeyMetadata(KeySubscriptions Subscriptions, KeyExpiry? Ex
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool KeepsActive { get; init; }
 
-        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-        public long Journal { get; init; }
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public JournalPosition? Journal { get; init; }
     }
 }

@@ -225,6 +225,13 @@ internal sealed class KeyChanges<T>(
     }
 
     /// <inheritdoc/>
+    public Func<bool> WatchChanges()
+    {
+        var (oldState, oldCollections) = (state.Copy(), Collections);
+        return () => !state.IsSameAs(oldState) || !ReferenceEquals(Collections, oldCollections);
+    }
+
+    /// <inheritdoc/>
     public Task<long> ReadNumberAsync(string expression, string argument, CancellationToken cancellationToken) =>
         Entries!.ReadNumberAsync(expression, argument, cancellationToken);
 
@@ -284,7 +291,7 @@ internal sealed class KeyChanges<T>(
         access.Accept();
         Send(Subscriptions.GetTopicKeys()
             .Select(topicKey => RequestSubscriptions.CreateMessage(topicKey, TopicMessage.Unsubscribe, version.Key)));
-        (Reminders, Metadata) = (Reminders.RemoveAll(), KeyMetadata.None);
+        (Reminders, Metadata) = (Reminders.RemoveAll(), KeyMetadata.None with { Journal = JournalPosition });
         Collections = service is { HasCollections: true } ? CollectionChanges.AllCleared : Collections;
     }
 

@@ -24,6 +24,9 @@ internal sealed class RealNodes : IAsyncDisposable, ILoggerProvider, ILogger
     /// <summary>With a connection string, the nodes are replicas.</summary>
     public string? Postgres { get; init; }
 
+    /// <summary>The nodes that have not been stopped.</summary>
+    public IReadOnlyList<IHost> Hosts => _hosts;
+
     public string AllLogs => string.Join('\n', _log);
 
     public IEnumerable<string> GetLog(int eventId) => _log.Where(line => line.EventId == eventId).Select(line => line.Text);

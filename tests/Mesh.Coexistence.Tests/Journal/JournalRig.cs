@@ -21,7 +21,7 @@ internal sealed class JournalRig : IAsyncDisposable
     private readonly Config _hocon;
     private ActorSystem? _plain;
 
-    private JournalRig(string database, string settings)
+    private JournalRig(string database, string settings, bool hasFastTimers)
     {
         Nodes = new() { Postgres = database };
         _source = NpgsqlDataSource.Create(database);
@@ -34,12 +34,19 @@ internal sealed class JournalRig : IAsyncDisposable
             akka.persistence.journal.plugin = akka.persistence.journal.sql
             akka.persistence.journal.sql {
               event-adapters.tagger = "{{typeof(DepositTagger).AssemblyQualifiedName}}"
-              event-adapter-bindings { "{{typeof(Deposited).FullName}}, Mesh.Coexistence.Tests" = tagger }
+              event-adapters.withdrawals = "{{typeof(WithdrawalAdapter).AssemblyQualifiedName}}"
+              event-adapter-bindings {
+                "{{typeof(Deposited).FullName}}, Mesh.Coexistence.Tests" = tagger
+                "{{typeof(Withdrawn).FullName}}, Mesh.Coexistence.Tests" = withdrawals
+              }
+              {{common}}
+            }
+            akka.persistence.snapshot-store.plugin = akka.persistence.snapshot-store.sql
+            akka.persistence.snapshot-store.sql {
               {{common}}
             }
             akka.persistence.query.journal.sql {
-              refresh-interval = 100ms
-              journal-sequence-retrieval.query-delay = 200ms
+              {{(hasFastTimers ? "refresh-interval = 100ms, journal-sequence-retrieval.query-delay = 200ms" : "")}}
               {{common}}
             }
             """).WithFallback(SqlPersistence.DefaultConfiguration);
@@ -47,18 +54,18 @@ internal sealed class JournalRig : IAsyncDisposable
 
     public RealNodes Nodes { get; }
 
-    private ActorSystem Plain => _plain ??= ActorSystem.Create("plain", _hocon);
+    public ActorSystem Plain => _plain ??= ActorSystem.Create("plain", _hocon);
 
-    public static async Task<JournalRig> CreateAsync(PostgresServer postgres, string settings = "") =>
-        new(await RealNodes.CreateDatabaseAsync(postgres, $"journal_{Guid.NewGuid():N}"), settings);
+    public static async Task<JournalRig> CreateAsync(PostgresServer postgres, string settings = "", bool hasFastTimers = true) =>
+        new(await RealNodes.CreateDatabaseAsync(postgres, $"journal_{Guid.NewGuid():N}"), settings, hasFastTimers);
 
-    public void Configure(MeshBuilder mesh) => mesh
+    public void Configure(MeshBuilder mesh) => AddPlugin(mesh)
         .AddService<ITill, TillService>()
         .AddJournal<ITill>(key => $"account-{key}")
         .AddService<IAuditedTill, AuditedTillService>()
-        .AddJournal<IAuditedTill>(key => $"audited-{key}", "akka.persistence.journal.sql")
-        .AllowMessages(typeof(Deposited))
-        .ConfigureAkka(akka => akka.AddHocon(_hocon, HoconAddMode.Prepend));
+        .AddJournal<IAuditedTill>(key => $"audited-{key}", "akka.persistence.journal.sql");
+
+    public MeshBuilder AddPlugin(MeshBuilder mesh) => mesh.AllowMessages(typeof(Deposited)).ConfigureAkka(akka => akka.AddHocon(_hocon, HoconAddMode.Prepend));
 
     public void AddServices(IServiceCollection services) => services.AddSingleton<AccountRecovery>().AddScoped<Bookkeeper>().AddSingleton(_source);
 

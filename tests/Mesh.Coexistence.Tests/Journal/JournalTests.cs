@@ -139,7 +139,7 @@ public sealed class JournalTests(PostgresServer postgres) : IClassFixture<Postgr
 
         await Assert.ThrowsAsync<MeshException>(async () => await till.AddWithoutRecovery(1000));
         await Assert.ThrowsAsync<MeshException>(async () => await till.AddWithoutRecovery(1000));
-        Assert.Contains("another writer has added the events 2 to 2", rig.Nodes.AllLogs, StringComparison.Ordinal);
+        Assert.Contains("another writer has stored events or a snapshot up to the sequence number 2", rig.Nodes.AllLogs, StringComparison.Ordinal);
         Assert.Equal(13, await till.Add([2]));
 
         // The entity moves back to its actor, and then to the service again.
@@ -168,16 +168,16 @@ public sealed class JournalTests(PostgresServer postgres) : IClassFixture<Postgr
     }
 
     [PostgresFact]
-    public async Task Append_KeyWasDeleted_ContinuesTheNumbersAndRecovers()
+    public async Task Append_KeyWasDeleted_ContinuesTheNumbers()
     {
         await using var rig = await JournalRig.CreateAsync(postgres);
         var till = (await rig.StartNodeAsync()).Get<ITill>("anna");
 
         await till.Add([1]);
         await till.AddAndDelete(2);
-        Assert.Equal("0", await rig.RunAsync("select count(reminders) from mesh_state where service = 'till'"));
+        Assert.Equal("0", await rig.RunAsync("select count(state) from mesh_state where service = 'till'"));
 
-        Assert.Equal(7, await till.Add([4]));
+        Assert.Equal(4, await till.Add([4]));
         Assert.Equal("1 2 3", await rig.ReadNumbersAsync());
     }
 

@@ -1,5 +1,7 @@
 using Akka.Cluster;
 using Mesh.Administration;
+using Mesh.Capabilities;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.TestKit;
 
@@ -39,6 +41,11 @@ internal static class ClusterHealth
         {
             var problems = readiness.Checks.Select(check => check.Reason ?? check.Warning).OfType<string>();
             return $"{node.Name} is not ready: {string.Join(' ', problems)}";
+        }
+
+        if (node.Services.GetRequiredService<TellGate>() is { IsUsed: true, IsOpen: false })
+        {
+            return $"{node.Name} is still waiting for the gossip of DistributedPubSub.";
         }
 
         var waiting = node.Runtime.Services.Keyed

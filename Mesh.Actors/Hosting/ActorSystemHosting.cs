@@ -5,6 +5,7 @@ using Akka.Cluster.Tools.Client;
 using Akka.Event;
 using Akka.Hosting;
 using Mesh.Administration;
+using Mesh.Capabilities;
 using Mesh.Configuration;
 using Mesh.Primitives;
 using Mesh.Remoting;
@@ -32,6 +33,7 @@ internal static class ActorSystemHosting
         }
 
         services.AddSingleton<ActorSystemSettings>();
+        services.AddSingleton(new TellGate { IsUsed = builder.Typed.Any(service => service.RequestTypes.Contains(typeof(IActors))) });
         services.AddSingleton(provider => new AllowedMessages(builder.MessageTypes, provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh")));
         services.AddHostedService(_ => new AkkaHostCheck(services));
         services.AddAkka(builder.SystemName, Configure);

@@ -1,7 +1,9 @@
 using Akka.Actor;
+using Akka.Cluster.Tools.PublishSubscribe;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Telemetry;
+using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Capabilities;
@@ -49,7 +51,9 @@ internal sealed class ActorFeature : IKeyFeature
         {
             if (_messages.Count > 0)
             {
-                work.Target.AfterCommit(SendAll);
+                var gate = services.GetRequiredService<TellGate>();
+                var needsSubscribers = _messages.Exists(one => one.Message is Publish or PublishWithAck or SendToAll or Akka.Cluster.Tools.PublishSubscribe.Send);
+                work.Target.AfterCommit(() => gate.Pass(SendAll, needsSubscribers));
             }
         }
 
@@ -70,7 +74,7 @@ internal sealed class ActorFeature : IKeyFeature
             }
             catch (Exception exception) // a router runs the application's code in Tell, and the call has already committed
             {
-                var (service, type) = (work.Contract.Name, message.GetType().Name);
+                var (service, type) = (work.Contract.Name, TypeNames.Of(message.GetType()));
                 services.GetRequiredService<NodeContext>().ThrottledLog.Of($"{service} {type}").TellFailed(type, work.Key, service, exception);
             }
         }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Mesh.Administration;
+using Mesh.Capabilities;
 using Mesh.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -22,6 +23,7 @@ internal static class NodeFeatures
         new MissingStoreFeature(node),
         new ReplicaModeFeature(node),
         new MessageRoutesFeature(services),
+        new SubscriberWaitFeature(node.Context, services.GetRequiredService<TellGate>()),
         new LateSerializerFeature(node.Context, options, services),
         new PolledAlarms("messages", () => ParkedMessages.AlarmsOf(services.GetService<StoreBacklog>()?.Current ?? [])),
         new PolledAlarms("requests", () => HungRequests.AlarmsOf(node.Context.Name, node.Services.All)),

@@ -14,6 +14,8 @@ namespace Mesh.Coexistence.Tests.Hosting;
 
 public sealed class TellAfterCommitTests(PostgresServer postgres) : Akka.TestKit.Xunit2.TestKit("akka.test.single-expect-default = 60s"), IClassFixture<PostgresServer>
 {
+    private const int SubscriptionsUnknown = 2681;
+
     [Fact]
     public async Task Tell_WatcherAndSubscriberOnAnotherNode_HearEachPriceInOrderAlsoAfterAKill()
     {
@@ -47,6 +49,58 @@ public sealed class TellAfterCommitTests(PostgresServer postgres) : Akka.TestKit
                 await subscriber.ExpectMsgAsync(price);
             }
         }
+    }
+
+    [PostgresFact]
+    public async Task Publish_NodeHasJustJoined_ReachesTheSubscriberOnAnotherNodeInOrder()
+    {
+        await using var nodes = new RealNodes { Postgres = await RealNodes.CreateDatabaseAsync(postgres, "joining") };
+        var system = (await nodes.StartAsync(UseSlowGossip)).GetSystem();
+        var subscribe = new Subscribe("prices", system.ActorOf(Props.Create(() => new Relay(TestActor))));
+        await DistributedPubSub.Get(system).Mediator.Ask<SubscribeAck>(subscribe, RealNodes.Patience);
+        var joined = await nodes.StartAsync(mesh => UseSlowGossip(mesh.AddService<ITicker, TickerService>()));
+        var ticker = joined.Services.GetRequiredService<IMesh>().Get<ITicker>("MSFT");
+
+        for (var price = 0; price < 20; price++)
+        {
+            await ticker.Trade(price);
+        }
+
+        for (var price = 0; price < 20; price++)
+        {
+            await ExpectMsgAsync(price);
+        }
+
+        Assert.Empty(nodes.GetLog(SubscriptionsUnknown));
+
+        static void UseSlowGossip(MeshBuilder mesh) => mesh.Set("akka.cluster.pub-sub.gossip-interval", "5s").ConfigureAkka(_ => { });
+    }
+
+    [Fact]
+    public async Task Publish_MediatorOfAPeerNeverGossips_LeavesAfterTheWaitWithAWarning()
+    {
+        await using var nodes = new RealNodes();
+        await nodes.StartAsync(mesh => mesh.Set("akka.cluster.pub-sub.name", "other").ConfigureAkka(_ => { }));
+        var joined = await nodes.StartAsync(
+            mesh => mesh.Set("akka.cluster.pub-sub.gossip-interval", "200ms").AddService<ITicker, TickerService>().ConfigureAkka(_ => { }));
+        await DistributedPubSub.Get(joined.GetSystem()).Mediator.Ask<SubscribeAck>(new Subscribe("prices", TestActor), RealNodes.Patience);
+
+        await joined.Services.GetRequiredService<IMesh>().Get<ITicker>("MSFT").Trade(7);
+
+        await ExpectMsgAsync(7);
+        Mentions.All(await nodes.WaitForLogAsync(SubscriptionsUnknown), "node1");
+    }
+
+    [Fact]
+    public async Task Publish_TestClusterHasJustStarted_NeedsNoTimeToPass()
+    {
+        await using var cluster = await MeshTestCluster.StartAsync(3, new FakeTimeProvider(), mesh => mesh
+            .AddService<ITicker, TickerService>()
+            .ConfigureAkka(akka => akka.WithActors((system, _) => DistributedPubSub.Get(system).Mediator.Tell(new Subscribe("prices", TestActor), ActorRefs.NoSender))));
+
+        await cluster.Get<ITicker>("MSFT").Trade(7);
+
+        await ExpectMsgAsync(7);
     }
 
     [PostgresFact]

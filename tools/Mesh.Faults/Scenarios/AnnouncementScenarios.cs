@@ -51,7 +51,8 @@ internal sealed class AnnouncementScenarios(ScenarioContext context, BacklogStag
         // The replicas also took keys when they first joined, so the losses count from the start of the run.
         var lost = CountLost(AnnouncementServices.BufferedTopic, DateTimeOffset.MinValue);
         context.Promise("joins and restarts lose no PublishWithAck", lost == 0, $"{lost} lost");
-        context.ReportFigure("Publish messages that joins and restarts lose", $"{CountLost(AnnouncementServices.PlainTopic, DateTimeOffset.MinValue)}");
+        lost = CountLost(AnnouncementServices.PlainTopic, DateTimeOffset.MinValue);
+        context.Promise("joins and restarts lose no Publish", lost == 0, $"{lost} lost");
         context.ReportFigure("longest silence of a key during the restarts", GetLongestSilence(began));
     }
 

@@ -1,0 +1,14 @@
+using Mesh.Capabilities;
+using Mesh.Primitives;
+using Mesh.Telemetry;
+
+namespace Mesh.Hosting;
+
+/// <summary>Keeps a node that has just joined from publishing to a mediator that knows no subscriber of the other nodes.</summary>
+internal sealed class SubscriberWaitFeature(NodeContext node, TellGate gate) : INodeFeature
+{
+    public string Name => "subscribers";
+
+    public FeatureActor? DescribeActor(FeatureContext context) =>
+        gate.IsUsed ? new(Name, _ => ActorProps.Create(() => new SubscriberWaitActor(gate, node.Log))) : null;
+}

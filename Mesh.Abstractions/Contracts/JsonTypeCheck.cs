@@ -230,7 +230,8 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
             {
                 faults.Add(
                     $"{name}.{member.Name} would be lost, because JSON cannot set it. Add a public set or init accessor, or a constructor "
-                    + "parameter. If the constructor computes the value, add [JsonIgnore].");
+                    + "parameter. In a struct, or in a class with several constructors, mark that constructor with [JsonConstructor]. If the "
+                    + "constructor computes the value, add [JsonIgnore].");
             }
             else if (InitialValues.FaultOfPopulated(json, property) is { } fault)
             {

@@ -4,7 +4,9 @@ namespace Mesh.Hosting;
 internal interface IStartupStep
 {
     /// <exception cref="MeshConfigurationException">The node must not start.</exception>
-    void Run();
+    void Run()
+    {
+    }
 
     /// <summary>Runs after <see cref="Run"/>, when the node has opened its store.</summary>
     /// <exception cref="MeshConfigurationException">The node must not start.</exception>

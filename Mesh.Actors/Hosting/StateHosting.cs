@@ -112,7 +112,7 @@ internal static class StateHosting
 
         var need = service.Type == typeof(ScheduleService)
             ? "AddSchedule needs a state store. "
-            : $"{TypeNames.Of(service.Type)} uses IStateMap, IMessages, IReminders or IKeyActivation, which need a state store. ";
+            : $"{TypeNames.Of(service.Type)} uses IStateMap, IMessages, IReminders, IKeyActivation or IAkkaJournal, which need a state store. ";
         return service.NeedsStore && !definition.IsDurable
             ? need + (inMemory ?? $"Set {StoreSettings.Postgres}. If all nodes run on one machine, you can set mesh.state.store = sqlite.")
             : null;

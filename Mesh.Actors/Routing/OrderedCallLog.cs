@@ -5,10 +5,10 @@ namespace Mesh.Routing;
 /// <summary>Log events about routes and ordered requests: 2940 to 2949 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class OrderedCallLog
 {
-    [LoggerMessage(2940, LogLevel.Warning, "Routed message dropped: the route to '{Service}' did not run a {MessageType}. {Why}")]
+    [LoggerMessage(2940, LogLevel.Warning, "Routed message dropped: the route to '{Service}' did not run the message {MessageType}. {Why}")]
     public static partial void RoutedMessageDropped(this ILogger log, string service, string messageType, string why);
 
-    [LoggerMessage(2941, LogLevel.Warning, "Routed message failed: a {MessageType} for key '{Key}' of service '{Service}' has no result. {Why}")]
+    [LoggerMessage(2941, LogLevel.Warning, "Routed message failed: {MessageType} for key '{Key}' of service '{Service}'. {Why}")]
     public static partial void RoutedMessageFailed(this ILogger log, string messageType, string key, string service, string why, Exception? exception);
 
     [LoggerMessage(

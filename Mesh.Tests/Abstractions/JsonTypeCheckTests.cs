@@ -38,6 +38,7 @@ public sealed class JsonTypeCheckTests
     [InlineData(typeof(PrivateSetter), "PrivateSetter.Count would be lost")]
     [InlineData(typeof(HasField), "HasField.Count is a field")]
     [InlineData(typeof(ReadOnlyStruct), "ReadOnlyStruct.Count would be lost")]
+    [InlineData(typeof(ReadOnlyStruct), "mark that constructor with [JsonConstructor]")]
     [InlineData(typeof(PrivateList), "PrivateList._lines is not public, and would be lost")]
     [InlineData(typeof(Counter), "Counter._count is not public, and would be lost")]
     [InlineData(typeof(NamedCounter), "NamedCounter._count is not public, and would be lost")]

@@ -43,7 +43,7 @@ public sealed class StateHostingTests : IDisposable
         var fault = Assert.Throws<MeshConfigurationException>(
             () => new ServiceCollection().AddMesh(config, mesh => mesh.AddService<IAccount, AccountService>()));
 
-        Assert.Contains("AccountService uses IStateMap, IMessages, IReminders or IKeyActivation", fault.Message, StringComparison.Ordinal);
+        Assert.Contains("AccountService uses IStateMap, IMessages, IReminders, IKeyActivation or IAkkaJournal", fault.Message, StringComparison.Ordinal);
         Assert.Contains(wanted, fault.Message, StringComparison.Ordinal);
     }
 

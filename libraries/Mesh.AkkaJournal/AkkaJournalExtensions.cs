@@ -21,7 +21,7 @@ public static class AkkaJournalExtensions
         ArgumentNullException.ThrowIfNull(getPersistenceId);
         if (mesh.Features.Find<JournalFeature>() is not { } feature)
         {
-            feature = new();
+            feature = new(mesh);
             mesh.AddFeature(feature).Extensions.Add(feature);
         }
 

@@ -1,12 +1,14 @@
 using Mesh.Capabilities;
 using Mesh.Configuration;
 using Mesh.Hosting;
+using Mesh.Storage;
+using Mesh.Storage.Memory;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.AkkaJournal;
 
 /// <summary>Provides <see cref="IAkkaJournal"/> to the services that <c>AddJournal</c> has named.</summary>
-internal sealed class JournalFeature : IKeyFeature, IMeshExtension
+internal sealed class JournalFeature(MeshBuilder mesh) : IKeyFeature, IMeshExtension
 {
     /// <summary>The arguments of <c>AddJournal</c> by contract. The ID of the default plugin is empty.</summary>
     public Dictionary<Type, (Func<string, string> GetPersistenceId, string PluginId)> Services { get; } = [];
@@ -14,9 +16,18 @@ internal sealed class JournalFeature : IKeyFeature, IMeshExtension
     /// <summary>A key reads the end of its journal in the same way as a collection, so a failed read is the store's fault, and not the method's.</summary>
     public IEnumerable<ParameterBinding> Bindings => [new(typeof(IAkkaJournal), ServiceNeeds.Collections, Bind) { ActsOnlyThroughCommit = true }];
 
-    public void AddTo(IServiceCollection services, Deployment deployment, MeshOptions options) => services
-        .AddSingleton(provider => new JournalStartup(this, provider))
-        .AddSingleton<IStartupStep>(provider => provider.GetRequiredService<JournalStartup>());
+    public void AddTo(IServiceCollection services, Deployment deployment, MeshOptions options)
+    {
+        // Only a node that offers a service opens its journal.
+        string[] pluginIds = [.. mesh.Typed.Select(service => service.Contract.Type).Where(Services.ContainsKey).Select(type => Services[type].PluginId).Distinct()];
+        if (pluginIds.Length > 0 && options.State.Provider is not (MemoryStoreProvider or { SupportsApplicationTables: true }))
+        {
+            throw JournalStartup.Refuse($"the state store is not PostgreSQL. Use the journal's database: set {StoreSettings.Postgres}.");
+        }
+
+        services.AddSingleton(provider => new JournalStartup(pluginIds, provider));
+        services.AddSingleton<IStartupStep>(provider => provider.GetRequiredService<JournalStartup>());
+    }
 
     public string? CheckRegistrations(ServiceParameters service, IServiceProvider services) =>
         service.All.Any(parameter => parameter.ParameterType == typeof(IAkkaJournal)) && !Services.Keys.Any(service.Class.IsAssignableTo)

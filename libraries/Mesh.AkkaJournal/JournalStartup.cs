@@ -8,17 +8,15 @@ using Akka.Persistence.Sql.Snapshot;
 using LinqToDB;
 using LinqToDB.Data;
 using Mesh.Hosting;
-using Mesh.Invoking;
 using Mesh.Persistence;
 using Mesh.Storage;
-using Mesh.Storage.Memory;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
 namespace Mesh.AkkaJournal;
 
 /// <summary>Opens the journals of a node's services, and refuses each journal that Mesh's commit cannot write.</summary>
-internal sealed class JournalStartup(JournalFeature feature, IServiceProvider provider) : IStartupStep
+internal sealed class JournalStartup(string[] pluginIds, IServiceProvider provider) : IStartupStep
 {
     private const string UseSamePlugin = "In ConfigureAkka, call WithSqlPersistence with ProviderName.PostgreSQL15 and the database that stores Mesh's state.";
 
@@ -33,33 +31,19 @@ internal sealed class JournalStartup(JournalFeature feature, IServiceProvider pr
 
     private ActorSystem System => provider.GetRequiredService<ActorSystem>();
 
-    /// <summary>The journals of the services that this node offers.</summary>
-    private IEnumerable<string> PluginIds => provider.GetRequiredService<TypedServiceSet>().Contracts
-        .Where(contract => feature.Services.ContainsKey(contract.Type))
-        .Select(contract => feature.Services[contract.Type].PluginId)
-        .Distinct();
+    public static MeshConfigurationException Refuse(string reason) => new([$"Cannot use IAkkaJournal, because {reason}"]);
 
     public JournalLink GetLink(string pluginId) => _links[pluginId];
 
-    public void Run()
-    {
-        if (PluginIds.Any() && Connection.Provider is not (MemoryStoreProvider or { SupportsApplicationTables: true }))
-        {
-            throw Refuse($"the state store is not PostgreSQL. Use the journal's database: set {StoreSettings.Postgres}.");
-        }
-    }
-
     public async Task OnStoreOpenedAsync(CancellationToken cancellationToken)
     {
-        foreach (var pluginId in PluginIds)
+        foreach (var pluginId in pluginIds)
         {
             _links[pluginId] = Connection.Store.ApplicationTables is { } store
                 ? new(await OpenAsync(pluginId, store, cancellationToken).ConfigureAwait(false), Fake: null)
                 : new(Plugin: null, provider.GetService<FakeAkkaJournal>());
         }
     }
-
-    private static MeshConfigurationException Refuse(string reason) => new([$"Cannot use IAkkaJournal, because {reason}"]);
 
     /// <summary>An advisory lock belongs to one database, so it also tells a database from its copy.</summary>
     private static async Task<bool> IsSameDatabaseAsync(DataConnection plugin, IApplicationTables store, CancellationToken cancellationToken)

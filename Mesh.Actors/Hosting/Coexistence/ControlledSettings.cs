@@ -25,14 +25,14 @@ internal static class ControlledSettings
     /// <summary>Settings that are refused even if Mesh has the same value, so that the result does not depend on the machine.</summary>
     private static readonly Dictionary<string, string> Remedies = new()
     {
-        [$"{Tcp}.hostname"] = "Remove it from WithRemoting, and set mesh.node.hostname (MESH_HOSTNAME) or mesh.node.bind-hostname.",
-        [$"{Tcp}.public-hostname"] = "Remove it from WithRemoting, and set mesh.node.hostname (MESH_HOSTNAME).",
-        [$"{Tcp}.port"] = "Remove it from WithRemoting, and set mesh.node.port (MESH_PORT).",
-        [$"{Tcp}.public-port"] = "Remove it from WithRemoting, and set mesh.node.port (MESH_PORT).",
-        [$"{Tcp}.enable-ssl"] = "Remove it from WithRemoting, and use mesh.tls.",
+        [$"{Tcp}.hostname"] = "Remove the setting, and set mesh.node.hostname (MESH_HOSTNAME) or mesh.node.bind-hostname.",
+        [$"{Tcp}.public-hostname"] = "Remove the setting, and set mesh.node.hostname (MESH_HOSTNAME).",
+        [$"{Tcp}.port"] = "Remove the setting, and set mesh.node.port (MESH_PORT).",
+        [$"{Tcp}.public-port"] = "Remove the setting, and set mesh.node.port (MESH_PORT).",
+        [$"{Tcp}.enable-ssl"] = "Remove the setting, and use mesh.tls.",
         ["akka.actor.serialize-messages"] = "Remove the setting, because the messages within a node cannot be serialized.",
         ["akka.actor.serialize-creators"] = "Remove the setting, because the actors of a node cannot be serialized.",
-        ["akka.cluster.seed-nodes"] = "Remove SeedNodes from WithClustering, and set mesh.node.seeds (MESH_SEEDS), or call UsePostgresCluster.",
+        ["akka.cluster.seed-nodes"] = "Remove the setting, and set mesh.node.seeds (MESH_SEEDS), or call UsePostgresCluster.",
     };
 
     /// <summary>Returns an error for each setting that the application has made, and that would have no effect or would harm the node.</summary>

@@ -4,6 +4,7 @@ using Akka.Event;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Telemetry;
+using Mesh.TypedServices;
 
 namespace Mesh.Routing;
 
@@ -89,7 +90,7 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
     {
         var exception = new NotSupportedException(message is PoisonPill or Kill
             ? "A route runs as long as its node. To finish its messages, stop the host."
-            : $"The route to '{Service}' does not list {message.GetType()}. Add On<{message.GetType().Name}> to "
+            : $"The route to '{Service}' does not list {TypeNames.Of(message.GetType())}. Add On<{TypeNames.Of(message.GetType())}> to "
                 + $"AddRoute<{definition.RegistryKey.Name}, {definition.Contract.Name}>.");
 
         // Two routes would otherwise answer each other's failures forever.

@@ -1,13 +1,14 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Mesh.Contracts;
+using Mesh.TypedServices;
 
 namespace Mesh.Routing;
 
 /// <summary>A message with its sender, which is null if the message has none.</summary>
 internal readonly record struct Letter(object Message, IActorRef? Sender, IActorRef Route)
 {
-    public string TypeName => Message.GetType().Name;
+    public string TypeName => TypeNames.Of(Message.GetType());
 
     public void Reply(object reply) => Sender?.Tell(reply, Route);
 }

@@ -60,7 +60,7 @@ public sealed class ConfigureAkkaTests() : Akka.TestKit.Xunit2.TestKit("akka.tes
     [Theory]
     [InlineData("port", "akka.remote.dot-netty.tcp.port", "mesh.node.port")]
     [InlineData("hostname", "akka.remote.dot-netty.tcp.hostname", "mesh.node.hostname")]
-    [InlineData("appended port", "akka.remote.dot-netty.tcp.port", "mesh.node.port")]
+    [InlineData("appended port", "akka.remote.dot-netty.tcp.port", "Remove the setting, and set mesh.node.port")]
     [InlineData("seeds", "akka.cluster.seed-nodes", "mesh.node.seeds")]
     [InlineData("resolver", "akka.cluster.downing-provider-class", "SplitBrainResolver")]
     [InlineData("no resolver", "akka.cluster.downing-provider-class", "SplitBrainResolver")]

@@ -255,9 +255,9 @@ public sealed class JournalTests(PostgresServer postgres) : IClassFixture<Postgr
             var builder = nodes.CreateBuilder();
             (builder.Configuration["mesh:state:store"], builder.Configuration["mesh:state:directory"]) = ("sqlite", folder.FullName);
             builder.Services.AddSingleton<AccountRecovery>();
-            var host = nodes.Build(builder.AddMesh(mesh => AddAccounts(mesh).ConfigureAkka(_ => { })));
 
-            var refusal = await Assert.ThrowsAsync<MeshConfigurationException>(() => host.StartAsync());
+            // An exception of the host's start would also be logged twice, with its stack trace.
+            var refusal = Assert.Throws<MeshConfigurationException>(() => builder.AddMesh(mesh => AddAccounts(mesh).ConfigureAkka(_ => { })));
             Assert.Contains("the state store is not PostgreSQL", refusal.Message, StringComparison.Ordinal);
         }
 

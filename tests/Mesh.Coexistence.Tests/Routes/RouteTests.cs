@@ -157,7 +157,7 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
         cluster.GetRoute<Ledgers>().Tell(new Crash("a"), TestActor);
 
         Assert.Equal(Outcome.HandlerFailed, Assert.IsType<MeshException>((await ExpectMsgAsync<Status.Failure>()).Cause).Outcome);
-        Mentions.Any(_log, "Routed message failed", "Crash", "'a'", "'ledger'");
+        Mentions.Any(_log, "Routed message failed: Crash for key 'a' of service 'ledger'.");
     }
 
     [Fact]
@@ -176,6 +176,7 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
 
     [Theory]
     [InlineData("unlisted", "On<Int32>")]
+    [InlineData("generic", "On<List<Int32>>")]
     [InlineData("null key", "the key is null")]
     [InlineData("empty key", "InvalidKey")]
     [InlineData("key throws", "cannot be read")]
@@ -183,7 +184,14 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
     {
         await using var cluster = await StartAsync();
         var (route, dropped) = Observe(cluster);
-        object message = kind switch { "unlisted" => 5, "null key" => new Read(null!), "empty key" => new Read(""), _ => Array.Empty<string>() };
+        object message = kind switch
+        {
+            "unlisted" => 5,
+            "generic" => new List<int>(),
+            "null key" => new Read(null!),
+            "empty key" => new Read(""),
+            _ => Array.Empty<string>(),
+        };
 
         route.Tell(message, TestActor);
 

@@ -9,6 +9,8 @@ internal static class OverloadVerb
 {
     private static readonly Option<int> Rounds = Options.Number("--rounds", "How often each contender is measured.", 3);
     private static readonly Option<bool> Quick = Options.Flag("--quick", "Checks only that the benchmark runs.");
+    private static readonly Option<bool> StarvedOnly = Options.Flag("--starved-only", "Measures only the starved node.");
+    private static readonly Option<bool> MeshOnly = Options.Flag("--mesh-only", "Measures only Mesh.");
     private static readonly Option<FileInfo?> Document = Options.Document();
 
     private static readonly Option<FileInfo?> Plot = new("--plot")
@@ -20,11 +22,19 @@ internal static class OverloadVerb
     {
         var command = new Command("overload", "Replies over time with an overloaded key, and with a starved node.")
         {
-            Rounds, Quick, Document, Plot, OverloadCallersVerb.Command,
+            Rounds, Quick, StarvedOnly, MeshOnly, Document, Plot, OverloadCallersVerb.Command,
         };
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(Plot) is not null && (result.GetValue(StarvedOnly) || result.GetValue(MeshOnly)))
+            {
+                result.AddError("--plot needs both situations and both contenders. Leave out --starved-only and --mesh-only.");
+            }
+        });
         command.SetAction(async (result, cancellationToken) =>
         {
             OverloadPlan plan = result.GetValue(Quick) ? new(Rounds: 1, StepSeconds: 0.2) : new(result.GetValue(Rounds), StepSeconds: 5);
+            plan = plan with { IsStarvedOnly = result.GetValue(StarvedOnly), IsMeshOnly = result.GetValue(MeshOnly) };
             var run = new OverloadRun(plan, Console.Error);
             await run.RunAsync(cancellationToken);
             var exitCode = Report.Write(OverloadReport.Create(plan, run.Samples, run.Faults), result.GetValue(Document));

@@ -19,6 +19,12 @@ internal sealed record OverloadPlan(int Rounds, double StepSeconds)
     private const int RecoverySteps = 6;
     private const int StarvedSteps = 8;
 
+    /// <summary>Whether the overloaded key is left out.</summary>
+    internal bool IsStarvedOnly { get; init; }
+
+    /// <summary>Whether Orleans is left out.</summary>
+    internal bool IsMeshOnly { get; init; }
+
     internal static KeySlice FastKeys => new(1, 300);
 
     internal RunTimeline Overload => new(new(0, 1), StepSeconds, [new(OverloadRate, OverloadSteps), new(RecoveryRate, RecoverySteps)]);

@@ -5,8 +5,8 @@ using Mesh.Benchmarks.Processes;
 
 namespace Mesh.Benchmarks.Overload;
 
-/// <summary>One round of one contender.</summary>
-internal sealed record OverloadSample(string Contender, Timeline Overload, Timeline Starvation);
+/// <summary>One round of one contender. The overloaded key has no timeline if the plan leaves it out.</summary>
+internal sealed record OverloadSample(string Contender, Timeline? Overload, Timeline Starvation);
 
 /// <summary>Runs an <see cref="OverloadPlan"/> with Mesh and Orleans.</summary>
 internal sealed class OverloadRun(OverloadPlan plan, TextWriter progress)
@@ -27,13 +27,13 @@ internal sealed class OverloadRun(OverloadPlan plan, TextWriter progress)
 
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
-        (IContender First, IContender Second) order = (MeshContender.Waiting, OrleansContender.Waiting);
+        List<IContender> order = plan.IsMeshOnly ? [MeshContender.Waiting] : [MeshContender.Waiting, OrleansContender.Waiting];
         for (var round = 1; round <= plan.Rounds; round++)
         {
             progress.WriteLine($"round {round} of {plan.Rounds}");
             try
             {
-                await RunRoundAsync(order.First, order.Second, cancellationToken);
+                await RunRoundAsync(order, cancellationToken);
             }
             catch (NodeFailedException exception)
             {
@@ -41,7 +41,7 @@ internal sealed class OverloadRun(OverloadPlan plan, TextWriter progress)
                 progress.WriteLine(_faults[^1]);
             }
 
-            order = (order.Second, order.First);
+            order.Reverse();
         }
     }
 
@@ -55,16 +55,29 @@ internal sealed class OverloadRun(OverloadPlan plan, TextWriter progress)
     private static Task<Timeline> MeasureAsync(ContenderCluster cluster, RunTimeline load, CancellationToken cancellationToken) =>
         cluster.Nodes[0].AskAsync<Timeline>(load, load.Timeout).WaitAsync(cancellationToken);
 
-    private async Task RunRoundAsync(IContender first, IContender second, CancellationToken cancellationToken)
+    private async Task RunRoundAsync(List<IContender> contenders, CancellationToken cancellationToken)
     {
-        await using var firstCluster = await ContenderCluster.StartAsync(first, OverloadPlan.Nodes, Timeout);
-        await using var secondCluster = await ContenderCluster.StartAsync(second, OverloadPlan.Nodes, Timeout);
+        var clusters = new List<ContenderCluster>();
+        try
+        {
+            foreach (var contender in contenders)
+            {
+                clusters.Add(await ContenderCluster.StartAsync(contender, OverloadPlan.Nodes, Timeout));
+            }
 
-        // The overloaded key mostly waits, so both clusters can have that load at the same time.
-        var overloads = await Task.WhenAll(
-            MeasureAsync(firstCluster, plan.Overload, cancellationToken), MeasureAsync(secondCluster, plan.Overload, cancellationToken));
-        _samples.Add(new(first.Name, overloads[0], await StarveAsync(firstCluster, cancellationToken)));
-        _samples.Add(new(second.Name, overloads[1], await StarveAsync(secondCluster, cancellationToken)));
+            // The overloaded key mostly waits, so all clusters can have that load at the same time.
+            var overloads = plan.IsStarvedOnly
+                ? null
+                : await Task.WhenAll(clusters.Select(cluster => MeasureAsync(cluster, plan.Overload, cancellationToken)));
+            foreach (var (index, cluster) in clusters.Index())
+            {
+                _samples.Add(new(contenders[index].Name, overloads?[index], await StarveAsync(cluster, cancellationToken)));
+            }
+        }
+        finally
+        {
+            await Task.WhenAll(clusters.Select(cluster => cluster.DisposeAsync().AsTask()));
+        }
     }
 
     private async Task<Timeline> StarveAsync(ContenderCluster cluster, CancellationToken cancellationToken)

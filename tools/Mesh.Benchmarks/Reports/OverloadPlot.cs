@@ -17,10 +17,10 @@ internal static class OverloadPlot
 
     /// <summary>Returns the lines of the SVG file.</summary>
     /// <param name="plan">The loads.</param>
-    /// <param name="samples">At least one sample.</param>
+    /// <param name="samples">At least one sample, with both situations.</param>
     internal static IEnumerable<string> Create(OverloadPlan plan, IReadOnlyList<OverloadSample> samples)
     {
-        var overload = new Panel(plan.Overload, samples.ToLookup(sample => sample.Contender, sample => sample.Overload));
+        var overload = new Panel(plan.Overload, samples.ToLookup(sample => sample.Contender, sample => sample.Overload!));
         var starved = new Panel(plan.SteadyLoad, samples.ToLookup(sample => sample.Contender, sample => sample.Starvation));
         var overloadTitle = $"An overloaded key: {OverloadPlan.OverloadRate} calls/s, then {OverloadPlan.RecoveryRate}";
         var starvedTitle = $"A starved node: {OverloadPlan.SteadyRate} calls/s to {OverloadPlan.Nodes} nodes";

@@ -14,14 +14,11 @@ internal static class OverloadReport
             .. Surroundings.Lines(),
             $"- rounds: {plan.Rounds}, each with new clusters; a range is from the lowest to the highest round",
             "",
-            .. Contestants.InOverload.Select(contender => $"- **{contender.Name}**: {contender.Description}"),
+            .. Contestants.InOverload
+                .Where(contender => samples.Any(sample => sample.Contender == contender.Name))
+                .Select(contender => $"- **{contender.Name}**: {contender.Description}"),
             "",
-            "## An overloaded key",
-            "",
-            $"One key waits {OverloadPlan.SlowMilliseconds} ms in each call. It gets {OverloadPlan.OverloadRate} calls/s for "
-                + $"{OverloadPlan.OverloadSteps * plan.StepSeconds:0.#} s, and then {OverloadPlan.RecoveryRate} calls/s.",
-            "",
-            .. CreateTables(plan.Overload, samples.ToLookup(sample => sample.Contender, sample => sample.Overload)),
+            .. plan.IsStarvedOnly ? [] : DescribeOverloadedKey(plan, samples),
             "## A starved node",
             "",
             $"{OverloadPlan.FastKeys.Count} keys get {OverloadPlan.SteadyRate} calls/s. After {plan.Starvation.AfterSeconds:0.#} s, "
@@ -31,6 +28,16 @@ internal static class OverloadReport
             .. Report.Faults(faults),
         ],
         faults.Count == 0);
+
+    private static IEnumerable<string> DescribeOverloadedKey(OverloadPlan plan, IReadOnlyList<OverloadSample> samples) =>
+    [
+        "## An overloaded key",
+        "",
+        $"One key waits {OverloadPlan.SlowMilliseconds} ms in each call. It gets {OverloadPlan.OverloadRate} calls/s for "
+            + $"{OverloadPlan.OverloadSteps * plan.StepSeconds:0.#} s, and then {OverloadPlan.RecoveryRate} calls/s.",
+        "",
+        .. CreateTables(plan.Overload, samples.ToLookup(sample => sample.Contender, sample => sample.Overload!)),
+    ];
 
     private static IEnumerable<string> CreateTables(RunTimeline load, ILookup<string, Timeline> contenders) =>
     [

@@ -272,7 +272,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 Node.Safeguards)
             {
                 RingService = host.Definition.Name,
-                Leases = host.Definition.IsDurable ? Plane.Leases : null,
+                Leases = host.Keyed.Definition.IsDurable ? Plane.Leases : null,
                 IsAbsent = Directory is null ? null : IsAbsent,
                 StandAside = Directory is not null && host.Keyed.Definition.IsDurable ? Plane.StandAside : null,
                 IsHeldElsewhere = Directory is not null && Node.Safeguards.IsOn(Safeguard.RunningWorkStays)

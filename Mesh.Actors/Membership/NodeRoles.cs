@@ -49,11 +49,11 @@ internal static class NodeRoles
     internal const string StorePrefix = "store:";
 
     /// <summary>
-    /// The prefix of the role that a node with durable services has: see <see cref="MeshMember.ReadLease"/>, in milliseconds.
+    /// The prefix of the role that a node with stored keys has: see <see cref="MeshMember.ReadLease"/>, in milliseconds.
     /// </summary>
     internal const string ReadLeasePrefix = "read-lease:";
 
-    /// <summary>The role of a node with durable services and <c>mesh.lease.confirm-reads</c>.</summary>
+    /// <summary>The role of a node with stored keys and <c>mesh.lease.confirm-reads</c>.</summary>
     internal const string ConfirmsReads = "confirm-reads:on";
 
     /// <summary>The prefix of the role with a durable service's name, a colon, and the version of its state's type.</summary>

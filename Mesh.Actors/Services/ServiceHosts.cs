@@ -47,8 +47,8 @@ internal sealed class ServiceHosts(
         }
     }
 
-    /// <summary>Whether the state of some service is in a store.</summary>
-    public bool HasDurable => _hosts.Values.Any(host => host.Definition.IsDurable);
+    /// <summary>Whether some service has its state or its messages in a store.</summary>
+    public bool HasDurable => _hosts.Values.Any(host => host.Definition.ReceivesMessages);
 
     /// <summary>Whether this node takes new work only if no other can. Never reset.</summary>
     public bool IsDraining

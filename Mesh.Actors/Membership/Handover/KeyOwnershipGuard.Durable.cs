@@ -26,7 +26,7 @@ internal sealed partial class KeyOwnershipGuard
 
     private volatile HandoverLimit _limit = HandoverLimit.Empty; // replaced under the lock; stays empty with seeds
 
-    /// <summary>This node's leases, and what it knows about those of other nodes; null unless the service's state is in a store.</summary>
+    /// <summary>This node's leases, and what it knows about those of other nodes; null unless the service's keys are in a store.</summary>
     public NodeLeases? Leases { get; init; }
 
     /// <summary>
@@ -184,7 +184,7 @@ internal sealed partial class KeyOwnershipGuard
         Volatile.Write(ref _readLeases, sharing.Select(ReadLeaseOf).ToFrozenDictionary());
 
         var unfenced = State.Unfenced.ToHashSet();
-        Volatile.Write(ref _confirming, sharing.Where(member => member.ConfirmsReads && member.StoresStateOf(State.Service))
+        Volatile.Write(ref _confirming, sharing.Where(member => member.ConfirmsReads && member.StoredServices.Contains(RingService ?? State.Service))
             .Select(ReadLeaseOf)
             .Concat(_confirming.Where(known => unfenced.Contains(known.Key)))
             .ToFrozenDictionary());

@@ -53,6 +53,22 @@ public sealed class StatelessReceiverTests
     }
 
     [Fact]
+    public async Task Messages_OwnerIsSilentButStillAMember_RunOnAStandIn()
+    {
+        await using var cluster = await StartAsync(3, _ => { });
+        var owner = cluster.OwnerOf<IMailer>("a");
+        var sender = cluster.Nodes.First(node => node != owner);
+        await cluster.Cut(owner.Name);
+
+        await sender.Services.GetRequiredService<IMesh>().SendAsync(messages => Write(messages, ["a"], [1, 2]));
+        await cluster.Pass(TimeSpan.FromSeconds(1)); // the stand-in asks the voters
+
+        await Eventually.Async(() => Task.FromResult(_received.Count == 2), () => $"{_received.Count} have begun", Patience);
+        Assert.Equal([1, 2], GetReceived("a"));
+        Assert.Contains(sender.State.View.Members, member => member.Name == owner.Name);
+    }
+
+    [Fact]
     public async Task Calls_WhileAMessageOfTheKeyRuns_RunConcurrently()
     {
         var gate = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -219,6 +219,7 @@ internal static class StateHosting
         // In a test cluster, a pause would hide due work from a wait.
         var notify = CreateNotifier(runtime, KeyCalls.Mail, runtime.Node.Tracker is not null ? null : service => PauseSweepAsync(runtime, service));
         var sweep = ActivatorUtilities.CreateInstance<MailSweep>(provider, services, BindView(provider), notify);
+        sweep.IsLost = runtime.Links.IsLost;
         foreach (var retention in runtime.Node.Safeguards.IsOn(Safeguard.DeleteInBulk) ? provider.GetServices<IKeyRetention>() : [])
         {
             if (runtime.Services.Keyed.FirstOrDefault(host => host.Definition.Name == retention.Service) is { } host)

@@ -99,7 +99,38 @@ public sealed class MailSweepTests : IAsyncLifetime
     public void GetMinOverdue_LaterPositionOfTheNode_ReturnsALongerDelay(string node, int? seconds) =>
         Assert.Equal(
             seconds,
-            SweepRules.GetMinOverdue("account", node, CreateView(Member("node3"), Member("node1"), Member("node2")))?.TotalSeconds);
+            SweepRules.GetMinOverdue("account", node, CreateView(Member("node3"), Member("node1"), Member("node2")), _ => false)?.TotalSeconds);
+
+    [Theory]
+    [InlineData("node1", "node2")] // the node that sweeps is lost
+    [InlineData("node2", "node1")]
+    public async Task Sweep_LinkFindsANodeLost_WakesKeysWithMessagesInItsNextSearch(string lost, string survivor)
+    {
+        var (clock, view) = (new TimerSignalingClock(), CreateView(Member("node1"), Member("node2")));
+        using var sweep = _rig.Store.CreateSweep(new(survivor, clock, _rig.Node.Log), ["account"], () => view, Wake);
+        sweep.Start();
+        await clock.HasTimer.Task;
+        sweep.SweepNow(wakesAllMail: false); // notes the owners
+        await _rig.Activate("a").Ask("transfer", """{"to":"left","cents":1}""");
+
+        sweep.IsLost = member => member.Name == lost;
+
+        // The clock stands still, so no periodic search can find the message.
+        await Eventually.Async(
+            () =>
+            {
+                sweep.SweepNow(wakesAllMail: false);
+                return _woken.Contains("left");
+            },
+            () => "the key was not woken",
+            TimeSpan.FromSeconds(20));
+
+        Task Wake(DurableKey key)
+        {
+            _woken.Enqueue(key.Key);
+            return Task.CompletedTask;
+        }
+    }
 
     /// <summary>The first node may have lost its connection to the store, for example.</summary>
     [Fact]

@@ -18,36 +18,129 @@ public sealed class SuspectPaceTests
     private readonly SortedSet<string> _members = new(StringComparer.Ordinal);
     private string? _unready;
     private int? _listed;
+    private bool _hasFailedNode;
+
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 40)];
 
     [Fact]
     public Task Suspect_OnASingleNode_RunsAtOnce() => RunAsync(() => Assert.True(Start("a").TryBegin(SuspectKind.LoneMail)));
 
+    [Theory]
+    [InlineData(2, 1, 0)]
+    [InlineData(3, 1, 0)]
+    [InlineData(3, 2, 120)]
+    [InlineData(4, 2, 0)]
+    [InlineData(5, 3, 30)]
+    [InlineData(12, 1, 0)]
+    public Task FirstSuspect_NodesAreLost_WaitsOnlyIfFewerThanHalfAreReady(int nodes, int lost, int seconds) => RunAsync(() =>
+    {
+        foreach (var kind in new[] { SuspectKind.Mail, SuspectKind.Step })
+        {
+            _running.Clear();
+            _members.Clear();
+            var survivor = Enumerable.Range(0, nodes).Select(number => Start($"n{number}")).ToList()[^1];
+            Enumerable.Range(0, lost).ToList().ForEach(number => Crash($"n{number}"));
+
+            Assert.Equal(seconds, WaitFor(survivor, kind, seconds: 200));
+        }
+    });
+
     [Fact]
-    public Task Suspect_LostNodeReturns_RunsWhenThatNodeIsReady() => RunAsync(() =>
+    public Task LoneSuspect_LostNodeReturns_RunsWhenThatNodeIsReady() => RunAsync(() =>
     {
         var (_, b, _) = (Start("a"), Start("b"), Start("c"));
         _running.Remove("a");
-        Assert.Null(WaitFor(b, SuspectKind.Mail, seconds: 3)); // the lost node is still a member
+        Assert.Null(WaitFor(b, SuspectKind.LoneMail, seconds: 3)); // the lost node is still a member
 
         _members.Remove("a");
-        Assert.Null(WaitFor(b, SuspectKind.Mail, seconds: 10));
+        Assert.Null(WaitFor(b, SuspectKind.LoneMail, seconds: 10));
 
         Start(_unready = "d");
-        Assert.Null(WaitFor(b, SuspectKind.Mail, seconds: 3));
+        Assert.Null(WaitFor(b, SuspectKind.LoneMail, seconds: 3));
 
         _unready = null;
-        Assert.Equal(0, WaitFor(b, SuspectKind.Mail, seconds: 3));
+        Assert.Equal(0, WaitFor(b, SuspectKind.LoneMail, seconds: 3));
+    });
+
+    [Fact]
+    public Task LoneSuspect_LostNodeIsNeverReplaced_RunsAfterTheLimit() => RunAsync(() =>
+    {
+        var (_, b, _) = (Start("a"), Start("b"), Start("c"));
+        Crash("a");
+
+        Assert.Equal(120, WaitFor(b, SuspectKind.LoneStep, seconds: 200));
     });
 
     [Theory]
-    [InlineData(false, 30)]
-    [InlineData(true, 120)]
-    public Task Suspect_LostNodeIsNeverReplaced_RunsAfterTheLimit(bool isAlone, int seconds) => RunAsync(() =>
+    [InlineData(false)]
+    [InlineData(true)]
+    public Task LoneSuspect_OnTheLastSurvivor_WaitsForAnotherNodeWithoutALimit(bool isStep) => RunAsync(() =>
     {
-        var (_, b, _) = (Start("a"), Start("b"), Start("c"));
+        var (_, _, c) = (Start("a"), Start("b"), Start("c"));
+        var kind = isStep ? SuspectKind.LoneStep : SuspectKind.LoneMail;
+        Crash("a");
+        Crash("b");
+        Assert.Null(WaitFor(c, kind, seconds: 600));
+
+        Start("d");
+
+        Assert.Equal(0, WaitFor(c, kind, seconds: 3));
+    });
+
+    [Fact]
+    public Task LoneSuspect_OtherNodeHasShutDown_RunsOnTheOnlyNodeAfterTheLimit() => RunAsync(() =>
+    {
+        var (_, b) = (Start("a"), Start("b"));
         Remove("a");
 
-        Assert.Equal(seconds, WaitFor(b, isAlone ? SuspectKind.LoneStep : SuspectKind.Step, seconds: 200));
+        Assert.Equal(120, WaitFor(b, SuspectKind.LoneMail, seconds: 200));
+    });
+
+    /// <summary>A model of culprits that one node has started together. Each further run crashes its node within a second.</summary>
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public Task Culprits_NodesAreRestarted_LeaveANodeRunningUntilAllAreParked(int seed) => RunAsync(() =>
+    {
+        var random = new Random(seed);
+        string[] names = [.. Enumerable.Range(0, random.Next(3, 6)).Select(number => $"n{number}")];
+        Array.ForEach(names, name => Start(name));
+        var crashes = Enumerable.Repeat(1, random.Next(1, 6)).ToArray(); // of each culprit
+        var owners = crashes.Select(_ => names.OrderBy(_ => random.Next()).ToArray()).ToArray(); // in the order of the ring
+        var runsOn = new string?[crashes.Length];
+        var crashesAt = new Dictionary<string, int> { [names[0]] = 0 }; // in steps
+        var returnsAt = new Dictionary<string, int>();
+        for (var step = 0; Array.Exists(crashes, count => count < MailRules.CrashLimit); step++)
+        {
+            Assert.True(step * Step < TimeSpan.FromMinutes(10), "A culprit was not parked.");
+            foreach (var name in names.Where(name => crashesAt.GetValueOrDefault(name, -1) == step))
+            {
+                Crash(name);
+                returnsAt[name] = step + random.Next(100, 1_000);
+                foreach (var culprit in Enumerable.Range(0, crashes.Length).Where(culprit => runsOn[culprit] == name))
+                {
+                    (crashes[culprit], runsOn[culprit]) = (crashes[culprit] + 1, null);
+                }
+            }
+
+            Assert.NotEmpty(_running);
+            foreach (var name in names.Where(name => returnsAt.GetValueOrDefault(name, -1) == step))
+            {
+                Start(name);
+            }
+
+            for (var culprit = 0; culprit < crashes.Length; culprit++)
+            {
+                var owner = owners[culprit].First(_running.ContainsKey);
+                if (runsOn[culprit] is null && crashes[culprit] < MailRules.CrashLimit
+                    && _running[owner].TryBegin(crashes[culprit] == 1 ? SuspectKind.Mail : SuspectKind.LoneMail))
+                {
+                    runsOn[culprit] = owner;
+                    crashesAt[owner] = crashesAt.GetValueOrDefault(owner) > step ? crashesAt[owner] : step + random.Next(1, 50);
+                }
+            }
+
+            Pass();
+        }
     });
 
     [Fact]
@@ -56,6 +149,15 @@ public sealed class SuspectPaceTests
         Array.ForEach(["a", "b", "c"], name => Start(name));
         Remove("a");
         Remove("b");
+
+        Assert.Equal(120, WaitFor(Start("a"), SuspectKind.LoneMail, seconds: 200));
+    });
+
+    [Fact]
+    public Task FirstSuspect_OnANewNode_CountsTheNodesThatOnlyOthersHaveSeen() => RunAsync(() =>
+    {
+        Array.ForEach(["a", "b", "c", "d", "e"], name => Start(name));
+        Array.ForEach(["a", "b", "c", "d"], Crash);
 
         Assert.Equal(30, WaitFor(Start("a"), SuspectKind.Mail, seconds: 60));
     });
@@ -117,7 +219,7 @@ public sealed class SuspectPaceTests
         Remove("a");
         var turns = 0;
         var gate = new SuspectGate(new(_clock, _log, b), () => Task.FromResult(++turns), _clock, TaskCreationOptions.None, default);
-        Assert.False(gate.TryEnter(MailStep.RunAsSuspect));
+        Assert.False(gate.TryEnter(MailStep.RunAlone));
         PassSecond();
         Assert.Equal(0, turns);
 
@@ -149,7 +251,8 @@ public sealed class SuspectPaceTests
     [Fact]
     public Task Suspect_HasWaitedLongForAPeerThatCrashes_WaitsForThatPeerAgain() => RunAsync(() =>
     {
-        var (a, b) = (Start("a"), Start("b"));
+        var (a, b, _) = (Start("a"), Start("b"), Start("c"));
+        Crash("c");
         a.Checked += () => a.TryBegin(SuspectKind.Mail);
         WaitFor(a, SuspectKind.Mail, seconds: 1);
         Assert.Null(WaitFor(b, SuspectKind.Mail, seconds: 40));
@@ -185,6 +288,13 @@ public sealed class SuspectPaceTests
         _running.Remove(name);
         _members.Remove(name);
         Pass();
+    }
+
+    private void Crash(string name)
+    {
+        _hasFailedNode = true;
+        Remove(name);
+        _hasFailedNode = false;
     }
 
     /// <summary>Begins a suspect as soon as it may run. Returns the wait in whole seconds; null if the suspect still waits.</summary>
@@ -229,6 +339,8 @@ public sealed class SuspectPaceTests
     private sealed class Cluster(SuspectPaceTests test) : ISuspectCluster
     {
         public IReadOnlyList<string> Nodes => [.. test._members];
+
+        public bool HasFailedNode => test._hasFailedNode;
 
         public int? CountEarlierNodes() => test._listed;
 

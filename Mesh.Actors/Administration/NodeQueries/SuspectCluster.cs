@@ -1,5 +1,6 @@
 using Akka.Cluster;
 using Mesh.MailDelivery;
+using Mesh.Membership;
 using Mesh.Storage;
 
 namespace Mesh.Administration;
@@ -10,13 +11,13 @@ namespace Mesh.Administration;
 internal sealed class SuspectCluster(ManagedNode node, Func<INodeQueryClient> getQueries) : ISuspectCluster
 {
     /// <inheritdoc/>
-    public IReadOnlyList<string> Nodes =>
-    [
-        .. node.State.View.Members
-            .Where(member => member is { Status: MemberStatus.Up, Reachable: true } && member.StoredServices.Any())
-            .Select(member => member.Name)
-            .Distinct(),
-    ];
+    public IReadOnlyList<string> Nodes => [.. Members.Where(member => !HasFailed(member)).Select(member => member.Name).Distinct()];
+
+    /// <inheritdoc/>
+    public bool HasFailedNode => Members.Any(HasFailed);
+
+    private IEnumerable<MeshMember> Members =>
+        node.State.View.Members.Where(member => member.Status == MemberStatus.Up && member.StoredServices.Any());
 
     /// <inheritdoc/>
     /// <remarks>A crashed replica leaves its row for a minute, so the count is right even if all replicas have crashed.</remarks>
@@ -41,4 +42,6 @@ internal sealed class SuspectCluster(ManagedNode node, Func<INodeQueryClient> ge
             return null;
         }
     }
+
+    private bool HasFailed(MeshMember member) => !member.Reachable || node.Links.IsLost(member);
 }

@@ -9,7 +9,7 @@ internal readonly record struct PaceRules(TimeSpan Wait)
 
     /// <summary>
     /// A first crash has many suspects, and usually another cause. A suspect that must run alone is probably the culprit, and the
-    /// supervisor has begun to delay its restarts, so that suspect waits longer.
+    /// supervisor has begun to delay its restarts, so that suspect waits longer. So does the last survivor, whose crash is an outage.
     /// </summary>
     private const int AloneFactor = 4;
 
@@ -27,16 +27,26 @@ internal readonly record struct PaceRules(TimeSpan Wait)
     /// <summary>Returns for how long after its start a running suspect keeps other suspects waiting.</summary>
     public TimeSpan GetRiskTime(SuspectKind kind) => IsAlone(kind) || Wait < ProofTime ? Wait : ProofTime;
 
-    /// <summary>Returns why suspects must wait; null if they may run. Every reason expires.</summary>
+    /// <summary>Returns why suspects must wait; null if they may run.</summary>
+    /// <remarks>
+    /// After a first crash, suspects are nearly always harmless, so they run while at least half of the nodes are ready. After a second crash,
+    /// they need all nodes. Every reason expires, except that the last survivor never runs a suspect of two crashes.
+    /// </remarks>
     public string? FindObstacle(in PaceFacts facts, bool isAlone)
     {
-        var limit = isAlone ? MaxWait : Wait;
-        if (facts.MissingFor < limit)
+        if (isAlone && facts.IsLastSurvivor)
+        {
+            return "they were running in two crashes, and all other nodes have failed";
+        }
+
+        var limit = isAlone || facts.IsLastSurvivor ? MaxWait : Wait;
+        var needsNodes = isAlone || 2 * facts.ReadyNodes < facts.ExpectedNodes;
+        if (needsNodes && facts.MissingFor < limit)
         {
             return "a lost node has not been replaced yet";
         }
 
-        if (facts.UnreadyFor < limit)
+        if (needsNodes && facts.UnreadyFor < limit)
         {
             return "another node is not ready";
         }
@@ -50,7 +60,17 @@ internal readonly record struct PaceRules(TimeSpan Wait)
 /// <param name="UnreadyFor">The time since a member last stopped being ready or answering; null if all members are ready.</param>
 /// <param name="PeerClaimsTurn">Whether another node runs suspects or asks to do so, while this node does not have the turn.</param>
 /// <param name="Waited">The time since this node began to wait, or since the latest loss of a node if that is shorter.</param>
-internal readonly record struct PaceFacts(TimeSpan? MissingFor, TimeSpan? UnreadyFor, bool PeerClaimsTurn, TimeSpan Waited);
+internal readonly record struct PaceFacts(TimeSpan? MissingFor, TimeSpan? UnreadyFor, bool PeerClaimsTurn, TimeSpan Waited)
+{
+    /// <summary>The number of ready nodes, including this node.</summary>
+    public required int ReadyNodes { get; init; }
+
+    /// <inheritdoc cref="ClusterSize.Expected"/>
+    public required int ExpectedNodes { get; init; }
+
+    /// <inheritdoc cref="ClusterSize.IsLastSurvivor"/>
+    public required bool IsLastSurvivor { get; init; }
+}
 
 /// <summary>The kinds of work that may have crashed a process.</summary>
 internal enum SuspectKind

@@ -5,12 +5,12 @@ using Mesh.Telemetry;
 namespace Mesh.MailDelivery;
 
 /// <summary>
-/// Lets suspects run only while the cluster can afford another crash: its lost nodes are back, and no other node runs suspects. Messages,
-/// reminders and steps share this object. Thread-safe.
+/// Lets suspects run only while the cluster can afford another crash (see <see cref="PaceRules"/>), and on one node at a time. Messages,
+/// events, reminders, jobs and steps share this object. Thread-safe.
 /// </summary>
 /// <remarks>
 /// A node first claims the turn, and then asks the other nodes. It withdraws if another node also claims the turn, so two nodes cannot both
-/// get it. The node keeps asking while it has suspects, and so notices a further loss. Nothing is stored, and every wait has a limit.
+/// get it. The node keeps asking while it has suspects, and so notices a further loss. Nothing is stored.
 /// </remarks>
 /// <param name="node">This node.</param>
 /// <param name="rules">The time limits.</param>
@@ -54,7 +54,7 @@ internal sealed class SuspectPace(NodeContext node, PaceRules rules, ISuspectClu
 
         lock (_lock)
         {
-            _size.Observe(cluster.Nodes.Count, Now);
+            _size.Observe(cluster.Nodes.Count, cluster.HasFailedNode, Now);
             if (!_hasListing && cluster.CountEarlierNodes() is { } earlier)
             {
                 _hasListing = true;
@@ -129,7 +129,7 @@ internal sealed class SuspectPace(NodeContext node, PaceRules rules, ISuspectClu
         lock (_lock)
         {
             Observe();
-            return new(isReady, _isAsking || _hasTurn, (int?)_size.GetMissingFor(Now)?.TotalMilliseconds);
+            return new(isReady, _isAsking || _hasTurn, (int?)_size.GetMissingFor(Now)?.TotalMilliseconds, _size.Expected);
         }
     }
 
@@ -196,11 +196,17 @@ internal sealed class SuspectPace(NodeContext node, PaceRules rules, ISuspectClu
             var missingFor = answers.Select(answer => answer?.MissingForMilliseconds * TimeSpan.FromMilliseconds(1))
                 .Append(_size.GetMissingFor(now))
                 .Min();
+            string[] unready = [.. peers.Where((_, index) => answers[index] is not { IsReady: true })];
             var facts = new PaceFacts(
                 missingFor,
-                UnreadyFor: _unready.Observe([.. peers.Where((_, index) => answers[index] is not { IsReady: true })], now),
+                UnreadyFor: _unready.Observe(unready, now),
                 PeerClaimsTurn: !_hasTurn && answers.Any(answer => answer is { ClaimsTurn: true }),
-                Waited: now - (_size.LostAt > _wantedSince ? _size.LostAt : _wantedSince)!.Value);
+                Waited: now - (_size.LostAt > _wantedSince ? _size.LostAt : _wantedSince)!.Value)
+            {
+                ReadyNodes = cluster!.Nodes.Except(unready).Count(),
+                ExpectedNodes = answers.Select(answer => answer?.ExpectedNodes ?? 0).Append(_size.Expected).Max(),
+                IsLastSurvivor = _size.IsLastSurvivor,
+            };
             var (together, alone) = (rules.FindObstacle(facts, isAlone: false), rules.FindObstacle(facts, isAlone: true));
             var mayRun = (wanted.Together && together is null) || (wanted.Alone && alone is null);
             _hasTurn = mayRun || Array.Exists(Kinds, IsAtRisk);

@@ -43,6 +43,9 @@ internal sealed class MailSweep(
     /// <summary>The services whose expired keys are deleted instead of woken.</summary>
     public Dictionary<string, BulkDeleter> Deleters { get; } = [];
 
+    /// <summary>Recognizes the members that seem dead. Their keys have stand-ins, which must be woken.</summary>
+    public Func<MeshMember, bool> IsLost { get; set; } = static _ => false;
+
     /// <summary>Starts the sweep. The store must be open.</summary>
     public void Start()
     {
@@ -123,7 +126,7 @@ internal sealed class MailSweep(
         var (service, previousRound, round) = (search.Service, search.Round, Interlocked.Read(ref _round));
         search.Round = round;
         if (!connection.Sharing.RunsMail(service) || connection.Pauses.HoldsMail(service)
-            || SweepRules.GetMinOverdue(service, node.Name, getView()) is not { } minOverdue)
+            || SweepRules.GetMinOverdue(service, node.Name, getView(), IsLost) is not { } minOverdue)
         {
             search.Owners = null;
             return null;
@@ -151,7 +154,7 @@ internal sealed class MailSweep(
     }
 
     private (long RingVersion, int Reachable)? DescribeOwners(string service) => getView().Services.TryGetValue(service, out var offered)
-        ? (offered.RingVersion, offered.Members.Count(member => member.Reachable))
+        ? (offered.RingVersion, offered.Members.Count(member => member.Reachable && !IsLost(member)))
         : null;
 
     /// <summary>Checks all services together, so that the load of an idle node does not grow with the number of services.</summary>

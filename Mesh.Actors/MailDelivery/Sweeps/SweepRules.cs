@@ -48,8 +48,21 @@ internal static class SweepRules
     /// Returns how overdue work must be before a node takes it over, which is also its polling interval: zero for the first node. Returns
     /// null if the node leaves the work to other nodes.
     /// </summary>
-    public static TimeSpan? GetMinOverdue(string service, string node, MeshView view) =>
-        GetRank(service, node, view) is { } rank and <= MaxRank ? rank * OverduePerRank : null;
+    /// <param name="service">The service.</param>
+    /// <param name="node">The node's name.</param>
+    /// <param name="view">The cluster.</param>
+    /// <param name="isLost">Recognizes the members that seem dead, although the cluster still finds them reachable.</param>
+    public static TimeSpan? GetMinOverdue(string service, string node, MeshView view, Func<MeshMember, bool> isLost)
+    {
+        if (GetRank(service, node, view) is not { } rank)
+        {
+            return null;
+        }
+
+        rank -= view.Services[service].Members.Count(member =>
+            string.CompareOrdinal(member.Name, node) < 0 && isLost(member) && member.Reachable && member.DeliversMailOf(service));
+        return rank <= MaxRank ? rank * OverduePerRank : null;
+    }
 
     /// <summary>Whether a node is the first, by name, of the reachable nodes that can deliver a service's mail.</summary>
     public static bool IsFirst(string service, string node, MeshView view) => GetRank(service, node, view) == 0;

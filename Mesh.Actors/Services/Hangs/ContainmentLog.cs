@@ -37,8 +37,7 @@ internal static partial class ContainmentLog
     [LoggerMessage(
         2814,
         LogLevel.Information,
-        "Crash suspects wait, because {Why}. One of them may crash this node. Other work continues, and mesh.state.suspect-wait limits "
-        + "the wait.")]
+        "Crash suspects wait, because {Why}. One of them may crash this node. Other work continues. If nodes are missing, start them.")]
     public static partial void SuspectsWait(this ILogger log, string why);
 
     [LoggerMessage(

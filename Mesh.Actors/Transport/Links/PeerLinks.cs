@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Mesh.Membership;
 using Mesh.Primitives;
 
 namespace Mesh.Transport;
@@ -25,6 +26,9 @@ internal sealed class PeerLinks
 
     /// <summary>Returns whether another node may stand in for a member; null if the member has no link.</summary>
     public bool? IsAbsent(NodeIdentity peer) => All.TryGetValue(peer, out var link) ? link.EnsureMonitored() && link.IsAbsent : null;
+
+    /// <summary>Returns whether a member seems dead, which a link knows seconds before the cluster. Opens no connection.</summary>
+    public bool IsLost(MeshMember member) => All.GetValueOrDefault(member.Identity) is { IsAbsent: true, Status.StandsAside: false };
 
     /// <summary>Returns whether any peer reports that work of a key must still end there.</summary>
     public bool IsHeld(string service, ulong position)

@@ -5,7 +5,7 @@ metadata:
   name: mesh
 spec:
   scaleTargetRef: { apiVersion: apps/v1, kind: Deployment, name: mesh }
-  minReplicas: 2 # with 1, a crash makes the service unavailable until the pod has restarted
+  minReplicas: 3 # a call or a message that crashes its process can end two pods
   maxReplicas: 8 # the replicas divide PostgreSQL's connections: see docs/operations/postgresql.md
   metrics:
     - type: Resource

@@ -52,7 +52,7 @@ metadata:
   name: app
 spec:
   scaleTargetRef: { apiVersion: apps/v1, kind: Deployment, name: app }
-  minReplicas: 2
+  minReplicas: 3
   maxReplicas: 8 # the replicas divide PostgreSQL's connections among themselves
   metrics:
     - type: Resource

@@ -47,7 +47,7 @@ internal static class CulpritScenarios
         var failure = await WatchAsync(context, stage, readiness, sending, culprits);
 
         context.Promise(
-            $"at least two replicas are ready{(culprits > 1 ? ", except for first crashes" : " at all times")}",
+            $"at least one replica is ready{(culprits > 1 ? ", except for first crashes" : " at all times")}",
             readiness.Violation is null,
             readiness.Violation ?? "yes");
         context.Promise("the backlog drains", failure is null, failure ?? $"in {watch.Elapsed.TotalSeconds:0} s");

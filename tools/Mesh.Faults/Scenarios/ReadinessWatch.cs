@@ -2,7 +2,7 @@ using Mesh.Faults.Records;
 
 namespace Mesh.Faults.Scenarios;
 
-/// <summary>Finds a time at which more than one replica is not ready.</summary>
+/// <summary>Finds a time at which no replica is ready.</summary>
 /// <param name="cluster">The replicas.</param>
 /// <param name="excusesFirstCrashes">Whether a replica counts as ready while it returns from a culprit's first run.</param>
 internal sealed class ReadinessWatch(Cluster cluster, bool excusesFirstCrashes)
@@ -37,7 +37,7 @@ internal sealed class ReadinessWatch(Cluster cluster, bool excusesFirstCrashes)
         var missing = answers.Where(answer => !answer.IsReady).Select(answer => answer.Name).Except(excused).ToList();
 
         // A busy replica can miss one answer. A restart lasts for many samples.
-        var isViolated = missing.Count > 1;
+        var isViolated = missing.Count == answers.Length;
         if (isViolated && _wasViolated)
         {
             Violation ??= $"{string.Join(" and ", missing)} were not ready at {askedAt:HH:mm:ss.f}";

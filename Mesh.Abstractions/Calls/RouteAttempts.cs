@@ -8,7 +8,7 @@ internal sealed class RouteAttempts
     /// <summary>The number of connections that were lost while the call may have run.</summary>
     public int Losses => Volatile.Read(ref _losses);
 
-    /// <summary>Whether the last request has spent a part of its deadline on the sender's node, on an earlier attempt, or at a suspect node.</summary>
+    /// <summary>Whether the last request has lost time in a long wait at its owner, on the sender's node, on an earlier attempt, or at a suspect node.</summary>
     public bool WasDelayed { get; private set; }
 
     public void OnRequestEnded(int losses, bool wasDelayed)

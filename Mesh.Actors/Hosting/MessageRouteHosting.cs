@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Hosting;
 using Mesh.Configuration;
 using Mesh.Invoking;
+using Mesh.Persistence;
 using Mesh.Routing;
 using Mesh.Services;
 using Mesh.TypedServices;
@@ -55,7 +56,12 @@ internal static class MessageRouteHosting
     {
         var runtime = provider.GetRequiredService<MeshRuntime>();
         var queues = runtime.OrderedCalls.GetQueues(ServiceContract.Of(route.Contract, json).Contract!.Name);
-        var sender = new RouteSender(provider.GetRequiredService<TypedClient>(), queues, runtime.Router, runtime.Node);
+        var sender = new RouteSender(provider.GetRequiredService<TypedClient>(), queues, runtime.Router, runtime.Node)
+        {
+            IsStopping = () => runtime.Lifecycle.ShutdownReason is not null,
+        };
+        var (connection, notices) = (provider.GetRequiredService<StoreConnection>(), provider.GetRequiredService<MailNotices>());
+        new RouteStartup(queues, connection, notices, runtime.Router.Start, runtime.Node).Begin();
         return new(route, queues, sender, runtime.Node, provider.GetRequiredService<ActorSystem>());
     }
 }

@@ -54,6 +54,7 @@ internal sealed class RouteShutdown(MessageRouteSet routes, SenderStore store, M
     }
 
     /// <summary>Akka.NET would stop these actors last, when a route can neither send nor store the messages of their <c>PostStop</c>.</summary>
+    /// <remarks>No later phase would do: the node is then out of its cluster, and a service without a store could not get those messages.</remarks>
     private async Task StopApplicationActorsAsync()
     {
         var actors = ((ActorRefWithCell)((ExtendedActorSystem)system).Guardian).Children
@@ -158,7 +159,7 @@ internal sealed class RouteShutdown(MessageRouteSet routes, SenderStore store, M
         var (to, options) = (new DurableKey(route.Service, call.Key), call.Mesh!.Held.Result.Options);
         return options.IsReadOnly || to.Validate() is not null || call.Mesh.ReadHeldCall() is not var (method, arguments)
             ? null
-            : new StoredCall(method, arguments) { Context = options.Context, Checks = PassedChecks.None }.ToMessage(to);
+            : new StoredCall(method, arguments) { Context = options.Context, Checks = PassedChecks.None, IsRouted = true }.ToMessage(to);
     }
 
     /// <summary>The limit of a mailbox does not apply, because the messages are already accepted. The nodes' sweep finds them.</summary>

@@ -8,8 +8,9 @@ namespace Mesh.Routing;
 /// flight, neither a retry nor a failover can change that order. Thread-safe.
 /// </summary>
 /// <param name="service">The service's name and limits.</param>
+/// <param name="clock">Measures for how long no call has ended.</param>
 /// <param name="tracker">The tracker of a test cluster; null for any other node.</param>
-internal sealed class KeyQueues(ServiceDefinition service, WorkTracker? tracker)
+internal sealed class KeyQueues(ServiceDefinition service, TimeProvider clock, WorkTracker? tracker)
 {
     /// <summary>Enough to fill the commits of a store, and well below the default limits of an owner and of its store.</summary>
     public const int MaxRunning = 1_000;
@@ -17,15 +18,23 @@ internal sealed class KeyQueues(ServiceDefinition service, WorkTracker? tracker)
     /// <summary>A call that has begun needs far more memory than a call that waits.</summary>
     private const int MaxSetAside = 10_000;
 
+    /// <summary>A store that has paused looks like hanging methods. With these calls, an owner and its store still stay below their default limits.</summary>
+    private const int MaxSetAsideInStall = 3_000;
+
     /// <summary>Local calls can end without an await. After this many, a worker lets other work use its thread.</summary>
     private const int CallsPerThread = 64;
 
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
+    /// <summary>If no call ends for this time, the running calls give up their places. A slow store keeps ending calls, so it gets no more of them.</summary>
+    private static readonly TimeSpan StallTime = TimeSpan.FromSeconds(1);
+
     private readonly Lock _gate = new();
     private readonly KeyBacklog<IOrderedCall> _backlog = new(MaxRunning);
     private RequestResult? _closedWith;
     private volatile bool _isPaused;
+    private bool _isWatched; // for a stall
+    private bool _hasCallEnded; // since the last check for a stall
 
     public string Service => service.Name;
 
@@ -70,30 +79,36 @@ internal sealed class KeyQueues(ServiceDefinition service, WorkTracker? tracker)
         return rejection is null;
     }
 
-    /// <summary>Gives the place of a running call to another key, until <see cref="EndSetAside"/>. Returns false if too many calls have done so.</summary>
-    public bool TrySetAside()
+    /// <summary>Gives the place of a key's running call to another key. Returns false if too many calls have done so.</summary>
+    public bool TrySetAside(string key)
     {
-        (string, IOrderedCall)? started;
+        bool isSetAside;
         lock (_gate)
         {
-            if (_backlog.SetAside >= MaxSetAside)
-            {
-                return false;
-            }
-
-            _backlog.SetAside++;
-            started = StartNext();
+            isSetAside = _backlog.TrySetAside(key, MaxSetAside);
         }
 
-        StartWorker(started);
-        return true;
+        FillPlaces();
+        return isSetAside;
     }
 
-    public void EndSetAside()
+    /// <inheritdoc cref="KeyBacklog{T}.Hold"/>
+    public void Hold(HashSet<string>? keys)
     {
         lock (_gate)
         {
-            _backlog.SetAside--;
+            _backlog.Hold(keys);
+        }
+
+        FillPlaces();
+    }
+
+    /// <summary>Returns some of the keys whose calls wait because of <see cref="Hold"/>.</summary>
+    public List<string> ListHeldKeys(int limit)
+    {
+        lock (_gate)
+        {
+            return [.. _backlog.HeldKeys.Take(limit)];
         }
     }
 
@@ -157,13 +172,60 @@ internal sealed class KeyQueues(ServiceDefinition service, WorkTracker? tracker)
         }
     }
 
-    private (string Key, IOrderedCall Call)? StartNext() => _isPaused ? null : _backlog.StartNext();
+    private void FillPlaces()
+    {
+        (string, IOrderedCall)? started;
+        do
+        {
+            lock (_gate)
+            {
+                started = StartNext();
+            }
+
+            StartWorker(started);
+        }
+        while (started is not null);
+    }
+
+    /// <summary>Call it under the lock.</summary>
+    private (string Key, IOrderedCall Call)? StartNext()
+    {
+        if (_isPaused)
+        {
+            return null;
+        }
+
+        var started = _backlog.StartNext();
+        if (!_isWatched && _backlog.LacksPlace)
+        {
+            (_isWatched, _hasCallEnded) = (true, false);
+            _ = CheckForStallAsync();
+        }
+
+        return started;
+    }
+
+    private async Task CheckForStallAsync()
+    {
+        await Task.Delay(StallTime, clock).ConfigureAwait(false);
+        lock (_gate)
+        {
+            _isWatched = false;
+            if (!_hasCallEnded)
+            {
+                _backlog.SetAsideAll(MaxSetAsideInStall);
+            }
+        }
+
+        FillPlaces();
+    }
 
     private (string Key, IOrderedCall Call)? EndAndStartNext(string key)
     {
         lock (_gate)
         {
             _backlog.End(key);
+            _hasCallEnded = true;
             return StartNext();
         }
     }

@@ -48,7 +48,8 @@ internal static partial class OrderedCallLog
     [LoggerMessage(
         2947,
         LogLevel.Information,
-        "Routed messages stored: {Count} messages for '{Service}' will run as durable messages. Storing them took {Seconds:0.0} s.")]
+        "Routed messages stored: {Count} messages for '{Service}' will run as durable messages, on a node that offers the service. "
+        + "Storing them took {Seconds:0.0} s.")]
     public static partial void RoutedMessagesStored(this ILogger log, int count, string service, double seconds);
 
     [LoggerMessage(
@@ -56,4 +57,11 @@ internal static partial class OrderedCallLog
         LogLevel.Error,
         "Routed messages lost: this node has stopped, and {Count} messages for '{Service}' may have neither run nor been stored. {Why}")]
     public static partial void RoutedMessagesLost(this ILogger log, int count, string service, string why);
+
+    [LoggerMessage(
+        2949,
+        LogLevel.Warning,
+        "Routed messages wait for stored messages: the route to '{Service}' sends nothing to key '{Key}' until the messages that an "
+        + "earlier stop has stored for that key have run or are parked. {Why}")]
+    public static partial void RouteWaitsForStoredMessages(this ILogger log, string service, string key, string why);
 }

@@ -25,7 +25,9 @@ internal sealed class OrderedCalls(NodeContext node, StartGate start, Func<strin
 
     /// <summary>Returns the queues of a service. They are never removed, so the name must not be one that a caller has made up.</summary>
     public KeyQueues GetQueues(string service) =>
-        _services.TryGetValue(service, out var queues) ? queues : _services.GetOrAdd(service, new KeyQueues(getDefinition(service), node.Tracker));
+        _services.TryGetValue(service, out var queues)
+            ? queues
+            : _services.GetOrAdd(service, new KeyQueues(getDefinition(service), node.Clock, node.Tracker));
 
     /// <summary>Rejects the calls that still wait, and all later calls, because the node can send nothing any more.</summary>
     public void OnExited(string description)

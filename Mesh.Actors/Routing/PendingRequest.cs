@@ -69,6 +69,9 @@ internal sealed class PendingRequest(RequestTable table, int index)
     /// <summary>When the latest attempt was sent, on the table's monotonic clock.</summary>
     public TimeSpan SentAt { get; private set; }
 
+    /// <summary>Half of the time that the latest attempt was given. A route blames a missed deadline on a method that has had this time.</summary>
+    public TimeSpan HalfOfAttempt => (Deadline - SentAt) / 2;
+
     public short Version => _source.Version;
 
     /// <summary>The caller's token, which ends the request.</summary>

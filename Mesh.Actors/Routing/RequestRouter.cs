@@ -256,6 +256,11 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
             return;
         }
 
+        if (request.Route is not null && answer.MethodTime > TimeSpan.Zero && answer.MethodTime < request.HalfOfAttempt)
+        {
+            request.EnsureRetryState().HasWaited = true;
+        }
+
         // A handler whose token is cancelled at the deadline often declines or fails for that reason, and that answer may overtake the
         // sweep. The caller must hear the same, whichever is first.
         if (answer.Outcome is Outcome.Refused or Outcome.HandlerFailed && _clock.Monotonic() is var now && request.Deadline <= now)

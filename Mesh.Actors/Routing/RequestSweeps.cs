@@ -13,8 +13,7 @@ namespace Mesh.Routing;
 internal sealed class RequestSweeps(
     RequestTable requests, WaitingRequests waiting, Dispatcher dispatcher, Delivery delivery, TimeProvider clock)
 {
-    /// <summary>How long after the deadline a route waits for the owner, whose answer says whether the method or the store took the time.</summary>
-    private static readonly TimeSpan TimeForLateAnswer = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan MinTimeForLateAnswer = TimeSpan.FromSeconds(3);
 
     private int _scanning; // 1 while a thread scans for overdue requests
     private volatile bool _isWaitingInVain;
@@ -132,6 +131,14 @@ internal sealed class RequestSweeps(
 
     private bool IsWaiting(PendingRequest request) => request.Peer == waiting;
 
+    /// <summary>
+    /// A route waits beyond the deadline for the owner, whose answer says whether the method, the store or a queue took the time. A method
+    /// that is still running after this wait has had half of the deadline, however late it began.
+    /// </summary>
+    private TimeSpan GetTimeForLateAnswer(PendingRequest request) => request.Route is null || IsWaiting(request)
+        ? TimeSpan.Zero
+        : TimeSpan.FromTicks(Math.Max(MinTimeForLateAnswer.Ticks, request.HalfOfAttempt.Ticks));
+
     private void Reroute(PendingRequest request, long generation, ICandidate suspect)
     {
         if (request.Peer == suspect
@@ -148,7 +155,7 @@ internal sealed class RequestSweeps(
     private void Check(PendingRequest request, long generation, TimeSpan now)
     {
         delivery.Budgets.Count(request.Service);
-        if (request.Deadline + (request.Route is null || IsWaiting(request) ? TimeSpan.Zero : TimeForLateAnswer) <= now)
+        if (request.Deadline + GetTimeForLateAnswer(request) <= now)
         {
             if (request.TryClaim(generation))
             {

@@ -60,6 +60,7 @@ internal sealed partial class Activation
             _overdueChecks = 0;
         }
 
+        GetRunning()?.OnMethodBegan();
         if (_stopsJob)
         {
             method.Job?.Stop();

@@ -118,9 +118,9 @@ internal sealed class HandlerHost(
 
     public bool MayAbandon() => _abandoned.TryCount();
 
-    public void OnAbandoned(in IncomingRequest request)
+    public void OnAbandoned(in IncomingRequest request, in AttemptReply answer)
     {
-        request.Answer(AbandonedHandlers.Answer);
+        request.Answer(answer);
         RunNext();
     }
 
@@ -232,7 +232,7 @@ internal sealed class HandlerHost(
         RecordEnd(IsUseful(answer, request.IsCancelled));
         if (Running.TryEnd(request))
         {
-            request.Request.Answer(answer);
+            request.Request.Answer(answer.WithMethodTime(request.MethodTime));
             RunNext();
             return;
         }

@@ -9,7 +9,7 @@ internal interface IRequestOwner
     bool MayAbandon();
 
     /// <summary>Called when the request's handler is abandoned: answers the request and releases its place.</summary>
-    void OnAbandoned(in IncomingRequest request);
+    void OnAbandoned(in IncomingRequest request, in AttemptReply answer);
 
     /// <summary>Called when an abandoned handler has ended after all.</summary>
     void OnAbandonedEnded();

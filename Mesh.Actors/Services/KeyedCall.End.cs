@@ -26,7 +26,7 @@ internal sealed partial class KeyedCall
             WorkPool.Cancel(cancellation);
         }
 
-        host.TurnAway(request, AbandonedHandlers.Answer);
+        host.TurnAway(request, AbandonedHandlers.Answer.WithMethodTime(MethodTime));
     }
 
     /// <summary>Ends a call whose handler has not begun.</summary>
@@ -70,7 +70,7 @@ internal sealed partial class KeyedCall
         }
 
         var next = host.EndCall(this);
-        var reply = host.HasLostLease && !IsStored ? KeyedHost.LeaseLostWhileRunning : answer;
+        var reply = host.HasLostLease && !IsStored ? KeyedHost.LeaseLostWhileRunning : answer.WithMethodTime(MethodTime);
         _span?.End(reply);
         if (_ownsThread)
         {

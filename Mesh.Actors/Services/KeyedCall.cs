@@ -36,6 +36,7 @@ internal sealed partial class KeyedCall(
     private static readonly TimeSpan Never = TimeSpan.MinValue; // a nullable time would make every call larger
 
     private TimeSpan _queuedAt = Never;
+    private TimeSpan _methodTime = Never; // set when the method of a stored key begins a background call
     private CancellationTokenSource? _cancellation; // never reused: the method may keep the token
     private RunningRequest? _tracked;
     private HandlerSpan? _span;
@@ -89,6 +90,8 @@ internal sealed partial class KeyedCall(
     /// </summary>
     private bool IsInterrupted => _tracked is { IsCancelled: true };
 
+    private TimeSpan? MethodTime => _methodTime == Never ? _tracked?.MethodTime : _methodTime;
+
     private bool IsFromCaller => kind is RequestKind.Call or RequestKind.ReadOnlyCall;
 
     private bool IsStored => activation.Handler.IsStored;
@@ -113,6 +116,15 @@ internal sealed partial class KeyedCall(
         // A method that blocks on a call with a short deadline must still learn of the cycle.
         var mayWait = caller.IsSynchronous && (kind != RequestKind.Call || host.Now - _queuedAt <= TimeLeft);
         return ++_cyclicSweeps >= (mayWait ? CallCycle.SweepsWhileSynchronous : CallCycle.SweepsWhileAwaiting);
+    }
+
+    /// <summary>Called when the method of a stored key begins, which is after the key has been loaded.</summary>
+    public void OnMethodBegan()
+    {
+        if (kind == RequestKind.Call && request.Metadata is { IsBackground: true })
+        {
+            _methodTime = TimeLeft;
+        }
     }
 
     /// <summary>Called when the call enters a queue. The wait for a thread continues the wait for the key.</summary>

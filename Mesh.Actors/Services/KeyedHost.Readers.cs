@@ -37,9 +37,9 @@ internal sealed partial class KeyedHost
     /// <summary>A read-only request may always be abandoned: it counts against its key's limit until it ends.</summary>
     public bool MayAbandon() => true;
 
-    public void OnAbandoned(in IncomingRequest request)
+    public void OnAbandoned(in IncomingRequest request, in AttemptReply answer)
     {
-        TurnAway(request, AbandonedHandlers.Answer);
+        TurnAway(request, answer);
         OnReaderEnded();
     }
 

@@ -31,6 +31,9 @@ internal sealed class RunningRequest(
     public TimeSpan Deadline =>
         Volatile.Read(ref _state) is Cancelled or Abandoned ? new(Volatile.Read(ref _deadline)) : _request.WaitedForUntil;
 
+    /// <summary>See <see cref="AttemptReply.MethodTime"/>; null unless the request is a background call.</summary>
+    public TimeSpan? MethodTime { get; init; }
+
     public bool IsCancelled => Volatile.Read(ref _state) != Running;
 
     public bool HasEnded => Volatile.Read(ref _state) == Ended;
@@ -60,7 +63,7 @@ internal sealed class RunningRequest(
 
         if (Interlocked.CompareExchange(ref _state, Abandoned, Cancelled) == Cancelled)
         {
-            owner.OnAbandoned(_request);
+            owner.OnAbandoned(_request, AbandonedHandlers.Answer.WithMethodTime(MethodTime));
         }
         else
         {

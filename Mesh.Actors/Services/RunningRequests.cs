@@ -33,7 +33,10 @@ internal sealed class RunningRequests(TimeProvider clock, TimeSpan memory)
     public RunningRequest Add(
         in IncomingRequest request, CancellationTokenSource cancellation, IRequestOwner? owner = null)
     {
-        var running = new RunningRequest(request, cancellation, owner);
+        var running = new RunningRequest(request, cancellation, owner)
+        {
+            MethodTime = request.Metadata is { IsBackground: true } ? request.WaitedForUntil - clock.Monotonic() : null,
+        };
         _running[(request.Sink, request.Id)] = running;
         Interlocked.MemoryBarrier(); // either Cancel finds the request, or the cancellation is found here
         if (_stopped || TakeEarlyCancellation(request.Sink, request.Id))

@@ -16,7 +16,7 @@ public sealed class JobRulesTests
 
         Assert.Equal(JobRows.DeferredMethod, CreateJob(Now).Method);
         Assert.Equal(JobRows.CancelMethod, Deferral.CreateCancellation(Deferral.JobName).ToStored().Method);
-        Assert.Equal([true, true, false], MessageCodec.GetStoredNames("run").Select(method => JobRows.IsForWorkers(generated, method)));
+        Assert.Equal([true, true, false, true], MessageCodec.GetStoredNames("run").Select(method => JobRows.IsForWorkers(generated, method)));
     }
 
     [Theory]

@@ -30,6 +30,18 @@ public abstract class WorkContract : StoreTest
     }
 
     [StoreFact]
+    public async Task FindKeys_EachState_ReturnsTheKeysWhoseMessagesWithThePrefixMayRun()
+    {
+        await SendAsync("ready", 2, "v2:route:add");
+        await SendAsync("other", 1, "v2:add");
+        await PostponeAsync("postponed", await SendAsync("postponed", 1, "v2:route:add"), Noon);
+        await PostponeAsync("parked", await SendAsync("parked", 1, "v2:route:add"), null);
+
+        Assert.Equal(["postponed", "ready"], (await Work.FindKeysAsync(Service, "v2:route:")).Order());
+        Assert.Empty(await Work.FindKeysAsync("other", "v2:route:"));
+    }
+
+    [StoreFact]
     public async Task Count_EachState_StopsAtTheLimit()
     {
         var messages = await SendAsync("a", 10);

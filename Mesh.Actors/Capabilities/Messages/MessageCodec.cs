@@ -26,6 +26,9 @@ internal static class MessageCodec
     /// <summary>Begins the name of a reminder that holds a delayed message.</summary>
     public const string DelayedReminderPrefix = DelayPrefix;
 
+    /// <summary>Begins the method of a message that a stopping node has stored for a route.</summary>
+    public const string RoutedPrefix = ExtendedPrefix + "route:";
+
     /// <summary>The call has the argument <c>$mesh</c>.</summary>
     private const string ExtendedPrefix = "v2:";
 
@@ -46,7 +49,7 @@ internal static class MessageCodec
     private static ReadOnlySpan<byte> Whitespace => " \t\r\n"u8;
 
     /// <summary>Returns each name under which an immediate call of a method can be stored.</summary>
-    public static string[] GetStoredNames(string method) => [method, ExtendedPrefix + method, AskPrefix + method];
+    public static string[] GetStoredNames(string method) => [method, ExtendedPrefix + method, AskPrefix + method, RoutedPrefix + method];
 
     /// <summary>Returns the name under which a call with the argument <c>$mesh</c> is stored, unless its sender waits.</summary>
     public static string GetExtendedName(string method) => ExtendedPrefix + method;
@@ -111,6 +114,7 @@ internal static class MessageCodec
                 DueTime = members.TryGetProperty("due", out var due) && due.TryGetDateTimeOffset(out var dueTime) ? dueTime : null,
                 DelayName = members.TryGetProperty("name", out var name) ? name.GetString() : null,
                 IsFollowUp = members.TryGetProperty("followUp", out _),
+                IsRouted = storedMethod.StartsWith(RoutedPrefix, StringComparison.Ordinal),
             };
             if (GetKind(storedMethod) is MessageKind.Delayed or MessageKind.Cancellation)
             {
@@ -133,7 +137,7 @@ internal static class MessageCodec
     /// <summary>Returns the method name and the arguments as they are stored.</summary>
     public static (string Method, byte[] Arguments) WriteCall(in StoredCall call)
     {
-        if (call is { Context: null, Schedule: null, ReplyTo: null, Checks: null, Deferral: null, DueTime: null, IsFollowUp: false })
+        if (call is { Context: null, Schedule: null, ReplyTo: null, Checks: null, Deferral: null, DueTime: null, IsFollowUp: false, IsRouted: false })
         {
             return (call.Method, call.Arguments);
         }
@@ -152,7 +156,13 @@ internal static class MessageCodec
         stored.Write(call.Arguments.Length > "{}".Length ? "},"u8 : "}"u8);
         stored.Write(call.Arguments.AsSpan(1));
         var method = call.Deferral is { } deferral ? GetStoredMethod(deferral) : call.Method;
-        return ((call.ReplyTo is null ? ExtendedPrefix : AskPrefix) + method, stored.WrittenSpan.ToArray());
+        var prefix = call switch
+        {
+            { ReplyTo: not null } => AskPrefix,
+            { IsRouted: true } => RoutedPrefix,
+            _ => ExtendedPrefix,
+        };
+        return (prefix + method, stored.WrittenSpan.ToArray());
 
         void WriteMember(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
         {
@@ -228,6 +238,11 @@ internal static class MessageCodec
         if (storedMethod.StartsWith(AskPrefix, StringComparison.Ordinal))
         {
             return AskPrefix.Length;
+        }
+
+        if (storedMethod.StartsWith(RoutedPrefix, StringComparison.Ordinal))
+        {
+            return RoutedPrefix.Length;
         }
 
         return storedMethod.StartsWith(ExtendedPrefix, StringComparison.Ordinal) ? ExtendedPrefix.Length : 0;

@@ -38,6 +38,9 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
     /// <summary>Whether the call is a plain message to the key of a job, and not that job.</summary>
     public bool IsFollowUp { get; init; }
 
+    /// <summary>Whether a stopping node has stored the call for a route.</summary>
+    public bool IsRouted { get; init; }
+
     /// <inheritdoc cref="OutgoingMessage.Audience"/>
     public MessageAudience Audience { get; init; }
 

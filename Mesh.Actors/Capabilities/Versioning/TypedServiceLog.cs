@@ -74,4 +74,11 @@ internal static partial class TypedServiceLog
 
     [LoggerMessage(2373, LogLevel.Warning, "Failed to dispose of the dependencies of a keyed actor of the class {Class}")]
     public static partial void ActorScopeNotDisposed(this ILogger log, Exception exception, string @class);
+
+    [LoggerMessage(
+        2375,
+        LogLevel.Warning,
+        "Routed messages are stranded: a stopping node has stored messages for '{Service}' ({Count} keys), but no node offers that service. "
+        + "Start a node that offers the service. If the entity has moved back to Cluster Sharding, stop its region first")]
+    public static partial void RoutedMessagesStranded(this ILogger log, string service, int count);
 }

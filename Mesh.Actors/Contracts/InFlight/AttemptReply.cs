@@ -8,6 +8,9 @@ internal readonly record struct AttemptReply(Outcome Outcome, Reason Reason, Rea
     /// <summary>Above zero only for <see cref="Reason.Overloaded"/> and <see cref="Reason.StoreUnavailable"/>.</summary>
     public TimeSpan RetryAfter { get; init; }
 
+    /// <summary>The time that was left of the deadline when the method began. Above zero only for a background call that has no reply.</summary>
+    public TimeSpan MethodTime { get; init; }
+
     /// <summary>Whether the method has thrown <see cref="MeshException.RetryLater"/>. The node is not overloaded then.</summary>
     public bool IsRetryLater => RetryLaterRules.FindReason(Outcome, Reason, Detail) is not null;
 
@@ -21,6 +24,11 @@ internal readonly record struct AttemptReply(Outcome Outcome, Reason Reason, Rea
     public static AttemptReply DeadlineExceeded { get; } =
         new(Outcome.Unknown, Reason.DeadlineExceeded, default, "the deadline passed while the request was in progress. The handler may "
             + "have run.");
+
+    /// <summary>Adds <see cref="MethodTime"/>, unless the answer is a reply.</summary>
+    public AttemptReply WithMethodTime(TimeSpan? time) => time is null || Outcome == Outcome.Replied
+        ? this
+        : this with { MethodTime = TimeSpan.FromMilliseconds(Math.Max(1, (long)time.Value.TotalMilliseconds)) };
 
     public static AttemptReply Replied(ReadOnlyMemory<byte> payload) => new(Outcome.Replied, Reason.None, payload, null);
 

@@ -53,6 +53,7 @@ internal sealed class AbandonedData(StoreConnection connection, SubscriberDirect
         HashSet<string> abandoned =
             [.. withKeys.Where(service => service is not (TopicKey.Service or PauseRow.Service)).Union(withWork).Except(offered)];
         var hasRemovedSchedules = abandoned.Remove(ScheduledRuns.Service);
+        await ReportRoutedMessagesAsync(abandoned.Intersect(withWork).Except(_services)).ConfigureAwait(false);
         ReportServices(abandoned, withWork);
         ReportSubscriptions([.. subscriptions.Where(IsUnused), .. subscribers.Waiting]);
         await _removedSchedules.CheckAsync(hasRemovedSchedules).ConfigureAwait(false);
@@ -109,6 +110,19 @@ internal sealed class AbandonedData(StoreConnection connection, SubscriberDirect
         catch (JsonException)
         {
             return []; // the owner of the key reports unreadable state
+        }
+    }
+
+    /// <summary>The first check reports these messages, because an application that went back to Cluster Sharding is already running without them.</summary>
+    private async Task ReportRoutedMessagesAsync(IEnumerable<string> services)
+    {
+        foreach (var service in services)
+        {
+            if (connection.Store.Work is { } tables
+                && await tables.FindKeysAsync(service, MessageCodec.RoutedPrefix).ConfigureAwait(false) is { Count: > 0 } keys)
+            {
+                node.Log.RoutedMessagesStranded(service, keys.Count);
+            }
         }
     }
 

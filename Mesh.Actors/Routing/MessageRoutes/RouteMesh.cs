@@ -12,7 +12,6 @@ namespace Mesh.Routing;
 /// <param name="holdsFirstCall">Whether the first call is held back.</param>
 internal sealed class RouteMesh(RouteSender sender, RoutedCall message, bool holdsFirstCall) : DelegatingMesh(sender.Mesh)
 {
-    private readonly TaskCompletionSource<RequestResult?>? _released = holdsFirstCall ? new() : null;
     private TaskCompletionSource<RouteRequest>? _held = holdsFirstCall ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
     private (ClientMethod Method, object?[] Arguments, object Task) _lastCall;
     private int _calls;
@@ -54,18 +53,15 @@ internal sealed class RouteMesh(RouteSender sender, RoutedCall message, bool hol
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken)
     {
         var request = new RouteRequest(key, payload, options);
-        if (_released is not null)
+        if (holdsFirstCall)
         {
             _held!.TrySetResult(request);
-            await _released.Task.ConfigureAwait(false);
         }
-
-        if (await sender.SendAsync(request, cancellationToken).ConfigureAwait(false) is { } result)
+        else if (await sender.SendAsync(request, cancellationToken).ConfigureAwait(false) is { } result)
         {
             return result;
         }
-
-        if (Interlocked.Exchange(ref _hasStopped, 1) == 0)
+        else if (Interlocked.Exchange(ref _hasStopped, 1) == 0)
         {
             _held = new();
             _held.SetResult(request);

@@ -27,6 +27,9 @@ internal sealed class RouteSender(ProxyMesh mesh, KeyQueues queues, RequestRoute
 
     public ProxyMesh Mesh => mesh;
 
+    /// <summary>Returns whether the node is stopping. The stop reports what becomes of the messages, so a wait then needs no warning.</summary>
+    public Func<bool> IsStopping { get; init; } = static () => false;
+
     /// <summary>The number of attempts that have failed, and were to be repeated.</summary>
     public long Repeated => Interlocked.Read(ref _repeated);
 
@@ -67,13 +70,17 @@ internal sealed class RouteSender(ProxyMesh mesh, KeyQueues queues, RequestRoute
 
                     unknownSince ??= result.Outcome == Outcome.Unknown ? startedAt : null;
                     Interlocked.Increment(ref _repeated);
-                    node.ThrottledLog.Of(queues.Service).RoutedCallRepeated(request.Key, queues.Service, result.Outcome, result.Reason, result.Detail);
+                    if (!IsStopping())
+                    {
+                        node.ThrottledLog.Of(queues.Service).RoutedCallRepeated(request.Key, queues.Service, result.Outcome, result.Reason, result.Detail);
+                    }
+
                     if (isSetAside)
                     {
                         _retryPlaces.Release(); // the retries take turns
                     }
 
-                    isSetAside = isSetAside || queues.TrySetAside();
+                    isSetAside = isSetAside || queues.TrySetAside(request.Key);
                     if (isSetAside)
                     {
                         await _retryPlaces.WaitAsync(CancellationToken.None).ConfigureAwait(false);
@@ -92,7 +99,6 @@ internal sealed class RouteSender(ProxyMesh mesh, KeyQueues queues, RequestRoute
             if (isSetAside)
             {
                 _retryPlaces.Release();
-                queues.EndSetAside();
             }
         }
     }
@@ -119,7 +125,7 @@ internal sealed class RouteSender(ProxyMesh mesh, KeyQueues queues, RequestRoute
             return LastOffered = offered;
         }
 
-        if (routes.IsInCluster && !routes.MaySoonOffer(queues.Service))
+        if (routes.IsInCluster && !routes.MaySoonOffer(queues.Service) && !IsStopping())
         {
             node.ThrottledLog.Of(queues.Service).RouteWaitsForService(queues.Service);
         }

@@ -21,7 +21,7 @@ internal sealed record RoutedCall(MessageRoute Route, MessageRule Rule, string K
     public RouteMesh? Mesh { get; private set; }
 
     /// <summary>Completes when the delegate has ended, and the sender has been answered.</summary>
-    public Task Run { get; private set; } = Task.CompletedTask;
+    private Task Run { get; set; } = Task.CompletedTask;
 
     public ValueTask RunAsync()
     {

@@ -29,7 +29,7 @@ internal sealed class RetryState
     /// <summary>How often an answer made the request wait.</summary>
     public int Waits { get; set; }
 
-    /// <summary>Whether the request has waited on this node.</summary>
+    /// <summary>Whether the request has waited on this node, or at its owner for more than half of its deadline.</summary>
     public bool HasWaited { get; set; }
 
     /// <summary>How often the method may have run without a commit, for example because another node has claimed its key.</summary>

@@ -98,5 +98,6 @@ internal enum EntryFlags : byte
     IsVouchedFor = 64,
 
     /// <summary>A <see cref="MetadataBlock"/> follows. This is the last free flag, so add further fields to that block.</summary>
+    /// <remarks>In a reply, the time of the method follows instead, in milliseconds.</remarks>
     HasMetadata = 128,
 }

@@ -50,9 +50,12 @@ internal static class WireValues
         });
 
     public static Gen<(ulong Id, AttemptReply Answer)> Reply { get; } = Gen.Select(
-        Gen.ULong, Gen.Enum<Outcome>(), Gen.Enum<Reason>(), Payload, Gen.Null(Texts.OfAll(1, 250)), Gen.UInt,
-        (id, outcome, reason, payload, detail, retryAfter) =>
-            (id, new AttemptReply(outcome, reason, payload, detail) { RetryAfter = TimeSpan.FromMilliseconds(retryAfter) }));
+        Gen.ULong, Gen.Enum<Outcome>(), Gen.Enum<Reason>(), Payload, Gen.Null(Texts.OfAll(1, 250)), Gen.UInt, Gen.OneOf(Gen.Const(0u), Gen.UInt),
+        (id, outcome, reason, payload, detail, retryAfter, methodTime) => (id, new AttemptReply(outcome, reason, payload, detail)
+        {
+            RetryAfter = TimeSpan.FromMilliseconds(retryAfter),
+            MethodTime = TimeSpan.FromMilliseconds(methodTime),
+        }));
 
     private static Gen<ulong> Number => Gen.Long[1, long.MaxValue].Select(number => (ulong)number);
 

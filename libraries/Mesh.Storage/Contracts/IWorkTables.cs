@@ -25,6 +25,9 @@ internal interface IWorkTables
     /// <summary>Returns the lowest number among all messages of a key, from one snapshot; null if the key has no message.</summary>
     Task<long?> FindFirstAsync(DurableKey key);
 
+    /// <summary>Finds the keys that have a ready or postponed message whose method has a prefix, in no order. The prefix has no wildcard of SQL.</summary>
+    Task<IReadOnlyList<string>> FindKeysAsync(string service, string methodPrefix);
+
     /// <summary>Reads messages, ordered by number. The result ends at 1 MiB, unless its first message is larger.</summary>
     Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers);
 

@@ -47,6 +47,15 @@ internal sealed class MemoryWorkTables(MemoryDatabase database) : IWorkTables
 
     public Task<long?> FindFirstAsync(DurableKey key) => database.ReadAsync(tables => tables.GetMailbox(key).Min(mail => (long?)mail.Message.Seq));
 
+    public Task<IReadOnlyList<string>> FindKeysAsync(string service, string methodPrefix) => database.ReadAsync<IReadOnlyList<string>>(tables =>
+    [
+        .. tables.AllMail
+            .Where(entry => entry.Key.Service == service && !IsParked(entry.Mail))
+            .Where(entry => entry.Mail.Message.Method.StartsWith(methodPrefix, StringComparison.Ordinal))
+            .Select(entry => entry.Key.Key)
+            .Distinct(),
+    ]);
+
     public Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers) => database.ReadAsync<IReadOnlyList<MessageItem>>(tables =>
     [
         .. tables.AllMail

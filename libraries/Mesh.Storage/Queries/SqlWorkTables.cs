@@ -80,6 +80,15 @@ internal abstract class SqlWorkTables : IWorkTables
         return rows[0];
     }
 
+    public Task<IReadOnlyList<string>> FindKeysAsync(string service, string methodPrefix) => QueryAsync(
+        """
+        select key from mesh_message where service = $1 and not parked and method like $2
+        union
+        select key from mesh_message where service = $1 and due is not null and method like $2
+        """,
+        [service, methodPrefix + "%"],
+        row => row.GetString(0));
+
     public abstract Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers);
 
     /// <remarks>The <c>case</c> leaves the planner only the primary key. A negative <c>tries</c> marks a message that is taken.</remarks>

@@ -60,7 +60,7 @@ public sealed class KeyBacklogTests
     [Fact]
     public void StartNext_OneKeyIsFlooded_GivesOtherKeysTheirTurn()
     {
-        var backlog = new KeyBacklog<int>(maxRunning: 1);
+        var backlog = new KeyBacklog<int>(places: 1);
         Array.ForEach(["a", "a", "a", "b", "c"], key => backlog.TryAdd(key, 0, BacklogLimit.None));
         var order = "";
 
@@ -71,5 +71,24 @@ public sealed class KeyBacklogTests
         }
 
         Assert.Equal("abcaa", order);
+    }
+
+    [Fact]
+    public void StartNext_KeysAreHeld_SkipsThemUntilTheyAreReleased()
+    {
+        var backlog = new KeyBacklog<int>(places: 2);
+        backlog.Hold(keys: null);
+        Array.ForEach(["a", "b", "c"], key => backlog.TryAdd(key, key[0], BacklogLimit.None));
+        Assert.Null(backlog.StartNext());
+
+        backlog.Hold(["a", "b"]);
+        Assert.Equal("c", backlog.StartNext()?.Key);
+        Assert.Null(backlog.StartNext());
+        backlog.Hold(["a"]);
+        Assert.Equal("b", backlog.StartNext()?.Key);
+
+        Assert.Equal(["a"], backlog.HeldKeys);
+        Assert.Equal(['a'], backlog.TakeWaiting());
+        Assert.Equal(["b", "c"], backlog.Keys.Order());
     }
 }

@@ -2,6 +2,7 @@ using Mesh.Contracts;
 using Mesh.Hosting;
 using Mesh.Invoking;
 using Mesh.Routing;
+using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
@@ -23,7 +24,9 @@ public sealed class RouteRetryTests
     [InlineData(Outcome.Unreachable, Reason.NoLease, false, true)]
     [InlineData(Outcome.Unknown, Reason.DeadlineExceeded, true, true)]
     [InlineData(Outcome.Unknown, Reason.DeadlineExceeded, false, false)]
-    [InlineData(Outcome.Unknown, Reason.UnknownMethod, true, false)]
+    [InlineData(Outcome.Rejected, Reason.UnknownMethod, false, true)]
+    [InlineData(Outcome.Rejected, Reason.ContextUnsupported, false, true)]
+    [InlineData(Outcome.Unknown, Reason.UnknownMethod, false, false)]
     [InlineData(Outcome.Rejected, Reason.TooLarge, true, false)]
     [InlineData(Outcome.Rejected, Reason.Poisonous, true, false)]
     [InlineData(Outcome.HandlerFailed, Reason.HandlerThrew, true, false)]
@@ -59,7 +62,8 @@ public sealed class RouteRetryTests
         var quiet = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         for (var key = 0; key < 2 * KeyQueues.MaxRunning; key++)
         {
-            queues.Add($"k{key}", new ScriptedCall(() => sender.SendAsync(Append, default).AsTask()), BacklogLimit.None);
+            var request = Append with { Key = $"k{key}" };
+            queues.Add(request.Key, new ScriptedCall(() => sender.SendAsync(request, default).AsTask()), BacklogLimit.None);
         }
 
         queues.Add("quiet", new ScriptedCall(() => Task.FromResult(quiet.TrySetResult())), BacklogLimit.None);
@@ -67,6 +71,49 @@ public sealed class RouteRetryTests
         await quiet.Task.WaitAsync(TimeSpan.FromMinutes(1));
         Assert.InRange(queues.Running, 2 * KeyQueues.MaxRunning, (2 * KeyQueues.MaxRunning) + 1);
         sender.Pause();
+    }
+
+    [Theory]
+    [InlineData(1_000, true)]
+    [InlineData(3_999, true)]
+    [InlineData(4_000, false)]
+    public async Task Add_FirstAttemptsHang_AnotherKeyRunsWithinTheBound(int hanging, bool runs)
+    {
+        await using var cluster = await StartAsync();
+        var (_, queues) = CreateSender(cluster, (_, send) => send());
+        var never = new TaskCompletionSource();
+        for (var key = 0; key <= hanging; key++)
+        {
+            queues.Add($"k{key}", new ScriptedCall(() => never.Task), BacklogLimit.None);
+        }
+
+        Assert.Equal(KeyQueues.MaxRunning, queues.Running);
+        for (var second = 0; second < 5; second++)
+        {
+            await PassASecondAsync();
+        }
+
+        Assert.Equal(runs ? hanging + 1 : hanging, queues.Running);
+    }
+
+    [Fact]
+    public async Task Add_CallsEndSlowly_StaysPaced()
+    {
+        await using var cluster = await StartAsync();
+        var (_, queues) = CreateSender(cluster, (_, send) => send());
+        using var commits = new SemaphoreSlim(0);
+        for (var key = 0; key < 3_000; key++)
+        {
+            queues.Add($"k{key}", new ScriptedCall(() => commits.WaitAsync()), BacklogLimit.None);
+        }
+
+        for (var second = 1; second <= 5; second++)
+        {
+            commits.Release();
+            await Eventually.Async(() => queues.Count == 3_000 - second, () => "no call has ended", TimeSpan.FromMinutes(1));
+            await PassASecondAsync();
+            Assert.Equal(KeyQueues.MaxRunning, queues.Running);
+        }
     }
 
     [Fact]
@@ -122,6 +169,9 @@ public sealed class RouteRetryTests
     private static Task<MeshTestCluster> StartAsync() =>
         MeshTestCluster.StartAsync(1, new FakeTimeProvider(), mesh => Ledgers.AddTo(mesh), new() { Services = all => all.AddSingleton<Gate>() });
 
+    /// <summary>Without a synchronization context, the code that waits for the clock runs before this method returns.</summary>
+    private Task PassASecondAsync() => Task.Run(() => _clock.Advance(TimeSpan.FromSeconds(1)));
+
     private RequestResult AfterAMinute(RequestResult result)
     {
         _clock.Advance(TimeSpan.FromMinutes(1));
@@ -132,7 +182,7 @@ public sealed class RouteRetryTests
     {
         var services = cluster.Nodes[0].Services;
         var runtime = services.GetRequiredService<MeshRuntime>();
-        var queues = new KeyQueues(runtime.Options.DefinitionOf("ledger"), tracker: null);
+        var queues = new KeyQueues(runtime.Options.DefinitionOf("ledger"), _clock, tracker: null);
         var node = new Telemetry.NodeContext("test", _clock, runtime.Node.Log, runtime.Node.Safeguards) { RequestClock = _clock };
         return (new(new ScriptedMesh(services.GetRequiredService<TypedClient>(), script), queues, runtime.Router, node), queues);
     }

@@ -53,6 +53,63 @@ public sealed class RouteStopTests
     }
 
     [Fact]
+    public async Task StartNode_AStopHasStoredMessages_OnlyTheirKeyWaitsForThem()
+    {
+        var gate = new Gate();
+        await using var cluster = await MeshTestCluster.StartAsync(
+            1, new FakeTimeProvider(), mesh => Ledgers.AddTo(mesh), new() { Services = all => all.AddSingleton(gate), Timeout = Patience });
+        await DrainAsync(cluster);
+        var route = GetRoute<Ledgers>(cluster);
+        route.Tell(new Wait("a"), ActorRefs.NoSender);
+        for (var number = 1; number <= 300; number++)
+        {
+            route.Tell(new Note("a", number), ActorRefs.NoSender);
+        }
+
+        await cluster.StopNode("node1");
+        await cluster.StartNode();
+        route = GetRoute<Ledgers>(cluster);
+        var later = route.Ask<int>(new Append("a", 301), Patience);
+
+        await gate.Entered.Task.WaitAsync(Patience);
+        Assert.Equal(1, await route.Ask<int>(new Append("b", 1), Patience));
+        gate.Opened.SetResult();
+        Assert.Equal(301, await later);
+        Assert.Equal(Enumerable.Range(1, 301), await cluster.Get<ILedger>("a").Read());
+    }
+
+    [Fact]
+    public async Task StartNode_OtherDurableMessagesWait_TheirKeyDoesNotWait()
+    {
+        await using var cluster = await StartAsync();
+        await DrainAsync(cluster);
+        await cluster.Nodes[0].Services.GetRequiredService<Persistence.StoreConnection>().Store
+            .SendAsync([new(Guid.NewGuid(), Patience, [new(new("diary", "a"), "v2:removed", """{"$mesh":{}}"""u8.ToArray())])], default);
+        await cluster.StopNode("node1");
+        await cluster.StartNode();
+
+        Assert.Equal(1, await GetRoute<Diary>(cluster).Ask<int>(new Append("a", 1), Patience));
+    }
+
+    [Fact]
+    public async Task StopNode_ItIsTheOnlyNode_DoesNotAdviseStartingAnother()
+    {
+        await using var cluster = await StartAsync();
+        var route = GetRoute<Diary>(cluster);
+        var shutdown = CoordinatedShutdown.Get(cluster.Nodes[0].Services.GetRequiredService<ActorSystem>());
+        shutdown.AddTask(CoordinatedShutdown.PhaseClusterLeave, "tell", () =>
+        {
+            route.Tell(new Note("a", 1), ActorRefs.NoSender);
+            return Task.FromResult(Akka.Done.Instance);
+        });
+
+        await cluster.StopNode("node1");
+
+        Mentions.Any(_log, "Routed messages stored", "'diary'");
+        Assert.DoesNotContain(_log, line => Mentions.Has(line, "Routed call is retried") || Mentions.Has(line, "Routed messages are waiting"));
+    }
+
+    [Fact]
     public async Task StopNode_DelegateHasCodeAfterItsCall_StoresTheCallAndReportsTheMessage()
     {
         await using var cluster = await StartAsync();
@@ -151,10 +208,17 @@ public sealed class RouteStopTests
     /// <summary>Drains the only node, so that its route cannot deliver anything.</summary>
     private static async Task<IActorRef> IsolateAsync(MeshTestCluster cluster)
     {
+        await DrainAsync(cluster);
+        return GetRoute<Diary>(cluster);
+    }
+
+    private static IActorRef GetRoute<TKey>(MeshTestCluster cluster) => cluster.Nodes[0].Services.GetRequiredService<ActorRegistry>().Get<TKey>();
+
+    private static async Task DrainAsync(MeshTestCluster cluster)
+    {
         var drain = cluster.Nodes[0].DrainAsync();
         await cluster.Pass(TimeSpan.FromSeconds(1));
         await drain.WaitAsync(Patience);
-        return cluster.Nodes[0].Services.GetRequiredService<ActorRegistry>().Get<Diary>();
     }
 
     private static async Task<ImmutableList<string>> ReadAsync(MeshTestCluster cluster, string key)

@@ -1,4 +1,7 @@
+using Akka.Actor;
+using Akka.Hosting;
 using Mesh.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Versioning;
@@ -35,6 +38,20 @@ public sealed class AbandonedDataTests(ITestOutputHelper output) : IAsyncLifetim
 
         await _test.AddNodeAsync(mesh => mesh.AddService<IPlan, Plan>());
         await _test.AdvanceUntilAsync(() => !_test.Alarms.Any(), Step);
+    }
+
+    [Fact]
+    public async Task Store_RoutedMessagesHaveNoService_ReportsThemAtTheFirstCheck()
+    {
+        await _test.StartAsync(
+            mesh => mesh.AddService<IShelf, ShelfService>().AddRoute<IPlan, IPlan>(route => route.On<string>(key => key).Call((plan, _) => plan.Begin())),
+            hocon: Sqlite);
+        _test.Cluster.Nodes[0].Services.GetRequiredService<ActorRegistry>().Get<IPlan>().Tell("anna", ActorRefs.NoSender);
+
+        await _test.RedeployAsync(mesh => mesh.AddService<IShelf, ShelfService>());
+        await _test.AdvanceUntilAsync(() => _test.HasLogged("Routed messages are stranded", "'plan'", "1 keys"), TimeSpan.FromSeconds(5));
+
+        Assert.False(_test.HasLogged("Stored data belongs to"));
     }
 
     [Fact]

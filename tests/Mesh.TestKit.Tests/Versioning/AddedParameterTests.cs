@@ -48,16 +48,20 @@ public sealed class AddedParameterTests(ITestOutputHelper output) : IAsyncLifeti
     }
 
     [Fact]
-    public async Task Route_NewArgument_RunsOnlyWithItsDefault()
+    public async Task Route_NewArgumentDiffersFromItsDefault_WaitsForTheNewVersion()
     {
         await _test.StartAsync(mesh => mesh.AddService<IOldFiles, OldFiles>()
             .AddRoute<IFiles, IFiles>(route => route.On<bool>(_ => "a").Call((files, dryRun) => files.Purge("route", dryRun))));
         var route = _test.Cluster.GetRoute<IFiles>();
 
-        await AssertRejectedAsync("'dryRun'", () => route.Ask<object>(true, Minute));
         await route.Ask<object>(false, Minute);
+        var answers = Task.WhenAll(route.Ask<object>(true), route.Ask<object>(false));
+        await _test.AdvanceUntilAsync(() => _test.HasLogged("Routed call is retried", "UnknownMethod", "'dryRun'"), TimeSpan.FromSeconds(1));
+        await _test.RedeployAsync(mesh => mesh.AddService<IFiles, Files>());
+        await _test.AdvanceUntilAsync(() => answers.IsCompleted, TimeSpan.FromSeconds(1));
 
-        Assert.Equal(["old route"], _test.Calls.Received);
+        await answers;
+        Assert.Equal(["old route", "dry route", "new route"], _test.Calls.Received);
     }
 
     [Fact]

@@ -58,9 +58,10 @@ public sealed class ThreadQueueTests : IPoolThreads, IServiceHandler
     public async Task Calls_QueueKeepsGrowing_AreRejectedAtTheLimit()
     {
         FallBehind();
-        var sent = 2;
+        var (sent, startedBeforeRejection) = (2, 0);
         _method = _ =>
         {
+            startedBeforeRejection += _host.Shed.Count == 0 ? 1 : 0;
             _clock.Advance(TimeSpan.FromMilliseconds(250));
             Send([.. Enumerable.Range(0, sent < 100 ? 4 : 0).Select(_ => ++sent)]);
         };
@@ -68,9 +69,9 @@ public sealed class ThreadQueueTests : IPoolThreads, IServiceHandler
         RunPool();
 
         var firstRejected = Enumerable.Range(1, sent).Except(_started).First();
-        Assert.InRange(firstRejected, 10, 16); // after about 3 s
+        Assert.InRange(startedBeforeRejection, 11, 14); // about 3 s
         Assert.Equal(Reason.Overloaded, (await _answers.AnswerTo((ulong)firstRejected)).Reason);
-        Assert.NotEqual(_started.Order(), _started); // the newest calls come first
+        Assert.True(_started[startedBeforeRejection - 1] > 2 * startedBeforeRejection); // the newest calls come first, even before that
         Assert.Equal((sent - _started.Count, 0), (_host.Shed.Count, _host.Pending));
         Mentions.Any(_log.All, "Processor overloaded", "'s'", "for a thread");
     }

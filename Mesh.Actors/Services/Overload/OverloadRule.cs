@@ -27,6 +27,9 @@ internal sealed class OverloadRule
     private int _rises;
     private TimeSpan _overloadedUntil = TimeSpan.MinValue;
 
+    /// <summary>Whether a check has found growth that the queue has not yet worked off. The queue may still hold only a burst.</summary>
+    public bool HasGrown => _checkedAt is not null && _rises > 0;
+
     public bool IsOverloaded(TimeSpan now) => now < _overloadedUntil;
 
     /// <summary>Forgets the growth so far. Called when a call enters an empty queue, and when the growth was not caused by load.</summary>

@@ -195,7 +195,7 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool, TimeP
                 }
 
                 // Adaptive LIFO: a busy processor makes methods slow, so a call that starts just before the limit would answer too late.
-                next = _rule.IsOverloaded(now) && oldest.IsHalfLate(now) ? _waiting.Last! : next;
+                next = (_rule.HasGrown || _rule.IsOverloaded(now)) && oldest.IsHalfLate(now) ? _waiting.Last! : next;
                 _threads.AddFirst(thread);
             }
 

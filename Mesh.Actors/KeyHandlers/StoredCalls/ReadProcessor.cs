@@ -1,5 +1,4 @@
 using Mesh.Capabilities;
-using Mesh.Contracts;
 using Mesh.MailDelivery;
 using Mesh.Persistence;
 using Mesh.Storage;

@@ -19,6 +19,7 @@ public sealed class SuspectPaceTests
     private string? _unready;
     private int? _listed;
     private bool _hasFailedNode;
+    private Action? _onAsked;
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 40)];
 
@@ -43,6 +44,21 @@ public sealed class SuspectPaceTests
 
             Assert.Equal(seconds, WaitFor(survivor, kind, seconds: 200));
         }
+    });
+
+    [Fact]
+    public Task FirstSuspect_NodeJoinsDuringARound_WaitsUntilThatNodeIsReady() => RunAsync(() =>
+    {
+        var (_, _, c) = (Start("a"), Start("b"), Start("c"));
+        Crash("a");
+        Crash("b");
+        Start(_unready = "a");
+
+        _onAsked = () => _members.Add("b");
+        Assert.Null(WaitFor(c, SuspectKind.Mail, seconds: 10));
+
+        Start("b");
+        Assert.Equal(0, WaitFor(c, SuspectKind.Mail, seconds: 3));
     });
 
     [Fact]
@@ -344,7 +360,10 @@ public sealed class SuspectPaceTests
 
         public int? CountEarlierNodes() => test._listed;
 
-        public Task<PaceStatus?> AskAsync(string peer) =>
-            Task.FromResult(test._running.GetValueOrDefault(peer)?.GetStatus(isReady: peer != test._unready));
+        public Task<PaceStatus?> AskAsync(string peer)
+        {
+            test._onAsked?.Invoke();
+            return Task.FromResult(test._running.GetValueOrDefault(peer)?.GetStatus(isReady: peer != test._unready));
+        }
     }
 }

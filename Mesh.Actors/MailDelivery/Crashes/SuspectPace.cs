@@ -142,7 +142,7 @@ internal sealed class SuspectPace(NodeContext node, PaceRules rules, ISuspectClu
     {
         _wantedSince = Now;
         _unready.Resume(Now);
-        if (FindPeers().Length == 0) // a single node need not wait for a round
+        if (FindPeers(cluster!.Nodes).Length == 0) // a single node need not wait for a round
         {
             Decide([], [], _wanted);
         }
@@ -150,14 +150,14 @@ internal sealed class SuspectPace(NodeContext node, PaceRules rules, ISuspectClu
         WorkPool.Queue(static pace => _ = pace.RunRoundsAsync(), this, preferLocal: false);
     }
 
-    private string[] FindPeers() => cluster!.Nodes is { Count: <= MaxNodesThatTakeTurns } nodes ? [.. nodes.Where(name => name != node.Name)] : [];
+    private string[] FindPeers(IReadOnlyList<string> nodes) => nodes.Count <= MaxNodesThatTakeTurns ? [.. nodes.Where(name => name != node.Name)] : [];
 
     private async Task RunRoundsAsync()
     {
         while (!_isDisposed && BeginRound() is { } wanted)
         {
-            var peers = FindPeers();
-            var answers = await Task.WhenAll(peers.Select(cluster!.AskAsync)).ConfigureAwait(false);
+            var peers = FindPeers(cluster!.Nodes);
+            var answers = await Task.WhenAll(peers.Select(cluster.AskAsync)).ConfigureAwait(false);
             if (Decide(peers, answers, wanted) is { } obstacle)
             {
                 node.ThrottledLog.Of(obstacle).SuspectsWait(obstacle);
@@ -196,14 +196,17 @@ internal sealed class SuspectPace(NodeContext node, PaceRules rules, ISuspectClu
             var missingFor = answers.Select(answer => answer?.MissingForMilliseconds * TimeSpan.FromMilliseconds(1))
                 .Append(_size.GetMissingFor(now))
                 .Min();
-            string[] unready = [.. peers.Where((_, index) => answers[index] is not { IsReady: true })];
+
+            // A node that has joined during the round was not asked, so it does not count as ready.
+            var nodes = cluster!.Nodes;
+            string[] unready = [.. FindPeers(nodes).Except(peers.Where((_, index) => answers[index] is { IsReady: true }))];
             var facts = new PaceFacts(
                 missingFor,
                 UnreadyFor: _unready.Observe(unready, now),
                 PeerClaimsTurn: !_hasTurn && answers.Any(answer => answer is { ClaimsTurn: true }),
                 Waited: now - (_size.LostAt > _wantedSince ? _size.LostAt : _wantedSince)!.Value)
             {
-                ReadyNodes = cluster!.Nodes.Except(unready).Count(),
+                ReadyNodes = nodes.Count - unready.Length,
                 ExpectedNodes = answers.Select(answer => answer?.ExpectedNodes ?? 0).Append(_size.Expected).Max(),
                 IsLastSurvivor = _size.IsLastSurvivor,
             };

@@ -19,7 +19,8 @@ internal sealed class JournalFeature(MeshBuilder mesh) : IKeyFeature, IMeshExten
     public void AddTo(IServiceCollection services, Deployment deployment, MeshOptions options)
     {
         // Only a node that offers a service opens its journal.
-        string[] pluginIds = [.. mesh.Typed.Select(service => service.Contract.Type).Where(Services.ContainsKey).Select(type => Services[type].PluginId).Distinct()];
+        var offered = mesh.Typed.Select(service => service.Contract.Type);
+        string[] pluginIds = [.. offered.Where(Services.ContainsKey).Select(type => Services[type].PluginId).Distinct()];
         if (pluginIds.Length > 0 && options.State.Provider is not (MemoryStoreProvider or { SupportsApplicationTables: true }))
         {
             throw JournalStartup.Refuse($"the state store is not PostgreSQL. Use the journal's database: set {StoreSettings.Postgres}.");

@@ -47,7 +47,7 @@ internal sealed class JournalPart(UnitOfWork work, IKeyJournal key) : WorkPart, 
     {
         work.Access.ThrowIfEnded();
         _end ??= await FindEndAsync(cancellationToken).ConfigureAwait(false);
-        if (_end <= Position || _events.Count > 0) // a method that has appended has also recovered its state
+        if (_end <= Position || _events.Count > 0 || _isCleared) // a method that has appended has also recovered its state
         {
             return false;
         }
@@ -97,7 +97,7 @@ internal sealed class JournalPart(UnitOfWork work, IKeyJournal key) : WorkPart, 
         }
     }
 
-    /// <summary>A change without an event also ends the recovery, which would otherwise undo that change. Only now have all parts applied their changes.</summary>
+    /// <summary>A change without an event also ends the recovery, which would undo it. All parts have applied their changes.</summary>
     public override ValueTask EndAsync(bool wasAccepted)
     {
         if (wasAccepted && !work.Access.IsReadOnly && _events.Count == 0 && _end > Position && (_isCleared || _hasChanged?.Invoke() == true))
@@ -116,9 +116,12 @@ internal sealed class JournalPart(UnitOfWork work, IKeyJournal key) : WorkPart, 
     private JournalEvent Serialize(object payload)
     {
         ArgumentNullException.ThrowIfNull(payload);
-        return IsCollectionOfStructEvents(payload)
-            ? throw new ArgumentException("Cannot append a collection of structs, because it would become one event. Pass events.Cast<object>().", nameof(payload))
-            : _journal.Serialize(PersistenceId, payload);
+        if (IsCollectionOfStructEvents(payload))
+        {
+            throw new ArgumentException("Cannot append a collection of structs, because it would become one event. Pass events.Cast<object>().");
+        }
+
+        return _journal.Serialize(PersistenceId, payload);
     }
 
     /// <exception cref="InvalidOperationException">The key has another persistence ID, or the method has appended to a state that is behind.</exception>

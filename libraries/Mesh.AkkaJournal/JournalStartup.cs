@@ -143,7 +143,8 @@ internal sealed class JournalStartup(string[] pluginIds, IServiceProvider provid
     {
         SqlPersistence.Get(System); // adds the plugin's defaults
         var path = pluginId.Length > 0 ? pluginId : System.Settings.Config.GetString("akka.persistence.journal.plugin");
-        var hocon = FindPlugin(path, typeof(SqlWriteJournal)) ?? throw Refuse($"the journal '{path}' is not a journal of Akka.Persistence.Sql. {UseSamePlugin}");
+        var hocon = FindPlugin(path, typeof(SqlWriteJournal))
+            ?? throw Refuse($"the journal '{path}' is not a journal of Akka.Persistence.Sql. {UseSamePlugin}");
         var (config, setup) = (new JournalConfig(hocon.WithFallback(SqlPersistence.DefaultJournalConfiguration)), System.Settings.Setup);
         DataOptions? options = null;
         if (config.PluginId is not null && setup.Get<MultiDataOptionsSetup>() is { HasValue: true } named)

@@ -19,6 +19,8 @@ internal sealed class ActorFeature : IKeyFeature
         return call.Work.GetPart(work => new TellPart(work, context, site.Services));
     };
 
+    private static bool IsForMediator(object message) => message is Publish or PublishWithAck or Send or SendToAll;
+
     /// <summary>The messages of one call. Thread-safe.</summary>
     private sealed class TellPart(UnitOfWork work, RequestContext? context, IServiceProvider services) : WorkPart, IActors
     {
@@ -52,7 +54,7 @@ internal sealed class ActorFeature : IKeyFeature
             if (_messages.Count > 0)
             {
                 var gate = services.GetRequiredService<TellGate>();
-                var needsSubscribers = _messages.Exists(one => one.Message is Publish or PublishWithAck or SendToAll or Akka.Cluster.Tools.PublishSubscribe.Send);
+                var needsSubscribers = _messages.Exists(one => IsForMediator(one.Message));
                 work.Target.AfterCommit(() => gate.Pass(SendAll, needsSubscribers));
             }
         }

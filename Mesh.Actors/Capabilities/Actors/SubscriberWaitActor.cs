@@ -52,7 +52,10 @@ internal sealed class SubscriberWaitActor : ReceiveActor, IWithTimers
             Timers.StartSingleTimer(Tick.GiveUp, Tick.GiveUp, MaxGossipRounds * _settings.GossipInterval);
         }
 
-        var active = view.Members.Where(member => member is { Reachable: true, Status: MemberStatus.Up or MemberStatus.WeaklyUp }).Select(member => member.Node).ToHashSet();
+        var active = view.Members
+            .Where(member => member is { Reachable: true, Status: MemberStatus.Up or MemberStatus.WeaklyUp })
+            .Select(member => member.Node)
+            .ToHashSet();
         Forget(member => !active.Contains(member.Node));
     }
 

@@ -1,6 +1,6 @@
 namespace Mesh.Capabilities;
 
-/// <summary>Holds the messages of <see cref="IActors"/> for DistributedPubSub until the node's mediator knows the other nodes' subscribers. Thread-safe.</summary>
+/// <summary>Holds what <see cref="IActors"/> publishes until the mediator knows the other nodes' subscribers. Thread-safe.</summary>
 internal sealed class TellGate
 {
     private readonly Lock _lock = new();

@@ -10,7 +10,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Mesh.Coexistence.Tests.Journal;
 
 /// <summary>What happens to an entity over its life, with the default timers of Akka.Persistence.Sql.</summary>
-public sealed class EntityLifeTests(PostgresServer postgres) : Akka.TestKit.Xunit2.TestKit("akka.test.single-expect-default = 60s"), IClassFixture<PostgresServer>
+public sealed class EntityLifeTests(PostgresServer postgres)
+    : Akka.TestKit.Xunit2.TestKit("akka.test.single-expect-default = 60s"), IClassFixture<PostgresServer>
 {
     [PostgresFact]
     public async Task Projection_ManyKeysAppendOnTwoNodes_SeesEachEventOnceAndInOrder()
@@ -119,6 +120,24 @@ public sealed class EntityLifeTests(PostgresServer postgres) : Akka.TestKit.Xuni
         Assert.Equal(47, await (await StartAsync(rig, configure: AddShelves)).Get<IShelf>("anna").Add(4));
 
         static void AddShelves(MeshBuilder mesh) => mesh.AddService<IShelf, ShelfService>().AddJournal<IShelf>(key => $"vault-{key}");
+    }
+
+    [PostgresFact]
+    public async Task Move_FirstCallClearsOrChangesByAnotherPath_KeepsThatChange()
+    {
+        await using var rig = await CreateRigAsync();
+        string[] keys = ["cleared", "message", "reminder", "burst"];
+        await Task.WhenAll(keys.Select(key => VaultActor.RunAsync(rig.Plain, key, new Deposited(5))));
+        var mesh = await StartAsync(rig);
+
+        await mesh.Get<IVault>("cleared").ClearAndAdd(1);
+        await mesh.Get<IVault>("message").AddWithoutEventByMessageOrReminder(2, usesReminder: false);
+        await mesh.Get<IVault>("reminder").AddWithoutEventByMessageOrReminder(3, usesReminder: true);
+        await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => mesh.Get<IVault>("burst").AddWithoutEvent(1).AsTask()));
+        await WaitForAsync(rig, "select count(state) from mesh_state where service = 'vault'", "4");
+
+        var balances = await Task.WhenAll(keys.Select(key => mesh.Get<IVault>(key).Inspect().AsTask()));
+        Assert.Equal([1, 7, 8, 25], balances);
     }
 
     [PostgresFact]
@@ -259,7 +278,8 @@ public sealed class EntityLifeTests(PostgresServer postgres) : Akka.TestKit.Xuni
         await vault.Add([.. Enumerable.Repeat(1L, 3_000)]);
         await Assert.ThrowsAsync<MeshException>(async () => await vault.Withdraw(1, "a\0b"));
 
-        Assert.Equal((3_000, 3_000, "6000"), (await vault.GetBalance(), await VaultActor.RunAsync(rig.Plain, "anna"), await rig.RunAsync("select count(*) from tags")));
+        Assert.Equal((3_000, 3_000), (await vault.GetBalance(), await VaultActor.RunAsync(rig.Plain, "anna")));
+        Assert.Equal("6000", await rig.RunAsync("select count(*) from tags"));
     }
 
     [PostgresFact]

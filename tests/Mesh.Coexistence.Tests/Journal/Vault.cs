@@ -26,6 +26,10 @@ public interface IVault
 
     ValueTask Remove(bool deletesKey);
 
+    ValueTask<long> ClearAndAdd(long amount);
+
+    ValueTask AddWithoutEventByMessageOrReminder(long amount, bool usesReminder);
+
     /// <summary>Could change the key, but does not.</summary>
     ValueTask<long> Inspect();
 
@@ -46,8 +50,8 @@ public readonly record struct Fee(long Cents);
 
 /// <summary>Follows the recipe of the manual, and shares its persistence IDs with <see cref="VaultActor"/>.</summary>
 public sealed class VaultService(
-    IState<AccountState> state, MeshKey key, IAkkaJournal journal, IActors actors, IMessages messages, IReminders<IVault> reminders, IMesh mesh, ActorSystem system)
-    : IVault
+    IState<AccountState> state, MeshKey key, IAkkaJournal journal, IActors actors, IMessages messages, IReminders<IVault> reminders,
+    IMesh mesh, ActorSystem system) : IVault
 {
     public async ValueTask<long> Add(long[] amounts)
     {
@@ -108,6 +112,26 @@ public sealed class VaultService(
     {
         Action remove = deletesKey ? state.DeleteKey : state.Clear;
         remove();
+        return default;
+    }
+
+    public ValueTask<long> ClearAndAdd(long amount)
+    {
+        state.Clear();
+        return Add([amount]);
+    }
+
+    public ValueTask AddWithoutEventByMessageOrReminder(long amount, bool usesReminder)
+    {
+        if (usesReminder)
+        {
+            reminders.Set("interest", TimeSpan.FromMilliseconds(100), vault => vault.AddWithoutEvent(amount));
+        }
+        else
+        {
+            messages.To<IVault>(key.Value).Send(vault => vault.AddWithoutEvent(amount));
+        }
+
         return default;
     }
 

@@ -40,9 +40,9 @@ internal sealed class ManagedNode
     /// <summary>What the node knows from the node table; null unless it runs in replica mode.</summary>
     public NodeDirectory? Directory { get; init; }
 
-    /// <summary>Returns the state of the store's check. Set when the checks begin.</summary>
-    public Func<StoreCheckState> GetStoreCheck { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } =
-        static () => StoreCheckState.Prompt;
+    /// <summary>Returns the results of the store's checks. Set when the checks begin.</summary>
+    public Func<StoreCheckFacts> GetStoreCheck { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } =
+        static () => new(StoreCheckState.Prompt);
 
     /// <summary>Makes this node drain, leave the cluster and end with <see cref="ExitCode.Removed"/>, to be started again. Takes the reason.</summary>
     public required Action<string> Restart { get; init; }

@@ -11,7 +11,7 @@ internal readonly record struct LastingSymptom
     public bool IsProblem { get; private init; }
 
     /// <summary>Whether the symptom has lasted, and continues.</summary>
-    public bool IsActive => ChecksInRow >= ChecksUntilProblem;
+    public bool IsActive { get; private init; }
 
     /// <summary>How long the symptom has lasted without a break.</summary>
     public TimeSpan LastsFor => PoolHealth.CheckInterval * ChecksInRow;
@@ -26,15 +26,18 @@ internal readonly record struct LastingSymptom
     /// <summary>Returns the state after one more check.</summary>
     /// <param name="hasSymptom">Whether this check has found the symptom.</param>
     /// <param name="isExcused">Whether the replica works despite the symptom, so that the 2 s begin again.</param>
-    public LastingSymptom Check(bool hasSymptom, bool isExcused = false)
+    /// <param name="isConfirmed">Whether the evidence is enough for a problem. The 2 s count without it.</param>
+    public LastingSymptom Check(bool hasSymptom, bool isExcused = false, bool isConfirmed = true)
     {
         var inRow = hasSymptom && !isExcused ? ChecksInRow + 1 : 0;
         var untilForgotten = hasSymptom ? ChecksUntilRecovered : Math.Max(ChecksUntilForgotten - 1, 0);
+        var isActive = inRow >= ChecksUntilProblem && isConfirmed;
         return new()
         {
             ChecksInRow = inRow,
             ChecksUntilForgotten = untilForgotten,
-            IsProblem = inRow >= ChecksUntilProblem || (IsProblem && untilForgotten > 0),
+            IsActive = isActive,
+            IsProblem = isActive || (IsProblem && untilForgotten > 0),
         };
     }
 }

@@ -15,7 +15,8 @@ internal sealed record PeerStatus(NodeIdentity Node)
     /// <summary>The number of this replica's newest status that the peer has applied.</summary>
     public ulong Seen { get; init; }
 
-    public bool CannotReachThisNode { get; init; }
+    /// <summary>What the peer reports about the connections to this replica.</summary>
+    public Reach ReachOfThisNode { get; init; }
 
     /// <summary>Whether the peer has announced its shutdown.</summary>
     public bool IsDraining { get; init; }

@@ -9,7 +9,7 @@ internal readonly record struct StandAsidePolicy(TimeSpan PingInterval)
 {
     /// <summary>A starved pool comes first, because it can cause the symptoms of the other problems.</summary>
     private static readonly ReplicaProblem[] Causes =
-        [ReplicaProblem.ThreadPoolStarved, ReplicaProblem.StoreLost, ReplicaProblem.PortUnreachable, ReplicaProblem.Draining];
+        [ReplicaProblem.ThreadPoolStarved, ReplicaProblem.StoreLost, ReplicaProblem.StoreSlow, ReplicaProblem.PortUnreachable, ReplicaProblem.Draining];
 
     /// <summary>The longest time in which a stand-in learns that the owner has returned, and reports the work that it still runs.</summary>
     public TimeSpan ReportDelay => (2 * PingInterval) + (3 * PoolHealth.CheckInterval);
@@ -39,6 +39,12 @@ internal readonly record struct StandAsidePolicy(TimeSpan PingInterval)
         return new(ReplicaProblem.None, []);
     }
 
+    /// <summary>Returns whether a peer's status is current. A connection can stay open long after its packets have stopped.</summary>
+    public bool Hears(PeerStatus peer, TimeSpan now) => now - peer.ConfirmedAt <= MaxSilenceOfStandIn;
+
+    /// <summary>A peer that has lost the database is no help to a replica whose database is slow.</summary>
+    private static ReplicaProblem GetSameOrWorse(ReplicaProblem cause) => cause == ReplicaProblem.StoreSlow ? cause | ReplicaProblem.StoreLost : cause;
+
     private NodeIdentity[] FindStandIns(ReplicaProblem cause, bool isAside, IReadOnlyCollection<PeerStatus> peers, TimeSpan now)
     {
         var policy = this;
@@ -47,12 +53,20 @@ internal readonly record struct StandAsidePolicy(TimeSpan PingInterval)
             .. peers.Where(peer => isAside ? policy.MayKeepKeys(peer, cause, now) : policy.MayTakeKeys(peer, cause, now)).Select(peer => peer.Node),
         ];
 
-        // A method that blocks threads moves with its key, so at least half of the replicas must be healthy.
-        return cause != ReplicaProblem.ThreadPoolStarved || 2 * standIns.Length >= peers.Count + 1 ? standIns : [];
+        var areEnough = cause switch
+        {
+            // A method that blocks threads moves with its key, so at least half of the replicas must be healthy.
+            ReplicaProblem.ThreadPoolStarved => 2 * standIns.Length >= peers.Count + 1,
+
+            // One replica that reaches hardly any peer must not move all keys of a large cluster to a few replicas.
+            ReplicaProblem.PortUnreachable => 3 * standIns.Length >= peers.Count(peer => policy.Hears(peer, now)) + 1,
+            _ => true,
+        };
+        return areEnough ? standIns : [];
     }
 
     private bool MayKeepKeys(PeerStatus peer, ReplicaProblem cause, TimeSpan now) =>
-        peer.Status.CanStandIn && !peer.Status.Problems.HasFlag(cause) && now - peer.ConfirmedAt <= MaxSilenceOfStandIn;
+        peer.Status.CanStandIn && (peer.Status.Problems & GetSameOrWorse(cause)) == 0 && Hears(peer, now);
 
     private bool MayTakeKeys(PeerStatus peer, ReplicaProblem cause, TimeSpan now)
     {
@@ -63,7 +77,7 @@ internal readonly record struct StandAsidePolicy(TimeSpan PingInterval)
 
         // The keys of a drain move in any case. Otherwise the peer must show that it lacks the problem, which a late pool cannot do.
         return cause == ReplicaProblem.Draining
-            || ((peer.Status.Symptoms & (cause | ReplicaProblem.ThreadPoolStarved)) == 0 && now - peer.ConfirmedAt <= 2 * PingInterval);
+            || ((peer.Status.Symptoms & (GetSameOrWorse(cause) | ReplicaProblem.ThreadPoolStarved)) == 0 && now - peer.ConfirmedAt <= 2 * PingInterval);
     }
 }
 

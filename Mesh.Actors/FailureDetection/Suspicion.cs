@@ -10,7 +10,8 @@ public readonly record struct Suspicion(SuspicionState State, double Phi, Suspic
     public bool IsSuspect => State == SuspicionState.Suspect;
 
     /// <summary>Whether the peer answers, and is suspect only because of its own report.</summary>
-    internal bool IsStandingAside => Cause is SuspicionCause.ThreadPoolStarved or SuspicionCause.StoreLost or SuspicionCause.DataPortUnreachable;
+    internal bool IsStandingAside =>
+        Cause is SuspicionCause.ThreadPoolStarved or SuspicionCause.StoreLost or SuspicionCause.StoreSlow or SuspicionCause.DataPortUnreachable;
 }
 
 /// <summary>The health of a peer as one node sees it.</summary>
@@ -62,6 +63,9 @@ public enum SuspicionCause : byte
     /// <summary>The peer reports that it cannot reach the database, and leaves its stored keys to other replicas.</summary>
     StoreLost = 8,
 
-    /// <summary>The peer reports that other replicas cannot reach its data port, and leaves its stored keys to other replicas.</summary>
+    /// <summary>The peer reports that another replica cannot reach its data port, and leaves its stored keys to other replicas.</summary>
     DataPortUnreachable = 9,
+
+    /// <summary>The peer reports that its connection to the database is slow, and leaves its stored keys to other replicas.</summary>
+    StoreSlow = 10,
 }

@@ -44,6 +44,9 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     /// <summary>The keys that are stopping. A key is added here before it is removed from <see cref="Activations"/>.</summary>
     public ConcurrentDictionary<string, Activation> Stopping { get; } = new();
 
+    /// <summary>The set of the keys whose claim is on its way to the store.</summary>
+    public ConcurrentDictionary<Activation, bool> Claiming { get; } = new();
+
     /// <summary>The requests that are on their way to the <see cref="Owner"/>.</summary>
     public ActivationLine ActivationLine { get; } = new();
 

@@ -71,6 +71,12 @@ internal class ServedKey(KeyedHost host, Activation activation)
         return keys.MayServeAt(activation.Position);
     }
 
+    /// <summary>Lists the key in <see cref="KeyedHost.Claiming"/>.</summary>
+    /// <remarks>As with <see cref="TryHold"/>, that comes before the check of <see cref="IsHere"/>.</remarks>
+    public void BeginClaim() => host.Claiming.TryAdd(activation, true);
+
+    public void EndClaim() => host.Claiming.TryRemove(activation, out _);
+
     /// <inheritdoc cref="Activation.BeginMethod"/>
     public void BeginMethod(RunningMethod method) => activation.BeginMethod(method);
 

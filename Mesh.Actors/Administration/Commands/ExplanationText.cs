@@ -66,7 +66,8 @@ internal static class ExplanationText
         SuspicionCause.CheckFailed => $"{candidate.Node} is suspect: its health check failed.",
         SuspicionCause.ThreadPoolStarved => $"{candidate.Node} stands aside: its thread pool is starved.",
         SuspicionCause.StoreLost => $"{candidate.Node} stands aside: it cannot reach the database.",
-        SuspicionCause.DataPortUnreachable => $"{candidate.Node} stands aside: other replicas cannot reach its data port.",
+        SuspicionCause.StoreSlow => $"{candidate.Node} stands aside: its connection to the database is slow.",
+        SuspicionCause.DataPortUnreachable => $"{candidate.Node} stands aside: another replica cannot reach its data port.",
         _ => $"{candidate.Node} is suspect.",
     };
 

@@ -66,7 +66,8 @@ internal static class EventText
         SuspicionCause.Unreachable => "the cluster reports it as unreachable, and there is no direct connection to it",
         SuspicionCause.ThreadPoolStarved => "its thread pool is starved",
         SuspicionCause.StoreLost => "it cannot reach the database",
-        SuspicionCause.DataPortUnreachable => "other replicas cannot reach its data port",
+        SuspicionCause.StoreSlow => "its connection to the database is slow",
+        SuspicionCause.DataPortUnreachable => "another replica cannot reach its data port",
         _ => "it appears to be unhealthy",
     };
 }

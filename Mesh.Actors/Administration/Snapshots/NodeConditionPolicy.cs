@@ -95,7 +95,8 @@ internal static class NodeConditionPolicy
             "unreachable" => $"{names} learned that it is unreachable",
             "thread-pool-starved" => $"{names} learned that its thread pool is starved",
             "store-lost" => $"{names} learned that it cannot reach the database",
-            "data-port-unreachable" => $"{names} learned that other replicas cannot reach its data port",
+            "store-slow" => $"{names} learned that its connection to the database is slow",
+            "data-port-unreachable" => $"{names} learned that another replica cannot reach its data port",
             _ => $"{names} began to suspect it",
         };
     }

@@ -127,6 +127,12 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
             MaintenanceAlarms.Update(_node, _checkedStore.Jobs);
             _findings.Update(_checkedStore.Findings);
         }
+
+        // A replica stands aside only if its checks are slow without a break, because its peers cannot miss such a period.
+        if (_health.WasLate && _view.Self is { IsReplica: true })
+        {
+            OnCheck();
+        }
     }
 
     private void OnLost(TimeSpan since, StoreLossFacts facts)

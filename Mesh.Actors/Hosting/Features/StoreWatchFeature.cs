@@ -22,7 +22,13 @@ internal sealed class StoreWatchFeature(ManagedNode node, IServiceProvider servi
         Action<StoreFault?> setFault = fault => node.State.StoreFault = fault;
         var connection = services.GetRequiredService<StoreConnection>();
         var health = services.GetRequiredService<StoreHealth>();
-        node.GetStoreCheck = () => GetCheckState(health);
+        node.GetStoreCheck = () => new(GetCheckState(health))
+        {
+            Running = health.RunningCheckTime,
+            Last = health.LastCheckTime,
+            BeforeLast = health.CheckTimeBeforeLast,
+            Doubt = node.Plane.States.Own.Doubt,
+        };
         var trustsLease = services.GetRequiredService<KeySettings>().TrustsLease;
         var voters = node.Plane.Leases.Voters;
         return connection.Provider?.HealthCheckInterval is { } interval

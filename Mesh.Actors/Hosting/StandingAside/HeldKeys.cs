@@ -32,6 +32,12 @@ internal static class HeldKeys
             return ListNotStopped(host);
         }
 
+        // A slow claim would arrive after the claim of the stand-in, and discard the call that the stand-in runs.
+        if (cause == ReplicaProblem.StoreSlow && host.Strict!.StandsAside)
+        {
+            return host.Claiming.Keys.Concat(ListRunning(host, cause));
+        }
+
         // An owner returns when its last stand-in begins to stop, and must wait for the hooks that run on that stand-in.
         var hooked = isDraining && cause == ReplicaProblem.None
             ? ListNotStopped(host).Where(key => key.HasDeactivationHook && !host.Strict!.ServesAsOwnerAt(key.Position))

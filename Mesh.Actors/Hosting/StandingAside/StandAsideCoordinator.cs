@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Cluster;
 using Mesh.Administration;
 using Mesh.FailureDetection;
@@ -13,13 +14,15 @@ namespace Mesh.Hosting;
 /// <param name="isEnabled">Whether this replica may stand aside. It stands in for other replicas in either case.</param>
 internal sealed class StandAsideCoordinator(ManagedNode node, IPeer self, bool isEnabled)
 {
-    /// <summary>How long this replica's connection to a peer must have failed before that peer is told.</summary>
-    private static readonly TimeSpan ReportUnreachedAfter = TimeSpan.FromSeconds(1.5);
+    /// <summary>How long this replica's connection to a peer must have failed before the peers are told.</summary>
+    /// <remarks>With the wait for a check, this is less than the 1.5 s after which two replicas that are cut off would stand in for each other.</remarks>
+    private static readonly TimeSpan ReportUnreachedAfter = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
     private readonly StandAsidePolicy _policy = new(node.Plane.Options.Detection.PingInterval);
     private readonly StandAsideState _state = node.Plane.StandAside;
     private ReplicaHealth _health;
+    private ImmutableArray<ulong> _unreached = [];
     private bool _isExiting;
     private volatile bool _drainMayGiveUp;
     private HashSet<NodeIdentity> _peersAside = []; // when the held keys were last listed
@@ -31,12 +34,11 @@ internal sealed class StandAsideCoordinator(ManagedNode node, IPeer self, bool i
     /// <param name="isExiting">Whether the node has decided to exit.</param>
     public void Check(PoolHealth pool, bool isExiting)
     {
-        _state.Unreached = [.. node.Links.Active.Where(link => link.UnreachedFor >= ReportUnreachedAfter).Select(link => link.Identity)];
+        var unreached = ListUnreached();
         Update(() =>
         {
-            var peers = ListPeers();
-            (_health, _isExiting) = (_health.Check(pool, node.GetStoreCheck(), peers), isExiting);
-            Decide(peers);
+            (_health, _isExiting, _unreached) = (_health.Check(pool, node.GetStoreCheck(), ListHeardPeers()), isExiting, unreached);
+            Decide(ListPeers());
             PublishStatus();
         });
 
@@ -67,7 +69,7 @@ internal sealed class StandAsideCoordinator(ManagedNode node, IPeer self, bool i
         Update(() =>
         {
             // The peer confirms each new list. A new list for each confirmation would never end.
-            if (!ListPeersAside().SetEquals(_peersAside))
+            if (!ListPeersAside().SetEquals(_peersAside) || IsCutOff() != _state.Status.IsCutOff)
             {
                 PublishStatus();
             }
@@ -86,6 +88,7 @@ internal sealed class StandAsideCoordinator(ManagedNode node, IPeer self, bool i
                 _returnedAt = (_state.Status.Number, node.Context.Clock.Monotonic());
             }
 
+            _state.ReachOfPeers = ReachReports.Create(_state.Status, ListHeardPeers());
             _state.HasJustReturned = _state.HasJustReturned && !HaveStandInsReported();
             hasRouteChanged = before.AsideBecause != _state.Status.AsideBecause || wasReturning != _state.HasJustReturned;
         }
@@ -130,8 +133,8 @@ internal sealed class StandAsideCoordinator(ManagedNode node, IPeer self, bool i
     /// <summary>The keys are listed after they were given up, so that no work can begin here without being listed.</summary>
     private void PublishStatus()
     {
-        var (cause, peersAside) = (_state.Cause, ListPeersAside());
-        var mayHold = _state.StandsAside || peersAside.Count > 0 || _peersAside.Count > 0 || !_state.Status.IsOrdinary;
+        var (cause, peersAside, isCutOff) = (_state.Cause, ListPeersAside(), IsCutOff());
+        var mayHold = _state.StandsAside || isCutOff || peersAside.Count > 0 || _peersAside.Count > 0 || !_state.Status.IsOrdinary;
         var cannotCommit = cause == ReplicaProblem.StoreLost && _health.HasLongLostStore;
         _peersAside = peersAside;
         _state.Publish(new()
@@ -139,9 +142,21 @@ internal sealed class StandAsideCoordinator(ManagedNode node, IPeer self, bool i
             AsideBecause = cause,
             Problems = _health.Problems,
             Symptoms = _health.Symptoms,
+            Unreached = _unreached,
+            IsCutOff = isCutOff,
             HeldKeys = mayHold && !cannotCommit ? HeldKeys.List(node.Services, cause, _health.IsDraining) : [],
         });
     }
+
+    private ImmutableArray<ulong> ListUnreached()
+    {
+        var links = node.Links.Active.Where(link => link.UnreachedFor >= ReportUnreachedAfter);
+        return [.. links.Select(link => ReplicaStatus.GetHash(link.Identity)).Take(ReplicaStatus.MaxHeldKeys).Order()];
+    }
+
+    private bool IsCutOff() => ListHeardPeers().Any(peer => peer.ReachOfThisNode == Reach.CutOff);
+
+    private PeerStatus[] ListHeardPeers() => [.. ListPeers().Where(peer => _policy.Hears(peer, node.Context.Clock.Monotonic()))];
 
     private HashSet<NodeIdentity> ListPeersAside() => [.. node.Links.Active.Where(link => link.Status.StandsAside).Select(link => link.Identity)];
 

@@ -12,8 +12,8 @@ internal static partial class StandAsideLog
     public static string GetRemedy(ReplicaProblem problem) => problem switch
     {
         ReplicaProblem.ThreadPoolStarved => Remedy,
-        ReplicaProblem.StoreLost => "Check the network, firewalls and proxies between that replica and the database.",
-        _ => "Open the data port (mesh.node.data-port) between all replicas.",
+        ReplicaProblem.StoreLost or ReplicaProblem.StoreSlow => "Check the network, firewalls and proxies between that replica and the database.",
+        _ => "Open the data port (mesh.node.data-port) between all replicas, and check the network between them.",
     };
 
     [LoggerMessage(

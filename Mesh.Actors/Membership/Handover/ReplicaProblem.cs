@@ -10,11 +10,14 @@ internal enum ReplicaProblem : byte
     /// <summary>The check of the database fails, or gets no answer.</summary>
     StoreLost = 2,
 
-    /// <summary>The replica reaches its peers, but they do not reach its data port.</summary>
+    /// <summary>A peer does not reach the replica's data port.</summary>
     PortUnreachable = 4,
 
     /// <summary>The replica is shutting down, and has begun to stop its keys.</summary>
     Draining = 8,
+
+    /// <summary>The database answers the replica's checks, but slowly.</summary>
+    StoreSlow = 16,
 }
 
 /// <summary>Describes a <see cref="ReplicaProblem"/> to an operator.</summary>
@@ -25,7 +28,8 @@ internal static class ReplicaProblemText
     {
         ReplicaProblem.ThreadPoolStarved => "its thread pool is starved",
         ReplicaProblem.StoreLost => "it cannot reach the database",
-        ReplicaProblem.PortUnreachable => "other replicas cannot reach its data port",
+        ReplicaProblem.StoreSlow => "its connection to the database is slow",
+        ReplicaProblem.PortUnreachable => "another replica cannot reach its data port",
         ReplicaProblem.Draining => "it is shutting down",
         _ => "it cannot serve calls",
     };

@@ -12,14 +12,14 @@ internal sealed class StandAsideState
     /// <summary>What the peers are told. It follows <see cref="Cause"/> once the held keys have been listed.</summary>
     public ReplicaStatus Status { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } = ReplicaStatus.None;
 
-    /// <summary>The peers whose data port this replica cannot reach.</summary>
-    public NodeIdentity[] Unreached { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = [];
+    /// <summary>What each peer is told about the connections to it. The dictionary is replaced, and never changed.</summary>
+    public Dictionary<NodeIdentity, Reach> ReachOfPeers { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = [];
 
     /// <summary>Whether stand-ins may run work of this replica's keys that they have not reported yet.</summary>
     public bool HasJustReturned { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>Whether this node's thread pool runs new work promptly, and has done so for some seconds.</summary>
-    public bool IsPoolHealthy => !Status.Symptoms.HasFlag(ReplicaProblem.ThreadPoolStarved);
+    /// <inheritdoc cref="ReplicaStatus.IsPoolHealthy"/>
+    public bool IsPoolHealthy => Status.IsPoolHealthy;
 
     public bool StandsAside => _services is not null;
 

@@ -25,6 +25,8 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
     private long _checkStartTicks = long.MaxValue; // MaxValue while no check is running
     private long _lastSuccessTicks = long.MinValue; // the monotonic time at which the last successful check began
     private long _lateCommitTicks = long.MinValue; // monotonic
+    private long _lastCheckTicks;
+    private long _checkBeforeLastTicks;
     private TaskCompletionSource _nextSuccess = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Completes when the next check has succeeded.</summary>
@@ -55,6 +57,18 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
     /// <summary>Whether the last check failed, or the current check has had no answer for half a second.</summary>
     public bool IsLate => _checkError is not null || node.Clock.Monotonic().Ticks - Volatile.Read(ref _checkStartTicks) > SlowAnswer.Ticks / 2;
 
+    /// <summary>How long the running check has taken so far; zero if no check is running.</summary>
+    public TimeSpan RunningCheckTime => new(Math.Max(0, node.Clock.Monotonic().Ticks - Volatile.Read(ref _checkStartTicks)));
+
+    /// <summary>How long the last check took; zero if it failed.</summary>
+    public TimeSpan LastCheckTime => new(Volatile.Read(ref _lastCheckTicks));
+
+    /// <summary>The same for the check before the last.</summary>
+    public TimeSpan CheckTimeBeforeLast => new(Volatile.Read(ref _checkBeforeLastTicks));
+
+    /// <summary>Whether the last check succeeded, but took over half a second.</summary>
+    public bool WasLate => LastCheckTime > SlowAnswer / 2;
+
     /// <summary>Whether a commit has succeeded in the last half second, while <see cref="IsLate"/> was true.</summary>
     public bool HasCommittedWhileLate => Volatile.Read(ref _lateCommitTicks) > node.Clock.Monotonic().Ticks - (SlowAnswer.Ticks / 2);
 
@@ -81,6 +95,8 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
         finally
         {
             Volatile.Write(ref _checkStartTicks, long.MaxValue);
+            Volatile.Write(ref _checkBeforeLastTicks, _lastCheckTicks);
+            Volatile.Write(ref _lastCheckTicks, _checkError is null ? (node.Clock.Monotonic() - startedAt).Ticks : 0);
         }
 
         return _checkError is null;

@@ -121,13 +121,11 @@ internal sealed class StoredKey<T>(DurableKey key, ServedKey served, StoredKeySu
             }
 
             await Sharing.WaitUntilClaimsAreAllowedAsync(cancellationToken).ConfigureAwait(false);
-            if (!served.IsHere || served.IsHeldElsewhere)
+            if (await TryClaimAsync(firstBatch, cancellationToken).ConfigureAwait(false) is not { } claimed)
             {
                 return null;
             }
 
-            var claimed = await Store.ClaimAsync(key, cancellationToken, served.IsOwner ? firstBatch : null)
-                .ConfigureAwait(false);
             _isInDoubt = false;
             support.Health.OnReached();
 
@@ -286,6 +284,25 @@ internal sealed class StoredKey<T>(DurableKey key, ServedKey served, StoredKeySu
         if (_loaded is { IsEmpty: true } loaded)
         {
             _ = Store.ReleaseAsync(loaded.Version, CancellationToken.None);
+        }
+    }
+
+    /// <summary>Returns null if this node may not claim the key.</summary>
+    private async ValueTask<ClaimedKey?> TryClaimAsync(TakeOffer? firstBatch, CancellationToken cancellationToken)
+    {
+        served.BeginClaim();
+        try
+        {
+            if (!served.IsHere || served.IsHeldElsewhere)
+            {
+                return null;
+            }
+
+            return await Store.ClaimAsync(key, cancellationToken, served.IsOwner ? firstBatch : null).ConfigureAwait(false);
+        }
+        finally
+        {
+            served.EndClaim();
         }
     }
 

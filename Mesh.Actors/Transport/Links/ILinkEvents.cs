@@ -8,7 +8,7 @@ internal interface ILinkEvents
     /// <summary>The peer's name, for log messages.</summary>
     string PeerName { get; }
 
-    /// <summary>Called when anything is received.</summary>
+    /// <summary>Called once for each frame that has anything but a status.</summary>
     void OnReceived(TimeSpan now);
 
     /// <summary>Called when a pong is received.</summary>

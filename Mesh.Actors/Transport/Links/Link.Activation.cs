@@ -265,6 +265,7 @@ internal sealed partial class Link
         {
             ReplicaProblem.ThreadPoolStarved => SuspicionCause.ThreadPoolStarved,
             ReplicaProblem.StoreLost => SuspicionCause.StoreLost,
+            ReplicaProblem.StoreSlow => SuspicionCause.StoreSlow,
             ReplicaProblem.PortUnreachable => SuspicionCause.DataPortUnreachable,
             _ => SuspicionCause.None, // a drain is no fault, and the peer answers each request that it does not serve
         };

@@ -68,8 +68,9 @@ internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestS
             lock (_gate)
             {
                 var mayBeStarting = !HasAnswered && IsNew && _refusedAt is null;
-                var hasFailed = _monitor is not null && _isSilent && !mayBeStarting && !_isDraining && !_isLeaving;
-                return hasFailed ? plane.Clock.Monotonic() - (_monitor!.HeardAt ?? _activatedAt) : null;
+                var now = plane.Clock.Monotonic();
+                var isUnanswered = _monitor is not null && Judge(now) is { IsSuspect: true, IsStandingAside: false };
+                return isUnanswered && !mayBeStarting && !_isDraining && !_isLeaving ? now - (_monitor!.HeardAt ?? _activatedAt) : null;
             }
         }
     }

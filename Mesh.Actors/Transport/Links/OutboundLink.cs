@@ -20,6 +20,7 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
     private HelloAnswer? _helloAnswer;
     private NodeIdentity? _peer; // null until the hello was sent
     private volatile StatusChannel? _statuses; // null until the hello was accepted
+    private bool _hasFrameAnswered; // whether the frame that is being read has had an answer to this node
     private int _closed;
     private bool _awaitsBuckets; // a digest was sent and has not been answered
     private ulong _publishedUpTo; // all own ring states up to this number were sent
@@ -201,10 +202,17 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
     public void TrySendCancel(ulong id) =>
         _outbox.Append(id, CancelEntry.Size, CancelEntry.Write, bounded: true);
 
-    public void OnFrame(long sentAt) => _events.OnReceived(_plane.Clock.Monotonic());
+    public void OnFrame(long sentAt) => _hasFrameAnswered = false;
 
     public void OnEntry(EntryKind kind, EntryReader entry)
     {
+        // The peer sends its status unasked, so a status does not show that this node's packets arrive.
+        if (!_hasFrameAnswered && kind != EntryKind.Status)
+        {
+            _hasFrameAnswered = true;
+            _events.OnReceived(_plane.Clock.Monotonic());
+        }
+
         switch (kind)
         {
             case EntryKind.HelloAccepted or EntryKind.HelloRefused when _helloAnswer is null:

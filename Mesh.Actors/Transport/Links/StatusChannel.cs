@@ -23,7 +23,7 @@ internal sealed class StatusChannel(NodeIdentity peer, Outbox outbox, bool isInb
     {
         lock (_gate)
         {
-            var entry = new StatusEntry(own.Status, seen, own.Unreached.Contains(peer));
+            var entry = new StatusEntry(own.Status, seen, own.ReachOfPeers.GetValueOrDefault(peer));
             if (entry == _sent || outbox.Append(entry, entry.Size, StatusEntry.Write, bounded: true, kick: false) != AppendResult.Appended)
             {
                 return; // if the outbox is full, the next check tries again

@@ -50,9 +50,9 @@ internal sealed class StatusExchange(TimeProvider clock, StandAsideState own, bo
         {
             Status = entry.Status.Number > known.Status.Number ? entry.Status : known.Status,
             Seen = Math.Max(known.Seen, entry.Seen),
-            CannotReachThisNode = entry.CannotReachReceiver,
+            ReachOfThisNode = entry.ReachOfReceiver,
         });
-        if (before is null || (entry.Status.Number <= before.Status.Number && entry.Seen <= before.Seen))
+        if (before is null || (entry.Status.Number <= before.Status.Number && entry.Seen <= before.Seen && entry.ReachOfReceiver == before.ReachOfThisNode))
         {
             return;
         }

@@ -41,7 +41,8 @@ internal static class Reasons
             _ when cause == Word(SuspicionCause.Unreachable) => $"{who} cannot reach it",
             _ when cause == Word(SuspicionCause.ThreadPoolStarved) => "its thread pool is starved, so it stands aside",
             _ when cause == Word(SuspicionCause.StoreLost) => "it cannot reach the database, so it stands aside",
-            _ when cause == Word(SuspicionCause.DataPortUnreachable) => "other replicas cannot reach its data port, so it stands aside",
+            _ when cause == Word(SuspicionCause.StoreSlow) => "its connection to the database is slow, so it stands aside",
+            _ when cause == Word(SuspicionCause.DataPortUnreachable) => "another replica cannot reach its data port, so it stands aside",
             _ => isOne ? $"{who} suspects it ({cause})" : $"{who} suspect it ({cause})",
         };
     }

@@ -21,6 +21,9 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
     /// <summary>The earliest time at which answers arrive.</summary>
     public TimeSpan AnswersFrom { get; set; }
 
+    /// <summary>How much longer each answer takes.</summary>
+    public TimeSpan Latency { get; set; }
+
     public long LostConnections { get; private set; }
 
     public ICollectionTables Collections => new StoreRows(this, server);
@@ -231,7 +234,7 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
 
             var done = server.Run(transaction, isSynced);
             var held = AnswersFrom > world.Now ? AnswersFrom - world.Now : TimeSpan.Zero;
-            world.After(held + _random.SecondsByScale(0.0001, 0.003), () =>
+            world.After(held + Latency + _random.SecondsByScale(0.0001, 0.003), () =>
             {
                 if (_inFlight.Remove(Fail))
                 {

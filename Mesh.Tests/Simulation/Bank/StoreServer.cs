@@ -89,6 +89,10 @@ internal sealed class StoreServer(World world, Safeguards safeguards)
     public void HoldAnswers(WorldProcess process, TimeSpan time) =>
         _connections.FindAll(connection => connection.Process == process).ForEach(connection => connection.AnswersFrom = world.Now + time);
 
+    /// <summary>Delays each answer to a process.</summary>
+    public void DelayAnswers(WorldProcess process, TimeSpan latency) =>
+        _connections.FindAll(connection => connection.Process == process).ForEach(connection => connection.Latency = latency);
+
     /// <summary>Cuts all connections.</summary>
     public void Cut() => _connections.ForEach(connection => connection.Cut());
 

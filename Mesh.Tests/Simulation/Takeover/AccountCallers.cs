@@ -18,6 +18,9 @@ internal sealed class AccountCallers(World world, Cluster cluster, IReadOnlyList
     /// <summary>A node that nobody asks.</summary>
     public Machine? Except { get; set; }
 
+    /// <summary>Whether callers make no read-only calls.</summary>
+    public bool OnlyDeposits { get; set; }
+
     /// <summary>What callers were told that can't be.</summary>
     public List<string> Faults { get; } = [];
 
@@ -61,7 +64,7 @@ internal sealed class AccountCallers(World world, Cluster cluster, IReadOnlyList
     {
         if (through.Alive is { } process && cluster.Gossip.Known.ContainsKey(process))
         {
-            process.Schedule(TimeSpan.Zero, () => _ = AskAsync(process, key, deposits));
+            process.Schedule(TimeSpan.Zero, () => _ = AskAsync(process, key, deposits || OnlyDeposits));
         }
     }
 

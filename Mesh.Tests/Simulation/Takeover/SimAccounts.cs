@@ -28,8 +28,11 @@ internal sealed class SimAccounts
         store.Connection.Use(StateStore.OpenAsync(server.Connect(process), options, CancellationToken.None).GetAwaiter().GetResult()); // completes at once
         _host.Owner = _holders = new KeyHolders(
             _host, key => store.Handlers.Create<Account>(BankNode.Accounts.Typed!, isDurable: true, key, new ServedKey(_host, key)));
+        Commits = store.Get<StoreHealth>().Commits;
         process.Schedule(Interval, Look);
     }
+
+    public CommitCounts Commits { get; }
 
     private KeyOwnershipGuard Keys => _host.Strict!;
 

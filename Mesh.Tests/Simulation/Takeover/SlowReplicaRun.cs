@@ -31,6 +31,12 @@ internal sealed class SlowReplicaRun
     /// <summary>The replica through which no call enters.</summary>
     public SimProcess Victim => Cluster.Processes[0];
 
+    /// <summary>How many methods have run in vain, because another replica claimed their key before the commit.</summary>
+    public long DiscardedRuns =>
+        Cluster.Processes.SelectMany(process => process.Accounts!.Commits.All)
+            .Where(commits => commits.Outcome == CommitOutcome.ClaimLost)
+            .Sum(commits => commits.Count);
+
     /// <summary>Runs a scenario with several seeds, and checks that no answer was stale and that each deposit took effect once.</summary>
     public static Task CheckAsync(int replicas, Action<SlowReplicaRun> scenario, bool mayStandAside = true) => Task.Run(() =>
         Assert.All(new SeedRange(1, 5).All, seed =>
@@ -47,7 +53,51 @@ internal sealed class SlowReplicaRun
     {
         var until = _world.Now + TimeSpan.FromSeconds(seconds);
         _server.HoldAnswers(process, TimeSpan.FromSeconds(seconds));
-        process.Runtime.ManagedNode.GetStoreCheck = () => _world.Now < until ? StoreCheckState.Late : StoreCheckState.Prompt;
+        process.Runtime.ManagedNode.GetStoreCheck = () => new(_world.Now < until ? StoreCheckState.Late : StoreCheckState.Prompt);
+    }
+
+    /// <summary>Delays the database's answers to a replica. Its checks begin within a second, and then follow each other without a pause.</summary>
+    public void SlowDownStore(SimProcess process, double latencySeconds)
+    {
+        var latency = TimeSpan.FromSeconds(latencySeconds);
+        var firstCheck = _world.Now + TimeSpan.FromSeconds(_world.Random.NextDouble());
+        _server.DelayAnswers(process, latency);
+        process.Runtime.ManagedNode.GetStoreCheck = () =>
+        {
+            if (_world.Now < firstCheck || latency == TimeSpan.Zero)
+            {
+                return new(StoreCheckState.Prompt);
+            }
+
+            var (answered, running) = Math.DivRem((_world.Now - firstCheck).Ticks, latency.Ticks);
+            return new(new TimeSpan(running).TotalSeconds > 0.5 ? StoreCheckState.Late : StoreCheckState.Prompt)
+            {
+                Running = new(running),
+                Last = answered >= 1 ? latency : TimeSpan.Zero,
+                BeforeLast = answered >= 2 ? latency : TimeSpan.Zero,
+            };
+        };
+    }
+
+    /// <summary>Changes keys for some time that no replica has claimed yet.</summary>
+    public void LoadNewKeys(double seconds) =>
+        new AccountCallers(_world, Cluster, [.. Enumerable.Range(0, 10_000).Select(number => $"new-{number}")]) { OnlyDeposits = true }
+            .Run(_world.Now + TimeSpan.FromSeconds(seconds), perSecond: 20);
+
+    /// <summary>Calls random keys for some time, and checks meanwhile that some replicas never choose themselves as a stand-in.</summary>
+    public void LoadWithoutStandIns(double seconds, params SimProcess[] processes)
+    {
+        var end = _world.Now + TimeSpan.FromSeconds(seconds);
+        Callers.AskAll();
+        Callers.Run(end, perSecond: 50);
+        for (; _world.Now < end; Pass(seconds: 0.05))
+        {
+            foreach (var process in processes)
+            {
+                var routes = Keys.Select(key => process.Runtime.Router.Explain(BankNode.Service, key)!);
+                Assert.DoesNotContain(routes, route => route.Chosen == process.Machine.Name && route.Owner != route.Chosen);
+            }
+        }
     }
 
     /// <summary>Starves the victim, and sends no call until it has noticed the delay. A call that began before would end on the victim.</summary>

@@ -162,6 +162,96 @@ public sealed class SlowReplicaTests
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
+    public Task SlowDownStore_OneReplica_ItsKeysMoveWithoutARepeatedRunAndReturn(int replicas) => SlowReplicaRun.CheckAsync(replicas, run =>
+    {
+        run.Callers.Except = null;
+        run.Callers.OnlyDeposits = true; // reads adapt to a slow store through its health check, which the simulated store lacks
+        run.SlowDownStore(run.Victim, latencySeconds: 1);
+        run.Load(seconds: 6);
+        AssertAside(run, "its connection to the database is slow");
+
+        run.SlowDownStore(run.Victim, latencySeconds: 0);
+        run.Load(seconds: 7);
+
+        AssertAllAnswered(run, minSeconds: 1, maxSeconds: 5.5); // some methods read a collection, which costs further slow round trips
+        Assert.Equal(0, run.DiscardedRuns);
+        AssertReturned(run);
+    });
+
+    [Fact]
+    public Task SlowDownStore_ClaimsAreOnTheirWay_TheirKeysAreHeld() => SlowReplicaRun.CheckAsync(replicas: 3, run =>
+    {
+        run.SlowDownStore(run.Victim, latencySeconds: 1);
+        run.LoadNewKeys(seconds: 4);
+        for (var step = 0; step < 400 && !run.Victim.Runtime.Self.Status.StandsAside; step++)
+        {
+            run.Pass(seconds: 0.01);
+        }
+
+        var claiming = run.Victim.Runtime.Services.Keyed.Single().Claiming.Keys;
+        Assert.NotEmpty(claiming);
+        Assert.All(claiming, key => Assert.True(run.Victim.Runtime.Self.Status.Holds(Bank.BankNode.Service, key.Position)));
+    });
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(0.6, 0.4)]
+    public Task SlowDownStore_AllReplicas_NothingMoves(double victimsLatency, double othersLatency) => SlowReplicaRun.CheckAsync(replicas: 3, run =>
+    {
+        run.Cluster.Processes.ForEach(process => run.SlowDownStore(process, process == run.Victim ? victimsLatency : othersLatency));
+        run.Pass(seconds: 10);
+        foreach (var process in run.Cluster.Processes)
+        {
+            run.SlowDownStore(process, latencySeconds: 0);
+            run.Pass(seconds: 1);
+        }
+
+        run.Load(seconds: 6);
+
+        Assert.All(run.Cluster.Processes, process => Assert.Equal(0, process.Runtime.Plane.StandAside.Changes));
+    });
+
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(3, true)]
+    [InlineData(5, false)]
+    [InlineData(5, true)]
+    public Task Cut_TwoReplicas_BothStandAsideWithoutARepeatedRunAndReturn(int replicas, bool isTwoWay) => SlowReplicaRun.CheckAsync(replicas, run =>
+    {
+        var (network, victim, peer) = (run.Cluster.Network, run.Victim, run.Cluster.Processes[1]);
+        run.Callers.Except = null;
+        network.Cut(peer.Machine.Index, victim.Machine.Index);
+        if (isTwoWay)
+        {
+            network.Cut(victim.Machine.Index, peer.Machine.Index);
+        }
+
+        run.LoadWithoutStandIns(seconds: 6, victim, peer);
+        Assert.Equal([victim, peer], run.Cluster.Processes.Where(process => process.Runtime.Self.Status.StandsAside));
+
+        network.Heal(peer.Machine.Index, victim.Machine.Index);
+        network.Heal(victim.Machine.Index, peer.Machine.Index);
+        run.Load(seconds: 9);
+
+        AssertAllAnswered(run, minSeconds: 2, maxSeconds: 4.5);
+        Assert.Equal(0, run.DiscardedRuns);
+        AssertReturned(run);
+    });
+
+    [Fact]
+    public Task Freeze_OneReplicaThatContinues_NobodyStandsAside() => SlowReplicaRun.CheckAsync(replicas: 5, run =>
+    {
+        run.Victim.Freeze();
+        run.Load(seconds: 3);
+        run.Victim.Resume();
+        run.Load(seconds: 5);
+
+        Assert.All(run.Cluster.Processes, process => Assert.Equal(0, process.Runtime.Plane.StandAside.Changes));
+    });
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
     public Task BlockPort_OneReplica_ItsKeysMoveAndReturn(int replicas) => SlowReplicaRun.CheckAsync(replicas, run =>
     {
         run.Callers.Except = null;

@@ -49,7 +49,7 @@ public sealed class StarvedLinkTests
 
         plane.StandAside.HasJustReturned = hasJustReturned;
         plane.Statuses.Open(channel);
-        plane.Statuses.OnEntry(channel, new(status, Seen: 0, CannotReachReceiver: false));
+        plane.Statuses.OnEntry(channel, new(status, Seen: 0, Reach.Reached));
         link.Activate(isSuspectAtFirst: true);
         link.ApplyPeerStatus();
 

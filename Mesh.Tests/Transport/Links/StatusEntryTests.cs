@@ -16,11 +16,13 @@ public sealed class StatusEntryTests
             Number = 3,
             Problems = ReplicaProblem.StoreLost | ReplicaProblem.Draining,
             Symptoms = ReplicaProblem.PortUnreachable,
+            Unreached = [7, 8],
+            IsCutOff = true,
         };
 
-        var read = WriteAndRead(new StatusEntry(status, Seen: 9, CannotReachReceiver: true));
+        var read = WriteAndRead(new StatusEntry(status, Seen: 9, Reach.CutOff));
 
-        Assert.Equal((3UL, 9UL, true), (read.Status.Number, read.Seen, read.CannotReachReceiver));
+        Assert.Equal((3UL, 9UL, Reach.CutOff), (read.Status.Number, read.Seen, read.ReachOfReceiver));
         Assert.True(read.Status.HasSameContent(status));
     }
 
@@ -29,7 +31,7 @@ public sealed class StatusEntryTests
     {
         var status = CreateStatus(ReplicaProblem.None, ReplicaStatus.MaxHeldKeys + 1);
 
-        Assert.Throws<WireProtocolException>(() => WriteAndRead(new StatusEntry(status, Seen: 0, CannotReachReceiver: false)));
+        Assert.Throws<WireProtocolException>(() => WriteAndRead(new StatusEntry(status, Seen: 0, Reach.Reached)));
     }
 
     private static ReplicaStatus CreateStatus(ReplicaProblem cause, int keys) =>

@@ -240,7 +240,7 @@ public sealed class StandAsideTests(PostgresServer postgres) : IClassFixture<Pos
         builder.Services.AddSingleton(_runs).AddMesh(config, mesh => mesh.AddService<IWork, Work>().AddService<ISession, Session>(), safeguards);
         var node = await TestNode.StartAsync(builder.Build());
         node.Runtime.PoolWatch.QueueProbe = probe => probe.Execute(); // other tests share the real pool
-        node.Runtime.ManagedNode.GetStoreCheck = () => StoreCheckState.Prompt; // and can delay the database
+        node.Runtime.ManagedNode.GetStoreCheck = () => new(StoreCheckState.Prompt); // and can delay the database
         return node;
     }
 

@@ -57,6 +57,9 @@ internal sealed class DatabaseRelay : IAsyncDisposable
     /// <summary>Holds up the answers on each connection, beginning with the first answer that contains a text.</summary>
     internal void HoldAnswersWith(string text) => _answers.Close(text);
 
+    /// <summary>Delays each answer, as a distant database does.</summary>
+    internal void DelayAnswers(int milliseconds) => _answers.DelayMilliseconds = milliseconds;
+
     internal void Release()
     {
         _requests.Release();

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net.Sockets;
 using System.Threading.Channels;
 
@@ -43,11 +44,11 @@ internal sealed class RelayedConnection(Socket node, Socket database, Valve requ
 
     private async Task PassRequestsAsync()
     {
-        var sent = Channel.CreateUnbounded<byte[]>();
+        var sent = Channel.CreateUnbounded<(byte[] Bytes, long ArrivedAt)>();
         var reading = ReadAsync(node, sent.Writer);
         try
         {
-            await foreach (var bytes in sent.Reader.ReadAllAsync().ConfigureAwait(false))
+            await foreach (var (bytes, _) in sent.Reader.ReadAllAsync().ConfigureAwait(false))
             {
                 var passing = requests.WaitAsync(bytes);
                 _isHolding = !passing.IsCompleted;
@@ -69,11 +70,12 @@ internal sealed class RelayedConnection(Socket node, Socket database, Valve requ
 
     private async Task PassAnswersAsync()
     {
-        var sent = Channel.CreateUnbounded<byte[]>();
+        var sent = Channel.CreateUnbounded<(byte[] Bytes, long ArrivedAt)>();
         var reading = ReadAsync(database, sent.Writer);
         var hasNode = true;
-        await foreach (var bytes in sent.Reader.ReadAllAsync().ConfigureAwait(false))
+        await foreach (var (bytes, arrivedAt) in sent.Reader.ReadAllAsync().ConfigureAwait(false))
         {
+            await answers.DelayAsync(arrivedAt).ConfigureAwait(false);
             _answerPassing = answers.WaitAsync(bytes);
             await _answerPassing.ConfigureAwait(false);
             if (_isCut)
@@ -101,14 +103,14 @@ internal sealed class RelayedConnection(Socket node, Socket database, Valve requ
     }
 
     /// <summary>Reads on while nothing may pass: the last that a process has sent before its end arrives all the same, as on a network.</summary>
-    private static async Task ReadAsync(Socket from, ChannelWriter<byte[]> to)
+    private static async Task ReadAsync(Socket from, ChannelWriter<(byte[] Bytes, long ArrivedAt)> to)
     {
         var buffer = new byte[BufferBytes];
         try
         {
             while (await from.ReceiveAsync(buffer).ConfigureAwait(false) is var read and > 0)
             {
-                to.TryWrite(buffer[..read]);
+                to.TryWrite((buffer[..read], Stopwatch.GetTimestamp()));
             }
         }
         catch (Exception end) when (end is SocketException or ObjectDisposedException)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 
 namespace Mesh.Faults.Databases;
@@ -9,6 +10,9 @@ internal sealed class Valve
 
     private volatile Closure _closure = Open;
     private TaskCompletionSource _opening = new();
+
+    /// <summary>How long after their arrival bytes may pass.</summary>
+    internal int DelayMilliseconds { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>Holds up what has this text in it, and what follows on the same connection.</summary>
     /// <param name="text">The text; empty for everything.</param>
@@ -24,6 +28,10 @@ internal sealed class Valve
         _closure = Open;
         _opening.TrySetResult();
     }
+
+    /// <summary>Completes when the delay of the bytes that arrived at a timestamp is over.</summary>
+    internal Task DelayAsync(long arrivedAt) =>
+        Task.Delay(Math.Max(0, DelayMilliseconds - (int)Stopwatch.GetElapsedTime(arrivedAt).TotalMilliseconds));
 
     /// <summary>Completes when these bytes may pass.</summary>
     internal Task WaitAsync(ReadOnlySpan<byte> bytes)

@@ -22,7 +22,9 @@ internal static class StandAsideScenarios
     [
         new("78", "three replicas: one stops gracefully during slow calls", Tier.Night, Needs.Postgres, DrainAsync),
         new("79", "three replicas: the database of one falls silent", Tier.Night, Needs.Postgres, SilenceDatabaseAsync),
+        new("79b", "three replicas: the database of one is slow", Tier.Night, Needs.Postgres, DelayDatabaseAsync),
         new("80", "three replicas: the data port of one is blocked", Tier.Night, Needs.Postgres | Needs.Network, BlockPortAsync),
+        new("80b", "three replicas: the packets of one do not reach another", Tier.Night, Needs.Postgres | Needs.Network, CutOneWayAsync),
         new("81", "three replicas: no fault, and then a database that is slow for all", Tier.Night, Needs.Postgres, KeepKeysAsync),
     ];
 
@@ -56,6 +58,43 @@ internal static class StandAsideScenarios
         await CheckFaultAsync(context, stage, load, "cannot reach the database");
         relays[2].Release();
         await load.RunDuringAsync(context.DelayAsync(10)); // the held statements arrive late
+        await load.CheckAsync();
+        await OwnerScenarios.CheckWorkAsync(context, stage, load.WorkCount);
+    }
+
+    private static async Task DelayDatabaseAsync(ScenarioContext context)
+    {
+        var (stage, relays) = await DefaultReplicas.StartWithRelaysAsync(context, StoredCounterServices.Variable);
+        var victim = stage.Cluster[3];
+        using var load = new StoredCounterLoad(context, stage.Cluster.But(victim)) { SendsWork = true };
+        await OwnerScenarios.WarmUpAsync(context, load, victim);
+
+        var slow = CallSlowlyAsync(context, stage, victim, seconds: 5);
+        await context.DelayAsync(1);
+        relays[2].DelayAnswers(milliseconds: 1_000);
+        await CheckFaultAsync(context, stage, load, "its connection to the database is slow");
+        await slow;
+        relays[2].DelayAnswers(milliseconds: 0);
+        await OwnerScenarios.CheckReturnAsync(context, load, victim);
+        await load.CheckAsync();
+        await OwnerScenarios.CheckWorkAsync(context, stage, load.WorkCount);
+    }
+
+    /// <summary>Calls enter through one end of the partition, and through the replica that reaches both ends.</summary>
+    private static async Task CutOneWayAsync(ScenarioContext context)
+    {
+        var stage = await DefaultReplicas.StartAsync(context, StoredCounterServices.Variable);
+        var victim = stage.Cluster[3];
+        using var load = new StoredCounterLoad(context, stage.Cluster.But(victim)) { SendsWork = true };
+        await OwnerScenarios.WarmUpAsync(context, load, victim);
+
+        var slow = CallSlowlyAsync(context, stage, victim, seconds: 8);
+        await context.DelayAsync(1);
+        await context.Network.DropAsync([1], [victim.Number]);
+        await CheckFaultAsync(context, stage, load, "cannot reach its data port");
+        await slow;
+        await context.Network.HealAsync();
+        await OwnerScenarios.CheckReturnAsync(context, load, victim);
         await load.CheckAsync();
         await OwnerScenarios.CheckWorkAsync(context, stage, load.WorkCount);
     }
@@ -115,7 +154,7 @@ internal static class StandAsideScenarios
     private static async Task CheckFaultAsync(ScenarioContext context, BacklogStage stage, StoredCounterLoad load, string cause)
     {
         var calls = load.RunDuringAsync(context.DelayAsync(FaultSeconds));
-        context.Promise($"an alarm says that it {cause}", MaxSecondsDuringFault, await WaitForAlarmAsync(context, stage.Cluster[1], cause));
+        context.Promise($"an alarm says \"{cause}\"", MaxSecondsDuringFault, await WaitForAlarmAsync(context, stage.Cluster[1], cause));
         context.Promise("slowest stored call", MaxSecondsDuringFault, (await calls).Max(call => call.Took));
     }
 

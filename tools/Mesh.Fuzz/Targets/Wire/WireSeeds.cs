@@ -51,7 +51,9 @@ internal static class WireSeeds
         Entry(AttemptReply.Overloaded("full", TimeSpan.FromSeconds(1)), static (answer, space) => ReplyEntry.Write(5, answer, space)),
         Entry(new Transfer(5, new byte[100]), PartEntry.Write),
         Entry(5UL, CancelEntry.Write),
-        Entry(new StatusEntry(new() { Number = 1, AsideBecause = ReplicaProblem.Draining, HeldKeys = [1, 2] }, Seen: 1, true), StatusEntry.Write),
+        Entry(
+            new StatusEntry(new() { Number = 1, AsideBecause = ReplicaProblem.Draining, HeldKeys = [1, 2], Unreached = [3] }, Seen: 1, Reach.CutOff),
+            StatusEntry.Write),
     ];
 
     /// <summary>Each of these entries in its own frame, all of them in one, and a payload in parts.</summary>

@@ -34,6 +34,7 @@ internal static class TopicHosting
                     Affinity = Affinity.Strict,
                     Policy = ServiceDefinitionReader.OwnerPolicy,
                     QueueLimit = topics.QueueLimit + RecentEvents.MaxWaiting,
+                    LargeRequestLimit = topics.LargeRequestLimit + RecentEvents.MaxWaiting,
                     MailboxLimit = Math.Max(topics.MailboxLimit, 1_024),
                     BackgroundLimit = null,
                     MessageOrder = MessageOrder.Relaxed, // its messages never fail

@@ -1,5 +1,6 @@
 using Mesh.Configuration;
 using Mesh.Primitives;
+using Mesh.Services;
 
 namespace Mesh.Routing;
 
@@ -31,6 +32,10 @@ internal sealed class KeyQueues(ServiceDefinition service, TimeProvider clock, W
 
     private readonly Lock _gate = new();
     private readonly KeyBacklog<IOrderedCall> _backlog = new(MaxRunning);
+    private readonly string _requestRefusal =
+        "too many ordered calls to this key or this service already wait on this node. Send more slowly, or raise "
+        + $"mesh.services.{service.Name}.mailbox-limit and mesh.services.{service.Name}.queue-limit.";
+
     private RequestResult? _closedWith;
     private volatile bool _isPaused;
     private bool _isWatched; // for a stall
@@ -45,13 +50,9 @@ internal sealed class KeyQueues(ServiceDefinition service, TimeProvider clock, W
 
     public bool IsPaused => _isPaused;
 
-    /// <summary>The limit for requests with <see cref="MeshRequest.KeepOrder"/>. Other processes can send those, with large payloads.</summary>
-    public BacklogLimit RequestLimit { get; } = new(
-        Free: 0,
-        service.MailboxLimit,
-        Math.Max(1, service.QueueLimit),
-        "too many ordered calls to this key or this service already wait on this node. Send more slowly, or raise "
-            + $"mesh.services.{service.Name}.mailbox-limit and mesh.services.{service.Name}.queue-limit.");
+    /// <summary>Returns the limit for a request with <see cref="MeshRequest.KeepOrder"/>, which other processes can send.</summary>
+    public BacklogLimit GetRequestLimit(int payloadBytes) =>
+        new(Free: 0, service.MailboxLimit, Math.Max(1, service.GetQueueLimit(payloadBytes)), _requestRefusal);
 
     /// <summary>Queues a call, or rejects it if the limit is reached or the queues are closed. The call never runs on the current thread.</summary>
     /// <returns>Whether the call is queued.</returns>

@@ -103,7 +103,7 @@ internal sealed class RouterActor : ReceiveActor, IWithTimers
         if (request.KeepOrder && _router.IsValid(request)) // an invalid request is rejected below, and need not wait for that
         {
             var queues = _ordered.GetQueues(request.Service);
-            queues.Add(request.Key!, new OrderedRequest(_router, request, Sender, Self, _ordered), queues.RequestLimit);
+            queues.Add(request.Key!, new OrderedRequest(_router, request, Sender, Self, _ordered), queues.GetRequestLimit(request.Payload.Length));
             return;
         }
 

@@ -144,7 +144,7 @@ internal sealed class ConcurrencyLimiter(ServiceDefinition definition, TimeProvi
             }
 
             _overload.OnArrived();
-            if (_waiting.Count == definition.QueueLimit || abandoned.IsFull)
+            if (_waiting.Count >= definition.GetQueueLimit(request.Payload.Length) || abandoned.IsFull)
             {
                 return AdmissionResult.Never;
             }

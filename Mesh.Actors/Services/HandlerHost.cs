@@ -84,7 +84,7 @@ internal sealed class HandlerHost(
                     $"service '{Definition.Name}' is overloaded on this node: {Definition.Concurrency} requests are running (concurrency), "
                     + (_abandoned.IsFull
                         ? "and as many abandoned handlers have not returned. Make the handler observe its cancellation token."
-                        : $"and {Definition.QueueLimit} are waiting (queue-limit). Retry later."));
+                        : $"and {Definition.GetQueueLimit(request.Payload.Length)} are waiting (queue-limit). Retry later."));
                 break;
             case AdmissionResult.Elsewhere:
                 Refuse(request);

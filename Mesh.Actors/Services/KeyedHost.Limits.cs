@@ -48,24 +48,22 @@ internal sealed partial class KeyedHost
             Threads?.OnCallArrived();
         }
 
-        if (FitsQueue(request, Interlocked.Increment(ref _unanswered) - Volatile.Read(ref _timerTurns)))
+        var limit = Definition.GetQueueLimit(request.Payload.Length);
+        var position = Interlocked.Increment(ref _unanswered) - Volatile.Read(ref _timerTurns);
+        if (position <= limit || FitsFullQueue(request, position, limit))
         {
             return true;
         }
 
         Interlocked.Decrement(ref _unanswered);
         Activations.GetValueOrDefault(request.Key!)?.OnTurnedAway();
-        Overload(request, $"service '{Definition.Name}' is overloaded on this node: {Definition.QueueLimit} requests are already "
+        Overload(request, $"service '{Definition.Name}' is overloaded on this node: {limit} requests are already "
             + "waiting or running (queue-limit). Retry later.");
         return false;
     }
 
-    private bool FitsQueue(in IncomingRequest request, int position) =>
-        position <= Definition.QueueLimit || FitsFullQueue(request, position);
-
-    private bool FitsFullQueue(in IncomingRequest request, int position)
+    private bool FitsFullQueue(in IncomingRequest request, int position, int limit)
     {
-        var limit = Definition.QueueLimit;
         var extraPlaces = Safeguards.IsOn(Safeguard.QueueShares) ? _shares.GetExtraPlaces(limit) : 0;
         if (MayUseReserve?.Invoke(request.Payload) == true)
         {

@@ -69,9 +69,12 @@ public sealed record ServiceDefinition
 
     /// <summary>
     /// The maximum number of requests that can wait on one node. The minimum is 0. For keyed actors, the limit counts waiting and running
-    /// requests of all keys.
+    /// requests of all keys. With <c>queue-limit = auto</c>, a lower limit applies to a request of over 4 KiB.
     /// </summary>
     public required int QueueLimit { get; init; }
+
+    /// <summary>The limit for the largest requests with <c>queue-limit = auto</c>; null with a configured limit.</summary>
+    internal int? LargeRequestLimit { get; init; }
 
     /// <summary>The maximum number of requests that can wait for one key. The minimum is 1.</summary>
     public required int MailboxLimit { get; init; }

@@ -6,6 +6,7 @@ using Mesh.Invoking;
 using Mesh.KeyHandlers;
 using Mesh.Primitives;
 using Mesh.Routing;
+using Mesh.Services;
 using Mesh.Storage;
 
 namespace Mesh.Hosting;
@@ -103,7 +104,9 @@ internal static class ServiceDefinitionReader
             "off", $"{section}.max-queue-wait", TimeSpan.FromMilliseconds(10), TimeSpan.FromHours(1), $"{Defaults}.max-queue-wait"),
         Hedge = settings.Flag($"{section}.hedge", $"{Defaults}.hedge"),
         Concurrency = settings.Number($"{section}.concurrency", 1, 65_536, $"{Defaults}.concurrency"),
-        QueueLimit = settings.Number($"{section}.queue-limit", 0, MaxQueue, $"{Defaults}.queue-limit"),
+        QueueLimit = settings.NumberOr("auto", $"{section}.queue-limit", 0, MaxQueue, $"{Defaults}.queue-limit") is var configured
+            && configured is not null ? configured.Value : QueueLimits.ForSmallRequests,
+        LargeRequestLimit = configured is null ? QueueLimits.ForLargeRequests : null,
         MailboxLimit = settings.Number($"{section}.mailbox-limit", 1, MaxQueue, $"{Defaults}.mailbox-limit"),
         KeyLimit = settings.NumberOr("auto", $"{section}.key-limit", 1, MaxKeys, $"{Defaults}.key-limit"),
         PassivateAfter = settings.Duration(

@@ -60,6 +60,8 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
 
     public bool IgnoresToken { get; init; }
 
+    public int PayloadBytes { get; init; } = sizeof(int);
+
     /// <summary>The time after which a caller leaves; null if callers wait until their deadlines.</summary>
     public TimeSpan? Patience { get; init; }
 
@@ -162,7 +164,9 @@ internal sealed class OverloadRun : IServiceHandler, IKeyHandler
         }
 
         var call = new SimulatedCall(_world, Now + (Patience ?? deadline), onAnswered);
-        var request = new IncomingRequest(0, call, "s", key, BitConverter.GetBytes(_calls.Count), Now + deadline)
+        var payload = new byte[PayloadBytes];
+        BitConverter.GetBytes(_calls.Count).CopyTo(payload, 0);
+        var request = new IncomingRequest(0, call, "s", key, payload, Now + deadline)
         {
             InternalKind = kind,
             Metadata = Metadata,

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 using Mesh.TypedServices;
 
@@ -49,22 +50,22 @@ internal sealed class RouteMesh(RouteSender sender, RoutedCall message, bool hol
         return _calls == 1 ? _lastCall.Method?.ToJson(_lastCall.Arguments) : null;
     }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public override async ValueTask<RequestResult> SendAsync(
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken)
     {
-        var request = new RouteRequest(key, payload, options);
         if (holdsFirstCall)
         {
-            _held!.TrySetResult(request);
+            _held!.TrySetResult(new(key, payload, options));
         }
-        else if (await sender.SendAsync(request, cancellationToken).ConfigureAwait(false) is { } result)
+        else if (await sender.SendAsync(new(key, payload, options), cancellationToken).ConfigureAwait(false) is { } result)
         {
             return result;
         }
         else if (Interlocked.Exchange(ref _hasStopped, 1) == 0)
         {
             _held = new();
-            _held.SetResult(request);
+            _held.SetResult(new(key, payload, options));
             message.OnHeldForStop();
         }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Telemetry;
@@ -7,7 +8,7 @@ using Mesh.TypedServices;
 namespace Mesh.Routing;
 
 /// <summary>A call that the delegate of a routed message has made, after the outgoing filters.</summary>
-internal sealed record RouteRequest(string Key, ReadOnlyMemory<byte> Payload, RequestOptions Options);
+internal readonly record struct RouteRequest(string Key, ReadOnlyMemory<byte> Payload, RequestOptions Options);
 
 /// <summary>Sends the calls of one route, and repeats each call as <see cref="RouteRetryRules"/> allows. Thread-safe.</summary>
 /// <param name="mesh">Makes the attempts.</param>
@@ -40,6 +41,7 @@ internal sealed class RouteSender(ProxyMesh mesh, KeyQueues queues, RequestRoute
     public int Reading => Volatile.Read(ref _reading);
 
     /// <summary>Returns the final result of a call; null if the node stops, and the call has certainly had no effect.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<RequestResult?> SendAsync(RouteRequest request, CancellationToken cancellationToken)
     {
         var (clock, attempts) = (node.RequestClock, new RouteAttempts());

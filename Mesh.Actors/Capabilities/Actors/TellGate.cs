@@ -5,6 +5,7 @@ internal sealed class TellGate
 {
     private readonly Lock _lock = new();
     private readonly Queue<Action> _held = [];
+    private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _isOpening;
     private volatile bool _isOpen;
 
@@ -12,6 +13,9 @@ internal sealed class TellGate
     public bool IsUsed { get; init; }
 
     public bool IsOpen => _isOpen;
+
+    /// <summary>Completes when the messages that have waited are sent.</summary>
+    public Task Opened => _opened.Task;
 
     /// <summary>Sends the messages of one call. To keep the order, they also wait while earlier messages wait.</summary>
     public void Pass(Action send, bool needsSubscribers)
@@ -47,6 +51,8 @@ internal sealed class TellGate
                 _held.Dequeue();
             }
         }
+
+        _opened.SetResult();
     }
 
     private Action? PeekOrOpen()

@@ -22,7 +22,7 @@ internal static class NodeFeatures
         new MissingStoreFeature(node),
         new ReplicaModeFeature(node),
         new MessageRoutesFeature(services),
-        new SubscriberWaitFeature(node.Context, services),
+        new SubscriberWaitFeature(node, services),
         new LateSerializerFeature(node.Context, options, services),
         new PolledAlarms("messages", () => ParkedMessages.AlarmsOf(services.GetService<StoreBacklog>()?.Current ?? [])),
         new PolledAlarms("requests", () => HungRequests.AlarmsOf(node.Context.Name, node.Services.All)),

@@ -52,9 +52,14 @@ public sealed class TellAfterCommitTests(PostgresServer postgres) : Akka.TestKit
     }
 
     [PostgresFact]
-    public async Task Publish_NodeHasJustJoined_ReachesTheSubscriberOnAnotherNodeInOrder()
+    public Task Publish_NodeHasJustJoined_ReachesTheSubscriberOnAnotherNodeInOrder() => PublishAfterJoinAsync("joining", stops: false);
+
+    [PostgresFact]
+    public Task Publish_NodeStopsRightAfterItHasJoined_ReachesTheSubscriberOnAnotherNode() => PublishAfterJoinAsync("stopping", stops: true);
+
+    private async Task PublishAfterJoinAsync(string database, bool stops)
     {
-        await using var nodes = new RealNodes { Postgres = await RealNodes.CreateDatabaseAsync(postgres, "joining") };
+        await using var nodes = new RealNodes { Postgres = await RealNodes.CreateDatabaseAsync(postgres, database) };
         var system = (await nodes.StartAsync(UseSlowGossip)).GetSystem();
         var subscribe = new Subscribe("prices", system.ActorOf(Props.Create(() => new Relay(TestActor))));
         await DistributedPubSub.Get(system).Mediator.Ask<SubscribeAck>(subscribe, RealNodes.Patience);
@@ -64,6 +69,11 @@ public sealed class TellAfterCommitTests(PostgresServer postgres) : Akka.TestKit
         for (var price = 0; price < 20; price++)
         {
             await ticker.Trade(price);
+        }
+
+        if (stops)
+        {
+            await nodes.StopAsync(joined);
         }
 
         for (var price = 0; price < 20; price++)

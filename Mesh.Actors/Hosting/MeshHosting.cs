@@ -109,7 +109,7 @@ public static class MeshHosting
 
         var options = (read! with { State = builder.State ?? read.State, Json = builder.Json, HasApplicationActors = builder.AkkaCallbacks is not null })
             .WithServices(builder.Services).WithCollections(builder.Typed)
-            .WithTopics(builder.Typed).WithTransientTopics(builder).WithSchedules(builder).WithStore();
+            .WithTopics(builder.Typed).WithTransientTopics(builder).WithSchedules(builder).WithStore(hasRoutes: builder.Routes.Count > 0);
 
         ImmutableArray<string> unfit =
         [

@@ -107,7 +107,7 @@ internal sealed class RouteShutdown(MessageRouteSet routes, SenderStore store, M
                     await CommitAsync(open, messages, cancellationToken).ConfigureAwait(false);
                 }
 
-                chunk.ForEach(call => call.Letter.Sender?.Tell(new Status.Failure(MeshException.Of(route.Service, Stored)), call.Letter.Route));
+                chunk.ForEach(call => route.Reply(call.Letter, new Status.Failure(MeshException.Of(route.Service, Stored))));
                 stored += chunk.Count;
                 (chunk, messages, chunkResult) = ([], [], NotStored);
             }

@@ -35,12 +35,13 @@ internal static class StateHosting
     };
 
     /// <summary>Returns the options of a node whose typed services keep their state in its store, if it has one.</summary>
-    internal static MeshOptions WithStore(this MeshOptions options)
+    internal static MeshOptions WithStore(this MeshOptions options, bool hasRoutes)
     {
         // A replica needs the node table. In a test, stateless services receive messages as they do on a replica.
         var hasMailboxes = options.Services.Any(DurableServices.CanHaveMailboxes)
             && (options.ComparesReads || options.State.Provider is { CompletesSynchronously: true });
-        if (!options.Services.Any(DurableServices.HasState) && !options.Node.IsReplica && !options.AlwaysOpensStore && !hasMailboxes)
+        var storesRoutedMessages = hasRoutes && options.State is { Provider: not null, IsDefault: false };
+        if (!options.Services.Any(DurableServices.HasState) && !options.Node.IsReplica && !options.AlwaysOpensStore && !hasMailboxes && !storesRoutedMessages)
         {
             return options with { State = StateOptions.InMemory };
         }

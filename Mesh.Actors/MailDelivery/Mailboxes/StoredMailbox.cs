@@ -77,6 +77,11 @@ internal sealed class StoredMailbox(
     /// <summary>Returns the retry limits of a message. A reminder that was converted in order to be parked keeps its limit.</summary>
     public MailRetries GetRetries(DecodedMessage message)
     {
+        if (message.Call is { IsRouted: true }) // a route does not repeat a failed method, and a retry would run after the sender's later messages
+        {
+            return MailRetries.ForMessages(served.Definition) with { MaxAttempts = 1 };
+        }
+
         var retries = served.Definition.ReminderAttempts is not null && message.ReminderCallName is not null
             ? MailRetries.ForReminders(served.Definition)
             : MailRetries.ForMessages(served.Definition);
@@ -131,6 +136,7 @@ internal sealed class StoredMailbox(
             HasHandler = HasHandler(message),
             RunsHandler = final is not null,
             HasStrictOrder = HasStrictOrder,
+            IsRouted = message.Call is { IsRouted: true },
             VersionPause = decline?.Pause ?? MailRules.VersionPause,
         };
         var change = RowRules.Decide(result, facts);

@@ -56,7 +56,7 @@ internal static class RowRules
             ? RetryLaterRules.Clamp(facts.Jitter.Lengthen(asked, key.Service, key.Key, facts.ReminderName ?? ""))
             : null;
         DateTimeOffset? postponedSince = named is null ? null : facts.PostponedSince ?? now;
-        if (postponedSince is { } since && RetryLaterRules.IsFree(now - since))
+        if (postponedSince is { } since && !facts.IsRouted && RetryLaterRules.IsFree(now - since))
         {
             return new(RowAction.Postpone, before with { UnknownEnds = 0 }, now + named) { PostponedSince = since };
         }
@@ -109,6 +109,9 @@ internal readonly record struct AttemptFacts(DurableKey Key, MessageTries Before
     public bool RunsHandler { get; init; }
 
     public bool HasStrictOrder { get; init; }
+
+    /// <summary>Whether a route has stored the message. A later try would take effect after the sender's later messages.</summary>
+    public bool IsRouted { get; init; }
 
     /// <summary>How long a job or a message waits that this version of the service cannot run.</summary>
     public TimeSpan VersionPause { get; init; } = MailRules.VersionPause;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
+using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Telemetry;
@@ -156,7 +157,7 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
         BackgroundFlow.Enter();
         try
         {
-            call.Letter.Reply(await call.Rule.CallAsync(mesh, call.Key, call.Letter.Message).ConfigureAwait(false) ?? NoResult);
+            Reply(call.Letter, await call.Rule.CallAsync(mesh, call.Key, call.Letter.Message).ConfigureAwait(false) ?? NoResult);
         }
         catch (Exception exception)
         {
@@ -167,6 +168,19 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
         {
             context?.End();
             span?.Stop();
+        }
+    }
+
+    /// <summary>Answers the sender of a message, if it has one. Does not throw.</summary>
+    public void Reply(in Letter letter, object reply)
+    {
+        try
+        {
+            letter.Sender?.Tell(reply, letter.Route);
+        }
+        catch (Exception exception) // a router runs the application's code in Tell
+        {
+            ReportTellFailure(reply.GetType(), exception);
         }
     }
 
@@ -186,7 +200,7 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
             PublishDropped(letter, exception);
         }
 
-        letter.Reply(new Status.Failure(exception));
+        Reply(letter, new Status.Failure(exception));
     }
 
     public void Drop(in Letter letter, in RequestResult rejection) => Drop(letter, MeshException.Of(Service, rejection));
@@ -197,15 +211,27 @@ internal sealed class MessageRoute(RouteDefinition definition, KeyQueues queues,
         Interlocked.Increment(ref _failed);
         node.ThrottledLog.Of($"{Service} {letter.TypeName}").RoutedMessageDropped(Service, letter.TypeName, exception.Message);
         PublishDropped(letter, exception);
-        letter.Reply(new Status.Failure(exception));
+        Reply(letter, new Status.Failure(exception));
     }
 
     /// <summary>A route can subscribe to dead letters, so publishing the loss of a dead letter would never end.</summary>
     private void PublishDropped(in Letter letter, Exception exception)
     {
-        if (letter.Message is not AllDeadLetters)
+        if (letter.Message is AllDeadLetters)
+        {
+            return;
+        }
+
+        try
         {
             system.EventStream.Publish(new Dropped(letter.Message, exception.Message, letter.Sender ?? system.DeadLetters, letter.Route));
         }
+        catch (Exception failure) // a subscriber can be a router too
+        {
+            ReportTellFailure(typeof(Dropped), failure);
+        }
     }
+
+    private void ReportTellFailure(Type message, Exception exception) =>
+        node.ThrottledLog.Of($"{Service} {TypeNames.Of(message)}").RouteTellFailed(TypeNames.Of(message), Service, exception);
 }

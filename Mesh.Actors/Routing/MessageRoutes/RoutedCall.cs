@@ -9,8 +9,6 @@ namespace Mesh.Routing;
 internal readonly record struct Letter(object Message, IActorRef? Sender, IActorRef Route)
 {
     public string TypeName => TypeNames.Of(Message.GetType());
-
-    public void Reply(object reply) => Sender?.Tell(reply, Route);
 }
 
 /// <summary>A message that a route has accepted, with the trace and the request context of its sender.</summary>

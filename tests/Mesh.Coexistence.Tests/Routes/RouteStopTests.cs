@@ -9,6 +9,7 @@ using Mesh.Coexistence.Tests.Hosting;
 using Mesh.Hosting;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Coexistence.Tests.Routes;
@@ -76,6 +77,87 @@ public sealed class RouteStopTests
         gate.Opened.SetResult();
         Assert.Equal(301, await later);
         Assert.Equal(Enumerable.Range(1, 301), await cluster.Get<ILedger>("a").Read());
+    }
+
+    [Fact]
+    public async Task StartNode_AStoredMessageFails_ParksItWithoutARetryAndReleasesItsKey()
+    {
+        await using var cluster = await MeshTestCluster.StartAsync(
+            1,
+            new FakeTimeProvider(),
+            mesh => Ledgers.AddTo(mesh),
+            new() { Services = all => all.AddSingleton<Gate>(), Log = _log.Enqueue, Timeout = Patience });
+        await DrainAsync(cluster);
+        foreach (var message in new object[] { new Note("a", 1), new Note("a", -1), new Crash("a"), new Note("a", 2) })
+        {
+            GetRoute<Ledgers>(cluster).Tell(message, ActorRefs.NoSender);
+        }
+
+        await cluster.StopNode("node1");
+        await cluster.StartNode();
+
+        Assert.Equal(3, await GetRoute<Ledgers>(cluster).Ask<int>(new Append("a", 3), Patience));
+        Assert.Equal([1, 2, 3], await cluster.Get<ILedger>("a").Read());
+        Mentions.Any(_log, "Message parked", "The number is negative");
+        Mentions.Any(_log, "Message parked", "The ledger is broken");
+    }
+
+    [Fact]
+    public async Task StartNode_AStoredMessageAsksForALaterTry_DoesNotRunItAfterLaterMessages()
+    {
+        await using var cluster = await StartAsync();
+        var route = await IsolateAsync(cluster);
+        route.Tell(new Note("a", Diary.Busy), ActorRefs.NoSender);
+        route.Tell(new Note("a", 1), ActorRefs.NoSender);
+
+        await cluster.StopNode("node1");
+        await cluster.StartNode();
+
+        Assert.Equal(2, await GetRoute<Diary>(cluster).Ask<int>(new Append("a", 2), Patience));
+        Mentions.Any(_log, "Message parked", "'diary'");
+    }
+
+    [Fact]
+    public async Task StopNode_TheTellOfASenderThrows_StoresTheMessageAndReportsNoLoss()
+    {
+        await using var cluster = await StartAsync();
+        var route = await IsolateAsync(cluster);
+        route.Tell(new Append("a", 1), new BrokenRef());
+
+        await cluster.StopNode("node1");
+
+        Assert.Equal(["1 "], await ReadAsync(cluster, "a"));
+        Assert.DoesNotContain(_log, line => Mentions.Has(line, "Routed messages lost"));
+    }
+
+    [Fact]
+    public async Task Stop_SeedNodeHasOnlyTheRouteAndAConfiguredStore_StoresItsMessagesForTheService()
+    {
+        var (exitCode, directory) = (new RecordedExitCode(), Directory.CreateTempSubdirectory());
+        await using (var nodes = new RealNodes())
+        {
+            var sender = await StartNodeAsync(nodes, mesh => AddRoute(mesh).Set("mesh.drain.timeout", "3s"));
+            sender.GetActor<Diary>().Tell(new Note("a", 1), ActorRefs.NoSender);
+            await nodes.StopAsync(sender);
+            Assert.Equal(0, exitCode.Value);
+
+            var owner = await StartNodeAsync(nodes, mesh => AddRoute(mesh.AddContext<Tenant>().AddService<IDiary, Diary>()));
+            Assert.Equal(2, await owner.GetActor<Diary>().Ask<int>(new Append("a", 2), Patience));
+        }
+
+        directory.Delete(recursive: true);
+
+        async Task<IHost> StartNodeAsync(RealNodes nodes, Action<MeshBuilder> configure)
+        {
+            var builder = nodes.CreateBuilder();
+            builder.Configuration["mesh:state:store"] = "sqlite";
+            builder.Configuration["mesh:state:directory"] = directory.FullName;
+            builder.Services.AddSingleton<ProcessExitCode>(exitCode);
+            var host = nodes.Build(builder.AddMesh(mesh => configure(mesh)));
+            await host.StartAsync().WaitAsync(Patience);
+            await host.Services.GetRequiredService<IMeshState>().WaitUntilReadyAsync().WaitAsync(Patience);
+            return host;
+        }
     }
 
     [Fact]
@@ -250,8 +332,15 @@ public sealed class RouteStopTests
 
     public sealed class Diary(IState<Lines> state, IMeshContext<Tenant> tenant) : IDiary
     {
+        public const int Busy = -1;
+
         public ValueTask<int> Write(int number)
         {
+            if (number == Busy)
+            {
+                throw MeshException.RetryLater(TimeSpan.FromSeconds(3), "The diary is busy.");
+            }
+
             state.Value = new() { All = state.Value.All.Add($"{number} {(tenant.TryGetValue(out var value) ? value.Name : "")}") };
             return new(state.Value.All.Count);
         }

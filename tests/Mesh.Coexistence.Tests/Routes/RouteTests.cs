@@ -46,6 +46,22 @@ public sealed class RouteTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single
     }
 
     [Fact]
+    public async Task Route_TheTellOfASenderOrASubscriberThrows_ContinuesWithTheKey()
+    {
+        await using var cluster = await StartAsync();
+        var (route, broken) = (cluster.GetRoute<Ledgers>(), new BrokenRef());
+        ((RouteRef)route).Provider.Guardian.Underlying.System.EventStream.Subscribe(broken, typeof(Dropped));
+
+        route.Tell(new Append("a", 1), broken);
+        route.Tell(new Crash("a"), broken);
+        route.Tell(new Note("a", -1), broken);
+        route.Tell(new Append("", 1), broken);
+
+        Assert.Equal(2, await route.Ask<int>(new Append("a", 2), Patience));
+        Mentions.Any(_log, "Tell failed in a route", "'ledger'");
+    }
+
+    [Fact]
     public async Task WithoutReply_CallSucceedsOrFails_TellsTheSenderNothingAndReportsTheFailure()
     {
         await using var cluster = await StartAsync();

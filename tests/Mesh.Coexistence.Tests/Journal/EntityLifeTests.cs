@@ -47,7 +47,7 @@ public sealed class EntityLifeTests(PostgresServer postgres)
 
         var late = vault.Add([1]).AsTask();
         await WaitForAsync(rig, "select is_called from attempts", "True");
-        await VaultActor.RunAsync(rig.Plain, "quick", new Deposited(2));
+        await VaultActors.RunAsync(rig.Plain, "quick", new Deposited(2));
 
         Assert.Equal(1, await late);
         Assert.Equal([1, 2], (await projection).Select(one => one.Cents).Order());
@@ -71,7 +71,7 @@ public sealed class EntityLifeTests(PostgresServer postgres)
             await ExpectMsgAsync(number);
         }
 
-        Assert.Equal((31, 31), (await vault.GetBalance(), await VaultActor.RunAsync(rig.Plain, "anna")));
+        Assert.Equal((31, 31), (await vault.GetBalance(), await VaultActors.RunAsync(rig.Plain, "anna")));
     }
 
     [PostgresTheory]
@@ -81,13 +81,13 @@ public sealed class EntityLifeTests(PostgresServer postgres)
     public async Task Move_ActorHasOnlyASnapshot_KeepsItsStateInBothDirections(string events, int count)
     {
         await using var rig = await CreateRigAsync();
-        await VaultActor.RunAsync(rig.Plain, "anna", [.. Enumerable.Repeat(new Deposited(20), count), new Balance(40)]);
+        await VaultActors.RunAsync(rig.Plain, "anna", [.. Enumerable.Repeat(new Deposited(20), count), new Balance(40)]);
         await rig.RunAsync(events == "purged" ? "delete from journal" : "select");
         var vault = (await StartAsync(rig)).Get<IVault>("anna");
 
         Assert.Equal((40, 41, 43), (await vault.GetBalance(), await vault.Add([1]), await vault.Add([2])));
 
-        Assert.Equal(43, await VaultActor.RunAsync(rig.Plain, "anna"));
+        Assert.Equal(43, await VaultActors.RunAsync(rig.Plain, "anna"));
         Assert.Equal($"{count + 2}", await rig.RunAsync("select max(sequence_number) from journal"));
     }
 
@@ -95,23 +95,23 @@ public sealed class EntityLifeTests(PostgresServer postgres)
     public async Task Move_FirstChangeHasNoEvent_KeepsThatChange()
     {
         await using var rig = await CreateRigAsync();
-        await VaultActor.RunAsync(rig.Plain, "anna", new Deposited(1), new Deposited(2), new Deposited(4));
+        await VaultActors.RunAsync(rig.Plain, "anna", new Deposited(1), new Deposited(2), new Deposited(4));
         await rig.RunAsync("update journal set writer_uuid = 'another node' where sequence_number = 2"); // the next event needs a new writer ID
-        var recovered = await VaultActor.RunAsync(rig.Plain, "anna");
+        var recovered = await VaultActors.RunAsync(rig.Plain, "anna");
         var vault = (await StartAsync(rig)).Get<IVault>("anna");
 
         Assert.Equal((recovered, recovered), (await vault.Inspect(), await vault.Inspect()));
         await vault.AddWithoutEvent(10);
 
         Assert.Equal((recovered + 10, recovered + 110), (await vault.GetBalance(), await vault.Add([100])));
-        Assert.Equal(recovered + 100, await VaultActor.RunAsync(rig.Plain, "anna"));
+        Assert.Equal(recovered + 100, await VaultActors.RunAsync(rig.Plain, "anna"));
     }
 
     [PostgresFact]
     public async Task Move_SnapshotInOtherTablesIsRecoveredIntoACollection_KeepsTheChangesAcrossARestart()
     {
         await using var rig = await CreateRigAsync("table-mapping = postgresql");
-        await VaultActor.RunAsync(rig.Plain, "anna", new Balance(40));
+        await VaultActors.RunAsync(rig.Plain, "anna", new Balance(40));
         var shelf = (await StartAsync(rig, configure: AddShelves)).Get<IShelf>("anna");
         Assert.Equal((41, 43), (await shelf.Add(1), await shelf.Add(2)));
 
@@ -127,7 +127,7 @@ public sealed class EntityLifeTests(PostgresServer postgres)
     {
         await using var rig = await CreateRigAsync();
         string[] keys = ["cleared", "message", "reminder", "burst"];
-        await Task.WhenAll(keys.Select(key => VaultActor.RunAsync(rig.Plain, key, new Deposited(5))));
+        await Task.WhenAll(keys.Select(key => VaultActors.RunAsync(rig.Plain, key, new Deposited(5))));
         var mesh = await StartAsync(rig);
 
         await mesh.Get<IVault>("cleared").ClearAndAdd(1);
@@ -144,14 +144,14 @@ public sealed class EntityLifeTests(PostgresServer postgres)
     public async Task Move_MethodAppendsBeforeItRecovers_Fails()
     {
         await using var rig = await CreateRigAsync();
-        await VaultActor.RunAsync(rig.Plain, "anna", new Deposited(5));
+        await VaultActors.RunAsync(rig.Plain, "anna", new Deposited(5));
         var vault = (await StartAsync(rig)).Get<IVault>("anna");
 
         await Assert.ThrowsAsync<MeshException>(async () => await vault.AddBeforeRecovery(1));
         await vault.Add([2]);
         await vault.AddBeforeRecovery(1);
 
-        Assert.Equal((8, 8), (await vault.GetBalance(), await VaultActor.RunAsync(rig.Plain, "anna")));
+        Assert.Equal((8, 8), (await vault.GetBalance(), await VaultActors.RunAsync(rig.Plain, "anna")));
     }
 
     [PostgresFact]
@@ -165,9 +165,9 @@ public sealed class EntityLifeTests(PostgresServer postgres)
 
         actor.Tell(new Deposited(1000), ActorRefs.NoSender);
         await actor.WatchAsync().WaitAsync(RealNodes.Patience);
-        await VaultActor.RunAsync(rig.Plain, "anna", new Deposited(4));
+        await VaultActors.RunAsync(rig.Plain, "anna", new Deposited(4));
 
-        Assert.Equal((15, 15), (await vault.Add([8]), await VaultActor.RunAsync(rig.Plain, "anna")));
+        Assert.Equal((15, 15), (await vault.Add([8]), await VaultActors.RunAsync(rig.Plain, "anna")));
     }
 
     [PostgresTheory]
@@ -176,7 +176,7 @@ public sealed class EntityLifeTests(PostgresServer postgres)
     public async Task Remove_KeyIsUsedAgain_BeginsEmptyAndContinuesTheNumbers(bool deletesKey)
     {
         await using var rig = await CreateRigAsync();
-        await VaultActor.RunAsync(rig.Plain, "old", new Deposited(5));
+        await VaultActors.RunAsync(rig.Plain, "old", new Deposited(5));
         var mesh = await StartAsync(rig);
         await mesh.Get<IVault>("new").Add([5]);
 
@@ -245,13 +245,13 @@ public sealed class EntityLifeTests(PostgresServer postgres)
     public async Task Append_FromAMessageAReminderAndANestedCall_StoresEachEventUnderItsKey()
     {
         await using var rig = await CreateRigAsync();
-        await VaultActor.RunAsync(rig.Plain, "anna", new Deposited(1000));
+        await VaultActors.RunAsync(rig.Plain, "anna", new Deposited(1000));
         var vault = (await StartAsync(rig)).Get<IVault>("anna");
 
         await vault.AddByEachPath("ben");
         await WaitForAsync(rig, "select count(*) from journal", "4");
 
-        Assert.Equal((1011, 1011, 100), (await vault.GetBalance(), await VaultActor.RunAsync(rig.Plain, "anna"), await VaultActor.RunAsync(rig.Plain, "ben")));
+        Assert.Equal((1011, 1011, 100), (await vault.GetBalance(), await VaultActors.RunAsync(rig.Plain, "anna"), await VaultActors.RunAsync(rig.Plain, "ben")));
     }
 
     [PostgresTheory]
@@ -278,7 +278,7 @@ public sealed class EntityLifeTests(PostgresServer postgres)
         await vault.Add([.. Enumerable.Repeat(1L, 3_000)]);
         await Assert.ThrowsAsync<MeshException>(async () => await vault.Withdraw(1, "a\0b"));
 
-        Assert.Equal((3_000, 3_000), (await vault.GetBalance(), await VaultActor.RunAsync(rig.Plain, "anna")));
+        Assert.Equal((3_000, 3_000), (await vault.GetBalance(), await VaultActors.RunAsync(rig.Plain, "anna")));
         Assert.Equal("6000", await rig.RunAsync("select count(*) from tags"));
     }
 

@@ -137,7 +137,7 @@ public sealed class VaultService(
 
     public ValueTask<long> Inspect() => GetBalance();
 
-    public async ValueTask<long> GetBalance() => await journal.IsAheadAsync() ? await VaultActor.RunAsync(system, key.Value) : state.Value.Cents;
+    public async ValueTask<long> GetBalance() => await journal.IsAheadAsync() ? await VaultActors.RunAsync(system, key.Value) : state.Value.Cents;
 }
 
 /// <summary>Recovers the state of <see cref="VaultActor"/> into a collection.</summary>
@@ -145,7 +145,7 @@ public sealed class ShelfService(IStateMap<string, long> amounts, MeshKey key, I
 {
     public async ValueTask<long> Add(long amount)
     {
-        var cents = amount + (await journal.IsAheadAsync() ? await VaultActor.RunAsync(system, key.Value) : await amounts.GetAsync("cents"));
+        var cents = amount + (await journal.IsAheadAsync() ? await VaultActors.RunAsync(system, key.Value) : await amounts.GetAsync("cents"));
         amounts.Set("cents", cents);
         return cents;
     }
@@ -174,7 +174,10 @@ public sealed class VaultActor : ReceivePersistentActor
     }
 
     public override string PersistenceId { get; }
+}
 
+internal static class VaultActors
+{
     /// <summary>Lets the actor recover and handle the commands, and returns its balance.</summary>
     public static async Task<long> RunAsync(ActorSystem system, string key, params object[] commands)
     {

@@ -30,12 +30,16 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool, TimeP
     /// <summary>The queue that has started the current call. The runtime reports each thread that enters or leaves the call's code.</summary>
     private static readonly AsyncLocal<ThreadQueue?> Starter = new(OnThreadSwitched);
 
+    private static readonly Comparer<Waiter> ByLateness =
+        Comparer<Waiter>.Create((left, right) => (left.Wait.LateAt, left.Number).CompareTo((right.Wait.LateAt, right.Number)));
+
     private readonly Lock _gate = new();
-    private readonly LinkedList<Waiter> _waiting = new(); // in the order in which the calls become late
+    private readonly SortedSet<Waiter> _waiting = new(ByLateness);
     private readonly LinkedList<Func<bool>> _threads = new(); // those that are inside a call from this queue, the latest first
     private readonly OverloadRule _rule = new();
     private readonly PoolProbe _probe = new();
     private long _probedAtTicks = long.MinValue;
+    private long _added;
     private volatile bool _holdsCalls;
     private volatile bool _hasWaiters; // spares other calls the lock
     private TimeSpan? _roundQueuedAt; // null while the pool has no item of this queue
@@ -80,13 +84,7 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool, TimeP
                 _rule.Restart();
             }
 
-            var older = _waiting.Last;
-            while (older is not null && older.Value.Wait.LateAt > wait.LateAt)
-            {
-                older = older.Previous;
-            }
-
-            _ = older is null ? _waiting.AddFirst(new Waiter(call, wait)) : _waiting.AddAfter(older, new Waiter(call, wait));
+            _waiting.Add(new(call, wait, _added++));
             OnChanged();
         }
     }
@@ -110,9 +108,9 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool, TimeP
         {
             lock (_gate)
             {
-                if (_waiting.First is { } oldest)
+                if (_waiting.Min is { } oldest)
                 {
-                    _rule.OnEnded(limit.Now, oldest.Value.Wait, isAnswered);
+                    _rule.OnEnded(limit.Now, oldest.Wait, isAnswered);
                 }
             }
         }
@@ -181,12 +179,12 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool, TimeP
     {
         lock (_gate)
         {
-            if (_waiting.First is not { } next)
+            if (_waiting.Min is not { } next)
             {
                 return null;
             }
 
-            var (now, oldest) = (limit.Now, next.Value.Wait);
+            var (now, oldest) = (limit.Now, next.Wait);
             if (!_rule.Rejects(now, oldest))
             {
                 if (AreProcessorsTaken())
@@ -195,13 +193,13 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool, TimeP
                 }
 
                 // Adaptive LIFO: a busy processor makes methods slow, so a call that starts just before the limit would answer too late.
-                next = (_rule.HasGrown || _rule.IsOverloaded(now)) && oldest.IsHalfLate(now) ? _waiting.Last! : next;
+                next = (_rule.HasGrown || _rule.IsOverloaded(now)) && oldest.IsHalfLate(now) ? _waiting.Max! : next;
                 _threads.AddFirst(thread);
             }
 
             _waiting.Remove(next);
             OnChanged(); // queues the next round, because the call may keep this thread for a long time
-            return next.Value.Call;
+            return next.Call;
         }
     }
 
@@ -255,7 +253,7 @@ internal sealed class ThreadQueue(QueueWaitLimit limit, IPoolThreads pool, TimeP
         }
     }
 
-    private readonly record struct Waiter(IThreadWaiter Call, QueueWait Wait);
+    private sealed record Waiter(IThreadWaiter Call, QueueWait Wait, long Number);
 
     private sealed class PoolProbe : IThreadPoolWorkItem
     {

@@ -61,9 +61,16 @@ public sealed class StatelessReceiverTests
         await cluster.Cut(owner.Name);
 
         await sender.Services.GetRequiredService<IMesh>().SendAsync(messages => Write(messages, ["a"], [1, 2]));
-        await cluster.Pass(TimeSpan.FromSeconds(1)); // the stand-in asks the voters
 
-        await Eventually.Async(() => Task.FromResult(_received.Count == 2), () => $"{_received.Count} have begun", Patience);
+        // The stand-in asks the voters some time after the send has returned, and that needs the cluster's clock.
+        await Eventually.Async(
+            async () =>
+            {
+                await cluster.Pass(TimeSpan.FromMilliseconds(20));
+                return _received.Count == 2;
+            },
+            () => $"{_received.Count} have begun",
+            Patience);
         Assert.Equal([1, 2], GetReceived("a"));
         Assert.Contains(sender.State.View.Members, member => member.Name == owner.Name);
     }

@@ -87,7 +87,7 @@ internal sealed class RouteShutdown(MessageRouteSet routes, SenderStore store, M
                     }
 
                     var message = ToMessage(route, call);
-                    var isWhole = call.Mesh!.Held.Result.Options.IsReadOnly || (call.Mesh.IsOneCall && message is not null);
+                    var isWhole = call.Mesh!.IsOneCall && (message is not null || call.Mesh.Held.Result.Options.IsReadOnly);
                     lost += isWhole ? 0 : 1;
                     if (message is null)
                     {

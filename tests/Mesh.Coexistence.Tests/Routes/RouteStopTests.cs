@@ -259,16 +259,17 @@ public sealed class RouteStopTests
     }
 
     [Theory]
-    [InlineData(false, 0)]
-    [InlineData(true, 74)]
-    public async Task Stop_AReadWaits_OnlyATellAfterTheRouteHasClosedIsALoss(bool tellsLate, int expected)
+    [InlineData(false, false, 0)]
+    [InlineData(false, true, 74)]
+    [InlineData(true, false, 74)]
+    public async Task Stop_AReadWaits_IsALossOnlyIfMoreFollows(bool writesAfterRead, bool tellsLate, int expected)
     {
         var exitCode = new RecordedExitCode();
         await using var nodes = new RealNodes();
         var host = await nodes.StartAsync(
             mesh => AddRoute(mesh).Set("mesh.drain.timeout", "1500ms"), services => services.AddSingleton<ProcessExitCode>(exitCode));
         var route = host.GetActor<Diary>();
-        route.Tell(new Poll("a"), ActorRefs.NoSender);
+        route.Tell(writesAfterRead ? new AppendCount("a") : new Read("a"), ActorRefs.NoSender);
 
         await host.StopAsync();
         if (tellsLate)
@@ -284,7 +285,7 @@ public sealed class RouteStopTests
         .On<Append>(m => m.Key).Call((diary, m) => diary.Write(m.Number))
         .On<Note>(m => m.Key).WithoutReply().Call((diary, m) => diary.Write(m.Number))
         .On<Read>(m => m.Key).Call((diary, _) => diary.Read())
-        .On<Poll>(m => m.Key).Call(async (diary, _) => (await diary.Read()).Count)
+        .On<AppendCount>(m => m.Key).Call(async (diary, _) => await diary.Write((await diary.Read()).Count))
         .On<Twice>(m => m.Key).Call(async (diary, _) => await diary.Write(await diary.Write(1))));
 
     /// <summary>Drains the only node, so that its route cannot deliver anything.</summary>
@@ -321,7 +322,7 @@ public sealed class RouteStopTests
         (mesh => AddRoute(mesh.AddContext<Tenant>().AddService<IDiary, Diary>())) + more,
         new() { Log = _log.Enqueue, Timeout = Patience });
 
-    public sealed record Poll(string Key);
+    public sealed record AppendCount(string Key);
 
     public sealed record Twice(string Key);
 

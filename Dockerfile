@@ -11,14 +11,14 @@ ENV CI=true
 ENV DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=400
 
 # Copy the project and lock files first, so that a code change does not download the packages again.
-COPY global.json Directory.Build.props Directory.Packages.props BannedSymbols.txt ./
+COPY global.json Directory.Build.props Directory.Packages.props ./
+COPY libraries/Mesh.Abstractions/Mesh.Abstractions.csproj libraries/Mesh.Abstractions/packages.lock.json libraries/Mesh.Abstractions/
+COPY libraries/Mesh.Gateway/Mesh.Gateway.csproj libraries/Mesh.Gateway/packages.lock.json libraries/Mesh.Gateway/
 COPY libraries/Mesh.Identity/Mesh.Identity.csproj libraries/Mesh.Identity/packages.lock.json libraries/Mesh.Identity/
 COPY libraries/Mesh.Inspection/Mesh.Inspection.csproj libraries/Mesh.Inspection/packages.lock.json libraries/Mesh.Inspection/
 COPY libraries/Mesh.Storage/Mesh.Storage.csproj libraries/Mesh.Storage/packages.lock.json libraries/Mesh.Storage/
-COPY Mesh.Abstractions/Mesh.Abstractions.csproj Mesh.Abstractions/packages.lock.json Mesh.Abstractions/
 COPY Mesh.Actors/Mesh.Actors.csproj Mesh.Actors/packages.lock.json Mesh.Actors/
 COPY Mesh.Actors/buildTransitive/ Mesh.Actors/buildTransitive/
-COPY Mesh.Gateway/Mesh.Gateway.csproj Mesh.Gateway/packages.lock.json Mesh.Gateway/
 COPY Mesh.Node/Mesh.Node.csproj Mesh.Node/Runtime.props Mesh.Node/packages.lock.json Mesh.Node/
 COPY Mesh.Pbm/Mesh.Pbm.csproj Mesh.Pbm/packages.lock.json Mesh.Pbm/
 RUN dotnet restore Mesh.Node --locked-mode -p:PublishReadyToRun=true \
@@ -33,9 +33,7 @@ RUN dotnet tool restore \
 COPY .editorconfig ./
 COPY hocon/ hocon/
 COPY libraries/ libraries/
-COPY Mesh.Abstractions/ Mesh.Abstractions/
 COPY Mesh.Actors/ Mesh.Actors/
-COPY Mesh.Gateway/ Mesh.Gateway/
 COPY Mesh.Node/ Mesh.Node/
 COPY Mesh.Pbm/ Mesh.Pbm/
 # Between releases, pass the commit as this argument, so that the node and pbm show it in their version.

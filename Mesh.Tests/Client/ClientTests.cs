@@ -156,7 +156,7 @@ public sealed class ClientTests : IDisposable
     [Fact]
     public void ThePackageDependsOnNeitherAkkaAspNetCoreNorADatabase()
     {
-        using var file = JsonDocument.Parse(File.ReadAllText(GetPath("Mesh.Client/packages.lock.json")));
+        using var file = JsonDocument.Parse(File.ReadAllText(GetPath("libraries/Mesh.Client/packages.lock.json")));
         var dependencies = file.RootElement.GetProperty("dependencies").GetProperty("net10.0").EnumerateObject()
             .Select(package => package.Name)
             .Where(name => !name.StartsWith("Microsoft.Extensions.", StringComparison.Ordinal) && !name.EndsWith("Analyzers", StringComparison.Ordinal));

@@ -12,19 +12,19 @@ public sealed class ProjectOrderTests
     private static readonly string[] Projects =
     [
         "libraries/Mesh.Analyzers",
-        "Mesh.Abstractions",
-        "Mesh.Client",
+        "libraries/Mesh.Abstractions",
+        "libraries/Mesh.Client",
         "libraries/Mesh.Identity",
         "libraries/Mesh.Inspection",
         "libraries/Mesh.Storage",
         "Mesh.Pbm",
         "Mesh.Actors",
-        "Mesh.MessagePack",
-        "Mesh.Workflows",
-        "Mesh.EntityFrameworkCore",
+        "libraries/Mesh.MessagePack",
+        "libraries/Mesh.Workflows",
+        "libraries/Mesh.EntityFrameworkCore",
         "libraries/Mesh.AkkaJournal",
-        "Mesh.TestKit",
-        "Mesh.Gateway",
+        "libraries/Mesh.TestKit",
+        "libraries/Mesh.Gateway",
         "Mesh.Node",
     ];
 

@@ -27,11 +27,7 @@ public sealed partial class PrintedCommandTests
         }.Select(palette => palette.Describe()),
     ];
 
-    private static readonly string[] ProductFolders =
-    [
-        "Mesh.Abstractions", "Mesh.Actors", "Mesh.EntityFrameworkCore", "Mesh.Gateway", "Mesh.Node", "Mesh.Pbm", "Mesh.Workflows",
-        "libraries",
-    ];
+    private static readonly string[] ProductFolders = ["Mesh.Actors", "Mesh.Node", "Mesh.Pbm", "libraries"];
 
     [Fact]
     public void Manual_EachCommandLine_FitsItsCommand()
@@ -44,7 +40,7 @@ public sealed partial class PrintedCommandTests
     [Fact]
     public void MessagesAndHelpTexts_EachCommandLine_FitsItsCommand()
     {
-        var files = FindFiles("*.cs", ProductFolders).Concat(FindFiles("*.razor", "Mesh.Gateway")).Concat(FindFiles("*.conf", "hocon"));
+        var files = FindFiles("*.cs", ProductFolders).Concat(FindFiles("*.razor", "libraries")).Concat(FindFiles("*.conf", "hocon"));
 
         AssertFit([.. files.SelectMany(ReadSource)], minCount: 50);
     }

@@ -1,6 +1,5 @@
 using System.Runtime.ExceptionServices;
 using Mesh.Contracts;
-using Mesh.MailDelivery;
 using Mesh.Persistence;
 using Mesh.Services;
 using Mesh.Storage;
@@ -13,7 +12,7 @@ namespace Mesh.KeyHandlers;
 /// </summary>
 /// <param name="context">The key.</param>
 /// <param name="mailbox">Runs a reminder that is already due when a request commits it.</param>
-internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, MailboxProcessor<TState> mailbox)
+internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, IKeyMailbox mailbox)
     where TState : class, new()
 {
     /// <summary>Whether the store must be asked for the reply of an earlier attempt before the method runs.</summary>

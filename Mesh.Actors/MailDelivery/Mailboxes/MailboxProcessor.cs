@@ -7,7 +7,7 @@ namespace Mesh.MailDelivery;
 
 /// <summary>Runs the background work of a stored key in mailbox turns: its messages, its due reminders and its expiry.</summary>
 /// <remarks>Most keys never have background work, so the parts that do it are created on first use.</remarks>
-internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context, MailboxFactory factory)
+internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context, MailboxFactory factory) : IKeyMailbox
     where TState : class, new()
 {
     /// <summary>A turn has nothing left to do when a step for reminders and a step for messages have both found no work.</summary>

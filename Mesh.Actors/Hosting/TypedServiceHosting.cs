@@ -1,5 +1,4 @@
 using Mesh.Administration;
-using Mesh.Broadcasting;
 using Mesh.Capabilities;
 using Mesh.Configuration;
 using Mesh.Invoking;
@@ -26,8 +25,7 @@ internal static class TypedServiceHosting
         services.AddSingleton(provider => new TypedClient(
             provider.GetRequiredService<MeshClient>(), limits.DefaultDeadline, provider.GetRequiredService<TimeProvider>(), json)
         {
-            Listeners = provider.GetRequiredService<Listeners>(),
-            TransientEvents = provider.GetRequiredService<TransientPublisher>(),
+            Topics = ActivatorUtilities.CreateInstance<TopicClient>(provider, json),
             SendQuery = provider.GetRequiredService<QueryDispatcher>().SendAsync,
             SendMessages = provider.GetRequiredService<InboxSender>().SendAsync,
             ReadJob = (service, id, context, token) => provider.GetRequiredService<JobLookup>().FindAsync(service, id, context, token),

@@ -31,10 +31,10 @@ internal static class TestServices
     public static ServiceInstances CreateInstances(ServiceClass service, IServiceProvider provider, TimeProvider clock)
     {
         var node = CreateNode(clock);
+        var listeners = new Listeners((_, _, _, _, _) => throw CreateNoNodeError(), Deadline, node, new());
         var client = new TypedClient(null!, Deadline, clock)
         {
-            Listeners = new((_, _, _, _, _) => throw CreateNoNodeError(), Deadline, node, new()),
-            TransientEvents = CreatePublisher(node),
+            Topics = new TopicClient(listeners, CreatePublisher(node), CallPipeline.Empty, ContractJson.Options),
             SendQuery = (_, _, _, _) => throw CreateNoNodeError(),
             ReadJob = (_, _, _, _) => throw CreateNoNodeError(),
             EndJob = (_, _, _, _) => throw CreateNoNodeError(),

@@ -1,7 +1,4 @@
-using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Mesh.Broadcasting;
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.TypedServices;
@@ -18,11 +15,8 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
 {
     private static readonly TimeSpan MinDeadline = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>The listeners of the node.</summary>
-    public required Listeners Listeners { get; init; }
-
-    /// <summary>Sends transient events.</summary>
-    public required TransientPublisher TransientEvents { get; init; }
+    /// <summary>Listens to topics, and publishes transient events.</summary>
+    public required ITopicClient Topics { get; init; }
 
     /// <summary>Sends queries.</summary>
     public required Func<string, ReadOnlyMemory<byte>, RequestOptions, CancellationToken, ValueTask<RequestResult>> SendQuery { get; init; }
@@ -47,29 +41,10 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
 
     public override IAsyncEnumerable<MeshEvent<T>> ListenTo<T>(
         Topic<T> topic, string key, TopicListenOptions options, CancellationToken cancellationToken) =>
-        ReadAsync(topic, TopicKey.Checked(topic.Name, key), options, cancellationToken);
+        Topics.ListenTo(topic, key, options, cancellationToken);
 
-    public override ValueTask PublishWithAsync<T>(RequestContext? context, string key, T value, CancellationToken cancellationToken)
-    {
-        var publisher = TransientEvents;
-        var (to, serialized) = EventCheck.Serialize(key, value, Json, publisher.MaxPayloadBytes);
-        if (!publisher.Topics.IsDeclared(to.Topic))
-        {
-            throw new InvalidOperationException(
-                $"Cannot publish to '{to.Topic}' with PublishAsync, because this node has not declared the topic transient. For a stored "
-                + "event, use SendAsync(messages => messages.Publish(key, value)), or IEvents in a stateful service. Otherwise, call "
-                + $"AddTransientTopic<{TypeNames.Of(typeof(T))}>() in AddMesh.");
-        }
-
-        if (cancellationToken.IsCancellationRequested)
-        {
-            return ValueTask.FromCanceled(cancellationToken);
-        }
-
-        return Pipeline.GetSendFilters().Length > 0 || RunningCall.SeesUncommittedState
-            ? FilterAndPublishAsync(context, to, serialized, cancellationToken)
-            : new(publisher.PublishAsync(to, serialized, cancellationToken));
-    }
+    public override ValueTask PublishWithAsync<T>(RequestContext? context, string key, T value, CancellationToken cancellationToken) =>
+        Topics.PublishWithAsync(context, key, value, cancellationToken);
 
     public override ValueTask<RequestResult> SendAsync(
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken) =>
@@ -101,62 +76,5 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
         return left < (options.Deadline ?? defaultDeadline)
             ? options with { Deadline = left > MinDeadline ? left : MinDeadline }
             : options with { CallersTimeLeft = left };
-    }
-
-    private async ValueTask FilterAndPublishAsync(
-        RequestContext? added, TopicKey to, byte[] serialized, CancellationToken cancellationToken)
-    {
-        var context = added is null ? null : AmbientContext.Begin(RequestContext.Merge(AmbientContext.Current, added));
-        try
-        {
-            new SendCheck(Pipeline.GetSendFilters(), SenderService: "", SenderKey: "") { Json = Json }
-                .Run(MeshSendKind.Publish, to.Topic, to.Key);
-        }
-        finally
-        {
-            context?.End();
-        }
-
-        await RunningCall.BeforeLeavingAsync().ConfigureAwait(false);
-        await TransientEvents.PublishAsync(to, serialized, cancellationToken).ConfigureAwait(false);
-    }
-
-    private async IAsyncEnumerable<MeshEvent<T>> ReadAsync<T>(
-        Topic<T> topic, TopicKey key, TopicListenOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        using var listener = Listeners.Add(key, options.After);
-        if (options.OnListening is { } onListening && await listener.TryBeginAsync(cancellationToken).ConfigureAwait(false))
-        {
-            await onListening().ConfigureAwait(false);
-        }
-
-        while (await NextAsync(listener, cancellationToken).ConfigureAwait(false) is { } run)
-        {
-            if (run.Missed is { } missed && options.OnMissed is { } onMissed)
-            {
-                await onMissed(missed).ConfigureAwait(false);
-            }
-
-            foreach (var live in run.Events)
-            {
-                yield return topic.Read(key.Key, live);
-            }
-        }
-    }
-
-    /// <summary>
-    /// Reads the next events; null when the application stops. A stop is not an error, and the application's requests and hosted services
-    /// must end.
-    /// </summary>
-    private static async ValueTask<EventRun?> NextAsync(TopicListener listener, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await listener.ReadAsync(cancellationToken).ConfigureAwait(false);
-        }
-        catch (MeshException end) when (end.Code == Listeners.StoppedCode)
-        {
-            return null;
-        }
     }
 }

@@ -324,7 +324,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     /// <summary>Creates the factory for the key handlers of a service.</summary>
     public IKeyHandlerFactory CreateHandlerFactory(ServiceDefinition service)
     {
-        if (!service.Type!.IsAssignableTo(typeof(IKeyedService)))
+        if (service.Type!.IsAssignableTo(typeof(KeyedActor)))
         {
             return ActorStates.CreateHandlerFactory(service, CreateProps(service), _provider);
         }

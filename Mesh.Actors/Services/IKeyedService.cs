@@ -1,4 +1,4 @@
 namespace Mesh.Services;
 
-/// <summary>Marks a service class that handles one request at a time for each key, without actors.</summary>
+/// <summary>Marks a service class that handles one request at a time for each key.</summary>
 internal interface IKeyedService;

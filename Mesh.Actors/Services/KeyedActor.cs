@@ -44,7 +44,7 @@ namespace Mesh;
 /// To avoid a call cycle, pass the data with the call, or reply first and call from <c>OnMessage</c>.
 /// </para>
 /// </remarks>
-public abstract partial class KeyedActor : UntypedActor
+public abstract partial class KeyedActor : UntypedActor, IKeyedService
 {
     private bool _isActive; // OnActivate has succeeded
 

@@ -18,7 +18,7 @@ public sealed record ServiceDefinition
     public Type? Type { get; init; }
 
     /// <summary>Whether the service handles one request at a time for each key.</summary>
-    public bool IsKeyed => Type is not null && (Type.IsAssignableTo(typeof(KeyedActor)) || Type.IsAssignableTo(typeof(IKeyedService)));
+    public bool IsKeyed => Type is not null && Type.IsAssignableTo(typeof(IKeyedService));
 
     /// <summary>
     /// Whether two nodes must never serve the same key at the same time. The value is true for a keyed service, unless its affinity is

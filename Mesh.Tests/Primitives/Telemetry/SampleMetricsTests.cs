@@ -8,7 +8,7 @@ namespace Mesh.Tests.Telemetry;
 /// <summary>The rules and dashboards in <c>samples/Observability</c> use only the metrics in <c>docs/reference/metrics.md</c>.</summary>
 public sealed partial class SampleMetricsTests
 {
-    private const string Sample = "../../samples/Observability";
+    private const string Sample = "../../../samples/Observability";
 
     // Prometheus's own metrics, and those that its text format adds.
     private static readonly FrozenSet<string> Foreign = ["up", "ALERTS", "target_info"];
@@ -61,7 +61,7 @@ public sealed partial class SampleMetricsTests
     public void Units_ExportedOverOtlp_DoNotChangeTheNames()
     {
         // Prometheus appends "_ratio" to an OTLP gauge whose unit is "1". MetricsTableTests compares the table with the instruments.
-        var renamed = Read("../../docs/reference/metrics.md").Split('\n')
+        var renamed = Read("../../../docs/reference/metrics.md").Split('\n')
             .Select(line => line.Split('|', StringSplitOptions.TrimEntries))
             .Where(cells => cells is ["", var name, "gauge", "`1`", ..] && !name.EndsWith("_ratio`", StringComparison.Ordinal))
             .Select(cells => cells[1]);
@@ -107,7 +107,7 @@ public sealed partial class SampleMetricsTests
 
     private static (FrozenSet<string> Metrics, FrozenSet<string> Labels) ReadTable()
     {
-        var rows = Read("../../docs/reference/metrics.md").Split('\n')
+        var rows = Read("../../../docs/reference/metrics.md").Split('\n')
             .Select(line => line.Split('|', StringSplitOptions.TrimEntries))
             .Where(cells => cells is ["", ['`', ..], _, _, _, _, ..])
             .ToArray();

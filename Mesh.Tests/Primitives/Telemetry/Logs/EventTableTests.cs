@@ -88,7 +88,7 @@ public sealed partial class EventTableTests
     };
 
     private static string Read([CallerFilePath] string here = "") =>
-        File.ReadAllText(Path.Combine(Path.GetDirectoryName(here)!, "../../../docs/reference/log-events.md"));
+        File.ReadAllText(Path.Combine(Path.GetDirectoryName(here)!, "../../../../docs/reference/log-events.md"));
 
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 

@@ -1,10 +1,8 @@
 using Akka.Configuration;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Hosting;
-using Mesh.Invoking;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Net;
 using Akka.Configuration;
 using Mesh.Contracts;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage.Memory;
 using Mesh.Transport;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Mesh.Configuration;
+using Mesh.Keys;
 using Mesh.Node.Startup;
-using Mesh.Persistence;
 
 namespace Mesh.Node.Cli;
 

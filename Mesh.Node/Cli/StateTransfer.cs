@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Mesh.Administration;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 
 namespace Mesh.Node.Cli;

@@ -1,9 +1,7 @@
 using System.Text;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Contracts;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
-using Mesh.Schedules;
+using Mesh.Keys;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 

@@ -3,7 +3,7 @@ using System.Reflection.Emit;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 

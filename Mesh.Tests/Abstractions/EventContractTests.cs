@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
 namespace Mesh.Tests.Abstractions;

@@ -1,6 +1,6 @@
 using System.Text;
 using CsCheck;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 

@@ -1,5 +1,5 @@
+using Mesh.Background;
 using Mesh.Gateway.Dashboard.Views;
-using Mesh.MailDelivery;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.Dashboard;

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Reflection;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;

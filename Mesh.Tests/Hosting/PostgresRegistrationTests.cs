@@ -1,5 +1,5 @@
 using Mesh.Hosting;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage.Postgres;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;

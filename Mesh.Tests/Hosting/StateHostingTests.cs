@@ -1,10 +1,9 @@
 using Akka.Configuration;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
-using Mesh.Tests.KeyHandlers;
-using Mesh.Tests.MailDelivery;
+using Mesh.Tests.Background;
+using Mesh.Tests.Keys;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,7 +1,7 @@
 using Akka.Cluster;
-using Mesh.Broadcasting;
+using Mesh.Background;
 using Mesh.Configuration;
-using Mesh.KeyHandlers;
+using Mesh.Hosting;
 using Mesh.Membership;
 using Mesh.Tests.Support;
 using Mesh.Tests.Transport;
@@ -20,6 +20,7 @@ public sealed class ApplicationMonitorTests
     public ApplicationMonitorTests() => _monitor = new(new("a", new FakeTimeProvider(), _log), (code, why) => _exits.Add($"{code} {why}"));
 
     [Theory]
+    [InlineData(typeof(ScheduleService), "Mesh.Schedules.ScheduleService")]
     [InlineData(typeof(TopicService), "Mesh.TypedServices.TopicService")]
     [InlineData(typeof(TransientTopicService), "Mesh.TypedServices.TransientTopicService")]
     public void ClassName_OfABuiltInService_IsThatOfEarlierReleases(Type service, string name) =>

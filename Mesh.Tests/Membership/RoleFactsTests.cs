@@ -1,6 +1,6 @@
+using Mesh.Background;
 using Mesh.Contracts;
 using Mesh.Membership;
-using Mesh.Schedules;
 using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Membership;

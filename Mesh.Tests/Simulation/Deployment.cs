@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Mesh.Configuration;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Tests.Simulation.Bank;
 using Mesh.Tests.Support;
 

@@ -2,7 +2,7 @@ using System.Net;
 using Akka.Configuration;
 using Mesh.Administration;
 using Mesh.Hosting;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Upstreams;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;

@@ -1,11 +1,7 @@
-using Mesh.Broadcasting;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Hosting;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
-using Mesh.MailDelivery;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,7 +1,7 @@
-using Mesh.Broadcasting;
+using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Contracts;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Membership;
 using Mesh.Telemetry;
 using Mesh.TypedServices;

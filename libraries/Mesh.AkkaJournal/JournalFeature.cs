@@ -1,6 +1,6 @@
-using Mesh.Capabilities;
 using Mesh.Configuration;
 using Mesh.Hosting;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Storage.Memory;
 using Microsoft.Extensions.DependencyInjection;

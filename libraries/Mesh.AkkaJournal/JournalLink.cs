@@ -1,5 +1,5 @@
 using Akka.Persistence.Sql.Journal.Types;
-using Mesh.Capabilities;
+using Mesh.Keys;
 
 namespace Mesh.AkkaJournal;
 

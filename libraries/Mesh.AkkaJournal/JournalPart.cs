@@ -1,5 +1,5 @@
 using System.Collections;
-using Mesh.Capabilities;
+using Mesh.Keys;
 
 namespace Mesh.AkkaJournal;
 

@@ -8,7 +8,7 @@ using Akka.Persistence.Sql.Snapshot;
 using LinqToDB;
 using LinqToDB.Data;
 using Mesh.Hosting;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;

@@ -1,6 +1,6 @@
 using Akka.Cluster;
 using Mesh.Administration;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.TestKit;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Mesh.Invoking;
-using Mesh.MailDelivery;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,6 +1,6 @@
+using Mesh.Background;
 using Mesh.Hosting;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.TestKit.Fixtures;
 using Microsoft.Extensions.DependencyInjection;
 

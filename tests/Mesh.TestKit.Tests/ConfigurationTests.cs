@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Mesh.Configuration;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage.Sqlite;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.Configuration;

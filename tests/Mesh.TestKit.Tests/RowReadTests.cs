@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.TestKit.Tests.Background;
 using Mesh.Tests.Support;

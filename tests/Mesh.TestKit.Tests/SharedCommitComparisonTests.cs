@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Mesh.Configuration;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;

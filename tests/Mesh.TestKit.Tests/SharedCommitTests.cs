@@ -1,8 +1,7 @@
 using System.Diagnostics;
+using Mesh.Background;
 using Mesh.Configuration;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Xunit.Abstractions;

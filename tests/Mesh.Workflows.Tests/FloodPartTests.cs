@@ -1,4 +1,4 @@
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Storage.Memory;

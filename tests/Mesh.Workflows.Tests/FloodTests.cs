@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Mesh.Background;
 using Mesh.Contracts;
 using Mesh.Hosting;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.TypedServices;

@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Text;
-using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Mesh.Capabilities;
-using Mesh.MailDelivery;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Tests.Support;
 using Xunit.Abstractions;
 using static Mesh.BackgroundAction;

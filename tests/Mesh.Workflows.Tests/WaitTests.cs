@@ -1,4 +1,4 @@
-using Mesh.Invoking;
+using Mesh.Keys;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 

@@ -1,4 +1,4 @@
-using Mesh.MailDelivery;
+using Mesh.Background;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;

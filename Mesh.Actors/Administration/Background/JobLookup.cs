@@ -1,7 +1,6 @@
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Contracts;
-using Mesh.Invoking;
-using Mesh.MailDelivery;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.TypedServices;

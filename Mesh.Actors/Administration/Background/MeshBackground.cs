@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
+using Mesh.Background;
 using Mesh.Contracts;
-using Mesh.MailDelivery;
 using Mesh.Primitives;
 using Mesh.Telemetry;
 using Mesh.Workflows;

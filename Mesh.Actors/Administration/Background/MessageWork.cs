@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Contracts;
-using Mesh.MailDelivery;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Storage.Queries;
 

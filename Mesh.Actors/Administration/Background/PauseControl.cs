@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.Workflows;

@@ -1,9 +1,8 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Contracts;
-using Mesh.Invoking;
-using Mesh.MailDelivery;
+using Mesh.Keys;
 using Mesh.Storage;
 
 namespace Mesh.Administration;

@@ -1,5 +1,5 @@
+using Mesh.Background;
 using Mesh.Membership;
-using Mesh.Schedules;
 using Mesh.Telemetry;
 
 namespace Mesh.Administration;

@@ -1,8 +1,8 @@
 using System.Collections.ObjectModel;
 using System.Text.Json;
+using Mesh.Background;
 using Mesh.Contracts;
-using Mesh.Persistence;
-using Mesh.Schedules;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Workflows;
 

@@ -4,7 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Mesh.Contracts;
 using Mesh.Inspection;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 

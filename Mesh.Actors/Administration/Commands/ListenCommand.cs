@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
-using Mesh.Broadcasting;
+using Mesh.Background;
 using Mesh.Inspection;
+using Mesh.Keys;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Administration;

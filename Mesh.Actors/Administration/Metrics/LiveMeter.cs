@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
-using Mesh.Capabilities;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Telemetry;
 
 namespace Mesh.Administration;

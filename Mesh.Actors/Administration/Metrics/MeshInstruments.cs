@@ -1,11 +1,7 @@
 using System.Diagnostics.Metrics;
-using Mesh.Broadcasting;
-using Mesh.Invoking;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
-using Mesh.Querying;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Routing;
-using Mesh.Schedules;
 using Mesh.Transport;
 using Mesh.Upstreams;
 using Microsoft.Extensions.Hosting;

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;

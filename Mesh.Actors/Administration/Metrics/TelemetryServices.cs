@@ -1,6 +1,6 @@
+using Mesh.Background;
 using Mesh.Inspection;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Remoting;
 using Mesh.Transport;
 using Microsoft.Extensions.DependencyInjection;

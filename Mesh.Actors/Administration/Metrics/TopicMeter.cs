@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using Mesh.Broadcasting;
+using Mesh.Background;
 using Mesh.Telemetry;
 
 namespace Mesh.Administration;

@@ -1,6 +1,6 @@
 using System.Text.Json;
+using Mesh.Background;
 using Mesh.Inspection;
-using Mesh.MailDelivery;
 using Mesh.Routing;
 using Mesh.Transport;
 

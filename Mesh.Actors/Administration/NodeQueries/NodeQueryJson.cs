@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Mesh.MailDelivery;
+using Mesh.Background;
 using Mesh.Membership;
 
 namespace Mesh.Administration;

@@ -1,5 +1,5 @@
 using Mesh.Inspection;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Services;
 
 namespace Mesh.Administration;

@@ -1,5 +1,5 @@
 using Akka.Cluster;
-using Mesh.MailDelivery;
+using Mesh.Background;
 using Mesh.Membership;
 using Mesh.Storage;
 

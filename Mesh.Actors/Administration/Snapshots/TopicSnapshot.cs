@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
-using Mesh.Broadcasting;
-using Mesh.MailDelivery;
+using Mesh.Background;
 
 namespace Mesh.Administration;
 

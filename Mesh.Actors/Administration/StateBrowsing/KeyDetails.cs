@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Storage;
 
 namespace Mesh.Administration;

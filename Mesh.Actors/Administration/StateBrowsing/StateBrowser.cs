@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
-using Mesh.Querying;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.TypedServices;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;

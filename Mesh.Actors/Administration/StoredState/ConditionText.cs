@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Mesh.Capabilities;
-using Mesh.Querying;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
 namespace Mesh.Administration;

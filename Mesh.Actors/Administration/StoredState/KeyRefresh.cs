@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using Mesh.Invoking;
-using Mesh.MailDelivery;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Storage;
 
 namespace Mesh.Administration;

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Inspection;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Storage.Queries;
 

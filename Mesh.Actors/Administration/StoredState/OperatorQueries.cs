@@ -1,8 +1,6 @@
 using System.Text.Json;
-using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.Persistence;
-using Mesh.Querying;
+using Mesh.Keys;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 

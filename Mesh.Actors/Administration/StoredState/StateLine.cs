@@ -2,9 +2,9 @@ using System.Buffers;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Identity;
+using Mesh.Keys;
 using Mesh.Storage;
 
 namespace Mesh.Administration;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Storage;
 
 namespace Mesh.Administration;

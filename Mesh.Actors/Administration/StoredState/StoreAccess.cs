@@ -1,6 +1,6 @@
 using System.Globalization;
 using Mesh.Inspection;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;

@@ -3,8 +3,8 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Mesh.Capabilities;
 using Mesh.Inspection;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage;
 

@@ -1,4 +1,4 @@
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Remembers how many nodes a cluster had, to tell whether its lost nodes have been replaced. Not thread-safe.</summary>
 /// <param name="memory">After this time without a further loss, the smaller size counts as the cluster's size.</param>

@@ -1,4 +1,4 @@
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>The nodes that a suspect could crash, as <see cref="SuspectPace"/> needs them. Thread-safe.</summary>
 internal interface ISuspectCluster

@@ -1,4 +1,4 @@
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Decides whether a cluster can afford that one of its nodes runs suspects, which may crash that node. Pure.</summary>
 /// <param name="Wait">The value of <c>mesh.state.suspect-wait</c>.</param>

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Mesh.Primitives;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Measures the <see cref="MailRules.ParkGracePeriod"/> of messages that have reached the crash limit. Thread-safe.</summary>
 internal sealed class ParkGrace(TimeProvider clock)

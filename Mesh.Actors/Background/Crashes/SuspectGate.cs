@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>One key's access to the node's places for running suspects. Only the key's mailbox turn may enter and exit.</summary>
 /// <param name="suspects">The node's calls that may have crashed a process.</param>

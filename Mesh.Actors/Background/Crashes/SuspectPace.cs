@@ -2,7 +2,7 @@ using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Telemetry;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>
 /// Lets suspects run only while the cluster can afford another crash (see <see cref="PaceRules"/>), and on one node at a time. Messages,

@@ -1,4 +1,4 @@
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Decides how many suspects run on a node at the same time. Pure.</summary>
 /// <remarks>

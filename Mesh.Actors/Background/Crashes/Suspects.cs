@@ -1,8 +1,8 @@
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>
 /// Limits the suspects that run on a node, by <see cref="SuspectRules"/> and <see cref="SuspectPace"/>. A suspect is a message or reminder

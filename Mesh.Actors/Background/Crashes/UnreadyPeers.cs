@@ -1,4 +1,4 @@
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Remembers the round in which each other node stopped being ready. Not thread-safe.</summary>
 /// <param name="rules">The time limits.</param>

@@ -1,10 +1,9 @@
 using System.Collections.Concurrent;
-using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Applies <c>[Authorize]</c> to a sender outside a key who sets, replaces or cancels a delayed message. Thread-safe.</summary>
 /// <remarks>Only the receiver knows which call a name stands for. A sender may remove only a call that it may send.</remarks>

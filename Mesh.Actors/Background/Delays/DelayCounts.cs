@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>What has happened to a delayed message.</summary>
 internal enum DelayOutcome

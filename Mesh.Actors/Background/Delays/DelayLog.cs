@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Log events about delayed messages: 2890 to 2899 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class DelayLog

@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Converts a delayed message into a reminder of its receiver, and back into a message when it is due. Pure.</summary>
 /// <remarks>The reminder keeps the message's stored method and arguments.</remarks>

@@ -1,11 +1,10 @@
 using System.Text.Json;
-using Mesh.Capabilities;
 using Mesh.Configuration;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Workflows;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Sets, replaces, cancels and releases the delayed messages of a key, in the key's mailbox turn. Thread-safe.</summary>
 /// <remarks>

@@ -1,8 +1,6 @@
-using Mesh.Capabilities;
-using Mesh.Invoking;
-using Mesh.Persistence;
+using Mesh.Keys;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Background;
 
 /// <summary>The features that every node has. Other packages add their features to the node's builder.</summary>
 internal static class BuiltInFeatures

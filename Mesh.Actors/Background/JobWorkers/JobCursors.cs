@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Remembers where a service may have free jobs. Not thread-safe.</summary>
 /// <remarks>

@@ -1,8 +1,8 @@
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Tells a worker of a new job: on this node if one is free, and otherwise on the node that owns the job's key. Thread-safe.</summary>
 /// <param name="hosts">The services of this node.</param>

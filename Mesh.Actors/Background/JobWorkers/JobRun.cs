@@ -1,13 +1,11 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.Invoking;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>The components with which the workers of a node run jobs.</summary>
 internal sealed record JobSupport(

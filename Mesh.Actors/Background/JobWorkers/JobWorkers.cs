@@ -1,11 +1,10 @@
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Takes as many jobs of a stateless service as the service has free slots on this node. Thread-safe.</summary>
 /// <param name="host">Has the slots, which the jobs share with the messages of the service.</param>

@@ -1,4 +1,4 @@
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Gives workers time to renew their leases after an outage of the store or a jump of the clock. Thread-safe.</summary>
 /// <remarks>Both events end all leases at once, although their workers are alive.</remarks>

@@ -1,10 +1,10 @@
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>The <see cref="JobWorkers"/> of a node's stateless services: searches for their jobs, and renews their leases. Thread-safe.</summary>
 internal sealed class NodeWorkers(JobSupport support, Func<MeshView> getView) : IDrainParticipant, IBackgroundWork, IDisposable

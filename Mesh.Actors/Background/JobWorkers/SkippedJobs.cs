@@ -1,4 +1,4 @@
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>The numbers of the jobs that a node has declined, and does not take again for a while. Thread-safe.</summary>
 internal sealed class SkippedJobs

@@ -2,7 +2,7 @@ using Mesh.Contracts;
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Starts a <see cref="JobHandover"/> for the keys of a service that have a job, and wait for a slot on this node. Thread-safe.</summary>
 /// <param name="host">Has the keys and the slots.</param>

@@ -1,9 +1,8 @@
-using Mesh.Capabilities;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Keeps the log from announcing a retry, a failure handler or a dead letter that a cancellation prevents.</summary>
 internal static class CanceledAttempts

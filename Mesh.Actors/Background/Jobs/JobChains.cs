@@ -1,11 +1,10 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Makes a cancellation cover the jobs that a running job enqueues under its own ID.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Counts the jobs that have ended or failed on a node: in total, and for each minute of the last hour. Thread-safe.</summary>
 internal sealed class JobCounts(TimeProvider clock)

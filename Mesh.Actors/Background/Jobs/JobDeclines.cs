@@ -1,8 +1,8 @@
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Membership;
 using Mesh.Telemetry;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Leaves a job that this node cannot run to the nodes that may have another version of its service. Thread-safe.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Background;
 
 /// <summary>Log events about the IDs and the cancellations of jobs: 2964 to 2969 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class JobIdLog

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>A worker's hold on a job: the row is marked as started, and postponed. Thread-safe.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Log events about jobs: 3400 to 3409 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class JobLog

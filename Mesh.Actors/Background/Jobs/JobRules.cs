@@ -1,10 +1,10 @@
-using Mesh.Capabilities;
 using Mesh.Configuration;
 using Mesh.Contracts;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Names the state of a job, and decides what the other rows of its key mean for it. Pure.</summary>
 /// <remarks>

@@ -1,9 +1,9 @@
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>The time of the database, by which every node writes and checks the leases of jobs. Thread-safe.</summary>
 /// <remarks>A test cluster, a store without a server, and a node with <c>lease-clock = node</c> use the node's own clock.</remarks>

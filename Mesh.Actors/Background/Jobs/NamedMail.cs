@@ -1,8 +1,7 @@
-using Mesh.Capabilities;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Finds the messages in a mailbox that set or cancel one name, including postponed and parked messages.</summary>
 /// <exception cref="StoreUnavailableException">Every method reports a failure of the store with this exception.</exception>

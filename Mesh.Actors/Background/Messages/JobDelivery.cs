@@ -1,9 +1,8 @@
-using Mesh.Capabilities;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Workflows;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Takes the next step of a job, for a key's mailbox turn and for a worker. Thread-safe.</summary>
 internal sealed class JobDelivery(

@@ -1,7 +1,7 @@
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Makes the job of a key free for the workers of other nodes, while the key waits for a slot on its own node.</summary>
 /// <remarks>

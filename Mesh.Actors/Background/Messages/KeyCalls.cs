@@ -2,7 +2,7 @@ using Mesh.Contracts;
 using Mesh.Services;
 using Mesh.TypedServices;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>
 /// The system calls that every stored key answers. No method of a contract can have their names. Except for

@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Orders the ready messages of a key and its due reminder: the earlier of the two runs first. Pure.</summary>
 /// <remarks>

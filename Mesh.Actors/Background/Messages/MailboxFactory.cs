@@ -1,7 +1,7 @@
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Telemetry;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Creates the objects that run the messages and reminders of one stored key. Thread-safe.</summary>
 internal sealed class MailboxFactory(

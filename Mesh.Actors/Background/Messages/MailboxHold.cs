@@ -2,7 +2,7 @@ using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>
 /// Keeps postponing an abandoned message while its method runs. Under strict order, a postponed message blocks its mailbox on every node,

@@ -1,9 +1,8 @@
-using Mesh.Capabilities;
 using Mesh.Configuration;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Runs the background work of a stored key in mailbox turns: its messages, its due reminders and its expiry.</summary>
 /// <remarks>Most keys never have background work, so the parts that do it are created on first use.</remarks>

@@ -1,12 +1,11 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>
 /// Schedules the turns in which a key processes its mailbox, between the requests of its callers. All notifications that arrive before a

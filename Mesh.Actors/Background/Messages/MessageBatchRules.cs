@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Decides which messages of a mailbox run, and which of them share a commit. Pure.</summary>
 internal static class MessageBatchRules

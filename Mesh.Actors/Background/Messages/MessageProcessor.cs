@@ -1,9 +1,8 @@
-using Mesh.Capabilities;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>
 /// Runs the messages of a stored key, including the events that it subscribes to. Several messages share one commit. A message that fails

@@ -1,7 +1,7 @@
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Converts a reminder into a parked message (a dead letter) to its own key.</summary>
 /// <remarks>

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Mesh.Capabilities;
+using Mesh.Keys;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>An operator's change of reminders of one key: the arguments of <see cref="KeyCalls.ChangeReminders"/>. Pure.</summary>
 /// <param name="Deletes">Whether the reminders are deleted. Otherwise they become due.</param>

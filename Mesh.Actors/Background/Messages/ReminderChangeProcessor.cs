@@ -1,9 +1,8 @@
 using System.Text.Json;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Background;
 
 /// <summary>Commits a <see cref="ReminderChange"/> in the key's turn. No method, hook or filter of the application runs.</summary>
 internal readonly struct ReminderChangeProcessor<TState>(DurableKeyContext<TState> context, MailboxProcessor<TState> mailbox)

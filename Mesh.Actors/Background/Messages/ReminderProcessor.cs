@@ -1,11 +1,10 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>
 /// Runs the due reminders of a stored key. One commit records the attempt before the method starts. A second commit stores the method's

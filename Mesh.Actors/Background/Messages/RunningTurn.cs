@@ -1,12 +1,11 @@
-using Mesh.Capabilities;
 using Mesh.Configuration;
 using Mesh.Contracts;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.TypedServices;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>A mailbox turn in progress. Tracks the turn's time, and calls methods with their time limits. Not thread-safe.</summary>
 /// <param name="turnRequest">The request that started the turn.</param>

@@ -1,14 +1,12 @@
-using Mesh.Capabilities;
 using Mesh.Configuration;
 using Mesh.Contracts;
-using Mesh.Invoking;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>The mailbox of one key in the store: takes messages from it, and records their attempts. Not thread-safe.</summary>
 /// <remarks>A message leaves the mailbox only through a commit of the key (<see cref="KeyChanges{T}.Consume"/>).</remarks>

@@ -1,7 +1,7 @@
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>
 /// Holds the batch that the store takes right after a claim or a commit, until the key's mailbox collects it. Thread-safe.

@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>The messages that this node has taken from a key's mailbox and has not finished. Not thread-safe.</summary>
 /// <remarks>

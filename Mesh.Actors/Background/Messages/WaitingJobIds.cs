@@ -1,8 +1,7 @@
-using Mesh.Capabilities;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Implements <see cref="MessageOptionsAttribute.UniqueOnlyWhileWaiting"/>. The method of the job that has the ID decides.</summary>
 internal sealed class WaitingJobIds(DelayedMessages delayed, JobCounts counts)

@@ -1,4 +1,4 @@
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>How one attempt of a job, a message or a reminder has ended. <see cref="RowRules"/> decides what follows.</summary>
 internal readonly record struct AttemptResult

@@ -1,8 +1,8 @@
 using Mesh.Contracts;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Why the call of a message or a reminder failed.</summary>
 /// <param name="Detail">The explanation for the log.</param>

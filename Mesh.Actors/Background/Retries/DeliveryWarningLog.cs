@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Log events about message IDs and late events: 2790 to 2799 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class DeliveryWarningLog

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Background;
 
 /// <summary>Log events about postponed work and failure handlers: 2920 to 2939 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class FailureLog

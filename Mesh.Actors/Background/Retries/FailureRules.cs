@@ -1,8 +1,8 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Decides when a service's <see cref="IFailedMessageHandler"/> runs, and what it learns. Pure.</summary>
 /// <remarks>

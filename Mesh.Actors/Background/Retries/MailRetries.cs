@@ -1,7 +1,7 @@
 using Mesh.Configuration;
-using Mesh.Invoking;
+using Mesh.Keys;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Decides whether and when a failed message, event or reminder is retried. Pure.</summary>
 /// <param name="MaxAttempts">The number of failures after which the retries end; null for no limit.</param>

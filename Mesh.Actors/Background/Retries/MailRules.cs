@@ -1,7 +1,6 @@
-using Mesh.Capabilities;
-using Mesh.Persistence;
+using Mesh.Keys;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>The limits and retry rules for mail, which is the messages and due reminders of a stored key. Pure.</summary>
 internal static class MailRules

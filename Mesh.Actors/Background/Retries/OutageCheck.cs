@@ -1,7 +1,7 @@
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Finds out whether the database was unavailable during one attempt of a message or a reminder that uses tables.</summary>
 /// <remarks>The attempt's own connection is no evidence, because the method itself may be what breaks it each time.</remarks>

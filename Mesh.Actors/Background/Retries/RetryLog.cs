@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Log events about a service's own retry limits: 2630 to 2649 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class RetryLog

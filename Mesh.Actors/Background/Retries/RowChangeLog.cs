@@ -1,9 +1,8 @@
-using Mesh.Capabilities;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Storage.Postgres;
 using Mesh.Telemetry;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Logs what follows from the failure of a job or a message.</summary>
 internal static class RowChangeLog

@@ -2,7 +2,7 @@ using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Turns the result of an attempt into the change of its row. Workers, mailboxes and reminders all use these rules. Pure.</summary>
 internal static class RowRules

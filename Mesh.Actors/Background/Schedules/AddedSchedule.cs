@@ -1,11 +1,11 @@
 using System.Text;
 using System.Text.Json;
-using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Keys;
 using Mesh.TypedServices;
 using Mesh.Workflows;
 
-namespace Mesh.Schedules;
+namespace Mesh.Background;
 
 /// <summary>The arguments of one <c>AddSchedule</c>. They are checked when the JSON options and the context types are complete.</summary>
 /// <param name="Name">The schedule's name.</param>

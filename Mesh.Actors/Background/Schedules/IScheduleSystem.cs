@@ -1,6 +1,6 @@
 using Mesh.Contracts;
 
-namespace Mesh.Schedules;
+namespace Mesh.Background;
 
 /// <summary>
 /// The methods of a schedule's key, each with a dollar sign before its name. Only nodes can call them. Stored reminders and nodes of

@@ -1,9 +1,9 @@
 using Mesh.Contracts;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 using Mesh.Telemetry;
 
-namespace Mesh.Schedules;
+namespace Mesh.Background;
 
 /// <summary>The schedules that the code of a node has added, and what the keys of schedules need of that node.</summary>
 /// <param name="Definitions">The definitions, by name.</param>

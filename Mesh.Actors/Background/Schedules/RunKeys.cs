@@ -1,10 +1,9 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
-namespace Mesh.Schedules;
+namespace Mesh.Background;
 
 /// <summary>Lets the node's send filters choose and check the key of a run, as they do for a job. Thread-safe.</summary>
 /// <remarks>

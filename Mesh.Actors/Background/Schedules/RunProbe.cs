@@ -1,9 +1,9 @@
 using System.Text.Json;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Workflows;
 
-namespace Mesh.Schedules;
+namespace Mesh.Background;
 
 /// <summary>Finds out from the store whether a run has ended. Thread-safe.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Mesh.Contracts;
 using Mesh.TypedServices;
 
-namespace Mesh.Schedules;
+namespace Mesh.Background;
 
 /// <summary>Calls the methods of <see cref="IScheduleSystem"/>. Thread-safe.</summary>
 /// <exception cref="MeshException">From each method: the key has refused the call, or has not answered.</exception>

@@ -1,8 +1,7 @@
-using Mesh.Capabilities;
-using Mesh.KeyHandlers;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.Schedules;
+namespace Mesh.Background;
 
 /// <summary>What a request to a schedule's key adds to its commit, besides the state.</summary>
 internal sealed class ScheduleCommit(UnitOfWork work, RequestReminders reminders)

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
-using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Keys;
 using Mesh.Membership;
 using Mesh.Primitives;
 
-namespace Mesh.Schedules;
+namespace Mesh.Background;
 
 /// <summary>Sends the definitions of a node to the keys of its schedules: when the node is ready, and after each change of the members.</summary>
 /// <remarks>

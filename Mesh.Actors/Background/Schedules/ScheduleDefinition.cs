@@ -2,12 +2,12 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
-namespace Mesh.Schedules;
+namespace Mesh.Background;
 
 /// <summary>What a schedule calls, and when. A stored format. It is data, so a node needs neither the contract nor the schedule to run it.</summary>
 internal sealed record ScheduleDefinition

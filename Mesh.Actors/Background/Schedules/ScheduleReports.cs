@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
-using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Keys;
 using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Telemetry;
 
-namespace Mesh.Schedules;
+namespace Mesh.Background;
 
 /// <summary>The log, the metric and the alarms of the schedules whose keys this node owns. Thread-safe.</summary>
 internal sealed class ScheduleReports(NodeContext node)

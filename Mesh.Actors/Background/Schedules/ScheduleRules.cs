@@ -1,8 +1,8 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Keys;
 using Mesh.Membership;
 
-namespace Mesh.Schedules;
+namespace Mesh.Background;
 
 /// <summary>Decides how the state of a schedule changes. Pure.</summary>
 internal static class ScheduleRules

@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.Invoking;
-using Mesh.MailDelivery;
+using Mesh.Keys;
 using Mesh.Membership;
 using Mesh.TypedServices;
 
-namespace Mesh.Schedules;
+namespace Mesh.Background;
 
 /// <summary>The typed service whose keys are the schedules. One commit sends a run's message and stores the next occurrence.</summary>
 internal sealed class ScheduleService(

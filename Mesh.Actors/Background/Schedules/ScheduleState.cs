@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace Mesh.Schedules;
+namespace Mesh.Background;
 
 /// <summary>The state of a schedule's key. A stored format. No member says that a run is in progress, so no such flag can get stuck.</summary>
 internal sealed record ScheduleState

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Membership;
 
-namespace Mesh.Schedules;
+namespace Mesh.Background;
 
 /// <summary>Reports the schedules of this node that may run more often than their author expects. Thread-safe.</summary>
 internal sealed class ScheduleWarnings(NodeSchedules schedules)

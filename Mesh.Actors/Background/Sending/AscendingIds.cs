@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Creates unique IDs that ascend even if the clock does not advance, or moves backward. Thread-safe.</summary>
 /// <remarks>EF Core inserts rows in the order of their keys, and that order becomes the order of the messages.</remarks>

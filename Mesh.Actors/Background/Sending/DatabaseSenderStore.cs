@@ -1,7 +1,7 @@
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>The store of a process without a node.</summary>
 /// <remarks>It creates no tables, because with a wrong connection string the messages would then wait where no node reads them.</remarks>

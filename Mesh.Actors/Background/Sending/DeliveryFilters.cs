@@ -1,10 +1,9 @@
-using Mesh.Broadcasting;
-using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Runs this node's send filters for a message or an event from outside a key, unless another node has run them.</summary>
 internal static class DeliveryFilters

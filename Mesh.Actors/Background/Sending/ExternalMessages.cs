@@ -1,15 +1,13 @@
 using System.Runtime.CompilerServices;
-using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.Invoking;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.TypedServices;
 using Mesh.Workflows;
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>A message that has been recorded for the inbox or an outbox.</summary>
 /// <param name="Message">The message.</param>

@@ -1,10 +1,10 @@
 using System.Transactions;
 using Mesh.Contracts;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Implements <c>IMesh.SendAsync</c>: stores messages through the inbox, which drops duplicates. Thread-safe.</summary>
 /// <param name="external">Records the messages.</param>

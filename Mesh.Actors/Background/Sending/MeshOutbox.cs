@@ -1,10 +1,10 @@
 using System.Data;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
 using Npgsql;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>The outbox, for ADO.NET and for the package <c>Mesh.EntityFrameworkCore</c>. Thread-safe.</summary>
 /// <param name="external">Records the messages.</param>

@@ -1,9 +1,8 @@
-using Mesh.Broadcasting;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>The store of a node. A send before the node's start opens it, and creates Mesh's tables as the node would.</summary>
 internal sealed class NodeSenderStore(

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using Mesh.Contracts;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>The transactions of contexts with an outbox. Thread-safe.</summary>
 /// <remarks>

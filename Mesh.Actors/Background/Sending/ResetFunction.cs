@@ -1,4 +1,4 @@
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>The function with which a test resets and seeds its own tables. A send can tell whether it runs in that function.</summary>
 internal sealed class ResetFunction(Func<Task> function)

@@ -5,7 +5,7 @@ using Mesh.Storage.Memory;
 using Mesh.Storage.Postgres;
 using Npgsql;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Stores the messages of <c>IMesh.SendAsync</c> in the transaction of a <see cref="TransactionScope"/>. Thread-safe.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>The outcome of one durable send to one receiver.</summary>
 internal enum SendOutcome

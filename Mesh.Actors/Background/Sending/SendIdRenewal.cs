@@ -1,10 +1,9 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Keeps the message IDs that a message to a stateless service has sent with in the inbox, until the message's next attempt.</summary>
 internal static class SendIdRenewal

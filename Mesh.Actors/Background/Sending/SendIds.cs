@@ -1,8 +1,8 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Gives the messages of one send their IDs in the inbox. Only a message ID makes a later send a duplicate.</summary>
 /// <param name="messageId">The send's <see cref="SendOptions.MessageId"/>; null for none.</param>

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Log events about messages from outside a key's commit: 2750 to 2774 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class SendLog

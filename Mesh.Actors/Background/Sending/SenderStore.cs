@@ -1,8 +1,8 @@
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>The store of code that sends from outside a key. The first send opens it, so no node needs to run. Thread-safe.</summary>
 internal abstract class SenderStore : IAsyncDisposable, IDisposable

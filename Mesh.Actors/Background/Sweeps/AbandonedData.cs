@@ -1,14 +1,12 @@
 using System.Text.Json;
-using Mesh.Broadcasting;
-using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>
 /// Reports stored state, messages, reminders and subscriptions that no node serves, as after a service or an event type was renamed. Not

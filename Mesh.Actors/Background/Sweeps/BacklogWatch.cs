@@ -1,4 +1,4 @@
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>
 /// Decides whether another node's sweep of a paced workflow has stopped. The starts of such a workflow look stranded while they wait for

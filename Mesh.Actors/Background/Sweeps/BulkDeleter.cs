@@ -1,12 +1,11 @@
 using System.Text.Json;
-using Mesh.Capabilities;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Deletes the expired keys among those that the <see cref="MailSweep"/> of one service is about to wake. Not thread-safe.</summary>
 /// <remarks>

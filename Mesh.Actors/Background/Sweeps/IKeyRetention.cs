@@ -1,4 +1,4 @@
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Tells which keys of a service would only delete themselves if they were woken. Another package registers it. Pure.</summary>
 internal interface IKeyRetention

@@ -1,15 +1,12 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.Invoking;
-using Mesh.MailDelivery;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Background;
 
 /// <summary>Activates the keys of one service that are kept active and that this node serves, and watches their reminders.</summary>
 /// <remarks>

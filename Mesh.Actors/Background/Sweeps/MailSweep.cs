@@ -1,11 +1,10 @@
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>
 /// Wakes keys for their reminders, and for messages that they were not notified of. One node sweeps each service (see

@@ -1,6 +1,6 @@
 using Mesh.Membership;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Decides which node sweeps the mail of a service, and which node takes over if that node cannot. Pure.</summary>
 /// <remarks>

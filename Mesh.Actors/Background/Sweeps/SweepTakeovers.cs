@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Telemetry;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Records the services whose due work this node searches in place of the node that should do so. Thread-safe.</summary>
 /// <param name="node">The node's clock and log.</param>

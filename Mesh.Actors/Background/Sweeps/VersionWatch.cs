@@ -1,10 +1,9 @@
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Telemetry;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Runs the periodic checks for stored data that does not fit the running code.</summary>
 /// <param name="connection">The node's store.</param>

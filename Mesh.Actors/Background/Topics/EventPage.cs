@@ -1,13 +1,13 @@
 using System.Buffers.Binary;
 using Mesh.TypedServices;
 
-namespace Mesh.Broadcasting;
+namespace Mesh.Background;
 
 /// <summary>
 /// The reply of a topic key to a listening node. The format is two numbers of 8 bytes, and for each event its number, its length in 4 bytes
 /// and its JSON. All numbers are little-endian. One more byte at the end stands for <see cref="MayReuseNumbers"/>.
 /// </summary>
-/// <param name="Since">See <see cref="MailDelivery.TopicState.Since"/>.</param>
+/// <param name="Since">See <see cref="TopicState.Since"/>.</param>
 /// <param name="From">
 /// The number that precedes the events. It is the requested number, unless the numbering has restarted, or the key's node does not have the
 /// events after the requested number.

@@ -1,4 +1,4 @@
-namespace Mesh.Broadcasting;
+namespace Mesh.Background;
 
 /// <summary>Sends an internal request to a key.</summary>
 internal delegate ValueTask<RequestResult> SendRequest(

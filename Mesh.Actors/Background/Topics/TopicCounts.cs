@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Mesh.Broadcasting;
+namespace Mesh.Background;
 
 /// <summary>The counters of a topic on one node.</summary>
 /// <param name="Events">The events that its keys have numbered here.</param>

@@ -1,7 +1,7 @@
 using Mesh.Storage;
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Broadcasting;
+namespace Mesh.Background;
 
 /// <summary>Log events about topics: 2330 to 2339 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class TopicLog

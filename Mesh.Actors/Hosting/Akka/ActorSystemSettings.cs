@@ -1,6 +1,6 @@
 using Akka.Configuration;
 using Mesh.Configuration;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Transport;

@@ -1,8 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Contracts;
-using Mesh.Schedules;
+using Mesh.Keys;
 
 namespace Mesh;
 

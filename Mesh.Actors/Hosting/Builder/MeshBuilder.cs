@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Text.Json;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Contracts;
 using Mesh.Hosting;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Transport;
 using Mesh.TypedServices;
 

@@ -1,6 +1,5 @@
 using System.Reflection;
-using Mesh.Capabilities;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 

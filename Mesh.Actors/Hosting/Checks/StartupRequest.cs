@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
-using Mesh.Capabilities;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
 namespace Mesh.Hosting;

@@ -4,11 +4,9 @@ using Akka.Actor;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
 using Mesh.Administration;
-using Mesh.Broadcasting;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Hosting;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
+using Mesh.Keys;
 using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Serialization;
@@ -120,8 +118,15 @@ public static class AkkaConfig
     /// Built-in services must have the same name in every release, whatever their namespace is. Unlike <c>FullName</c>, <c>ToString</c>
     /// has no assembly versions for the arguments of a generic class.
     /// </remarks>
-    internal static string GetClassName(Type type) =>
-        type == typeof(TopicService) || type == typeof(TransientTopicService) ? $"Mesh.TypedServices.{type.Name}" : type.ToString();
+    internal static string GetClassName(Type type)
+    {
+        if (type == typeof(TopicService) || type == typeof(TransientTopicService))
+        {
+            return $"Mesh.TypedServices.{type.Name}";
+        }
+
+        return type == typeof(ScheduleService) ? "Mesh.Schedules.ScheduleService" : type.ToString();
+    }
 
     /// <inheritdoc cref="ApplicationConflict.Describe"/>
     internal static string? DescribeApplication(MeshOptions options, IEnumerable<string> services) =>

@@ -1,6 +1,5 @@
 using Mesh.Configuration;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
+using Mesh.Keys;
 using Mesh.Primitives;
 
 namespace Mesh.Hosting;

@@ -1,6 +1,6 @@
 using Mesh.Configuration;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage.Postgres;
 using Mesh.Storage.Sqlite;

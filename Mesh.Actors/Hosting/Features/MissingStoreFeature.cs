@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Mesh.Administration;
-using Mesh.KeyHandlers;
 using Mesh.Primitives;
 using Mesh.Services;
 

@@ -1,5 +1,5 @@
 using Mesh.Administration;
-using Mesh.Persistence;
+using Mesh.Keys;
 
 namespace Mesh.Hosting;
 

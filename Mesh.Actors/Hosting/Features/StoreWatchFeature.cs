@@ -1,6 +1,6 @@
 using Mesh.Administration;
 using Mesh.FailureDetection;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Microsoft.Extensions.DependencyInjection;
 

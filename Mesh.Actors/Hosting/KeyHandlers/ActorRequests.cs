@@ -1,10 +1,9 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Services;
 using Mesh.TypedServices;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Hosting;
 
 /// <summary>Lets the actor of a key handle its requests with the key's state.</summary>
 /// <param name="actor">The actor.</param>

@@ -1,7 +1,7 @@
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Services;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Hosting;
 
 /// <summary>
 /// The <see cref="IState{T}"/> injected into a keyed actor's constructor. It delegates to the state of the current request.

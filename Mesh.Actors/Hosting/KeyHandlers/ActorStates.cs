@@ -2,14 +2,12 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Text.Json;
 using Akka.Actor;
-using Mesh.Capabilities;
 using Mesh.Configuration;
-using Mesh.Invoking;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Services;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Hosting;
 
 /// <summary>Supports keyed actors whose constructors take an <see cref="IState{T}"/>.</summary>
 internal static class ActorStates

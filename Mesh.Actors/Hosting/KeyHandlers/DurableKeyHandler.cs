@@ -1,10 +1,10 @@
+using Mesh.Background;
 using Mesh.Contracts;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Hosting;
 
 /// <summary>Handles a key whose state is in a store. Passes each request to the processor for its <see cref="RequestKind"/>.</summary>
 internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch

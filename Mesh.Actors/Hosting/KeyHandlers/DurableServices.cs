@@ -1,10 +1,9 @@
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Configuration;
-using Mesh.Invoking;
-using Mesh.MailDelivery;
+using Mesh.Keys;
 using Mesh.Workflows;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Hosting;
 
 /// <summary>Lets services keep their state in a store.</summary>
 internal static class DurableServices

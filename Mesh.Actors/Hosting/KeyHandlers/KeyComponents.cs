@@ -1,11 +1,6 @@
-using Mesh.Broadcasting;
-using Mesh.Capabilities;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
-using Mesh.MailDelivery;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
-using Mesh.Querying;
 using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -25,14 +20,14 @@ internal static class KeyComponents
     /// <param name="bindView">Returns the function that returns the members of the cluster.</param>
     public static void AddKeyComponents(this IServiceCollection services, Func<IServiceProvider, Func<MeshView>> bindView)
     {
-        // Capabilities
+        // What a method can use
         services.AddSingleton<ActiveIndexes>();
         services.AddSingleton<EntryKeyCheck>();
         services.AddSingleton<FailingReminders>();
         services.AddSingleton<StateWarnings>();
         services.AddSingleton(CreateOutboxSettings);
 
-        // Persistence
+        // Loading and committing
         services.AddSingleton<StoreHealth>();
         services.AddSingleton(CreateAuthority);
         services.AddSingleton(provider => new StorePeers(GetConnection(provider), GetNode(provider), bindView(provider)));
@@ -47,7 +42,7 @@ internal static class KeyComponents
         services.AddSingleton<KeyContextSupport>();
         services.AddSingleton<DurableKeyContextFactory>();
 
-        // MailDelivery
+        // Background work
         services.AddSingleton(provider => new Suspects(
             GetNode(provider).RequestClock, GetNode(provider).Log, provider.GetRequiredService<SuspectPace>()));
         services.AddSingleton(provider => new ParkGrace(GetNode(provider).RequestClock));
@@ -70,7 +65,7 @@ internal static class KeyComponents
         services.AddSingleton<JobSupport>();
         services.AddSingleton(provider => new NodeWorkers(provider.GetRequiredService<JobSupport>(), bindView(provider)));
 
-        // Querying and KeyHandlers
+        // Queries, and the handlers of keys
         services.AddSingleton<ServiceQueriesFactory>();
         services.AddSingleton<StatefulKeys>();
     }

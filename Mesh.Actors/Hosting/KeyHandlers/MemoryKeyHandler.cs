@@ -1,9 +1,9 @@
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Contracts;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Services;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Hosting;
 
 /// <summary>Runs the requests of one key whose state is in memory.</summary>
 /// <param name="service">Runs the key's methods.</param>

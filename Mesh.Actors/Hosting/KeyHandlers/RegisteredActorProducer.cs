@@ -1,13 +1,12 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
-using Mesh.Capabilities;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Services;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Hosting;
 
 /// <summary>Resolves a keyed actor that the application has registered from the container, in a scope that ends with the actor.</summary>
 /// <param name="provider">The root provider.</param>

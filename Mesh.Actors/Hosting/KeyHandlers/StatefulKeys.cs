@@ -1,14 +1,12 @@
 using Akka.Actor;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Configuration;
-using Mesh.Invoking;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Hosting;
 
 /// <summary>Creates the handlers of keys that have state, for typed services, keyed actors and topics. Thread-safe.</summary>
 internal sealed class StatefulKeys(

@@ -1,6 +1,6 @@
 using Akka.Actor;
-using Mesh.Capabilities;
-using Mesh.MailDelivery;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Routing;
 using Mesh.Services;
 using Mesh.Storage;

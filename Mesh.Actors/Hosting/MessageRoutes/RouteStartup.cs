@@ -1,5 +1,4 @@
-using Mesh.Capabilities;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Routing;
 using Mesh.Storage;
 using Mesh.Telemetry;

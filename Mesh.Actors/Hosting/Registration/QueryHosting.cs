@@ -1,9 +1,5 @@
-using Mesh.Capabilities;
 using Mesh.Configuration;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
-using Mesh.Persistence;
-using Mesh.Querying;
+using Mesh.Keys;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 

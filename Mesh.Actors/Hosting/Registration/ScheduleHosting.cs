@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using Mesh.Administration;
+using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Contracts;
-using Mesh.Persistence;
-using Mesh.Schedules;
+using Mesh.Keys;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Hosting;

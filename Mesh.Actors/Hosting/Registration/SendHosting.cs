@@ -1,6 +1,5 @@
-using Mesh.Capabilities;
-using Mesh.Invoking;
-using Mesh.MailDelivery;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;

@@ -1,14 +1,10 @@
 using System.Collections.Immutable;
 using Mesh.Administration;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Configuration;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
-using Mesh.MailDelivery;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 using Mesh.Primitives;
-using Mesh.Schedules;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Storage.Sqlite;

@@ -1,8 +1,6 @@
-using Mesh.Broadcasting;
+using Mesh.Background;
 using Mesh.Configuration;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
-using Mesh.MailDelivery;
+using Mesh.Keys;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
-using Mesh.Broadcasting;
+using Mesh.Background;
 using Mesh.Configuration;
+using Mesh.Keys;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Hosting;

@@ -1,11 +1,7 @@
 using Mesh.Administration;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Configuration;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
-using Mesh.Querying;
+using Mesh.Keys;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 

@@ -1,6 +1,6 @@
 using Mesh.Administration;
-using Mesh.Invoking;
-using Mesh.MailDelivery;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,5 +1,5 @@
 using Mesh.Hosting;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 

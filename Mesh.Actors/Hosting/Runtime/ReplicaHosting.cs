@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Cluster;
 using Mesh.Configuration;
 using Mesh.Identity;
-using Mesh.KeyHandlers;
 using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Serialization;

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using Akka.Actor;
-using Mesh.FailureDetection;
 using Mesh.Primitives;
 using Mesh.Telemetry;
 

@@ -1,4 +1,4 @@
-namespace Mesh.FailureDetection;
+namespace Mesh.Hosting;
 
 /// <summary>Decides when a symptom is a problem: after 2 s without a break. The problem ends after 5 s without the symptom. Pure.</summary>
 /// <remarks>Like <see cref="PoolHealth"/>, it counts checks, so a pause of the whole process does not count.</remarks>

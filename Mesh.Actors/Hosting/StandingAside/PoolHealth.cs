@@ -1,4 +1,4 @@
-namespace Mesh.FailureDetection;
+namespace Mesh.Hosting;
 
 /// <summary>
 /// Decides whether the thread pool is starved: it has delayed all new work by more than 0.5 s for 2 s. The pool has recovered after 5 s

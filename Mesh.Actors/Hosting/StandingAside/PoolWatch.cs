@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Mesh.Administration;
-using Mesh.FailureDetection;
 using Mesh.Membership;
 using Mesh.Primitives;
 

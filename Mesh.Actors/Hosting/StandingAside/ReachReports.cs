@@ -1,7 +1,8 @@
+using Mesh.FailureDetection;
 using Mesh.Membership;
 using Mesh.Primitives;
 
-namespace Mesh.FailureDetection;
+namespace Mesh.Hosting;
 
 /// <summary>Decides which peers must learn that a replica cannot reach them. Two replicas without a connection need a third for that. Pure.</summary>
 internal static class ReachReports

@@ -1,6 +1,7 @@
+using Mesh.FailureDetection;
 using Mesh.Membership;
 
-namespace Mesh.FailureDetection;
+namespace Mesh.Hosting;
 
 /// <summary>What keeps this replica from serving new calls. Pure.</summary>
 internal readonly record struct ReplicaHealth

@@ -1,5 +1,4 @@
 using Mesh.Administration;
-using Mesh.FailureDetection;
 using Mesh.Membership;
 using Mesh.Transport;
 

@@ -1,7 +1,8 @@
+using Mesh.FailureDetection;
 using Mesh.Membership;
 using Mesh.Primitives;
 
-namespace Mesh.FailureDetection;
+namespace Mesh.Hosting;
 
 /// <summary>Decides whether a replica that cannot serve new calls leaves its stored keys to replicas without that problem. Pure.</summary>
 /// <param name="PingInterval">The longest time between two pings of a healthy peer.</param>

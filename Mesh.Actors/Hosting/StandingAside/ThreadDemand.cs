@@ -1,4 +1,4 @@
-namespace Mesh.FailureDetection;
+namespace Mesh.Hosting;
 
 /// <summary>
 /// Decides which minimum the thread pool needs, so that work that has begun gets a thread. While the pool is late and its threads are

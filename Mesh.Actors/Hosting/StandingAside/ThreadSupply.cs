@@ -1,4 +1,3 @@
-using Mesh.FailureDetection;
 using Mesh.Primitives;
 using Microsoft.Extensions.Logging;
 

@@ -1,10 +1,8 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Configuration;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.TypedServices;

@@ -1,11 +1,6 @@
 using Akka.Actor;
-using Mesh.Broadcasting;
-using Mesh.Capabilities;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
-using Mesh.Schedules;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Services;
 using Mesh.Storage;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,5 +1,5 @@
 using System.Data.Common;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Storage.Memory;
 using Mesh.Storage.Postgres;

@@ -1,9 +1,7 @@
 using System.Data.Common;
 using Mesh.Configuration;
 using Mesh.Contracts;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -2,11 +2,12 @@ using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Mesh.Contracts;
 using Mesh.Primitives;
+using Mesh.Routing;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Provides <see cref="IActors"/>.</summary>
 internal sealed class ActorFeature : IKeyFeature

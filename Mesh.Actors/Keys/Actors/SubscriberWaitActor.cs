@@ -3,9 +3,10 @@ using Akka.Cluster;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
 using Mesh.Membership;
+using Mesh.Routing;
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Opens the <see cref="TellGate"/> when the mediator knows the subscribers of the members that this node found when it joined.</summary>
 /// <remarks>

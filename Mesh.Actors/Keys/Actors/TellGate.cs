@@ -1,4 +1,4 @@
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Holds what <see cref="IActors"/> publishes until the mediator knows the other nodes' subscribers. Thread-safe.</summary>
 internal sealed class TellGate

@@ -1,6 +1,6 @@
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Provides the key of a call, and the <see cref="IMesh"/> for calls to other services.</summary>
 internal sealed class CallFeature : IKeyFeature

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>The request IDs under which an event is delivered without a store: <c>DELIVERY</c>, and then <c>DELIVERY.FAILURES</c>.</summary>
 /// <remarks>A retry needs a new request ID, because the receiver answers a known ID with the failure that it remembers.</remarks>

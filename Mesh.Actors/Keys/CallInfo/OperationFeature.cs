@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Mesh.Contracts;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Provides <see cref="IMeshOperation"/>.</summary>
 internal sealed class OperationFeature : IKeyFeature

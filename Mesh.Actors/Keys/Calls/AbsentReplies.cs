@@ -1,9 +1,8 @@
 using Mesh.Contracts;
-using Mesh.Persistence;
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Keys;
 
 /// <summary>Finds out in one round trip which of a key's waiting calls have no stored reply. Not thread-safe.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Mesh.KeyHandlers;
+namespace Mesh.Keys;
 
 /// <summary>A call whose answer a <see cref="CallBatch{TState}"/> holds back. Only the first answer counts.</summary>
 internal sealed class BatchMember<TState>(PendingCall<TState> call)

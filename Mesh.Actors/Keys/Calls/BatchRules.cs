@@ -1,4 +1,4 @@
-namespace Mesh.KeyHandlers;
+namespace Mesh.Keys;
 
 /// <summary>The limits of a batch of calls that share one commit. Pure.</summary>
 internal static class BatchRules

@@ -1,10 +1,9 @@
 using Mesh.Contracts;
-using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Keys;
 
 /// <summary>
 /// Runs the calls that wait for a stored key one at a time, each on a copy of the previous call's result, and commits them together. The

@@ -1,11 +1,10 @@
 using System.Runtime.ExceptionServices;
 using Mesh.Contracts;
-using Mesh.Persistence;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Keys;
 
 /// <summary>
 /// The two steps of a request that may change a stored key: running its method, and committing its changes with its reply.

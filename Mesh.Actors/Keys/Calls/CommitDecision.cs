@@ -1,6 +1,6 @@
 using Mesh.Contracts;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Keys;
 
 /// <summary>What must happen between the end of a method and the answer to its caller. Pure.</summary>
 /// <param name="Action">The step that precedes the answer.</param>

@@ -1,4 +1,4 @@
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>The background work of a stored key, as the key's calls see it.</summary>
 internal interface IKeyMailbox

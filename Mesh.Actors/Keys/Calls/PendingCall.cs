@@ -1,9 +1,8 @@
 using System.Runtime.ExceptionServices;
 using Mesh.Contracts;
-using Mesh.Persistence;
 using Mesh.Storage;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Keys;
 
 /// <summary>One run of a request that may change a stored key, from the start of its method until its answer is known.</summary>
 internal sealed class PendingCall<TState>(Request request, StoreDeadline deadline, CancellationToken cancellationToken)

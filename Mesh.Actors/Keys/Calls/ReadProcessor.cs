@@ -1,9 +1,7 @@
-using Mesh.Capabilities;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Background;
 using Mesh.Storage;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Keys;
 
 /// <summary>Runs the requests that only read a stored key. They do not wait in the key's queue. Thread-safe.</summary>
 internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)

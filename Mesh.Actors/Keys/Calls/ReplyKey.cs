@@ -6,7 +6,7 @@ using Mesh.Contracts;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Keys;
 
 /// <summary>Identifies the stored reply of a request, so that any node recognizes a repeated request.</summary>
 /// <param name="Id">A hash of the service, the key and the request id. It is cryptographic, because callers choose these texts.</param>

@@ -1,9 +1,8 @@
 using Mesh.Configuration;
 using Mesh.Contracts;
-using Mesh.Persistence;
 using Mesh.Primitives;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Keys;
 
 /// <summary>
 /// Runs the requests that may change a stored key. A call that is alone gets its own commit. If other calls wait, it starts a

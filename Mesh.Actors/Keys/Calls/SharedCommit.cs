@@ -1,9 +1,8 @@
 using Mesh.Contracts;
-using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Keys;
 
 /// <summary>
 /// The calls that share one commit. Takes calls until the commit starts, and answers them when it has ended. Thread-safe.

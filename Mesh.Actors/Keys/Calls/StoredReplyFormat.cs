@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Keys;
 
 /// <summary>Converts a reply to and from its stored form: one byte for the <see cref="Reason"/>, then the payload or the error text.</summary>
 /// <remarks>

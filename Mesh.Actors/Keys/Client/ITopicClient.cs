@@ -1,7 +1,7 @@
 using Mesh.Contracts;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>The operations of a node's <see cref="IMesh"/> that concern topics.</summary>
 internal interface ITopicClient

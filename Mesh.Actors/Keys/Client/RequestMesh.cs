@@ -1,7 +1,7 @@
 using Mesh.Contracts;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>The <see cref="IMesh"/> that a service receives. Its calls end by the deadline of the current request.</summary>
 /// <param name="client">Sends the calls.</param>

@@ -3,7 +3,7 @@ using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>The <see cref="IMesh"/> of a node. Sends typed calls like any other request.</summary>
 /// <param name="client">Sends the requests.</param>

@@ -1,7 +1,7 @@
 using Mesh.Contracts;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>The result of a call that was made without its contract: see <see cref="TypedCall"/>.</summary>
 /// <param name="IsReplied">Whether the method ran and returned.</param>

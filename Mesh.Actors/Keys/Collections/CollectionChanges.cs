@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Mesh.Storage;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>The changes to a key's collections that are not committed yet. Immutable, so that a failed request leaves no trace.</summary>
 internal sealed record CollectionChanges

@@ -1,6 +1,6 @@
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Provides <see cref="IStateMap{TKey, TValue}"/>.</summary>
 internal sealed class CollectionFeature : IKeyFeature

@@ -3,7 +3,7 @@ using System.Text.Json;
 using Mesh.Contracts;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>A constructor parameter of the type <see cref="IStateMap{TKey, TValue}"/>.</summary>
 internal sealed class CollectionParameter(ParameterInfo info)

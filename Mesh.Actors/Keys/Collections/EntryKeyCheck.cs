@@ -4,7 +4,7 @@ using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Reports collections whose entries have keys of another type than this version uses. Thread-safe.</summary>
 /// <param name="node">The node's log, alarms and clock.</param>

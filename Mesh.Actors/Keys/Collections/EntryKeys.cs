@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Mesh.Storage;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Converts the keys of entries to text whose order is the order of the keys. The text is a stored format.</summary>
 /// <remarks>

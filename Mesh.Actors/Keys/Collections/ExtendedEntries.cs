@@ -1,4 +1,4 @@
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>
 /// The entries with unknown members that one request has read, so that the request keeps those members when it sets such an entry.

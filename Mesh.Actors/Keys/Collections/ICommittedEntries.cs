@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Reads the committed entries of one key's collections.</summary>
 /// <exception cref="EntryReadException">From every read.</exception>

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Mesh.Storage;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>One request's view of its key's collections: the committed entries, overlaid with uncommitted changes. Thread-safe.</summary>
 /// <param name="access">Whether the request may still read or write.</param>

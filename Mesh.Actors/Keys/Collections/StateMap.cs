@@ -2,7 +2,7 @@ using System.Text.Json;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Converts the keys and values of one collection for one request.</summary>
 internal sealed class StateMap<TKey, TValue>(RequestCollections collections, string name, ValueJson<TValue> json) : IStateMap<TKey, TValue>

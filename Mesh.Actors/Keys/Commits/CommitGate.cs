@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Lets read-only methods delay the commits of one key briefly, so that they can read its collections. Thread-safe.</summary>
 /// <remarks>

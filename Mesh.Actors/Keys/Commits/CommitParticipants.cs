@@ -1,8 +1,7 @@
-using Mesh.Capabilities;
 using Mesh.Primitives;
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>
 /// The participants that wait for the commits of one key's working copies. Completes each participant exactly once. Only the key's

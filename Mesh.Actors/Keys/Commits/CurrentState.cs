@@ -1,7 +1,7 @@
 using Mesh.Configuration;
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Decides whether the state that a key's owner has in memory is current for a request. Thread-safe.</summary>
 /// <remarks>

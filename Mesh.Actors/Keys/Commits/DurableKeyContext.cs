@@ -1,12 +1,10 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.Invoking;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>What the processors of one stored key share: the key, and the steps before and after a method.</summary>
 /// <remarks><see cref="DurableKeyContextFactory"/> creates a context for each activation of a key.</remarks>

@@ -1,9 +1,7 @@
-using Mesh.Capabilities;
-using Mesh.Invoking;
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Creates the objects that load and commit one stored key. Thread-safe.</summary>
 internal sealed class DurableKeyContextFactory(KeyContextSupport contextSupport, StoredKeySupport storedKeySupport)

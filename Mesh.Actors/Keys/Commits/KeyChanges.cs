@@ -1,11 +1,9 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.Invoking;
 using Mesh.Storage;
 using Mesh.TypedServices;
 using Mesh.Workflows;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>
 /// The working copy of a stored key. Collects the changes of one request, or of a batch of messages, until they are committed together.

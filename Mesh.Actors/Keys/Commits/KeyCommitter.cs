@@ -1,8 +1,7 @@
 using System.Runtime.ExceptionServices;
-using Mesh.Capabilities;
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>
 /// Runs every commit of a stored key: renews the expiry, builds the commit, checks the receivers' mailboxes, stores the commit, and then

@@ -1,8 +1,7 @@
-using Mesh.Capabilities;
 using Mesh.Primitives;
 using Mesh.Telemetry;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>The components of a node that <see cref="DurableKeyContext{TState}"/> uses. The context keeps this object private.</summary>
 /// <remarks>A node can have millions of active keys, so each key holds one reference instead of one for each component.</remarks>

@@ -1,7 +1,6 @@
-using Mesh.Capabilities;
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Applies a service's <c>expire-after</c> to the changes of one stored key. The caller commits the changes.</summary>
 internal readonly struct KeyExpirer<T>(DurableKeyContext<T> context, WorkingCopySupport support)

@@ -1,8 +1,7 @@
-using Mesh.Capabilities;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Parses the stored row of a key, and reports state that does not match its type. Thread-safe.</summary>
 internal sealed class KeyRowParser(KeySettings settings, ServiceVersions versions, NodeContext node)

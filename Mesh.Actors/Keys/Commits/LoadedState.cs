@@ -1,9 +1,7 @@
 using System.Text.Json;
-using Mesh.Capabilities;
-using Mesh.Invoking;
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>The committed data of a key, as its owner caches it. Immutable: each commit creates a new instance.</summary>
 /// <param name="Version">The key with its claim and its version.</param>

@@ -1,4 +1,4 @@
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Decides which state a read-only method may see, and where that state comes from. Pure.</summary>
 internal static class ReadRules

@@ -1,4 +1,4 @@
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>How a key's owner gets the state for a read that the lease does not answer.</summary>
 internal enum ReadSource

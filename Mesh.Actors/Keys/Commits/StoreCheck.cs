@@ -1,4 +1,4 @@
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>
 /// The conditions under which a key was checked against the store. The result stays valid while all numbers are unchanged.

@@ -1,7 +1,7 @@
 using Mesh.Contracts;
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>The replies that callers get when a key cannot be loaded or committed.</summary>
 internal static class StoreReplies

@@ -1,10 +1,9 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Reads the entries that belong to one committed version of a key. Thread-safe.</summary>
 /// <remarks>The store keeps only the latest entries. Each read therefore returns the key's version, and fails if that has changed.</remarks>

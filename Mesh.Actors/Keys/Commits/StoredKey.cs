@@ -2,7 +2,7 @@ using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Claims, loads and commits one key that this node owns, and caches its last committed state. Thread-safe.</summary>
 internal sealed class StoredKey<T>(DurableKey key, ServedKey served, StoredKeySupport support)

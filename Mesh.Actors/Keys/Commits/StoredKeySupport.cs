@@ -1,7 +1,6 @@
-using Mesh.Capabilities;
 using Mesh.Telemetry;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>The components of a node that <see cref="StoredKey{T}"/> uses. The key keeps this object private.</summary>
 /// <remarks>A node can have millions of active keys, so each key holds one reference instead of one for each component.</remarks>

@@ -1,4 +1,4 @@
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Limits how many keys a node reads at the same time without claiming them. Thread-safe.</summary>
 /// <remarks>Claims share their transactions, so they are faster than separate reads when many keys are loaded at once.</remarks>

@@ -1,8 +1,7 @@
-using Mesh.Capabilities;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Does the work of <see cref="KeyChanges{T}"/> that needs the node, so that each copy holds one reference. Thread-safe.</summary>
 internal sealed class WorkingCopySupport(

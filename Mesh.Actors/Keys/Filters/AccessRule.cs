@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Authorization;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>
 /// The users of <c>MapMeshServices</c> can reach only what has an access rule: an incoming filter, <c>[Authorize]</c> or

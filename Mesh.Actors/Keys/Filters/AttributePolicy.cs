@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Mvc.Filters;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Combines authorization attributes into a policy, by the rules of ASP.NET Core's authorization middleware.</summary>
 internal static class AttributePolicy

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Evaluates <c>[Authorize]</c> against the <see cref="MeshUser"/> of a call.</summary>
 /// <remarks>

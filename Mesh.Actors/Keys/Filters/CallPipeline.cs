@@ -1,7 +1,7 @@
 using Mesh.Contracts;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>The filters and the context types of a node. Thread-safe.</summary>
 /// <remarks>Filters are created on first use, because their constructors can take <see cref="IMesh"/>, which needs this object.</remarks>

@@ -2,7 +2,7 @@ using System.Text;
 using Mesh.Contracts;
 using Mesh.Membership;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Reads the mark of a stored message whose sender could not evaluate <c>[Authorize]</c>.</summary>
 /// <remarks>

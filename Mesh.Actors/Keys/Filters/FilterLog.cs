@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Log events about filters and authorization: 2600 to 2619 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class FilterLog

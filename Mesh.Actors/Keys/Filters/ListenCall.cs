@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>An HTTP caller's request to listen to a topic key, as the incoming filters see it.</summary>
 internal sealed class ListenCall : MeshCall

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Mesh.Contracts;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Reads a value from the context of the current call.</summary>
 internal sealed class MeshContext<T>(ContextType<T> type) : IMeshContext<T>

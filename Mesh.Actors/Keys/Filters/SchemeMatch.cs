@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Authentication;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Judges the authentication scheme of a user by the authentication type of the user's identity.</summary>
 internal static class SchemeMatch

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Mesh.Contracts;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>
 /// The results of the authentication schemes that policies name, as a value of the request context. A policy with schemes is evaluated

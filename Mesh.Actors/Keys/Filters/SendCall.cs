@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Mesh.Contracts;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>A message from outside a key, as a policy sees it before the message is stored.</summary>
 internal sealed class SendCall : MeshCall

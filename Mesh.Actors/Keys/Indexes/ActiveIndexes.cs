@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Mesh.Storage;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Tells which index one node maintains and reads for each indexed member. Thread-safe.</summary>
 /// <remarks>

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Converts values to bytes whose order is the order of the values. The names and the bytes are a stored format.</summary>
 /// <param name="Name">Identifies the encoding in the store.</param>

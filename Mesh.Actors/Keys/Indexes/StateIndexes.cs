@@ -9,7 +9,7 @@ using System.Text.Json;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>The members of a state type that have <see cref="IndexedAttribute"/>. Immutable.</summary>
 internal sealed class StateIndexes

@@ -1,4 +1,4 @@
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>
 /// Marks an indexed member that only Mesh reads. Queries cannot name the member, it does not count toward

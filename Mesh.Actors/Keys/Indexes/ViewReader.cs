@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>
 /// State with a <see cref="QueryView"/>. The view stays JSON, so that the state is readable whatever the view's type becomes.

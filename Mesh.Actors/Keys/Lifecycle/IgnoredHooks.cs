@@ -1,7 +1,7 @@
 using System.Reflection;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Finds methods that look like activation hooks, but never run.</summary>
 /// <remarks>The methods of <see cref="IKeyLifecycle"/> have default implementations, so the compiler accepts any other signature.</remarks>

@@ -1,4 +1,4 @@
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Counts the timers and live objects of one service on this node. Thread-safe.</summary>
 internal sealed class LiveStatistics

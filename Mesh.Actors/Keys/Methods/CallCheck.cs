@@ -1,9 +1,8 @@
 using System.Text;
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>
 /// Decides whether a call fits this node's version of a service. A caller gets a rejection. A deferred call, which is a message, an event

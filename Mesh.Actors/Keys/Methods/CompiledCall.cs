@@ -1,7 +1,7 @@
 using System.Linq.Expressions;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Invokes a method of a contract.</summary>
 /// <param name="service">The object that implements the contract.</param>

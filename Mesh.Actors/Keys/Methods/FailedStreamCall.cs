@@ -2,7 +2,7 @@ using System.Runtime.ExceptionServices;
 using Mesh.Contracts;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Shows the exception of a stream to the incoming filters, so that they can log it or replace it.</summary>
 /// <remarks>An iterator runs only after the filters have returned. They therefore run again, with a <c>next</c> that only throws.</remarks>

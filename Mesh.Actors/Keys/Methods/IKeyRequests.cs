@@ -1,8 +1,7 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Services;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Runs requests against the state that a key handler provides. Implemented for typed services, actors and topics.</summary>
 internal interface IKeyRequests

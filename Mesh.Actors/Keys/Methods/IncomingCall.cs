@@ -1,8 +1,7 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>A call that passes through the incoming filters. The service object is created only if the filters continue the call.</summary>
 internal sealed class IncomingCall : MeshCall

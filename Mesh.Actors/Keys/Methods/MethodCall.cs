@@ -1,6 +1,6 @@
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>A request that was matched to a method of the contract, with its arguments deserialized.</summary>
 /// <param name="Method">The method.</param>

@@ -3,7 +3,7 @@ using System.Reflection;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>The <see cref="MessageOptionsAttribute"/> of each method of a service.</summary>
 internal sealed class MethodOptions(ImmutableDictionary<MethodInfo, MessageOptionsAttribute> byContractMethod)

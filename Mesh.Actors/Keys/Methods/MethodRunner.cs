@@ -1,9 +1,8 @@
 using System.Runtime.ExceptionServices;
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Primitives;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>
 /// Runs the calls of one typed service, except for streams. For each call it creates the service object, invokes the method through the

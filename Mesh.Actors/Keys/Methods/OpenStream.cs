@@ -1,7 +1,7 @@
 using Mesh.Primitives;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>A stream that a caller reads page by page. One page is read at a time.</summary>
 internal abstract class OpenStream

@@ -4,7 +4,7 @@ using Mesh.Contracts;
 using Mesh.Routing;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>The streams of a service that callers read from this node.</summary>
 /// <remarks>The number of streams and the time between two pages are limited, so that abandoned streams do not leak.</remarks>

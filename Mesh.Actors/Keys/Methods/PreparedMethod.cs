@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>A method of a service with everything that its calls need, so that a call uses no reflection.</summary>
 internal sealed class PreparedMethod

@@ -1,7 +1,6 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>
 /// A call whose method waits for later commits of its key. The method runs beside the key's turn, as a read-only method does, and makes

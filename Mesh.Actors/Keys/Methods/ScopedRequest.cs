@@ -1,6 +1,4 @@
-using Mesh.Capabilities;
-
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Gives the dependencies of a service the same key, state and calling context as the service's constructor. Thread-safe.</summary>
 /// <param name="instances">Creates the values of the service's parameters.</param>

@@ -1,11 +1,10 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Text.Json;
-using Mesh.Capabilities;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>A class that implements a contract, and what its constructor says about how it runs.</summary>
 /// <param name="Contract">The contract that the class implements.</param>

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>The object that handles one request, with the scope that its dependencies live in.</summary>
 /// <param name="Service">The object.</param>

@@ -1,13 +1,12 @@
 using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Creates the object that handles a request.</summary>
 /// <param name="service">The service's class.</param>

@@ -1,6 +1,6 @@
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Invokes one method of a service, and serializes its result. Prepared once, so that a call needs no reflection.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Hosts a service without state: its requests run at the same time.</summary>
 internal sealed class StatelessService<TContract, TService>(TypedService service) : IServiceHandler, ITypedHost

@@ -1,6 +1,6 @@
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Opens the streams of one method of a service. Prepared once.</summary>
 internal abstract class StreamMethod

@@ -1,6 +1,6 @@
 using Mesh.Contracts;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>The call that opened a stream. Filters check only that call, so only the same caller can read further pages.</summary>
 /// <param name="Method">The method.</param>

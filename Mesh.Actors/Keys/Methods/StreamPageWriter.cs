@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Writes a <see cref="StreamPage{T}"/>, as JSON or in the format of the caller's request.</summary>
 internal abstract class StreamPageWriter<T>

@@ -1,8 +1,7 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Opens and continues the streams of one typed service.</summary>
 /// <param name="instances">Creates the service objects.</param>

@@ -1,10 +1,9 @@
 using System.Text;
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>
 /// A service of this node that has a contract. Matches each request to a method, and passes the call to the

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>The typed services of this node, with their contracts. The documentation of the HTTP API describes these services.</summary>
 /// <param name="services">The services.</param>

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Log events about background work that waits or fails: 2380 to 2389 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class BackgroundLog

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Mesh.Contracts;
 using Mesh.Storage;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>A stored message as delivery and the operators' tools see it. Not thread-safe.</summary>
 /// <remarks>The body is decoded on first use, because a batch often ends before it reaches all of its messages.</remarks>

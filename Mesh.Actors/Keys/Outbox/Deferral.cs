@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Mesh.Contracts;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>What makes a message a delayed message, or the cancellation of a delayed message.</summary>
 /// <remarks>Its JSON is a stored format, which <see cref="MessageCodec"/> embeds in the message.</remarks>

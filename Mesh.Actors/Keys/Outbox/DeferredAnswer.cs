@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Lets the method of a message change the answer to the sender, or give the answer in a later commit.</summary>
 /// <remarks>What the method sets has no effect if the call fails or is refused.</remarks>

@@ -1,8 +1,7 @@
 using System.Text.Json;
-using Mesh.Broadcasting;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Validates and serializes an event that is being published.</summary>
 internal static class EventCheck

@@ -1,6 +1,6 @@
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Refuses an event that would reach a subscriber of this node as another type of the same name. Immutable.</summary>
 /// <remarks>

@@ -3,7 +3,7 @@ using Mesh.Contracts;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>A <see cref="KeyState"/> that takes the messages and events of calls that have succeeded.</summary>
 internal interface IKeyOutbox

@@ -1,7 +1,7 @@
 using Mesh.Contracts;
 using Mesh.Storage;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Records the calls for a job with a chosen ID. Such a job is always stored as a delayed job, which marks its row as a job.</summary>
 internal sealed class JobHandle<T>(MessageRecorder recorder, DurableKey key) : IMeshJobHandle<T>

@@ -5,7 +5,7 @@ using Mesh.Contracts;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Returns the key of the next job.</summary>
 /// <param name="service">The job's service.</param>

@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
-using Mesh.Broadcasting;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>
 /// The topic keys to which a key has subscribed. Topic keys know their subscribers; the key records this copy so that

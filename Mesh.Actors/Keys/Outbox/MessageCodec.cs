@@ -7,7 +7,7 @@ using Mesh.Contracts;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Reads and writes the method and the arguments of a message or a reminder. A stored format. Pure.</summary>
 /// <remarks>

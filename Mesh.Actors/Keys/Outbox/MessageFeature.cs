@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Provides <see cref="IMessages"/>.</summary>
 internal sealed class MessageFeature : IKeyFeature

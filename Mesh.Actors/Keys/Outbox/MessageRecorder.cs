@@ -1,10 +1,9 @@
-using Mesh.Broadcasting;
 using Mesh.Contracts;
 using Mesh.Storage;
 using Mesh.TypedServices;
 using Mesh.Workflows;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Takes recorded messages: a key's commit, a transaction of the application, or the inbox.</summary>
 internal interface IMessageDestination

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using Mesh.Storage;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>
 /// Stores the sender's span as the last argument of a message: <c>"$trace":"00-…-01"</c>, a W3C traceparent. No parameter has such a name,

@@ -1,6 +1,6 @@
 using Mesh.Contracts;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Keeps a caller from passing the incoming filters by canceling or replacing a delayed message. Pure.</summary>
 /// <remarks>

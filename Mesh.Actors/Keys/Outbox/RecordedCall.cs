@@ -6,7 +6,7 @@ using System.Text.Json;
 using Mesh.TypedServices;
 using Mesh.Workflows;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>A method call that is recorded now and made later.</summary>
 /// <param name="Method">The method's name in the contract.</param>

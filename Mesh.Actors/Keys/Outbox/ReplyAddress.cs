@@ -4,7 +4,7 @@ using Mesh.Contracts;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Where the answer to a message goes. The receiver's commit consumes the message and sends the answer, so both happen once.</summary>
 /// <remarks>

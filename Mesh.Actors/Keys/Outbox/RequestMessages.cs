@@ -1,7 +1,7 @@
 using Mesh.Contracts;
 using Mesh.Storage;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>A part of a running call that can refuse the call's messages and events.</summary>
 internal interface ISendGuard

@@ -1,8 +1,7 @@
-using Mesh.Broadcasting;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>The subscriptions of a key as one request changes them: messages to topic keys, and the key's own record. Thread-safe.</summary>
 /// <param name="messages">The request's messages.</param>

@@ -2,7 +2,7 @@ using Mesh.Contracts;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>What a row of a mailbox is. Nothing stores the kind: <see cref="RowKinds"/> derives it from the key and the call.</summary>
 internal enum RowKind

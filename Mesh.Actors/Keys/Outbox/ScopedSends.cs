@@ -1,6 +1,6 @@
 using System.Transactions;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Watches the <see cref="TransactionScope"/>s in which a key's method sends. Thread-safe.</summary>
 /// <remarks>The key's commit cannot follow such a scope, because it also stores the rows and the state that the scope has changed.</remarks>

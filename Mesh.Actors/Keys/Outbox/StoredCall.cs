@@ -1,7 +1,7 @@
 using Mesh.Contracts;
 using Mesh.Storage;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>The call of a message, an event or a reminder, together with what Mesh stores beside its arguments.</summary>
 /// <param name="Method">The method's name.</param>

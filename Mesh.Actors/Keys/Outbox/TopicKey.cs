@@ -2,7 +2,7 @@ using System.Text;
 using Mesh.Identity;
 using Mesh.Storage;
 
-namespace Mesh.Broadcasting;
+namespace Mesh.Keys;
 
 /// <summary>Identifies a key of a topic, or a page of its subscribers. Both are keys of the service that runs topics.</summary>
 /// <param name="Topic">The topic's name.</param>

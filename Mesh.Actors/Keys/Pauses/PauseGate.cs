@@ -1,6 +1,6 @@
 using System.Collections.Frozen;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Tells the work of a node whether it may begin. Without a pause, each question is one read of a field. Thread-safe.</summary>
 /// <param name="clock">Determines whether a pause has ended.</param>

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Log events about pauses and changed limits: 2850 to 2869 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class PauseLog

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Converts a <see cref="PauseTable"/> to and from the state of its reserved key. A stored format.</summary>
 internal static class PauseRow

@@ -1,11 +1,10 @@
 using Akka.Cluster;
-using Mesh.Broadcasting;
 using Mesh.Contracts;
 using Mesh.Membership;
 using Mesh.Telemetry;
 using Mesh.Workflows;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Decides whether the members of a cluster can honor a pause, and which pauses need an alarm. Pure.</summary>
 internal static class PauseRules

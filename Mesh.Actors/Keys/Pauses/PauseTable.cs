@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>The pauses and the changed limits of a cluster. Immutable and pure.</summary>
 internal sealed class PauseTable

@@ -1,7 +1,6 @@
-using Mesh.Capabilities;
 using Mesh.Storage;
 
-namespace Mesh.Querying;
+namespace Mesh.Keys;
 
 /// <summary>A condition as a range of index values. The ranges do not have the id of their index yet.</summary>
 /// <param name="Member">The member.</param>

@@ -1,11 +1,10 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Mesh.Capabilities;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
-namespace Mesh.Querying;
+namespace Mesh.Keys;
 
 /// <summary>A query that has been checked against the indexed members of its service. Pure.</summary>
 internal sealed class BoundQuery

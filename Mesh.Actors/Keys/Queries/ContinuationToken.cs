@@ -5,7 +5,7 @@ using System.Text;
 using System.Text.Unicode;
 using Mesh.Storage;
 
-namespace Mesh.Querying;
+namespace Mesh.Keys;
 
 /// <summary>
 /// The position after a page: a hash of the query, the length of the sort value, that value, and the key. A forged token can

@@ -1,11 +1,10 @@
 using System.Collections.Concurrent;
-using Mesh.Capabilities;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 
-namespace Mesh.Querying;
+namespace Mesh.Keys;
 
 /// <summary>Replaces the index of an enum if it has values that this version would write differently. Thread-safe.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Mesh.Querying;
+namespace Mesh.Keys;
 
 /// <summary>Keeps one member of a state type out of the results of queries, which callers over HTTP may see.</summary>
 /// <param name="member">The JSON name of the member.</param>

@@ -1,11 +1,9 @@
-using Mesh.Capabilities;
-using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 
-namespace Mesh.Querying;
+namespace Mesh.Keys;
 
 /// <summary>Registers the indexes of one service, and fills in the keys that no commit has indexed. Thread-safe.</summary>
 /// <remarks>

@@ -3,7 +3,7 @@ using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.TypedServices;
 
-namespace Mesh.Querying;
+namespace Mesh.Keys;
 
 /// <summary>Runs a query on this node if it offers the service, and otherwise sends it to a node that does. Thread-safe.</summary>
 /// <remarks>

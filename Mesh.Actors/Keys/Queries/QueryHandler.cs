@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Mesh.Contracts;
-using Mesh.Invoking;
-using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 
-namespace Mesh.Querying;
+namespace Mesh.Keys;
 
 /// <summary>Admits the queries of one service that this node offers, runs the incoming filters, and counts the results. Thread-safe.</summary>
 /// <param name="service">The service's name.</param>

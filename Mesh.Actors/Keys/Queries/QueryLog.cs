@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Querying;
+namespace Mesh.Keys;
 
 /// <summary>Log events about indexes: 2520 to 2539 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class QueryLog

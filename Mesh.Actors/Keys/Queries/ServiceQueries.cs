@@ -1,13 +1,11 @@
 using System.Buffers;
 using System.Reflection;
 using System.Text.Json;
-using Mesh.Capabilities;
-using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 
-namespace Mesh.Querying;
+namespace Mesh.Keys;
 
 /// <summary>Runs the queries of one stored service against the store, without filters. Thread-safe.</summary>
 internal sealed class ServiceQueries(

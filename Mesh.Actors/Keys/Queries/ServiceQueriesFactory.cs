@@ -1,8 +1,6 @@
-using Mesh.Capabilities;
-using Mesh.Persistence;
 using Mesh.Telemetry;
 
-namespace Mesh.Querying;
+namespace Mesh.Keys;
 
 /// <summary>Creates the queries of a stored service. Thread-safe.</summary>
 internal sealed class ServiceQueriesFactory(

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Cronos;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>A cron expression in a time zone. Immutable.</summary>
 /// <remarks>

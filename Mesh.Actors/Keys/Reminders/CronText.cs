@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Reads cron expressions as people type them, and recognizes the expressions of other schedulers. Pure.</summary>
 internal static partial class CronText

@@ -1,7 +1,7 @@
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>
 /// Raises an alarm for each service with a reminder that keeps failing on this node. By default, such a reminder is retried forever and

@@ -1,4 +1,4 @@
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Provides <see cref="IReminders{T}"/>.</summary>
 internal sealed class ReminderFeature : IKeyFeature

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>When a recurring reminder is due. A stored format: <c>{"every":"00:05:00"}</c> or <c>{"cron":"0 19 * * *","timeZone":"UTC"}</c>.</summary>
 internal sealed record ReminderSchedule

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>The reminders of a key. Immutable. <see cref="ReminderColumn"/> has the stored format.</summary>
 /// <param name="all">The reminders, in the ordinal order of their names.</param>

@@ -3,7 +3,7 @@ using System.Text.Json;
 using Mesh.Contracts;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>The reminders of a key as one request sees and changes them; also the <see cref="IReminders{T}"/> of its service.</summary>
 internal abstract class RequestReminders

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Log events about schedules: 2900 to 2919 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class ScheduleLog

@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Mesh.Contracts;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>A reminder of a key.</summary>
 /// <param name="Due">When the reminder is due.</param>

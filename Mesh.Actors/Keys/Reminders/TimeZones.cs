@@ -1,4 +1,4 @@
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Finds time zones by their IANA or Windows name, in any letter case. Thread-safe.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>The IANA names of the Windows time zones, from the default territory in <c>windowsZones.xml</c> of the Unicode CLDR.</summary>
 /// <remarks>On Linux, .NET knows these names only in their exact letter case, and not at all with invariant globalization.</remarks>

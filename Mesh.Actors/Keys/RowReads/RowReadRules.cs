@@ -1,10 +1,8 @@
-using Mesh.Capabilities;
 using Mesh.Configuration;
-using Mesh.Invoking;
 using Mesh.Storage;
 using Mesh.Workflows;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Keys;
 
 /// <summary>Decides which services can answer reads from a row. Each reason is a clause for an operator. Pure.</summary>
 internal static class RowReadRules

@@ -1,14 +1,11 @@
-using Mesh.Capabilities;
 using Mesh.Configuration;
 using Mesh.Contracts;
-using Mesh.Invoking;
-using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Keys;
 
 /// <inheritdoc cref="IRowReader"/>
 /// <remarks>

@@ -5,7 +5,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Mesh.TypedServices;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Keys;
 
 /// <summary>Decides whether state that another process has read from JSON can differ from the object that its owner has. Pure.</summary>
 internal static class StateDifferences

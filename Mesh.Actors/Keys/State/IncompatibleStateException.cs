@@ -1,6 +1,6 @@
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>
 /// The stored state of a key is incompatible with this version of its service. Unless the service catches the exception, the request is

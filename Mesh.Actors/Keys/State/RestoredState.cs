@@ -1,6 +1,6 @@
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>What the rollbacks of one call have done to the state. Finds later changes that Mesh must refuse.</summary>
 /// <param name="codec">Serializes the state.</param>

@@ -1,4 +1,4 @@
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Provides <see cref="IState{T}"/>. State needs no part, so a service that takes only state needs no unit of work.</summary>
 internal sealed class StateFeature : IKeyFeature

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <content>
 /// Support for stored state. Each request that may change the state gets a copy, which replaces the original after the commit.

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Log events about stored state: 2300 to 2329 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class StateLog

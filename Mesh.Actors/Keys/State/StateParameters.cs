@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Finds and validates the <see cref="IState{T}"/> parameters of constructors.</summary>
 internal static class StateParameters

@@ -4,7 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>An object, a list or a dictionary in the JSON of a state, together with its type in this build.</summary>
 internal sealed class StatePart

@@ -2,7 +2,7 @@ using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Reports state that approaches the size limit, or that the store has refused. Thread-safe.</summary>
 /// <param name="node">The node's log and clock.</param>

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Log events about stored values that do not match their types: 2670 to 2679 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class StoredValueLog

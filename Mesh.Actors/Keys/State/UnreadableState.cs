@@ -2,7 +2,7 @@ using System.Text.Json.Serialization.Metadata;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>
 /// Stored state that does not match its type in this build. It is kept unchanged until a method assigns or clears the state.

@@ -1,4 +1,4 @@
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>How long work without a caller waits for the store.</summary>
 internal static class BackgroundTimeouts

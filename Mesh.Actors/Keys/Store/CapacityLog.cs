@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Log events about the load on the database: 2830 to 2849 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class CapacityLog

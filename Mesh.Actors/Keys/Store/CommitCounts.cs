@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Counts a node's commits. Thread-safe.</summary>
 internal sealed class CommitCounts

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Log events about the connections to PostgreSQL: 3420 to 3429 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class ConnectionShareLog

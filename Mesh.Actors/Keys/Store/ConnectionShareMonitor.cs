@@ -2,7 +2,7 @@ using Mesh.Membership;
 using Mesh.Storage;
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Counts the nodes that divide the server's connections, and reports a server that is too small. Not thread-safe.</summary>
 internal sealed class ConnectionShareMonitor(IConnectionLimit limit, ILogger log)

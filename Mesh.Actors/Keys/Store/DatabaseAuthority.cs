@@ -2,7 +2,7 @@ using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Reads from the store, but only if the store was a primary that accepted writes when the read began. Thread-safe.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Decides how long the <see cref="EmptyKeySweep"/> pauses. Pure.</summary>
 /// <remarks>The pauses grow with the number of a service's nodes, so that those nodes together read as fast as one node alone.</remarks>

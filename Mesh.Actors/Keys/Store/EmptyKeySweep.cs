@@ -2,7 +2,7 @@ using Mesh.Membership;
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Deletes the empty rows that keys did not delete when they left memory, for example because their node crashed.</summary>
 /// <remarks>

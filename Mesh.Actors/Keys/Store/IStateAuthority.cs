@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>
 /// Answers whether a key's state in memory is current. With seeds, the node's lease decides (<see cref="LeaseAuthority"/>). With

@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 using System.Text.Json;
 using Mesh.TypedServices;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>The settings that apply to all stateful keys of a node.</summary>
 /// <param name="MaxPayloadBytes">The largest payload of a request and of a reply.</param>

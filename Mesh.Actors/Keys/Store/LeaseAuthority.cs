@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Trusts state in memory while the node's lease holds, and asks the store only after a gap in that lease.</summary>
 internal sealed class LeaseAuthority(StoreConnection connection) : IStateAuthority

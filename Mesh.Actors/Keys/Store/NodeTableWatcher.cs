@@ -3,7 +3,7 @@ using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Keeps this node's row in the node table, and reads the table every second.</summary>
 /// <param name="table">The node table.</param>

@@ -1,7 +1,7 @@
 using Mesh.Membership;
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Finds the other clusters in one listing of the node table. Pure.</summary>
 /// <param name="self">This node's row.</param>

@@ -1,7 +1,7 @@
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Reads and changes the stored <see cref="PauseTable"/>. Thread-safe.</summary>
 /// <remarks>The row has no owner. Each writer claims the row, commits against its version, and repeats both after a conflict.</remarks>

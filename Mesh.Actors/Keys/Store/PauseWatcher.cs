@@ -3,7 +3,7 @@ using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Keeps the <see cref="PauseGate"/> of a node equal to the store, and reports pauses in the log and as alarms. Thread-safe.</summary>
 /// <remarks>

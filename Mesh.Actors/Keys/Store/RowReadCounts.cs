@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Counts the reads that a node has tried to answer from a row. Thread-safe.</summary>
 internal sealed class RowReadCounts

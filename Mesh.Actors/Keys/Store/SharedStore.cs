@@ -1,7 +1,7 @@
 using Mesh.Storage;
 using Mesh.Transport;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Replaces a database when it is opened. The fault suite registers a decorator to make the database deliberately wrong.</summary>
 internal delegate IStateDatabase DatabaseDecorator(IStateDatabase database);

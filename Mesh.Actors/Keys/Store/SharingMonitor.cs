@@ -3,7 +3,7 @@ using Mesh.Membership;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Updates <see cref="StoreSharing"/> and the alarms from the listings of the node table. Not thread-safe.</summary>
 /// <remarks>

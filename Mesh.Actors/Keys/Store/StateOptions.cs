@@ -2,7 +2,7 @@ using Mesh.Storage;
 using Mesh.Storage.Memory;
 using Mesh.Storage.Sqlite;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>The <c>mesh.state</c> section.</summary>
 /// <param name="provider">The store; null if each node keeps state in its own memory.</param>

@@ -1,11 +1,10 @@
-using Mesh.Capabilities;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Storage.Groups;
 using Mesh.Storage.Postgres;
 using Mesh.Telemetry;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Opens and closes the store of one node, and lists the node in the store while it runs. Thread-safe.</summary>
 /// <param name="options">The store.</param>

@@ -1,6 +1,6 @@
 using Mesh.Primitives;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>
 /// How long a request waits for the store: until shortly before its deadline, so that the reason still reaches its caller.

@@ -1,9 +1,8 @@
-using Mesh.Capabilities;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Tracks whether a node's store works, from periodic checks and from the results of requests. Thread-safe.</summary>
 /// <param name="connection">The store.</param>

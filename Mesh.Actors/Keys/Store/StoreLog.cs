@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Log events about the configuration and maintenance of the store: 2340 to 2359 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class StoreLog

@@ -1,8 +1,7 @@
-using Mesh.Capabilities;
 using Mesh.Membership;
 using Mesh.Telemetry;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Answers which members of the cluster store the state of a service. Thread-safe.</summary>
 /// <param name="connection">This node's store.</param>

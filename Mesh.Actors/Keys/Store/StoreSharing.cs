@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>How a node treats its stored keys, given the other clusters that use its store.</summary>
 internal sealed record SharingStatus

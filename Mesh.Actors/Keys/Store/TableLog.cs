@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Log events about the application's tables and transactions: 2775 to 2789 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class TableLog

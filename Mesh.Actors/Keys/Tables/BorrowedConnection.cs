@@ -1,8 +1,7 @@
-using Mesh.Capabilities;
 using Mesh.Storage;
 using Npgsql;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Reads a method's collections in its transaction. Behind a pooler, waiting for a second connection could deadlock.</summary>
 /// <param name="transaction">The method's transaction.</param>

@@ -1,4 +1,4 @@
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>
 /// The place with which a mailbox turn starts. It has a time limit, so that hung methods cannot use up the <see cref="ConnectionBudget"/>.

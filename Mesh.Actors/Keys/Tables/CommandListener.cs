@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Tells the current <see cref="ConnectionLease"/> that its work runs a command. Npgsql reports that in the caller's flow.</summary>
 internal static class CommandListener

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Mesh.Telemetry;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>
 /// Limits how many mailbox turns and workflow steps hold connections of the application, over all services of a node. Thread-safe.

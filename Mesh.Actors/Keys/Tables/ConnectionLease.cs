@@ -1,9 +1,8 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Npgsql;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>
 /// The use of the <see cref="ConnectionBudget"/> by one mailbox turn or one attempt of a step. The lease has a place while its work has a

@@ -2,7 +2,7 @@ using System.Data.Common;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>A connection from the application's data source. A scoped service.</summary>
 /// <param name="services">

@@ -1,8 +1,7 @@
 using System.Data.Common;
-using Mesh.Capabilities;
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>
 /// The application's access to its tables in one call: a data source or a <c>DbContext</c>. It lives in the call's scope.

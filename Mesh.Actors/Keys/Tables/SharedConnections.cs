@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Records which services can read their collections on the connection of their transaction. Thread-safe.</summary>
 internal sealed class SharedConnections

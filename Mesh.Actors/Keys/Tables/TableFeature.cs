@@ -1,9 +1,8 @@
-using Mesh.Capabilities;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Provides <see cref="IMeshTransaction"/>. The package for EF Core adds <c>IMeshDb</c>, which uses the same part.</summary>
 internal sealed class TableFeature : IKeyFeature

@@ -1,16 +1,14 @@
 using System.Data;
 using System.Data.Common;
 using System.Transactions;
-using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.Invoking;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
 using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>
 /// What one call writes to the application's tables. The first write begins a transaction, and the key's commit ends it (decision 40).

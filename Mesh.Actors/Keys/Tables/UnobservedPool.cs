@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 using Mesh.Primitives;
 using Mesh.Storage.Postgres;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>A pool of the application that does not tell Mesh who opens its connections. Thread-safe.</summary>
 /// <remarks>

@@ -1,9 +1,8 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Services;
 using Mesh.Telemetry;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>
 /// One activation of a key that has live objects, timers or hooks. Runs the key's methods, and keeps these parts consistent with the key's

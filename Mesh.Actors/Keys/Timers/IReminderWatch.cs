@@ -1,4 +1,4 @@
-namespace Mesh.KeyHandlers;
+namespace Mesh.Keys;
 
 /// <summary>Watches the reminders of a key that is kept active, because the search for due work skips such a key. Thread-safe.</summary>
 internal interface IReminderWatch

@@ -1,10 +1,9 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Telemetry;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Runs the timers of one active key. The key has at most one timer turn at a time, so ticks cannot pile up. Thread-safe.</summary>
 internal sealed class KeyTimers(TypedService service, string key, ServedKey served, ThrottledLog log) : IReplySink

@@ -1,6 +1,4 @@
-using Mesh.Capabilities;
-
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Provides <see cref="ILocal{T}"/>, <see cref="ITimers{T}"/> and <see cref="IKeyActivation"/>.</summary>
 internal sealed class LiveFeature : IKeyFeature

@@ -1,10 +1,8 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.Invoking;
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Keys;
 
 /// <summary>Adds timer turns and the deactivation hook to the handler of a key that has live objects, timers or hooks.</summary>
 /// <param name="key">The key's live parts.</param>

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Log events about timers, live objects and keys that are kept active: 2500 to 2519 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class LiveLog

@@ -1,9 +1,8 @@
-using Mesh.Capabilities;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>The live objects of one active key, by type. Thread-safe.</summary>
 internal sealed class LiveObjects(TypedService service, string key, ThrottledLog log) : IRequestServices

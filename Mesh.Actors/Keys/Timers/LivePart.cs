@@ -1,7 +1,6 @@
-using Mesh.Capabilities;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>What one call does with the live objects, the timers and the activation of its key.</summary>
 internal sealed class LivePart : WorkPart, IKeyActivation

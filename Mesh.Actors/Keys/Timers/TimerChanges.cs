@@ -1,9 +1,8 @@
 using System.Text.Json;
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>The changes that one request makes to the timers of its key. Thread-safe.</summary>
 /// <param name="access">Whether the request may make changes.</param>

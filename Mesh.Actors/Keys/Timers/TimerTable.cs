@@ -1,6 +1,6 @@
 using Mesh.Contracts;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>What a timer calls, and when.</summary>
 /// <param name="Payload">The method's name and its arguments.</param>

@@ -1,4 +1,4 @@
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>The changes of one method call. The key gets all of them or none.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>The dependency injection scope of a call, which a <see cref="WorkPart"/> can keep beyond the method.</summary>
 /// <param name="scope">The scope.</param>

@@ -1,6 +1,6 @@
 using Mesh.Contracts;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>The key on which a method runs.</summary>
 /// <param name="State">The key's data; null for a service without state.</param>

@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>A connection that a method holds, and on which Mesh reads the method's collections. Thread-safe.</summary>
 internal interface IBorrowedConnection

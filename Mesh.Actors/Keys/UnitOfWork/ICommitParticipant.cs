@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Takes part in the commit of a stored key. A <see cref="WorkPart"/> adds it with <see cref="KeyState.Enlist"/>.</summary>
 internal interface ICommitParticipant

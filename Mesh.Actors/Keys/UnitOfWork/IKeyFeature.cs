@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Reflection;
 using System.Text.Json;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Provides constructor parameters that belong to one method call, such as state, messages or timers. Thread-safe.</summary>
 internal interface IKeyFeature

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>The features that a node's services can use. Immutable.</summary>
 internal sealed class KeyFeatures

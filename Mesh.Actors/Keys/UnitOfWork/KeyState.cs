@@ -1,4 +1,4 @@
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>The data of one key between its method calls: the key in memory, or a working copy of a stored key.</summary>
 internal abstract class KeyState

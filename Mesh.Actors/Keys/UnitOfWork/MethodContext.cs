@@ -1,6 +1,6 @@
 using Mesh.Contracts;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>The method call for which a <see cref="ParameterFactory"/> creates a value.</summary>
 /// <param name="request">The request.</param>

@@ -1,7 +1,7 @@
 using System.Reflection;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Creates the value of a constructor parameter for one method call.</summary>
 internal delegate object? ParameterFactory(in MethodContext call);

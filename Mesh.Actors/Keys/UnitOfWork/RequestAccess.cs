@@ -1,4 +1,4 @@
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Tracks whether a service may still use the objects that it received for a request. Thread-safe.</summary>
 /// <param name="isReadOnly">Whether the request's method is read-only.</param>

@@ -1,4 +1,4 @@
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>What a node must provide to a service because of a constructor parameter. A value includes the values that it depends on.</summary>
 [Flags]

@@ -1,4 +1,4 @@
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Undoes the changes of a call since a savepoint. It can run several times.</summary>
 internal delegate void Undo();

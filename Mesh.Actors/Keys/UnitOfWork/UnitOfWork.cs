@@ -1,7 +1,7 @@
 using Mesh.Contracts;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>
 /// Everything that one method call or hook changes: the state, and a <see cref="WorkPart"/> for each other feature that the call uses.

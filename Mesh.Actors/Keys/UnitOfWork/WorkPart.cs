@@ -1,4 +1,4 @@
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>What one feature changes in one method call. Each step runs for all parts before the next step begins.</summary>
 internal abstract class WorkPart

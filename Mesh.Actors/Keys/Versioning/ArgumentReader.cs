@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Reads a call's arguments, and finds those that the method would lose because it has no parameter for them.</summary>
 internal static class ArgumentReader

@@ -1,9 +1,8 @@
-using Mesh.Capabilities;
 using Mesh.Primitives;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Reports calls that do not fit the code of this node. Thread-safe.</summary>
 /// <param name="node">The node's log, alarms and clock.</param>

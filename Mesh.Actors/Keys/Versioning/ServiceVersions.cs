@@ -1,10 +1,9 @@
 using System.Collections.Concurrent;
-using Mesh.Capabilities;
 using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Telemetry;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Tracks whether other nodes run a newer or an older version of a service. Thread-safe.</summary>
 /// <remarks>A newer version may know methods, and members of stored state, that this node's version lacks.</remarks>

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Log events about the code of services and their stored data: 2360 to 2379 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class TypedServiceLog

@@ -1,6 +1,6 @@
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Collects the arguments of a call for which the method has no parameter, and decides whether the method may run without them.</summary>
 internal ref struct UnknownArguments

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Routing;
 
 /// <summary>Log events about the messages of <see cref="IActors"/> and the replies of routes: 2680 to 2689 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class TellLog

@@ -1,5 +1,5 @@
 using Mesh.Administration;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
 namespace Mesh.Tests.Administration;

@@ -1,7 +1,7 @@
 using Mesh.Administration;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Storage;
-using Mesh.Tests.MailDelivery;
+using Mesh.Tests.Background;
 
 namespace Mesh.Tests.Administration;
 

@@ -1,7 +1,7 @@
-using Mesh.MailDelivery;
+using Mesh.Background;
 using Mesh.Storage;
 
-namespace Mesh.Tests.MailDelivery;
+namespace Mesh.Tests.Background;
 
 /// <summary>Tests which of the messages that were in flight when their node ended are suspected of causing a crash.</summary>
 public sealed class SuspectMessageTests : MailTest

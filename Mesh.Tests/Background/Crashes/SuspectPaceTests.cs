@@ -1,10 +1,10 @@
-using Mesh.MailDelivery;
+using Mesh.Background;
 using Mesh.Primitives;
 using Mesh.Telemetry;
 using Mesh.Tests.Transport;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.MailDelivery;
+namespace Mesh.Tests.Background;
 
 /// <summary>When the nodes of a cluster may run suspects. All rounds run on the test's thread, in virtual time.</summary>
 public sealed class SuspectPaceTests

@@ -1,9 +1,9 @@
-using Mesh.MailDelivery;
+using Mesh.Background;
 using Mesh.Tests.Support;
 using Mesh.Tests.Transport;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.MailDelivery;
+namespace Mesh.Tests.Background;
 
 /// <summary>How many suspects run on a node. The tests have no synchronization context, so each wait ends on the test's thread.</summary>
 public sealed class SuspectsTests : IDisposable

@@ -1,7 +1,7 @@
-using Mesh.MailDelivery;
+using Mesh.Background;
 using Mesh.Storage;
 
-namespace Mesh.Tests.MailDelivery;
+namespace Mesh.Tests.Background;
 
 public sealed class JobCursorsTests
 {

@@ -1,8 +1,8 @@
-using Mesh.Capabilities;
-using Mesh.MailDelivery;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.Tests.MailDelivery;
+namespace Mesh.Tests.Background;
 
 public sealed class JobRulesTests
 {

@@ -1,4 +1,4 @@
-namespace Mesh.Tests.MailDelivery;
+namespace Mesh.Tests.Background;
 
 /// <summary>A test in which the account <c>a</c> sends messages to <c>b</c>.</summary>
 public abstract class MailTest : IAsyncLifetime

@@ -1,8 +1,8 @@
-using Mesh.MailDelivery;
-using static Mesh.MailDelivery.BatchAdmission;
-using static Mesh.MailDelivery.MessageBatchRules;
+using Mesh.Background;
+using static Mesh.Background.BatchAdmission;
+using static Mesh.Background.MessageBatchRules;
 
-namespace Mesh.Tests.MailDelivery;
+namespace Mesh.Tests.Background;
 
 public sealed class MessageBatchRulesTests
 {

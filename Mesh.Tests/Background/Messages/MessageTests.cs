@@ -1,9 +1,9 @@
-using Mesh.MailDelivery;
+using Mesh.Background;
 using Mesh.Storage;
-using Mesh.Tests.Persistence;
+using Mesh.Tests.Keys;
 using Mesh.Tests.Support;
 
-namespace Mesh.Tests.MailDelivery;
+namespace Mesh.Tests.Background;
 
 /// <summary>Messages between keys with a store: their order, their failures, and owners that follow each other.</summary>
 [Fast]

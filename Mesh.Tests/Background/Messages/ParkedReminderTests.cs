@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json;
-using Mesh.Capabilities;
-using Mesh.MailDelivery;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.Tests.MailDelivery;
+namespace Mesh.Tests.Background;
 
 /// <summary>What a reminder is called after it became a message.</summary>
 public sealed class ParkedReminderTests

@@ -2,7 +2,7 @@ using System.Text;
 using Mesh.Storage;
 using Mesh.Tests.Support;
 
-namespace Mesh.Tests.MailDelivery;
+namespace Mesh.Tests.Background;
 
 /// <summary>Reminders of keys with a store.</summary>
 [Fast]

@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.Tests.MailDelivery;
+namespace Mesh.Tests.Background;
 
 /// <summary>Counts the database round trips of a call, a message and a reminder. An event is one call and two messages.</summary>
 public sealed class RoundTripTests : MailTest

@@ -1,6 +1,6 @@
-using Mesh.MailDelivery;
+using Mesh.Background;
 
-namespace Mesh.Tests.MailDelivery;
+namespace Mesh.Tests.Background;
 
 public sealed class SlowReminderTests : MailTest
 {

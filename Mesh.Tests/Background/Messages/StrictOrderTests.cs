@@ -1,8 +1,8 @@
+using Mesh.Background;
 using Mesh.Configuration;
-using Mesh.MailDelivery;
 using Mesh.Services;
 
-namespace Mesh.Tests.MailDelivery;
+namespace Mesh.Tests.Background;
 
 public sealed class StrictOrderTests : MailTest
 {

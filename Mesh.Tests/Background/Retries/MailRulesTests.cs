@@ -1,7 +1,7 @@
-using Mesh.MailDelivery;
+using Mesh.Background;
 using Mesh.Storage;
 
-namespace Mesh.Tests.MailDelivery;
+namespace Mesh.Tests.Background;
 
 /// <summary>When messages and reminders run, and when people have to decide.</summary>
 public sealed class MailRulesTests

@@ -1,7 +1,7 @@
-using Mesh.MailDelivery;
+using Mesh.Background;
 using Mesh.Storage;
 
-namespace Mesh.Tests.MailDelivery;
+namespace Mesh.Tests.Background;
 
 /// <summary>The change of a row for each result of an attempt.</summary>
 public sealed class RowRulesTests

@@ -1,14 +1,14 @@
 using System.Collections.Concurrent;
 using System.Collections.Frozen;
+using Mesh.Background;
 using Mesh.Configuration;
-using Mesh.MailDelivery;
 using Mesh.Membership;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.MailDelivery;
+namespace Mesh.Tests.Background;
 
 /// <summary>Tests how keys are notified of their messages and reminders.</summary>
 public sealed class MailSweepTests : IAsyncLifetime

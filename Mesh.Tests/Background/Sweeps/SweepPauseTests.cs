@@ -1,8 +1,8 @@
-using Mesh.MailDelivery;
+using Mesh.Background;
 using Mesh.Services;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.MailDelivery;
+namespace Mesh.Tests.Background;
 
 /// <summary>Tests the rate at which the sweep wakes the keys of a backlog.</summary>
 public sealed class SweepPauseTests

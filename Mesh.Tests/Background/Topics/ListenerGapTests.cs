@@ -1,10 +1,11 @@
 using System.Threading.Channels;
-using Mesh.Broadcasting;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Mesh.Tests.Broadcasting;
+namespace Mesh.Tests.Background;
 
 /// <summary>A node's listeners, whose topic key is played by the test.</summary>
 public sealed class ListenerGapTests : IDisposable

@@ -1,9 +1,8 @@
 using System.Text;
 using System.Threading.Channels;
-using Mesh.Broadcasting;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Contracts;
-using Mesh.MailDelivery;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.Tests.Support;
@@ -11,7 +10,7 @@ using Mesh.TypedServices;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.MailDelivery;
+namespace Mesh.Tests.Background;
 
 public sealed class MemoryMailTests
 {

@@ -1,7 +1,7 @@
-using Mesh.Broadcasting;
+using Mesh.Background;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.Broadcasting;
+namespace Mesh.Tests.Background;
 
 public sealed class RecentEventsTests
 {

@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json;
-using Mesh.Broadcasting;
-using Mesh.MailDelivery;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
-namespace Mesh.Tests.MailDelivery;
+namespace Mesh.Tests.Background;
 
 public sealed class TopicStateTests
 {

@@ -1,8 +1,8 @@
 using System.Text;
-using Mesh.Broadcasting;
+using Mesh.Background;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.Broadcasting;
+namespace Mesh.Tests.Background;
 
 public sealed class TransientFeedTests
 {

@@ -1,5 +1,5 @@
 using Akka.Cluster;
-using Mesh.Broadcasting;
+using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Membership;
 using Mesh.Telemetry;
@@ -7,7 +7,7 @@ using Mesh.Tests.Support;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.Broadcasting;
+namespace Mesh.Tests.Background;
 
 public sealed class TransientFeedsTests : IDisposable
 {

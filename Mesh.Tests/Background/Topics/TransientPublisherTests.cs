@@ -1,13 +1,14 @@
 using System.Threading.Channels;
-using Mesh.Broadcasting;
+using Mesh.Background;
 using Mesh.Configuration;
+using Mesh.Keys;
 using Mesh.Membership;
 using Mesh.Telemetry;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.Broadcasting;
+namespace Mesh.Tests.Background;
 
 public sealed class TransientPublisherTests
 {

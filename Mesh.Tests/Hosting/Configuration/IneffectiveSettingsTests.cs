@@ -1,10 +1,10 @@
 using Akka.Configuration;
+using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Hosting;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
+using Mesh.Keys;
 using Mesh.Primitives;
-using Mesh.Tests.MailDelivery;
+using Mesh.Tests.Background;
 using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Hosting.Configuration;

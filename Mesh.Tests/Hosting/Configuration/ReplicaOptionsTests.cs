@@ -3,7 +3,7 @@ using Akka.Configuration;
 using Mesh.Configuration;
 using Mesh.Hosting;
 using Mesh.Membership;
-using Mesh.Tests.KeyHandlers;
+using Mesh.Tests.Keys;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 

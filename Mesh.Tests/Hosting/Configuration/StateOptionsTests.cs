@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Mesh.Hosting;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage.Postgres;
 using Mesh.Storage.Sqlite;
 using Mesh.Tests.Support;

@@ -1,5 +1,4 @@
 using Mesh.Hosting;
-using Mesh.Tests.FailureDetection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,6 +1,6 @@
-using Mesh.FailureDetection;
+using Mesh.Hosting;
 
-namespace Mesh.Tests.FailureDetection;
+namespace Mesh.Tests.Hosting;
 
 public sealed class PoolHealthTests
 {

@@ -1,8 +1,8 @@
-using Mesh.FailureDetection;
+using Mesh.Hosting;
 using Mesh.Membership;
 using Mesh.Primitives;
 
-namespace Mesh.Tests.FailureDetection;
+namespace Mesh.Tests.Hosting;
 
 public sealed class ReachReportsTests
 {

@@ -1,8 +1,9 @@
 using Mesh.FailureDetection;
+using Mesh.Hosting;
 using Mesh.Membership;
 using static Mesh.Membership.ReplicaProblem;
 
-namespace Mesh.Tests.FailureDetection;
+namespace Mesh.Tests.Hosting;
 
 public sealed class StandAsidePolicyTests
 {

@@ -1,8 +1,6 @@
-using Mesh.FailureDetection;
 using Mesh.Hosting;
 using Mesh.Primitives;
 using Mesh.Services;
-using Mesh.Tests.FailureDetection;
 using Mesh.Tests.Transport;
 
 namespace Mesh.Tests.Hosting;

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Text;
+using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Contracts;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
+using Mesh.Keys;
 using Mesh.Membership;
 using Mesh.Services;
 using Mesh.Storage;
@@ -15,7 +15,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.KeyHandlers;
+namespace Mesh.Tests.Keys;
 
 /// <summary>One wallet with a real queue, stored in an SQLite file. Time stands still until the test moves it.</summary>
 internal sealed class BatchRig : IAsyncDisposable

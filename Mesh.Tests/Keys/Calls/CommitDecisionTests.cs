@@ -1,7 +1,7 @@
 using Mesh.Contracts;
-using Mesh.KeyHandlers;
+using Mesh.Keys;
 
-namespace Mesh.Tests.KeyHandlers;
+namespace Mesh.Tests.Keys;
 
 public sealed class CommitDecisionTests
 {

@@ -5,7 +5,7 @@ using Mesh.Storage;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 
-namespace Mesh.Tests.KeyHandlers;
+namespace Mesh.Tests.Keys;
 
 /// <summary>What a key with a store keeps, whatever becomes of its requests, its owners and the database.</summary>
 public sealed class DurableKeyTests : IAsyncLifetime

@@ -1,10 +1,10 @@
 using System.Text;
+using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Contracts;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
+using Mesh.Hosting;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Storage.Memory;
@@ -15,7 +15,7 @@ using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Mesh.Tests.KeyHandlers;
+namespace Mesh.Tests.Keys;
 
 /// <summary>Runs requests for the key <c>a</c> of a service with state in an SQLite file. The key can have several owners.</summary>
 internal sealed class DurableRig : IAsyncDisposable

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Mesh.TypedServices;
 using Mesh.Workflows;
 
-namespace Mesh.Tests.KeyHandlers;
+namespace Mesh.Tests.Keys;
 
 /// <summary>Intact values that cannot be read for a lack of memory.</summary>
 public sealed class LackOfMemoryTests

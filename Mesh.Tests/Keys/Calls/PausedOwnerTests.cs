@@ -1,6 +1,6 @@
 using Mesh.Services;
 
-namespace Mesh.Tests.KeyHandlers;
+namespace Mesh.Tests.Keys;
 
 /// <summary>A key whose owner was paused with its clock, while another node has changed the key. Only the voters can tell the owner.</summary>
 public sealed class PausedOwnerTests

@@ -1,9 +1,9 @@
 using Mesh.Configuration;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage.Postgres;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.KeyHandlers;
+namespace Mesh.Tests.Keys;
 
 /// <summary>A stored key in replica mode, which any other node may change at any time.</summary>
 /// <remarks>A test with a safeguard as its parameter also shows what happens when that safeguard is switched off.</remarks>

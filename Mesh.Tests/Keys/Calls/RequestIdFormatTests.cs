@@ -1,8 +1,8 @@
 using Mesh.Contracts;
-using Mesh.KeyHandlers;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.Tests.KeyHandlers;
+namespace Mesh.Tests.Keys;
 
 /// <summary>Stored replies are found by request id, so the ids and their hashes must be the same in every version.</summary>
 public sealed class RequestIdFormatTests

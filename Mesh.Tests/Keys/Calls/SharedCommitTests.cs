@@ -1,13 +1,12 @@
+using Mesh.Background;
 using Mesh.Configuration;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Xunit.Sdk;
 
-namespace Mesh.Tests.KeyHandlers;
+namespace Mesh.Tests.Keys;
 
 /// <summary>Calls that wait for a wallet with 100 cents. The first call of each batch adds one cent.</summary>
 public sealed class SharedCommitTests

@@ -1,7 +1,7 @@
-using Mesh.Persistence;
-using Mesh.Tests.MailDelivery;
+using Mesh.Keys;
+using Mesh.Tests.Background;
 
-namespace Mesh.Tests.KeyHandlers;
+namespace Mesh.Tests.Keys;
 
 /// <summary>A key that two clusters serve from one store.</summary>
 public sealed class SharedStoreKeyTests

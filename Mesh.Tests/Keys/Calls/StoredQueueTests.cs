@@ -3,7 +3,7 @@ using Mesh.Contracts;
 using Mesh.Services;
 using Mesh.TypedServices;
 
-namespace Mesh.Tests.KeyHandlers;
+namespace Mesh.Tests.Keys;
 
 /// <summary>Which calls the queue of a stored wallet with 100 cents rejects.</summary>
 public sealed class StoredQueueTests

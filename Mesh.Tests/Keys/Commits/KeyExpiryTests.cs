@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Storage;
-using Mesh.Tests.MailDelivery;
+using Mesh.Tests.Background;
 
-namespace Mesh.Tests.Persistence;
+namespace Mesh.Tests.Keys;
 
 public sealed class KeyExpiryTests : MailTest
 {

@@ -1,10 +1,9 @@
 using System.Text;
 using System.Text.Json.Serialization;
-using Mesh.Capabilities;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.Tests.Persistence;
+namespace Mesh.Tests.Keys;
 
 /// <summary>What is written back of a key that another version of its service has stored.</summary>
 public sealed class LoadedStateTests

@@ -1,9 +1,9 @@
 using System.Text;
 using Mesh.Storage;
-using Mesh.Tests.MailDelivery;
+using Mesh.Tests.Background;
 using Mesh.Tests.Support;
 
-namespace Mesh.Tests.Persistence;
+namespace Mesh.Tests.Keys;
 
 /// <summary>What happens to those who send to a key for which too many messages wait.</summary>
 public sealed class MailboxLimitTests : IAsyncLifetime

@@ -1,7 +1,7 @@
-using Mesh.Persistence;
-using Mesh.Tests.MailDelivery;
+using Mesh.Keys;
+using Mesh.Tests.Background;
 
-namespace Mesh.Tests.Persistence;
+namespace Mesh.Tests.Keys;
 
 /// <summary>What methods that only read see while a commit of their key is under way.</summary>
 public sealed class ReadRulesTests : IAsyncLifetime

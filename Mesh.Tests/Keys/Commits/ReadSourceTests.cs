@@ -1,6 +1,6 @@
-using Mesh.Persistence;
+using Mesh.Keys;
 
-namespace Mesh.Tests.Persistence;
+namespace Mesh.Tests.Keys;
 
 public sealed class ReadSourceTests
 {

@@ -1,15 +1,14 @@
 using System.Reflection;
 using System.Reflection.Metadata;
 using System.Text.Json.Serialization;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Contracts;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
+using Mesh.Keys;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.Tests.Invoking;
+namespace Mesh.Tests.Keys;
 
 public sealed class HotReloadGuardTests
 {

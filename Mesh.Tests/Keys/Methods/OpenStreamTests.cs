@@ -1,14 +1,14 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Routing;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.Invoking;
+namespace Mesh.Tests.Keys;
 
 /// <summary>A stream on the node that makes its items, whatever its caller does.</summary>
 public sealed class OpenStreamTests

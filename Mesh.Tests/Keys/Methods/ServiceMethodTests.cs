@@ -1,9 +1,9 @@
 using System.Text;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Tests.Support;
 
-namespace Mesh.Tests.Invoking;
+namespace Mesh.Tests.Keys;
 
 public sealed class ServiceMethodTests
 {

@@ -1,11 +1,10 @@
-using Mesh.Capabilities;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.Tests.Invoking;
+namespace Mesh.Tests.Keys;
 
 /// <summary>Tests one request to a typed service, from its payload to its effects.</summary>
 public sealed class ServiceRunTests

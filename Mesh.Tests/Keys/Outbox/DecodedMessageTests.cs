@@ -1,8 +1,8 @@
 using System.Text;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.Tests.Capabilities;
+namespace Mesh.Tests.Keys;
 
 public sealed class DecodedMessageTests
 {

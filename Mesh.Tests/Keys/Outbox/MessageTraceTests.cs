@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Storage;
-using Mesh.Tests.MailDelivery;
+using Mesh.Tests.Background;
 
-namespace Mesh.Tests.Capabilities;
+namespace Mesh.Tests.Keys;
 
 /// <summary>The spans of messages that were sent by a recorded request.</summary>
 public sealed class MessageTraceTests : IAsyncLifetime, IDisposable

@@ -1,8 +1,8 @@
 using System.Text;
-using Mesh.Capabilities;
-using Mesh.Tests.MailDelivery;
+using Mesh.Keys;
+using Mesh.Tests.Background;
 
-namespace Mesh.Tests.Capabilities;
+namespace Mesh.Tests.Keys;
 
 public sealed class RecordedCallTests
 {

@@ -1,9 +1,8 @@
 using System.Text;
-using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.KeyHandlers;
+using Mesh.Keys;
 
-namespace Mesh.Tests.Capabilities;
+namespace Mesh.Tests.Keys;
 
 public sealed class StoredCallTests
 {

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text;
 using Cronos;
-using Mesh.Capabilities;
+using Mesh.Keys;
 
-namespace Mesh.Tests.Capabilities;
+namespace Mesh.Tests.Keys;
 
 public sealed class CronScheduleTests
 {

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Mesh.TypedServices;
 
-namespace Mesh.Tests.Capabilities;
+namespace Mesh.Tests.Keys;
 
 /// <summary>Members that JSON may leave out, and that begin with something else than the default of their type.</summary>
 public sealed class InitialValueTests

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
-namespace Mesh.Tests.Capabilities;
+namespace Mesh.Tests.Keys;
 
 /// <summary>A key's state, whatever its requests do to the objects that they get.</summary>
 public sealed class StateInMemoryTests

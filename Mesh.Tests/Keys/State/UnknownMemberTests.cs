@@ -2,13 +2,12 @@ using System.Collections.Immutable;
 using System.ComponentModel.DataAnnotations;
 using System.Text;
 using System.Text.Json.Serialization;
-using Mesh.Capabilities;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 
-namespace Mesh.Tests.Capabilities;
+namespace Mesh.Tests.Keys;
 
 /// <summary>What becomes of members that a newer version has stored in the objects of some state, when this one changes it.</summary>
 public sealed class UnknownMemberTests

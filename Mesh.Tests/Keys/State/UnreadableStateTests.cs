@@ -1,12 +1,10 @@
 using System.Text;
 using System.Text.Json.Serialization;
-using Mesh.Capabilities;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
-using Mesh.Tests.KeyHandlers;
 using Mesh.Tests.Support;
 
-namespace Mesh.Tests.Persistence;
+namespace Mesh.Tests.Keys;
 
 /// <summary>Stored state that does not fit its type in this build: another version of the service has written it.</summary>
 public sealed class UnreadableStateTests

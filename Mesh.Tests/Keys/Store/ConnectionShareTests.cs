@@ -1,9 +1,9 @@
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 using Mesh.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Mesh.Tests.Persistence;
+namespace Mesh.Tests.Keys;
 
 public sealed class ConnectionShareTests
 {

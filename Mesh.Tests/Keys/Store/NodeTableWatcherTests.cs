@@ -1,12 +1,12 @@
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 using Mesh.Telemetry;
 using Mesh.Tests.Simulation.Replicas;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.Persistence;
+namespace Mesh.Tests.Keys;
 
 /// <summary>Nodes that find each other through the node table, in virtual time.</summary>
 public sealed class NodeTableWatcherTests

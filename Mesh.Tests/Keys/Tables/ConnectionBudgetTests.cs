@@ -1,7 +1,7 @@
-using Mesh.Persistence;
+using Mesh.Keys;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.Persistence;
+namespace Mesh.Tests.Keys;
 
 public sealed class ConnectionBudgetTests
 {

@@ -1,7 +1,6 @@
-using Mesh.Capabilities;
-using Mesh.Invoking;
+using Mesh.Keys;
 
-namespace Mesh.Tests.Invoking;
+namespace Mesh.Tests.Keys;
 
 public sealed class TimerTableTests
 {

@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
-namespace Mesh.Tests.Capabilities;
+namespace Mesh.Tests.Keys;
 
 public sealed class MemberComparisonTests
 {

@@ -1,12 +1,12 @@
 using System.Collections.Frozen;
 using Mesh.Configuration;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Mesh.Tests.Persistence;
+namespace Mesh.Tests.Keys;
 
 /// <summary>Tests the detection of nodes whose version of the stored state has members that this node's version lacks.</summary>
 public sealed class NewerVersionTests

@@ -1,6 +1,6 @@
 using Akka.Actor;
+using Mesh.Background;
 using Mesh.Contracts;
-using Mesh.MailDelivery;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Telemetry;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
 namespace Mesh.Tests.Simulation.Bank;

@@ -1,9 +1,8 @@
 using Mesh.Configuration;
 using Mesh.Contracts;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 using Mesh.Primitives;
-using Mesh.Querying;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;

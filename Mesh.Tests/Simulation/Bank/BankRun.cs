@@ -1,6 +1,6 @@
+using Mesh.Background;
 using Mesh.Contracts;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 
 namespace Mesh.Tests.Simulation.Bank;

@@ -1,6 +1,6 @@
 using System.Text;
+using Mesh.Background;
 using Mesh.Contracts;
-using Mesh.MailDelivery;
 using Mesh.Membership;
 using Mesh.TypedServices;
 

@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
-using Mesh.Broadcasting;
+using Mesh.Background;
 using Mesh.Configuration;
-using Mesh.Invoking;
-using Mesh.KeyHandlers;
-using Mesh.MailDelivery;
+using Mesh.Hosting;
+using Mesh.Keys;
 using Mesh.Services;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;

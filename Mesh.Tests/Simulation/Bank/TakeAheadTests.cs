@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
+using Mesh.Background;
 using Mesh.Contracts;
-using Mesh.MailDelivery;
 using Mesh.Membership;
 using Mesh.Storage;
 using Mesh.TypedServices;

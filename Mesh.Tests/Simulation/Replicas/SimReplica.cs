@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Mesh.Configuration;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,5 +1,5 @@
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;

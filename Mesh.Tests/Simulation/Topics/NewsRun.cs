@@ -1,6 +1,6 @@
-using Mesh.Broadcasting;
+using Mesh.Background;
 using Mesh.Contracts;
-using Mesh.MailDelivery;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Tests.Simulation.Bank;
 

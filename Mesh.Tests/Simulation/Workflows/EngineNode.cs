@@ -1,7 +1,6 @@
 using Akka.Configuration;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Primitives;
-using Mesh.Querying;
 using Mesh.Telemetry;
 using Mesh.Tests.Simulation.Bank;
 using Mesh.Tests.Support;

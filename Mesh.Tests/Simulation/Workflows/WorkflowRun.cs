@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
+using Mesh.Background;
 using Mesh.Contracts;
-using Mesh.MailDelivery;
 using Mesh.Tests.Simulation.Bank;
 using Mesh.TypedServices;
 using Mesh.Workflows;

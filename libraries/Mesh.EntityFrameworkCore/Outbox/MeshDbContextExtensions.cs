@@ -1,6 +1,6 @@
+using Mesh.Background;
 using Mesh.EntityFrameworkCore.Outbox;
 using Mesh.EntityFrameworkCore.Tables;
-using Mesh.MailDelivery;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.DependencyInjection;

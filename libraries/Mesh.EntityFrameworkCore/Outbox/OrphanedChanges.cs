@@ -1,5 +1,5 @@
-using Mesh.Capabilities;
 using Mesh.EntityFrameworkCore.Tables;
+using Mesh.Keys;
 using Mesh.Storage;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;

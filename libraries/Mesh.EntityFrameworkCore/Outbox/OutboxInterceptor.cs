@@ -1,8 +1,8 @@
 using System.Data.Common;
 using System.Runtime.ExceptionServices;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.EntityFrameworkCore.Tables;
-using Mesh.MailDelivery;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
 using Microsoft.EntityFrameworkCore;

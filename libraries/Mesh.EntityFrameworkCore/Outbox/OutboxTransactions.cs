@@ -1,8 +1,8 @@
 using System.Data.Common;
 using System.Transactions;
+using Mesh.Background;
 using Mesh.EntityFrameworkCore.Tables;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;

@@ -1,6 +1,6 @@
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.EntityFrameworkCore.Tables;
-using Mesh.MailDelivery;
+using Mesh.Keys;
 using Mesh.Storage;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;

@@ -1,7 +1,7 @@
 using System.Transactions;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.EntityFrameworkCore.Tables;
-using Mesh.MailDelivery;
+using Mesh.Keys;
 using Mesh.Storage;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;

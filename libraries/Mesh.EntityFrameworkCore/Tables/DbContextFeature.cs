@@ -1,9 +1,7 @@
-using Mesh.Capabilities;
 using Mesh.Configuration;
 using Mesh.EntityFrameworkCore.Creation;
 using Mesh.Hosting;
-using Mesh.Invoking;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.TypedServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;

@@ -1,8 +1,7 @@
 using System.Data;
 using System.Data.Common;
-using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;

@@ -1,6 +1,5 @@
 using Mesh.Contracts;
-using Mesh.Invoking;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.TypedServices;
 using Mesh.Workflows;
 using Microsoft.EntityFrameworkCore;

@@ -1,5 +1,5 @@
 using System.Data.Common;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 

@@ -1,7 +1,7 @@
 using Mesh.Gateway.Events;
 using Mesh.Gateway.Http;
 using Mesh.Identity;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.TypedServices;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;

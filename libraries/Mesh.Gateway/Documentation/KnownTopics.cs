@@ -1,5 +1,5 @@
 using Mesh.Gateway.Events;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
 namespace Mesh.Gateway.Documentation;

@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Runtime.Loader;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.TypedServices;
 using Microsoft.AspNetCore.Authorization;
 

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using Mesh.Broadcasting;
+using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Gateway.Access;
 using Mesh.Gateway.Http;
-using Mesh.Invoking;
+using Mesh.Keys;
 
 namespace Mesh.Gateway.Events;
 

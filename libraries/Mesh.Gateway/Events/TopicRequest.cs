@@ -1,9 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
-using Mesh.Broadcasting;
 using Mesh.Gateway.Access;
 using Mesh.Gateway.Http;
 using Mesh.Identity;
+using Mesh.Keys;
 using Microsoft.Extensions.Primitives;
 
 namespace Mesh.Gateway.Events;

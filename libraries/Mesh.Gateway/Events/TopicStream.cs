@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 using System.IO.Pipelines;
-using Mesh.Broadcasting;
+using Mesh.Background;
 using Mesh.Identity;
 using Mesh.TypedServices;
 

@@ -1,15 +1,14 @@
 using System.Diagnostics.Metrics;
 using System.Text;
 using Mesh.Administration;
-using Mesh.Broadcasting;
+using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Gateway.Configuration;
 using Mesh.Gateway.Dashboard.Background;
 using Mesh.Gateway.Dashboard.Hosting;
 using Mesh.Gateway.Forwarding;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Primitives;
-using Mesh.Querying;
 using Mesh.Upstreams;
 using Mesh.Workflows;
 using Microsoft.AspNetCore.Hosting.Server;

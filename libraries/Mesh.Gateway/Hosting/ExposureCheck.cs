@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Mesh.Gateway.Events;
 using Mesh.Hosting;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Microsoft.AspNetCore.Authorization;
 
 namespace Mesh.Gateway.Hosting;

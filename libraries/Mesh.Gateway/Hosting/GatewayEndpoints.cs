@@ -12,7 +12,7 @@ using Mesh.Gateway.Forwarding;
 using Mesh.Gateway.Http;
 using Mesh.Gateway.Services;
 using Mesh.Gateway.State;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Transport;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection.Extensions;

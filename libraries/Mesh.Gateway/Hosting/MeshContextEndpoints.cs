@@ -1,7 +1,7 @@
 using Mesh.Contracts;
 using Mesh.Gateway.Hosting;
 using Mesh.Gateway.Http;
-using Mesh.Invoking;
+using Mesh.Keys;
 
 namespace Mesh;
 

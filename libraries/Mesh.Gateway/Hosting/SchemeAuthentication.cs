@@ -2,7 +2,7 @@ using System.Security.Claims;
 using Mesh.Contracts;
 using Mesh.Gateway.Events;
 using Mesh.Gateway.Http;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Telemetry;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;

@@ -2,7 +2,7 @@ using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Gateway.Access;
 using Mesh.Gateway.Http;
-using Mesh.Querying;
+using Mesh.Keys;
 
 namespace Mesh.Gateway.Services;
 

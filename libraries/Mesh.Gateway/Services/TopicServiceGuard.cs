@@ -1,7 +1,7 @@
-using Mesh.Broadcasting;
 using Mesh.Configuration;
 using Mesh.Gateway.Http;
-using Mesh.KeyHandlers;
+using Mesh.Hosting;
+using Mesh.Keys;
 
 namespace Mesh.Gateway.Services;
 

@@ -1,10 +1,9 @@
 using System.Text;
-using Mesh.Capabilities;
 using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Gateway.Access;
 using Mesh.Gateway.Http;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
 namespace Mesh.Gateway.Services;

@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json;
-using Mesh.Broadcasting;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
 namespace Mesh;

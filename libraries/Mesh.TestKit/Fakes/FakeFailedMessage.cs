@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
 namespace Mesh;

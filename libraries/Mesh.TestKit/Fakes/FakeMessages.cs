@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.TypedServices;

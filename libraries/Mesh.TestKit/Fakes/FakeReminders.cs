@@ -1,6 +1,5 @@
 using System.Text.Json;
-using Mesh.Capabilities;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
 namespace Mesh;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.TypedServices;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,7 +1,7 @@
+using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Hosting;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Services;
 using Mesh.Storage;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,12 +1,7 @@
 using Akka.Actor;
-using Mesh.Broadcasting;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Hosting;
-using Mesh.Invoking;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
-using Mesh.Querying;
-using Mesh.Schedules;
+using Mesh.Keys;
 using Mesh.Services;
 using Microsoft.Extensions.DependencyInjection;
 

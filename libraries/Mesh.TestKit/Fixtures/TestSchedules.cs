@@ -1,4 +1,4 @@
-using Mesh.Schedules;
+using Mesh.Background;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.TestKit.Fixtures;

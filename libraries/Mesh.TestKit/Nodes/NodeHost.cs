@@ -1,6 +1,6 @@
 using Akka.Configuration;
 using Mesh.Hosting;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.TestKit.Actors;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json;
 using Mesh.Administration;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Telemetry;
 

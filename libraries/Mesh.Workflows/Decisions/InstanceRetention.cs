@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Mesh.MailDelivery;
+using Mesh.Background;
 
 namespace Mesh.Workflows;
 

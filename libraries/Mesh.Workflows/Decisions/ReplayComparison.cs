@@ -1,5 +1,5 @@
 using System.Text;
-using Mesh.Capabilities;
+using Mesh.Keys;
 
 namespace Mesh.Workflows;
 

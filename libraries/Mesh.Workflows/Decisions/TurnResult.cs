@@ -1,4 +1,4 @@
-using Mesh.Persistence;
+using Mesh.Keys;
 
 namespace Mesh.Workflows;
 

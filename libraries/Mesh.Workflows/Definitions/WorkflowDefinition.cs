@@ -19,7 +19,7 @@ internal sealed class WorkflowDefinition
         (Shape, Contract, Settings, MaxPayloadBytes) = (shape, contract, settings, maxPayloadBytes);
         Values = new(contract.Json);
         StartMethods = StartingMethods.FindNames(shape, contract);
-        StartNames = [.. StartMethods.SelectMany(Capabilities.MessageCodec.GetStoredNames)];
+        StartNames = [.. StartMethods.SelectMany(Keys.MessageCodec.GetStoredNames)];
         Build = BuildId.Create(shape.Class);
         Run = typeof(WorkflowDefinition).GetMethod(nameof(RunAsync), BindingFlags.NonPublic | BindingFlags.Instance)!
             .MakeGenericMethod(shape.Input, shape.Result)

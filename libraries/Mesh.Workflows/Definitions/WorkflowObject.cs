@@ -1,4 +1,4 @@
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Primitives;
 
 namespace Mesh.Workflows;

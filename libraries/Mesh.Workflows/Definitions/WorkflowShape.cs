@@ -1,5 +1,5 @@
 using System.Reflection;
-using Mesh.KeyHandlers;
+using Mesh.Background;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;

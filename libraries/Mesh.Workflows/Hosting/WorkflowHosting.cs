@@ -1,12 +1,10 @@
 using System.Diagnostics.Metrics;
 using System.Text.Json;
 using Mesh.Administration;
+using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Hosting;
-using Mesh.Invoking;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
-using Mesh.Querying;
+using Mesh.Keys;
 using Mesh.Services;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;

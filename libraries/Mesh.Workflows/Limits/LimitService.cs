@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Mesh.Invoking;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;

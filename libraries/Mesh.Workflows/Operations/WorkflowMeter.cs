@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Telemetry;
 
 namespace Mesh.Workflows;

@@ -1,8 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Mesh.Contracts;
-using Mesh.Persistence;
-using Mesh.Querying;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.TypedServices;

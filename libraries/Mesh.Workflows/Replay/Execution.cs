@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
-using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.TypedServices;

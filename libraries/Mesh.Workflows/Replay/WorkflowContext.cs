@@ -1,5 +1,5 @@
-using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;

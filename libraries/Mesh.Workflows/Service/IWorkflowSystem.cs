@@ -21,7 +21,7 @@ internal interface IWorkflowSystem
     /// <summary>Takes <see cref="StepReports"/>, and returns a <see cref="StepReportAnswer"/>.</summary>
     ValueTask<RawJson> ReportAsync(RawJson reports);
 
-    /// <summary>Takes the answer to a call. See <see cref="Capabilities.ReplyAddress"/>.</summary>
+    /// <summary>Takes the answer to a call. See <see cref="Keys.ReplyAddress"/>.</summary>
     ValueTask AnswerAsync(string id, string? value, string? code, string? message, string? details);
 
     /// <summary>Sends the result to a parent, now or when the instance ends.</summary>

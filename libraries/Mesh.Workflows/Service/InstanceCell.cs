@@ -1,4 +1,4 @@
-using Mesh.Invoking;
+using Mesh.Keys;
 
 namespace Mesh.Workflows;
 

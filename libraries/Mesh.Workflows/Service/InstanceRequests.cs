@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
-using Mesh.Capabilities;
-using Mesh.Invoking;
+using Mesh.Keys;
 
 namespace Mesh.Workflows;
 

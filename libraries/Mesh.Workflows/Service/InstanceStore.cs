@@ -1,5 +1,4 @@
-using Mesh.Capabilities;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 
 namespace Mesh.Workflows;

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Mesh.Contracts;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Telemetry;
 using Mesh.TypedServices;

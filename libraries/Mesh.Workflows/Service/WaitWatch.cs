@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;

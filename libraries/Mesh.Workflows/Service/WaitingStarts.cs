@@ -1,5 +1,5 @@
-using Mesh.Capabilities;
-using Mesh.MailDelivery;
+using Mesh.Background;
+using Mesh.Keys;
 
 namespace Mesh.Workflows;
 

@@ -1,6 +1,5 @@
-using Mesh.Broadcasting;
-using Mesh.Capabilities;
-using Mesh.KeyHandlers;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Storage;
 using Microsoft.Extensions.DependencyInjection;
 

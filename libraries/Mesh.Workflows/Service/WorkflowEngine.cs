@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,8 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
-using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.Invoking;
+using Mesh.Keys;
 
 namespace Mesh.Workflows;
 

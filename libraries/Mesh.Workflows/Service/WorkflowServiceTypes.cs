@@ -4,7 +4,7 @@ using System.Reflection;
 using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;

@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using Mesh.MailDelivery;
+using Mesh.Background;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Telemetry;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.IO.Hashing;
 using System.Text;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Telemetry;

@@ -1,4 +1,4 @@
-using Mesh.Persistence;
+using Mesh.Keys;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Workflows;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Mesh.Persistence;
+using Mesh.Keys;
 
 namespace Mesh.Workflows;
 

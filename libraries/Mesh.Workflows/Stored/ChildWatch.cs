@@ -1,4 +1,4 @@
-using Mesh.Capabilities;
+using Mesh.Keys;
 
 namespace Mesh.Workflows;
 

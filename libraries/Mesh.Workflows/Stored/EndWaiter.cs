@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.IO.Hashing;
 using System.Text;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Storage;
 
 namespace Mesh.Workflows;

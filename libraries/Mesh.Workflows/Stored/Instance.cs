@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
-using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Keys;
 
 namespace Mesh.Workflows;
 

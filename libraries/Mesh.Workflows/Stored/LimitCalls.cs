@@ -1,4 +1,4 @@
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Storage;
 
 namespace Mesh.Workflows;

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Storage;
 
 namespace Mesh.Workflows;

@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
-using Mesh.Capabilities;
-using Mesh.Querying;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;

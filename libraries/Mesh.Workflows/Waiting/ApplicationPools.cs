@@ -1,7 +1,7 @@
 using System.Collections;
 using System.Collections.Concurrent;
 using System.Data.Common;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 

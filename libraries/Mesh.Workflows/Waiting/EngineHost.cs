@@ -1,6 +1,5 @@
-using Mesh.Capabilities;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;

@@ -1,5 +1,5 @@
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 
 namespace Mesh.Workflows;
 

@@ -1,7 +1,5 @@
-using Mesh.Capabilities;
-using Mesh.Invoking;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Storage;
 
 namespace Mesh.Workflows;

@@ -1,4 +1,4 @@
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Telemetry;
 
 namespace Mesh.Workflows;

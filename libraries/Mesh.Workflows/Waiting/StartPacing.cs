@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Telemetry;
 
 namespace Mesh.Workflows;

@@ -1,7 +1,5 @@
 using System.Text.Json;
-using Mesh.Capabilities;
-using Mesh.Persistence;
-using Mesh.Querying;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.TypedServices;

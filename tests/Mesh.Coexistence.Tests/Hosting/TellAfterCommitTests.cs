@@ -4,7 +4,7 @@ using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Hosting;
 using Mesh.Coexistence.Tests.Recipes;
 using Mesh.Coexistence.Tests.Routes;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Mesh.Administration;
 using Mesh.Coexistence.Tests.Hosting;
 using Mesh.Coexistence.Tests.Recipes;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,6 +1,6 @@
 using Mesh.Contracts;
 using Mesh.Hosting;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Routing;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;

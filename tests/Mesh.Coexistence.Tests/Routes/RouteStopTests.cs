@@ -35,7 +35,7 @@ public sealed class RouteStopTests
     {
         await using var cluster = await StartAsync();
         var route = await IsolateAsync(cluster);
-        var context = cluster.Nodes[0].Services.GetRequiredService<Invoking.TypedClient>().ContextTypes.Get<Tenant>().AddTo(null, new Tenant("acme"));
+        var context = cluster.Nodes[0].Services.GetRequiredService<Keys.TypedClient>().ContextTypes.Get<Tenant>().AddTo(null, new Tenant("acme"));
         Contracts.AmbientContext.Run(context, () => route.Tell(new Note("a", 0), ActorRefs.NoSender));
         for (var number = 1; number < 300; number++)
         {
@@ -165,7 +165,7 @@ public sealed class RouteStopTests
     {
         await using var cluster = await StartAsync();
         await DrainAsync(cluster);
-        await cluster.Nodes[0].Services.GetRequiredService<Persistence.StoreConnection>().Store
+        await cluster.Nodes[0].Services.GetRequiredService<Keys.StoreConnection>().Store
             .SendAsync([new(Guid.NewGuid(), Patience, [new(new("diary", "a"), "v2:removed", """{"$mesh":{}}"""u8.ToArray())])], default);
         await cluster.StopNode("node1");
         await cluster.StartNode();

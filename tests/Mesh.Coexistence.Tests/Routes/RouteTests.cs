@@ -8,7 +8,7 @@ using Akka.Cluster.Sharding;
 using Akka.Event;
 using Akka.TestKit;
 using Mesh.Contracts;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Routing;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,8 +1,8 @@
 using System.Net;
+using Mesh.Background;
 using Mesh.EntityFrameworkCore.Tests.Support;
 using Mesh.Hosting;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Transport;
 using Microsoft.AspNetCore.Hosting;

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.EntityFrameworkCore.Tables;
-using Mesh.KeyHandlers;
+using Mesh.Keys;
 
 namespace Mesh.EntityFrameworkCore.Tests.Manual;
 

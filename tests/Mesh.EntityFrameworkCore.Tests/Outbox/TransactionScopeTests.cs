@@ -1,6 +1,6 @@
 using System.Transactions;
+using Mesh.Background;
 using Mesh.EntityFrameworkCore.Tests.Support;
-using Mesh.MailDelivery;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
 using Microsoft.EntityFrameworkCore;

@@ -1,4 +1,4 @@
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Workflows;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,5 +1,5 @@
 using Dapper;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage.Postgres;
 using Mesh.Workflows;
 using Microsoft.EntityFrameworkCore;

@@ -1,5 +1,5 @@
 using Mesh.EntityFrameworkCore.Tests.Support;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
 using Mesh.Workflows;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Dapper;
 using Mesh.EntityFrameworkCore.Tests.Support;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Workflows;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,5 +1,5 @@
 using Dapper;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;

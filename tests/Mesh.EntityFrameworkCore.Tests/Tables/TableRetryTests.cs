@@ -1,6 +1,6 @@
 using Dapper;
 using Mesh.EntityFrameworkCore.Tests.Support;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;

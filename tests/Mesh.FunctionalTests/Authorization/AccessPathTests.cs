@@ -1,6 +1,6 @@
 using System.Text;
-using Mesh.Capabilities;
 using Mesh.Gateway.Hosting;
+using Mesh.Keys;
 using Mesh.TypedServices;
 using Mesh.Workflows;
 using Microsoft.AspNetCore.Routing;

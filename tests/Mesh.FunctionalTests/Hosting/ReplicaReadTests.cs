@@ -1,7 +1,7 @@
 using Akka.Configuration;
 using Mesh.FunctionalTests.Nodes;
 using Mesh.Hosting;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Tests.Support;

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Akka.Configuration;
+using Mesh.Background;
 using Mesh.FailureDetection;
 using Mesh.FunctionalTests.Nodes;
-using Mesh.MailDelivery;
 using Mesh.Membership;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;

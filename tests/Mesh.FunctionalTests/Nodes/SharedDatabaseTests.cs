@@ -1,5 +1,5 @@
 using Mesh.Hosting;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using static Mesh.FunctionalTests.Nodes.DurableServiceTests;

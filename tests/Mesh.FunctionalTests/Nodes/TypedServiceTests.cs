@@ -1,6 +1,6 @@
 using System.Text;
 using Akka.Configuration;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,8 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Text;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
-using Mesh.Schedules;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 

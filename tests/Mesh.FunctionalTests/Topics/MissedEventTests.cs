@@ -1,4 +1,4 @@
-using Mesh.Broadcasting;
+using Mesh.Background;
 using Mesh.Hosting;
 using Mesh.Tests.Support;
 using Microsoft.AspNetCore.Builder;

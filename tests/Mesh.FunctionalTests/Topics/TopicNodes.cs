@@ -1,6 +1,6 @@
 using Akka.Configuration;
-using Mesh.Broadcasting;
 using Mesh.Hosting;
+using Mesh.Keys;
 using Mesh.Membership;
 using Mesh.Tests.Support;
 using Microsoft.AspNetCore.Builder;

@@ -1,7 +1,8 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Mesh.Broadcasting;
+using Mesh.Background;
 using Mesh.FunctionalTests.Hosting;
+using Mesh.Keys;
 using Mesh.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;

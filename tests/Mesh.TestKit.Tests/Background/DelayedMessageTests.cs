@@ -1,11 +1,10 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Text;
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Hosting;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;

@@ -1,4 +1,4 @@
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Background;

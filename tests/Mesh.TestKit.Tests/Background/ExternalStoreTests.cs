@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;

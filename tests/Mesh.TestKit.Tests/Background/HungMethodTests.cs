@@ -1,8 +1,8 @@
 using Mesh.Administration;
+using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Hosting;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.TestKit.Time;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,6 +1,6 @@
 using System.Transactions;
-using Mesh.Capabilities;
-using Mesh.MailDelivery;
+using Mesh.Background;
+using Mesh.Keys;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Background;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Mesh.Broadcasting;
-using Mesh.MailDelivery;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Storage;
 using Xunit.Abstractions;
 

@@ -1,4 +1,4 @@
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Storage.Groups;
 using Microsoft.Extensions.DependencyInjection;

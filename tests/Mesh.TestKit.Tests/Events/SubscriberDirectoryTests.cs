@@ -1,6 +1,6 @@
+using Mesh.Background;
 using Mesh.Hosting;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Storage.Memory;
 using Mesh.TestKit.Tests.Background;

@@ -1,4 +1,4 @@
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;

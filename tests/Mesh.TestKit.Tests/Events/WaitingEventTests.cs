@@ -1,5 +1,5 @@
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;

@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
-using Mesh.Broadcasting;
-using Mesh.Capabilities;
-using Mesh.MailDelivery;
+using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Storage;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.TestKit.Tests.Background;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;

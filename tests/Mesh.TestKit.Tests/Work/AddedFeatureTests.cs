@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using Mesh.Background;
 using Mesh.Contracts;
-using Mesh.MailDelivery;
 
 namespace Mesh.Workflows.Tests.Failures;
 

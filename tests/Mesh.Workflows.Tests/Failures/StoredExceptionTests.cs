@@ -1,4 +1,4 @@
-using Mesh.MailDelivery;
+using Mesh.Background;
 using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests.Failures;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Mesh.Administration;
 using Mesh.Inspection;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests;

@@ -1,8 +1,8 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Cluster;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 
 namespace Mesh.Workflows.Tests;
 

@@ -1,6 +1,6 @@
 using Mesh.Administration;
+using Mesh.Background;
 using Mesh.Inspection;
-using Mesh.Schedules;
 using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests.Cron;

@@ -1,7 +1,6 @@
-using Mesh.Capabilities;
+using Mesh.Background;
 using Mesh.Contracts;
-using Mesh.MailDelivery;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;

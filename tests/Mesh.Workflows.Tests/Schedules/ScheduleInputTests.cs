@@ -1,4 +1,4 @@
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Xunit.Abstractions;

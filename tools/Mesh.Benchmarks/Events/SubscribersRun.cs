@@ -4,7 +4,7 @@ using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders;
 using Mesh.Benchmarks.Keys;
 using Mesh.Benchmarks.Processes;
-using Mesh.Broadcasting;
+using Mesh.Keys;
 
 namespace Mesh.Benchmarks.Events;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
+using Mesh.Background;
 using Mesh.Inspection;
-using Mesh.MailDelivery;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.Workflows;

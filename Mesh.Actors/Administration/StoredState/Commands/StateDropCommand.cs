@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Mesh.Capabilities;
 using Mesh.Inspection;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Microsoft.Extensions.DependencyInjection;

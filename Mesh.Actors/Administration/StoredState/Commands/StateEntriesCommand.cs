@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
-using Mesh.Capabilities;
 using Mesh.Inspection;
+using Mesh.Keys;
 using Mesh.Storage;
 
 namespace Mesh.Administration;

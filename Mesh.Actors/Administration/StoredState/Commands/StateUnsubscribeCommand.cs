@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
+using Mesh.Background;
 using Mesh.Identity;
 using Mesh.Inspection;
-using Mesh.MailDelivery;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,7 +1,7 @@
-using Mesh.Broadcasting;
+using Mesh.Keys;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Background;
 
 /// <summary>Provides <see cref="IEvents"/>. Events and changes of subscriptions leave as messages, in the <see cref="MessagePart"/>.</summary>
 internal sealed class EventFeature : IKeyFeature

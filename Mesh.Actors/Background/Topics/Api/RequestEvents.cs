@@ -1,7 +1,7 @@
-using Mesh.Broadcasting;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Background;
 
 /// <summary>The events and subscriptions of one request: messages to the keys of topics. Thread-safe.</summary>
 /// <param name="messages">The request's messages, to which the events are added in order.</param>

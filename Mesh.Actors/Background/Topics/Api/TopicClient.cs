@@ -1,11 +1,10 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Mesh.Broadcasting;
-using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Background;
 
 /// <summary>Listens to topics and publishes transient events for the <see cref="IMesh"/> of a node.</summary>
 /// <param name="listeners">The listeners of the node.</param>

@@ -1,6 +1,6 @@
-using Mesh.Broadcasting;
+using Mesh.Keys;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Background;
 
 /// <summary>The transient events of one call, which leave after its commit. Thread-safe.</summary>
 /// <param name="work">The call.</param>

@@ -1,12 +1,11 @@
-using Mesh.Broadcasting;
-using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Delivers the events of a node without a store as requests, one request at a time for each receiver. Thread-safe.</summary>
 /// <remarks>

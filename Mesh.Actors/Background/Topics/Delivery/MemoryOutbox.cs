@@ -1,9 +1,8 @@
-using Mesh.Capabilities;
-using Mesh.MailDelivery;
+using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
-namespace Mesh.KeyHandlers;
+namespace Mesh.Background;
 
 /// <summary>A key in memory that publishes events. The events are sent as soon as a call has succeeded.</summary>
 /// <param name="state">The key's state.</param>

@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
-using Mesh.Broadcasting;
 using Mesh.Configuration;
-using Mesh.Invoking;
-using Mesh.Persistence;
+using Mesh.Keys;
 using Mesh.Telemetry;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>What the topic keys of a node share. Thread-safe.</summary>
 internal sealed class NodeTopics(

@@ -2,11 +2,11 @@ using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Mesh.Broadcasting;
 using Mesh.Identity;
+using Mesh.Keys;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>The subscriptions of services, stored as the state of one key: <c>{"byContract":["orders/billing"],"retired":[]}</c>.</summary>
 /// <remarks>Subscriptions to all keys are in <c>"allKeys":["orders/sales/total"]</c>.</remarks>

@@ -1,12 +1,11 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using Mesh.Broadcasting;
+using Mesh.Keys;
 using Mesh.Membership;
-using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>
 /// Knows which services subscribe to which topics by their contracts, even while all nodes of a service are down. Thread-safe.

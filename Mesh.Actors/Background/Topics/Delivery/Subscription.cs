@@ -3,7 +3,7 @@ using Mesh.Identity;
 using Mesh.Membership;
 using Mesh.TypedServices;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>A service that has a method for the events of a topic. Its nodes announce the subscription in a role.</summary>
 /// <param name="Topic">The topic's name.</param>

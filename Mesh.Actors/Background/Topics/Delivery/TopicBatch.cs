@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
-using Mesh.Capabilities;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Several events that a node without a store sends to a topic's key, or to a page, in one request. Pure.</summary>
 /// <remarks>

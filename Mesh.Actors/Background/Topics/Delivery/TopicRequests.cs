@@ -1,15 +1,13 @@
 using System.Text;
-using Mesh.Broadcasting;
-using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Identity;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>Handles the messages and requests for one key of a topic, or for a page of its subscribers.</summary>
 /// <remarks>A message that Mesh has sent must never fail or wait in this class, because later events would overtake it.</remarks>

@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 using System.IO.Hashing;
 using System.Text;
 using System.Text.Json.Serialization;
-using Mesh.Broadcasting;
+using Mesh.Keys;
 
-namespace Mesh.MailDelivery;
+namespace Mesh.Background;
 
 /// <summary>The stored state of a topic's key, or of a page of its subscribers. Pure.</summary>
 /// <remarks>

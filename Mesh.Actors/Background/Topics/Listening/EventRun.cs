@@ -1,6 +1,6 @@
 using Mesh.TypedServices;
 
-namespace Mesh.Broadcasting;
+namespace Mesh.Background;
 
 /// <summary>What a listener reads at one time: a gap, events with consecutive numbers, or a gap and then such events.</summary>
 /// <param name="Missed">The gap before the events; null for none.</param>

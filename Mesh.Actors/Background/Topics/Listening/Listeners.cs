@@ -1,8 +1,9 @@
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 
-namespace Mesh.Broadcasting;
+namespace Mesh.Background;
 
 /// <summary>The listeners of a node. The node polls each topic key once, regardless of the number of its listeners. Thread-safe.</summary>
 /// <param name="send">Sends the requests to the topic keys.</param>

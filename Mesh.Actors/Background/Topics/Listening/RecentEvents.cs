@@ -1,7 +1,7 @@
 using Mesh.Primitives;
 using Mesh.TypedServices;
 
-namespace Mesh.Broadcasting;
+namespace Mesh.Background;
 
 /// <summary>
 /// The most recent events of the topic keys on this node. Nodes fetch these events for their listeners. Adding an event never waits: at the
@@ -40,7 +40,7 @@ internal sealed class RecentEvents(TimeProvider clock)
         private bool _isClosed;
 
         /// <summary>Adds a committed event.</summary>
-        /// <param name="since">See <see cref="MailDelivery.TopicState.Since"/>.</param>
+        /// <param name="since">See <see cref="TopicState.Since"/>.</param>
         /// <param name="live">The event.</param>
         public void Add(long since, LiveEvent live)
         {

@@ -1,8 +1,9 @@
 using System.Threading.Channels;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.TypedServices;
 
-namespace Mesh.Broadcasting;
+namespace Mesh.Background;
 
 /// <summary>One listener of a topic and key, whose events this node polls from the owner of the topic key.</summary>
 /// <remarks>Only one thread at a time may read. Any thread may end the listener.</remarks>

@@ -1,6 +1,6 @@
 using Mesh.TypedServices;
 
-namespace Mesh.Broadcasting;
+namespace Mesh.Background;
 
 /// <summary>Tracks and limits the size of the events that the listeners of a node have not read. Thread-safe.</summary>
 internal sealed class UnreadEvents

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Mesh.TypedServices;
 
-namespace Mesh.Broadcasting;
+namespace Mesh.Background;
 
 /// <summary>The events that one node sends to one key of a transient topic in one request.</summary>
 /// <remarks>

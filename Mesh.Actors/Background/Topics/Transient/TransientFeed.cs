@@ -1,4 +1,4 @@
-namespace Mesh.Broadcasting;
+namespace Mesh.Background;
 
 /// <summary>Numbers the events of one key of a transient topic on one node, and detects lost events. Not thread-safe.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using Mesh.Membership;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 
-namespace Mesh.Broadcasting;
+namespace Mesh.Background;
 
 /// <summary>The keys of transient topics that are on this node. Thread-safe.</summary>
 internal sealed class TransientFeeds : IDisposable

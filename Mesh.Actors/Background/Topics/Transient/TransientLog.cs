@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Broadcasting;
+namespace Mesh.Background;
 
 /// <summary>Log events about transient topics: 2730 to 2749 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class TransientLog

@@ -1,10 +1,11 @@
 using System.Threading.Channels;
 using Mesh.Configuration;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Telemetry;
 
-namespace Mesh.Broadcasting;
+namespace Mesh.Background;
 
 /// <summary>Sends the transient events of a node, with one batch in flight for each topic key. Thread-safe.</summary>
 /// <remarks>

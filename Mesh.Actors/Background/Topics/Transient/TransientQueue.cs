@@ -1,4 +1,4 @@
-namespace Mesh.Broadcasting;
+namespace Mesh.Background;
 
 /// <summary>The transient events of one node that wait to be sent to one topic key. Not thread-safe.</summary>
 internal sealed class TransientQueue

@@ -1,7 +1,8 @@
 using Mesh.Contracts;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
-namespace Mesh.Broadcasting;
+namespace Mesh.Background;
 
 /// <summary>The built-in service that takes batches from publishing nodes, and answers the polls of listening nodes.</summary>
 /// <param name="feeds">The topic keys on this node.</param>

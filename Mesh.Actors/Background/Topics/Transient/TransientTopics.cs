@@ -1,9 +1,10 @@
 using System.Collections.Frozen;
 using Akka.Cluster;
 using Mesh.Configuration;
+using Mesh.Keys;
 using Mesh.Membership;
 
-namespace Mesh.Broadcasting;
+namespace Mesh.Background;
 
 /// <summary>Knows which topics are transient. Thread-safe.</summary>
 /// <remarks>

@@ -1,5 +1,5 @@
 using Akka.Configuration;
-using Mesh.Invoking;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>A <see cref="KeyState"/> whose commit can append to an Akka.NET journal. Requires <see cref="ServiceNeeds.Collections"/>.</summary>
 internal interface IKeyJournal

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>The place in an Akka.NET journal up to which a key's state is current. A stored format, and a part of <see cref="KeyMetadata"/>.</summary>
 internal sealed class JournalPosition(string persistenceId, long sequenceNumber, bool isOwnEvent)

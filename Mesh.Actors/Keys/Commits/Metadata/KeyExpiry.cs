@@ -1,4 +1,4 @@
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>Records when a stored key last changed, so that it can be deleted after <c>expire-after</c>. Pure.</summary>
 /// <param name="ChangedAt">The time of the last change.</param>

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>What Mesh stores about a key for its own use. The store keeps it in the <see cref="ReminderColumn"/>.</summary>
 /// <remarks>

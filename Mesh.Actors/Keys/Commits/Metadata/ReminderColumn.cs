@@ -3,7 +3,7 @@ using System.Text.Json;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
-namespace Mesh.Capabilities;
+namespace Mesh.Keys;
 
 /// <summary>The reminders and the <see cref="KeyMetadata"/> of a key, as the store keeps them: together in one column. Immutable.</summary>
 /// <remarks>

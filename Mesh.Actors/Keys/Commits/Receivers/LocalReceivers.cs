@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Finds the receivers of messages among the stored keys that are active on this node. Thread-safe.</summary>
 internal sealed class LocalReceivers

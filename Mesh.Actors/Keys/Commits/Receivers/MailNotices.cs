@@ -1,10 +1,9 @@
 using System.Collections.Concurrent;
-using Mesh.Capabilities;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Makes a key check its mailbox, on whichever node it is. Completes after the check, or after a timeout.</summary>
 internal delegate Task CheckMailbox(DurableKey key);

@@ -3,7 +3,7 @@ using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Workflows;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Keeps the mailboxes of keys bounded: sending to a full mailbox is refused. Thread-safe.</summary>
 /// <remarks>

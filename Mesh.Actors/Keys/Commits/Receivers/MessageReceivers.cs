@@ -1,4 +1,4 @@
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>How a commit reaches the receivers of its messages.</summary>
 /// <param name="Limits">Checks their mailboxes before the commit.</param>

@@ -1,11 +1,11 @@
 using Mesh.Primitives;
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>
 /// Notifies keys of their mail, many keys at a time and without duplicates. Notifications that overflow or get lost are left to the
-/// <see cref="MailDelivery.MailSweep"/>. Thread-safe.
+/// <see cref="Background.MailSweep"/>. Thread-safe.
 /// </summary>
 /// <remarks>A key replies after its mailbox turn, so the limit of notifications in flight also limits the turns that they cause.</remarks>
 /// <param name="checkMailbox">Sends a notification.</param>

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Mesh.Membership;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>
 /// Decides how many notifications a <see cref="NoticeLane"/> has in flight to a <i>paced</i> workflow, which is a workflow whose nodes

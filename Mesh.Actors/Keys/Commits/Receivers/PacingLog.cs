@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>Log events about floods of workflow starts: 2800 to 2809 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class PacingLog

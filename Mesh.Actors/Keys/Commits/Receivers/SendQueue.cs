@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.Persistence;
+namespace Mesh.Keys;
 
 /// <summary>The receivers that wait for a notification, grouped by their send. The sends take turns (fair queuing). Not thread-safe.</summary>
 /// <remarks>

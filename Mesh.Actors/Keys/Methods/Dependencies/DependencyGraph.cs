@@ -1,9 +1,8 @@
 using System.Reflection;
-using Mesh.Capabilities;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Finds what the dependencies of a service take from the request, as far as their constructors show it.</summary>
 /// <remarks>

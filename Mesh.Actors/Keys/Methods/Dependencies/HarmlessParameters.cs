@@ -1,11 +1,10 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Reflection;
-using Mesh.Capabilities;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>
 /// The constructor parameters through which a method cannot act on uncommitted state. They decide <c>shared-commits = auto</c>.

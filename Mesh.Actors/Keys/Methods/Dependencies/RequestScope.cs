@@ -1,6 +1,6 @@
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>Connects a dependency injection scope to the request that it was created for. Empty in any other scope.</summary>
 internal sealed class RequestScope

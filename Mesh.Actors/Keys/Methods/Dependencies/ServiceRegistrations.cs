@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>The application's registrations in the dependency injection container.</summary>
 /// <param name="services">The host's collection, which is complete once the host is built.</param>

@@ -4,7 +4,7 @@ using System.Text.Json;
 using Mesh.Contracts;
 using Mesh.TypedServices;
 
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>
 /// Makes the call of a message run the service's <see cref="IFailedMessageHandler"/> instead of the method. The call passes the same checks

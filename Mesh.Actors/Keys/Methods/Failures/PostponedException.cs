@@ -1,4 +1,4 @@
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>The key cannot take a call at present. A request is rejected, and a message waits without counting an attempt.</summary>
 internal sealed class PostponedException(string detail) : MeshException("store-unavailable", detail, Outcome.Rejected, Reason.StoreUnavailable)

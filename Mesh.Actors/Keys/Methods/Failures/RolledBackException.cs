@@ -1,4 +1,4 @@
-namespace Mesh.Invoking;
+namespace Mesh.Keys;
 
 /// <summary>
 /// The call's database transaction was lost, for example in a deadlock. The method can succeed if it runs again from its start.

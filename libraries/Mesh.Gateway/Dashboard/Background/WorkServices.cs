@@ -1,6 +1,6 @@
 using Mesh.Administration;
 using Mesh.Gateway.Dashboard.Views;
-using Mesh.Persistence;
+using Mesh.Keys;
 
 namespace Mesh.Gateway.Dashboard.Background;
 

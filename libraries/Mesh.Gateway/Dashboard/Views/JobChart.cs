@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Mesh.Administration;
-using Mesh.MailDelivery;
+using Mesh.Background;
 using Mesh.Primitives;
 
 namespace Mesh.Gateway.Dashboard.Views;

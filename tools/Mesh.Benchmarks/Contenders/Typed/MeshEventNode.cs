@@ -1,6 +1,6 @@
+using Mesh.Background;
 using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Events;
-using Mesh.MailDelivery;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Npgsql;

@@ -1,52 +1,110 @@
+using System.Text.RegularExpressions;
+
 namespace Mesh.Tests.Layers;
 
 /// <summary>The top-level folders of Mesh.Actors are layers, and each may use only the layers below it.</summary>
 /// <remarks>This test is in the analyzer's test project because it also needs the C# compiler.</remarks>
 public sealed class LayerTests
 {
-    private static readonly string[] TypedServiceLayers =
-        ["Broadcasting", "Capabilities", "Invoking", "Persistence", "MailDelivery", "Querying", "KeyHandlers", "Schedules"];
+    private const int MaxFilesInFolder = 30;
 
-    /// <summary>The layers from the lowest up, as <c>docs/internals/architecture.md</c> describes them.</summary>
-    private static readonly string[] Layers =
+    /// <summary>The layers from the lowest up. The two largest layers are listed by their folders, which have an order too.</summary>
+    private static readonly string[] Levels =
     [
         "Primitives",
-        "Contracts",
-        "Telemetry",
         "Membership",
         "FailureDetection",
         "Services",
         "Transport",
         "Routing",
+        "Keys/UnitOfWork",
+        "Keys/Versioning",
+        "Keys/Indexes",
+        "Keys/State",
+        "Keys/Collections",
+        "Keys/CallInfo",
+        "Keys/Actors",
+        "Keys/Filters",
+        "Keys/Outbox",
+        "Keys/Reminders",
+        "Keys/Pauses",
+        "Keys/Store",
+        "Keys/Client",
+        "Keys/Lifecycle",
+        "Keys/Methods",
+        "Keys/Timers",
+        "Keys/Tables",
+        "Keys/Commits",
+        "Keys/Calls",
+        "Keys/RowReads",
+        "Keys/Queries",
+        "Background/Retries",
+        "Background/Crashes",
+        "Background/Jobs",
+        "Background/Topics",
+        "Background/Sending",
+        "Background/Delays",
+        "Background/Messages",
+        "Background/JobWorkers",
+        "Background/Sweeps",
+        "Background/Features",
+        "Background/Schedules",
         "Upstreams",
-        .. TypedServiceLayers,
         "Administration",
         "Hosting",
     ];
 
-    [Fact]
-    public void Folders_OfTheRuntime_AreTheLayers() =>
-        Assert.Equal(Layers.Order(), SourceUses.Read("Mesh.Actors").Keys.Select(path => path.Split('/')[0]).Distinct().Order());
+    private static readonly string[] Layers = [.. Levels.Select(GetLayer).Distinct()];
 
     [Fact]
-    public void Layer_Uses_OnlyLowerLayers() => Assert.Empty(FindUsesOfHigherLayers(SourceUses.Read("Mesh.Actors")));
+    public void Folders_OfTheRuntime_AreTheLevels() =>
+        Assert.Equal(Levels.Order(), SourceUses.Read("Mesh.Actors").Keys.Select(GetLevel).Distinct().Order());
+
+    [Fact]
+    public void Level_Uses_OnlyLowerLevels() => Assert.Empty(FindUsesOfHigherLevels(SourceUses.Read("Mesh.Actors")));
+
+    [Theory]
+    [InlineData("Mesh.Actors")]
+    [InlineData("Mesh.Tests")]
+    public void Folder_OfTheRuntimeOrItsTests_IsSmallEnoughToScan(string project) => Assert.Empty(
+        from folder in SourceUses.Read(project).Keys.CountBy(SourceUses.FolderOf)
+        where folder.Value > MaxFilesInFolder
+        select $"{project}/{folder.Key} has {folder.Value} source files, and the maximum is {MaxFilesInFolder}. Give a subject its own subfolder.");
+
+    [Fact]
+    public void TestFolder_OfALayer_ExistsInTheRuntime() => Assert.Empty(
+        from folder in SourceUses.Read("Mesh.Tests").Keys.Select(SourceUses.FolderOf).Distinct()
+        where Layers.Contains(GetLayer(folder)) && !IsFolderOfTheRuntime(folder)
+        select $"Mesh.Tests/{folder} mirrors no folder of Mesh.Actors");
+
+    [Fact]
+    public void ArchitecturePage_Layers_AreInTheirOrder() => Assert.Equal(Layers, ReadTable("Layers"));
+
+    [Fact]
+    public void ArchitecturePage_FoldersOfFeatures_Exist()
+    {
+        var folders = ReadTable("Where a feature is");
+
+        Assert.NotEmpty(folders);
+        Assert.All(folders, folder => Assert.True(IsFolderOfTheRuntime(folder)));
+    }
 
     /// <summary>A <c>using</c> directive then shows each dependency. Public types are in the namespace <c>Mesh</c>.</summary>
     [Fact]
     public void File_InALayerOfTypedServices_HasTheLayersNamespace() => Assert.Empty(
         from source in SourceUses.Read("Mesh.Actors")
-        let layer = source.Key.Split('/')[0]
+        let layer = GetLayer(source.Key)
         let expected = source.Value.Contains("\npublic ", StringComparison.Ordinal) ? "Mesh" : $"Mesh.{layer}"
-        where TypedServiceLayers.Contains(layer) && !source.Value.Contains($"namespace {expected};", StringComparison.Ordinal)
+        where layer is "Keys" or "Background" && !source.Value.Contains($"namespace {expected};", StringComparison.Ordinal)
         select $"{source.Key} must be in {expected}");
 
     [Fact]
-    public void Check_EachLayerUsesTheNext_FindsEveryUse()
+    public void Check_EachLevelUsesTheNext_FindsEveryUse()
     {
-        var sources = Layers.Index().ToDictionary(
-            layer => $"{layer.Item}/Part/Class.cs", layer => $"class Class{layer.Index} {{ Class{layer.Index + 1}? _wrong; }}");
+        var sources = Levels.Index().ToDictionary(
+            level => $"{level.Item}/Part/Class.cs", level => $"class Class{level.Index} {{ Class{level.Index + 1}? _wrong; }}");
 
-        Assert.Equal(Layers[..^1].Order(), FindUsesOfHigherLayers(sources).Select(use => use.Split('/')[0]).Order());
+        Assert.Equal(Levels[..^1].Order(), FindUsesOfHigherLevels(sources).Select(GetLevel).Order());
     }
 
     [Theory]
@@ -60,11 +118,27 @@ public sealed class LayerTests
             ["Hosting/High.cs"] = "namespace Mesh.B; class High { Mesh.A.Low? _right; } static class Numbers { internal static int Twice(this int n) => 2 * n; }",
         };
 
-        Assert.Equal($"Primitives/Low.cs:1 uses {name} of Hosting/High.cs", Assert.Single(FindUsesOfHigherLayers(sources)));
+        Assert.Equal($"Primitives/Low.cs:1 uses {name} of Hosting/High.cs", Assert.Single(FindUsesOfHigherLevels(sources)));
     }
 
-    private static IEnumerable<string> FindUsesOfHigherLayers(Dictionary<string, string> sources) =>
-        SourceUses.FindByName("Mesh.Actors", sources, (user, declarer) => GetLevel(declarer) > GetLevel(user)).Select(use => use.Where);
+    private static IEnumerable<string> FindUsesOfHigherLevels(Dictionary<string, string> sources) =>
+        SourceUses.FindByName("Mesh.Actors", sources, (user, declarer) => GetRank(declarer) > GetRank(user)).Select(use => use.Where);
 
-    private static int GetLevel(string folder) => Array.IndexOf(Layers, folder.Split('/')[0]);
+    private static int GetRank(string folder) => Array.IndexOf(Levels, GetLevel(folder));
+
+    private static string GetLevel(string path) =>
+        Levels.Contains(GetLayer(path)) ? GetLayer(path) : string.Join('/', path.Split('/').Take(2));
+
+    private static string GetLayer(string path) => path.Split('/')[0];
+
+    private static bool IsFolderOfTheRuntime(string folder) => Directory.Exists(Path.Combine(SourceUses.Repository, "Mesh.Actors", folder));
+
+    /// <summary>Returns the names from the cells that contain only code, in one section of the architecture page.</summary>
+    private static string[] ReadTable(string heading)
+    {
+        var page = File.ReadAllText(Path.Combine(SourceUses.Repository, "docs/internals/architecture.md"));
+        var section = page.Split("\n## ").Single(text => text.StartsWith(heading, StringComparison.Ordinal));
+        var cells = Regex.Matches(section, @"\| (?:`([\w/]+)`(?:, )?)+ \|");
+        return [.. cells.SelectMany(cell => cell.Groups[1].Captures).Select(name => name.Value)];
+    }
 }

@@ -31,7 +31,7 @@ internal static class SourceUses
     /// <summary>The assemblies of this process, by name. Compilations that share a reference read its metadata only once.</summary>
     private static readonly Lazy<(string Name, PortableExecutableReference Reference)[]> Platform = new(LoadPlatform);
 
-    private static string Repository => GetRepository();
+    public static string Repository => GetRepository();
 
     /// <summary>Lists the folders of the product's projects, relative to the repository.</summary>
     public static IEnumerable<string> ListProductProjects() => Directory.GetDirectories(Repository)
@@ -78,6 +78,8 @@ internal static class SourceUses
             .Where(use => isSelected(use.From, use.To));
     }
 
+    public static string FolderOf(string file) => Path.GetDirectoryName(file)!.Replace('\\', '/');
+
     private static string? GetDeclaredName(SyntaxNode node) => node switch
     {
         BaseTypeDeclarationSyntax type => type.Identifier.ValueText,
@@ -123,8 +125,6 @@ internal static class SourceUses
         }
         return [.. uses.OrderBy(use => use.Where, StringComparer.Ordinal)];
     }
-
-    private static string FolderOf(string file) => Path.GetDirectoryName(file)!.Replace('\\', '/');
 
     /// <summary>
     /// Returns the file that declares a symbol; null for namespaces, for locals, and for symbols that are declared elsewhere.

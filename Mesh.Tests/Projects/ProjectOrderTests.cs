@@ -8,7 +8,7 @@ namespace Mesh.Tests.Projects;
 [Fast]
 public sealed class ProjectOrderTests
 {
-    /// <summary>From the lowest layer up, as <c>docs/internals/architecture.md</c> describes them.</summary>
+    /// <summary>From the lowest layer up.</summary>
     private static readonly string[] Projects =
     [
         "libraries/Mesh.Analyzers",

@@ -1,5 +1,9 @@
 - name: Architecture
   href: architecture.md
+- name: Walkthroughs
+  href: walkthroughs.md
+- name: Common changes
+  href: common-changes.md
 - name: Fault tests
   href: faults.md
 - name: Actors of a node

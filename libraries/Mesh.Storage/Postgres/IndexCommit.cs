@@ -6,6 +6,9 @@ namespace Mesh.Storage.Postgres;
 /// <summary>The part of the commit statement that stores index values.</summary>
 internal static class IndexCommit
 {
+    /// <summary>The setting in which a commit lists the ids of the indexes that it maintains.</summary>
+    public const string MaintainedSetting = "mesh.maintained_indexes";
+
     /// <summary>The statement's last query must use this, or PostgreSQL would not evaluate it.</summary>
     public const string Declared = "(select setting from declared) is not null";
 
@@ -26,7 +29,7 @@ internal static class IndexCommit
               on conflict (key, index_id) do update set value = excluded.value where e.value <> excluded.value
         ), declared as (
           select set_config(
-            '{{PostgresCollectionSchema.MaintainedSetting}}', array(select id from known where is_in_all and id is not null)::text, true) as setting
+            '{{MaintainedSetting}}', array(select id from known where is_in_all and id is not null)::text, true) as setting
         )
         """;
 

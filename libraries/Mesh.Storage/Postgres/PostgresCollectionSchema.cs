@@ -11,9 +11,6 @@ internal static class PostgresCollectionSchema
 
     public const string Tables = "mesh_collection, mesh_entry, mesh_cleared, mesh_index, mesh_index_entry, mesh_index_backlog";
 
-    /// <summary>The setting in which a commit lists the ids of the indexes that it maintains.</summary>
-    public const string MaintainedSetting = "mesh.maintained_indexes";
-
     /// <summary>
     /// The collation of keys in the index of values. It sorts like <c>"C"</c>, but the planner cannot use the primary key for it.
     /// </summary>

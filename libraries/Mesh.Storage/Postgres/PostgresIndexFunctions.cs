@@ -81,7 +81,7 @@ internal static class PostgresIndexFunctions
             return null;
           end if;
           indexes := array(select id from mesh_index where service = new.service and not dropped and id <> all (
-            coalesce(nullif(current_setting('{{PostgresCollectionSchema.MaintainedSetting}}', true), ''), '{}')::integer[]));
+            coalesce(nullif(current_setting('{{IndexCommit.MaintainedSetting}}', true), ''), '{}')::integer[]));
           if cardinality(indexes) > 0 and (tg_op = 'INSERT' or new.state::text is distinct from old.state::text) then
             insert into mesh_index_backlog select unnest(indexes), new.key, txid_current()
                 on conflict (index_id, key) do update set mark = excluded.mark;

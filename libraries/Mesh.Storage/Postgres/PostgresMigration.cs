@@ -115,20 +115,6 @@ internal static class PostgresMigration
         }
     }
 
-    /// <summary>Reads the id of the database; null if there is none.</summary>
-    public static async Task<Guid?> ReadIdAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await using var command = new NpgsqlCommand("select id from mesh_schema", connection);
-            return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) as Guid?;
-        }
-        catch (PostgresException error) when (error.SqlState is PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.UndefinedColumn)
-        {
-            return null; // it is empty, or was restored from a backup of Mesh 0.9.0
-        }
-    }
-
     /// <summary>Reads the first value of a statement.</summary>
     public static async Task<object?> ExecuteAsync(NpgsqlConnection connection, string sql, bool isUnlimited = false)
     {

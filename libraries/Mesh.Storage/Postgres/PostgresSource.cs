@@ -138,7 +138,7 @@ internal sealed class PostgresSource : IAsyncDisposable
     {
         if (Database is not null)
         {
-            Identify(await PostgresMigration.ReadIdAsync(connection, cancellationToken).ConfigureAwait(false));
+            Identify(await ReadIdAsync(connection, cancellationToken).ConfigureAwait(false));
         }
     }
 
@@ -263,6 +263,20 @@ internal sealed class PostgresSource : IAsyncDisposable
         catch (ObjectDisposedException exception)
         {
             throw new NpgsqlException("the application has disposed the NpgsqlDataSource that it gave to Mesh", exception);
+        }
+    }
+
+    /// <summary>Reads the id of the database; null if there is none.</summary>
+    private static async Task<Guid?> ReadIdAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var command = new NpgsqlCommand("select id from mesh_schema", connection);
+            return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) as Guid?;
+        }
+        catch (PostgresException error) when (error.SqlState is PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.UndefinedColumn)
+        {
+            return null; // it is empty, or was restored from a backup of Mesh 0.9.0
         }
     }
 

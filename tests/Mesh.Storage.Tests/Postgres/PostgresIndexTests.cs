@@ -149,7 +149,7 @@ public sealed class PostgresIndexTests : IndexContract
         // Long keys spread each index over more than 300 pages.
         await using var filler = NpgsqlDataSource.Create($"{_database.ConnectionString};Pooling=false"); // its counters are published when it closes
         await using var fill = filler.CreateCommand($$"""
-            select set_config('{{PostgresCollectionSchema.MaintainedSetting}}', '{{{index.Id}}}', true);
+            select set_config('{{IndexCommit.MaintainedSetting}}', '{{{index.Id}}}', true);
             insert into mesh_state (service, key, claim, state) select 'account', rpad('k' || n, 150, '.'), 0, '7' from generate_series(1, 20000) n;
             insert into mesh_index_entry select key, {{index.Id}}, '\x07' from mesh_state on conflict do nothing;
             insert into mesh_index_backlog select {{other.Id}}, key, 1 from mesh_state;

@@ -30,7 +30,7 @@ internal static class OtherBuild
         """;
 
     private const string RemoveIndex = """
-        sed -i '/\[Indexed]/d' tools/Mesh.Faults/Services/Account.cs
+        sed -i '/\[Indexed]/d' tools/Mesh.Faults/Services/State/Account.cs
         """;
 
     /// <summary>Builds an earlier release.</summary>

@@ -176,7 +176,7 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
 
         Func<IClusterControl, ReplicaBootstrap> create = control => new(_runtime, control, directory, _runtime.Node, self, formation.GiveUpAfter);
         Action<int, string> leave = _runtime.Lifecycle.LeaveFor;
-        return ActorProps.Create(() => new ReplicaBootstrapActor(create, leave));
+        return ActorProps.Create(() => new ReplicaBootstrapActor(create, leave, typeof(VoterDowningProvider)));
     }
 
     /// <summary>The current alarms of one feature, of the lease, or of <see cref="RaisedAlarms"/>.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Runtime.ExceptionServices;
 using Mesh.Contracts;
 using Mesh.TypedServices;
@@ -11,8 +12,8 @@ internal sealed class FailedStreamCall : MeshCall
     private Exception _failure = null!;
     private bool _hasThrown;
 
-    public FailedStreamCall(FilterChain filters, PreparedMethod method, in Request request, in MethodCall call)
-        : base(call.Method, method.Attributes, [.. call.Arguments]) // a copy, because the first run of the filters can replace arguments
+    public FailedStreamCall(FilterChain filters, ContractMethod method, ImmutableArray<object> attributes, object?[] arguments, in Request request)
+        : base(method, attributes, [.. arguments]) // a copy, because the first run of the filters can replace arguments
     {
         (Filters, Service, Key, IsExternal) = (filters, request.Service, request.Key ?? "", request.IsExternal);
         (Kind, IsOperator) = (MeshCallKind.Stream, OperatorContext.IsIn(request.Context));

@@ -107,12 +107,13 @@ internal sealed class OpenStreams(string node, TimeProvider clock)
             var failure = stream.Origin.OnFailure is { } filters && !cancellationToken.IsCancellationRequested
                 ? await filters.FilterAsync(exception).ConfigureAwait(false)
                 : exception;
-            if (failure is not MeshException || !stream.Origin.Method.IsAnswer(failure))
+            var answer = failure is MeshException refusal ? stream.Origin.FindAnswer(refusal) : null;
+            if (answer is null)
             {
                 ExceptionDispatchInfo.Throw(failure);
             }
 
-            return stream.Origin.Method.ToReply(failure);
+            return answer.Value;
         }
         finally
         {

@@ -49,6 +49,9 @@ internal sealed class PreparedMethod
         || (_forwardsRefusals && exception is MeshException { IsDeliberateRefusal: true })
         || ((_forwardsRefusals || _method.On is not null) && RetryLaterRules.Unwrap(exception) is MeshException { RetryLaterDelay: not null });
 
+    /// <summary>Returns the reply for an exception that is a regular answer; null for a failure.</summary>
+    public Reply? FindAnswer(Exception exception) => IsAnswer(exception) ? ToReply(exception) : default(Reply?);
+
     /// <summary>Converts an exception for which <see cref="IsAnswer"/> is true.</summary>
     public Reply ToReply(Exception exception) => RetryLaterRules.Unwrap(exception) switch
     {

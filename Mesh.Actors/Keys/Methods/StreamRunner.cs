@@ -34,7 +34,7 @@ internal sealed class StreamRunner(
         target.State?.FollowCommits();
         var instance = default(ServiceInstance);
         var filters = instances.Pipeline.GetIncoming(method.IsProtected);
-        var onFailure = filters is null ? null : new FailedStreamCall(filters, method, request, call);
+        var onFailure = filters is null ? null : new FailedStreamCall(filters, call.Method, method.Attributes, call.Arguments, request);
         OpenStream stream;
         try
         {
@@ -53,7 +53,7 @@ internal sealed class StreamRunner(
 
         stream.MaxReplyBytes = maxReplyBytes;
         stream.AtEnd = changes is null ? null : changes.Accept; // throws if the stream has changed the state
-        var origin = new StreamOrigin(method, request.Key, request.CallerIdentity, context) { OnFailure = onFailure };
+        var origin = new StreamOrigin(method.FindAnswer, request.Key, request.CallerIdentity, context) { OnFailure = onFailure };
         return await _openStreams.BeginAsync(stream, origin, GetMaxItemWait(request), cancellationToken).ConfigureAwait(false);
 
         async ValueTask<object> InvokeAsync()

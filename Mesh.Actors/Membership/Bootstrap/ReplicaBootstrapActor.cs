@@ -11,12 +11,14 @@ internal sealed class ReplicaBootstrapActor : ReceiveActor, IWithTimers, ICluste
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly CoordinatedShutdown _shutdown = CoordinatedShutdown.Get(Context.System);
     private readonly Action<int, string> _leave;
+    private readonly Type _ownDowningProvider;
 
     /// <param name="createBootstrap">Creates the bootstrap, given this actor as its control.</param>
     /// <param name="leave">See <see cref="IClusterControl.Leave"/>.</param>
-    public ReplicaBootstrapActor(Func<IClusterControl, ReplicaBootstrap> createBootstrap, Action<int, string> leave)
+    /// <param name="ownDowningProvider">Mesh's downing provider, which an application can replace.</param>
+    public ReplicaBootstrapActor(Func<IClusterControl, ReplicaBootstrap> createBootstrap, Action<int, string> leave, Type ownDowningProvider)
     {
-        _leave = leave;
+        (_leave, _ownDowningProvider) = (leave, ownDowningProvider);
         var bootstrap = createBootstrap(this);
         bootstrap.WaitForFirstListingAsync().PipeTo(Self, success: () => Tick.Instance);
         Receive<Tick>(_ => bootstrap.Tick());
@@ -27,7 +29,7 @@ internal sealed class ReplicaBootstrapActor : ReceiveActor, IWithTimers, ICluste
 
     bool IClusterControl.IsLeaving => _shutdown.ShutdownReason is not null;
 
-    TimeSpan? IClusterControl.StableAfter => _cluster.Settings.DowningProviderType == typeof(VoterDowningProvider)
+    TimeSpan? IClusterControl.StableAfter => _cluster.Settings.DowningProviderType == _ownDowningProvider
         ? _cluster.System.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after")
         : null;
 

@@ -157,7 +157,7 @@ public sealed class OpenStreamTests
         CreateOrigin(ServiceClass.Read(BuiltInFeatures.All, typeof(INumbers), typeof(NumberService)).Class!);
 
     private static StreamOrigin CreateOrigin(ServiceClass service) =>
-        new(new PreparedMethod(service, service.Contract.Methods[0]), Key: null, Caller: Guid.Empty, Context: null);
+        new(new PreparedMethod(service, service.Contract.Methods[0]).FindAnswer, Key: null, Caller: Guid.Empty, Context: null);
 
     private async Task<StreamPage<int>> ReadAsync(OpenStream stream) => Read(await _streams.BeginAsync(stream, Origin, Patience, default));
 

@@ -10,9 +10,9 @@ using Mesh.Hosting;
 using Mesh.Inspection;
 using Mesh.Keys;
 using Mesh.Membership;
+using Mesh.Primitives;
 using Mesh.Remoting;
 using Mesh.Transport;
-using Mesh.Upstreams;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
@@ -137,11 +137,6 @@ public static class MeshHosting
             throw new MeshConfigurationException(unusable);
         }
 
-        if (StoreFolder.FaultOf(options.Http.Store) is { } unwritable)
-        {
-            throw new MeshConfigurationException([unwritable]);
-        }
-
         if (identity is not null)
         {
             services.AddSingleton(identity);
@@ -160,8 +155,7 @@ public static class MeshHosting
         services.AddSingleton<IMeshState>(provider => provider.GetRequiredService<MeshRuntime>().State);
         services.AddSingleton(provider => new MeshClient(provider.GetRequiredService<MeshRuntime>().Router));
         services.AddSingleton(provider => provider.GetRequiredService<MeshRuntime>().Router.Decisions);
-        services.AddSingleton(new UpstreamRegistry(new(options.Upstreams, deployment.Settings)));
-        services.AddSingleton<UpstreamTools>();
+        services.AddSingleton<NodeModules>();
         services.AddSingleton<INodeQueryClient>(provider => new NodeQueryClient(
             provider.GetRequiredService<ActorSystem>(),
             provider.GetRequiredService<IMeshState>(),

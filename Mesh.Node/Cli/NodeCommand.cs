@@ -69,7 +69,7 @@ internal static class NodeCommand
 
         if (faults.IsEmpty)
         {
-            faults = [.. plans.Select(plan => StoreFolder.FaultOf(plan.Options.Http.Store)).OfType<string>().Distinct()];
+            faults = [.. plans.Select(plan => StoreFolder.FaultOf(plan.Upstreams.Http.Store)).OfType<string>().Distinct()];
         }
 
         if (!arguments.CheckConfig)

@@ -67,6 +67,7 @@ internal sealed class NodeHost : IAsyncDisposable
             builder.Services.AddSingleton<IReloadableCertificate>(certificate);
         }
 
+        builder.Services.AddSingleton(plan.Upstreams);
         builder.Services.AddMeshGateway(plan.Gateway);
         builder.Services.AddMeshExport(plan.Telemetry, plan.Name);
         _app = builder.Build();

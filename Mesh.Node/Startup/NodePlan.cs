@@ -13,8 +13,9 @@ namespace Mesh.Node.Startup;
 /// <param name="Config">The whole configuration.</param>
 /// <param name="Options">The runtime's options.</param>
 /// <param name="Gateway">The gateway's options.</param>
+/// <param name="Upstreams">The upstreams that the configuration declares, and how the gateway forwards to them.</param>
 /// <param name="Telemetry">Where telemetry is exported to.</param>
-internal sealed record NodePlan(Config Config, MeshOptions Options, GatewayOptions Gateway, TelemetryOptions Telemetry)
+internal sealed record NodePlan(Config Config, MeshOptions Options, GatewayOptions Gateway, UpstreamOptions Upstreams, TelemetryOptions Telemetry)
 {
     internal string Name => Options.Node.Name;
 

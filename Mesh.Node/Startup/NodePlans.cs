@@ -9,6 +9,7 @@ using Mesh.Node.Telemetry;
 using Mesh.Primitives;
 using Mesh.Storage.Sqlite;
 using Mesh.Transport;
+using Mesh.Upstreams;
 
 namespace Mesh.Node.Startup;
 
@@ -83,6 +84,7 @@ internal static class NodePlans
 
         var gateway = GatewayOptions.Read(settings);
         GatewayOptionsValidator.Check(settings, gateway);
+        var upstreams = UpstreamOptions.Read(settings);
         var telemetry = TelemetryOptions.Read(settings);
         if (options is not null)
         {
@@ -101,7 +103,7 @@ internal static class NodePlans
             : NodeCertificates.Read(options.Tls, options.Node, TimeProvider.System).Faults];
         return options is null || !faults.IsEmpty
             ? (null, faults)
-            : (new NodePlan(config, options, gateway, telemetry) { IsDevelopment = isDevelopment }, []);
+            : (new NodePlan(config, options, gateway, upstreams, telemetry) { IsDevelopment = isDevelopment }, []);
     }
 
     /// <summary>

@@ -103,10 +103,10 @@ internal sealed class Reload : IDisposable
     private static void Apply(NodeHost host, NodePlan plan, ILogger log)
     {
         host.Certificates.Check();
-        host.Upstreams.Declare(plan.Options.Upstreams, plan.Config);
+        host.Upstreams.Declare(plan.Upstreams.Sections, plan.Config);
         host.Tokens.Replace(plan.Options.Tokens);
         var hasCertificate = ReplaceCertificate(host, plan, log);
-        log.ConfigurationTaken(plan.Options.Upstreams.Length, plan.Options.Tokens.Length);
+        log.ConfigurationTaken(plan.Upstreams.Sections.Length, plan.Options.Tokens.Length);
         var atOnce = hasCertificate ? AppliedAtOnce.Add("mesh.gateway.tls") : AppliedAtOnce;
         var (before, now) = (SettingsTree.Leaves(host.Plan.Config), SettingsTree.Leaves(plan.Config));
         var waiting = before.Keys.Union(now.Keys)

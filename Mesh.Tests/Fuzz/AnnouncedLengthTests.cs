@@ -24,7 +24,7 @@ public sealed class AnnouncedLengthTests
     private const long Fences = 48 << 10;  // room for the 1,024 fences that a node may have, and a fault
     private const int MaxPayload = 128 << 10;
 
-    private static readonly MeshSerializer Serializer = new(null!);
+    private static readonly MeshSerializer Serializer = TestUpstreams.CreateSerializer();
 
     private static readonly Dictionary<string, (long Bound, Action Read)> Messages = new()
     {

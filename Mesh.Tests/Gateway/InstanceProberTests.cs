@@ -42,9 +42,9 @@ public sealed class InstanceProberTests : IDisposable
 
     private async Task<ProbeResult> ProbeAsync(string scheme, string connectTimeout)
     {
-        var options = TestOptions.Of($"mesh.http.connect-timeout = {connectTimeout}");
+        var options = TestUpstreams.Options($"mesh.http.connect-timeout = {connectTimeout}");
         var instance = UpstreamDefinitions.Instance("one") with { Address = new Uri($"{scheme}://{_silent.LocalEndpoint}") };
         using var transport = new InstanceTransport(options.Http);
-        return await new InstanceProber(transport, options, _clock).ProbeAsync(instance, _upstream);
+        return await new InstanceProber(transport, TestOptions.Of(), _clock).ProbeAsync(instance, _upstream);
     }
 }

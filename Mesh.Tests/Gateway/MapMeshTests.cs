@@ -88,6 +88,27 @@ public sealed class MapMeshTests
         Mentions.All(Assert.Single(fault.Faults), "mesh.gateway.limits.burst is 0", "1 to 1000000");
     }
 
+    [Theory]
+    [InlineData("mesh.upstreams.orders.policy = best", "mesh.upstreams.orders.policy is best")]
+    [InlineData("mesh.http.max-probes = 0", "mesh.http.max-probes is 0")]
+    public async Task MapMesh_InvalidSettingOfUpstreams_Throws(string hocon, string expected)
+    {
+        var exception = await Assert.ThrowsAsync<MeshConfigurationException>(() => EmbeddingHost.StartAsync(app => app.MapMesh(), hocon));
+
+        Mentions.All(Assert.Single(exception.Faults), expected);
+    }
+
+    [Fact]
+    public async Task MapMesh_StoreOfUpstreamsIsAFile_Throws()
+    {
+        using var file = new TemporaryFile("");
+
+        var exception = await Assert.ThrowsAsync<MeshConfigurationException>(
+            () => EmbeddingHost.StartAsync(app => app.MapMesh(), $"mesh.http.store = \"{file.Path.EscapeForHocon()}\""));
+
+        Mentions.All(Assert.Single(exception.Faults), "mesh.http.store is", "must be a directory");
+    }
+
     [Fact]
     public async Task TokensHoldForTheGatewayAlone()
     {

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Mesh.Hosting;
+using Mesh.Primitives;
 using Mesh.Tests.Support;
 using Mesh.Upstreams;
 using Microsoft.Extensions.DependencyInjection;
@@ -15,8 +16,9 @@ public sealed class NodeFeatureTests : IDisposable
 
     public NodeFeatureTests()
     {
-        _services = new ServiceCollection().AddSingleton(_upstreams).BuildServiceProvider();
+        _services = new ServiceCollection().AddSingleton<NodeModules>().BuildServiceProvider();
         _node = new(TestDeployment.Options(string.Empty), _services, TimeProvider.System, NullLoggerFactory.Instance, Safeguards.All);
+        _services.GetRequiredService<NodeModules>().Add(new UpstreamsFeature(_upstreams, _services, _services));
     }
 
     [Fact]

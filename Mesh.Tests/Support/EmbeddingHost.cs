@@ -3,7 +3,7 @@ using Akka.Configuration;
 using Mesh.Administration;
 using Mesh.Hosting;
 using Mesh.Keys;
-using Mesh.Upstreams;
+using Mesh.Primitives;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -32,8 +32,7 @@ internal sealed class EmbeddingHost : IAsyncDisposable
         builder.Services.AddSingleton(new Deployment(ConfigurationFactory.ParseString($"mesh.node.name = node1\n{hocon}")));
         builder.Services.AddSingleton(TestOptions.Of(hocon));
         builder.Services.AddSingleton(new TokenStore(TestOptions.Of(hocon).Tokens));
-        builder.Services.AddSingleton(new UpstreamRegistry(UpstreamDeclaration.None));
-        builder.Services.AddSingleton<UpstreamTools>();
+        builder.Services.AddSingleton<NodeModules>();
         builder.Services.AddSingleton(new TypedServiceSet([]));
         builder.Services.AddSingleton<IClusterSnapshotSource>(source);
         builder.Services.AddSingleton<IMeshState>(new SampleState(() => source.Latest));

@@ -118,7 +118,7 @@
     href: decisions/0028-one-key-one-object.md
   - name: 29. Simple types get a compiled JSON codec
     href: decisions/0029-json-codecs.md
-  - name: 30. Upstreams and administration are layers, not packages
+  - name: 30. Administration is a layer, and upstreams belong to the gateway
     href: decisions/0030-one-assembly.md
   - name: 31. Topics are built on keys and messages
     href: decisions/0031-topics.md

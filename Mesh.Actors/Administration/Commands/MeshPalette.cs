@@ -9,7 +9,7 @@ internal static class MeshPalette
     [
         ServicesCommand.Definition,
         TopicsCommand.Definition,
-        UpstreamsCommand.Definition,
+        ModuleCommands.Upstreams,
         RingCommand.Definition,
         ExplainCommand.Definition,
         DecisionsCommand.Definition,

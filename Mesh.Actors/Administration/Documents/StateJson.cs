@@ -12,8 +12,6 @@ namespace Mesh.Administration;
 [JsonSerializable(typeof(DecisionsDocument))]
 [JsonSerializable(typeof(PlanDocument))]
 [JsonSerializable(typeof(RequestDocument))]
-[JsonSerializable(typeof(UpstreamsDocument))]
-[JsonSerializable(typeof(UpstreamDocument))]
 [JsonSerializable(typeof(PictureDocument))]
 [JsonSerializable(typeof(HappeningDocument))]
 [JsonSerializable(typeof(MissedDocument))]

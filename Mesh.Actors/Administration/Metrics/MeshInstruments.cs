@@ -3,7 +3,6 @@ using Mesh.Background;
 using Mesh.Keys;
 using Mesh.Routing;
 using Mesh.Transport;
-using Mesh.Upstreams;
 using Microsoft.Extensions.Hosting;
 
 namespace Mesh.Administration;
@@ -31,8 +30,7 @@ internal sealed class MeshInstruments : IHostedService
         TypedServiceSet typedServices,
         QueryDispatcher queries,
         OrderedCalls ordered,
-        MessageRouteSet routes,
-        UpstreamRegistry upstreams)
+        MessageRouteSet routes)
     {
         RequestMeter.Create(meters.Create(MeshMeters.Requests), node.Router);
         RouteMeter.Create(meters.Create(MeshMeters.Requests), ordered, routes);
@@ -49,7 +47,6 @@ internal sealed class MeshInstruments : IHostedService
         ClusterMeter.Create(meters.Create(MeshMeters.Cluster), node.State, node.StatusCounts);
         LeaseMeter.Create(meters.Create(MeshMeters.Cluster), node.Plane.Leases, node.Context.Clock);
         NodeMeter.Create(meters.Create(MeshMeters.Node), node.State, node.Starvation, [.. ports], dropped);
-        UpstreamMeter.Create(meters.Create(MeshMeters.Upstreams), upstreams);
     }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

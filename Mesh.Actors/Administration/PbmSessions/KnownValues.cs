@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Mesh.Inspection;
 using Mesh.Inspection.Protocol;
 using Mesh.Membership;
-using Mesh.Upstreams;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Administration;
@@ -47,10 +46,9 @@ internal static class KnownValues
     private static IEnumerable<string> All(string kind, IServiceProvider services) => kind switch
     {
         ValueKinds.Service => ViewOf(services).Services.Keys,
-        ValueKinds.Upstream => services.GetRequiredService<UpstreamRegistry>().View.ByName.Keys,
         ValueKinds.Node => ViewOf(services).Members.Select(member => member.Name),
         ValueKinds.Address => ViewOf(services).Members.Select(member => $"{member.Address.Host}:{member.Address.Port}"),
-        _ => [],
+        _ => ModuleCommands.GetAdded(services).SelectMany(command => command.GetValues(kind)),
     };
 
     private static MeshView ViewOf(IServiceProvider services) => services.GetRequiredService<IMeshState>().View;

@@ -45,6 +45,7 @@ internal static class ActorSystemHosting
         akka.AddSetup(provider.GetRequiredService<RemotingSetup>())
             .AddSetup(provider.GetRequiredService<MeshRuntime>().DowningSetup)
             .AddSetup(provider.GetRequiredService<AllowedMessages>())
+            .AddSetup(provider.GetRequiredService<NodeModules>())
             .WithActors((system, registry) =>
             {
                 Cluster.Get(system).RegisterOnMemberUp(provider.GetRequiredService<Uptime>().MarkUp);

@@ -25,7 +25,6 @@ internal sealed class ActorSystemSettings(
     private static readonly string Closed = $"""
         akka.remote.dot-netty.tcp.transport-class = "{typeof(ClosedTransport).FullName}, Mesh.Actors"
         akka.cluster.distributed-data.durable.keys = []
-        akka.mesh-upstreams.durable.keys = []
         akka.coordinated-shutdown.run-by-actor-system-terminate = off # there is no cluster to leave
         """;
 

@@ -34,11 +34,18 @@ public sealed class MeshSerializer : SerializerWithStringManifest
         new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     private readonly int _maxPayloadBytes; // Akka drops a larger frame without telling the sender
+    private readonly NodeModules? _modules; // null in an actor system that is not a node
 
     /// <summary>Creates the serializer. Called by Akka.NET.</summary>
     public MeshSerializer(ExtendedActorSystem system)
+        : this(system, system?.Settings.Setup.Get<NodeModules>().GetOrElse(null!))
+    {
+    }
+
+    internal MeshSerializer(ExtendedActorSystem? system, NodeModules? modules)
         : base(system)
     {
+        _modules = modules;
         var frameBytes = system?.Settings.Config.GetByteSize(ControlPlaneLimit.Setting);
         _maxPayloadBytes = (int)Math.Clamp((frameBytes ?? long.MaxValue) - FrameOverhead, 0, int.MaxValue);
     }
@@ -68,7 +75,7 @@ public sealed class MeshSerializer : SerializerWithStringManifest
         RequestResult => ResultManifest,
         BootstrapMessage message => BootstrapFormat.ManifestOf(message),
         NodeQueryMessage message => NodeQueryFormat.ManifestOf(message),
-        UpstreamEntry => UpstreamFormat.Manifest,
+        UpstreamEntry => UpstreamEntry.Manifest,
         _ => throw new ArgumentException($"MeshSerializer does not support the type {o.GetType()}.", nameof(o)),
     };
 
@@ -96,8 +103,8 @@ public sealed class MeshSerializer : SerializerWithStringManifest
                 case NodeQueryMessage message:
                     NodeQueryFormat.Write(writer, message);
                     break;
-                case UpstreamEntry entry:
-                    UpstreamFormat.Write(writer, entry);
+                case UpstreamEntry entry when _modules?.Find<UpstreamEntry.Format>() is { } format:
+                    format.Write(writer, entry);
                     break;
                 default:
                     throw new ArgumentException($"MeshSerializer does not support the type {obj.GetType()}.", nameof(obj));
@@ -123,9 +130,9 @@ public sealed class MeshSerializer : SerializerWithStringManifest
                 return query;
             }
 
-            if (UpstreamFormat.Read(reader, manifest) is { } entry)
+            if (manifest == UpstreamEntry.Manifest)
             {
-                return entry;
+                return _modules?.Find<UpstreamEntry.Format>()?.Read(reader) ?? new UpstreamEntry();
             }
 
             object message = manifest switch

@@ -53,7 +53,7 @@ public static class AkkaConfig
         "/system/cluster/heartbeatReceiver",
         "/system/distributedPubSubMediator",
         "/user/ddataReplicator",
-        $"/system/{UpstreamReplicator.Name}",
+        $"/system/{UpstreamEntry.ReplicatorName}",
         "/system/receptionist",
         "/system/remote-watcher",
         $"/user/mesh/{BootstrapActor.Name}",
@@ -198,7 +198,6 @@ public static class AkkaConfig
                 roles = {{List(CompactRoles.Pack(roles))}}
                 {{(node.IsReplica ? "" : $"role.voter.min-nr-of-members = {Voters.Majority(Voters.Of(node).Length)}")}}
               }
-              {{UpstreamReplicator.Name}}.durable {{BuildDurableSettings(options.Http.Store)}}
               coordinated-shutdown.phases { {{BuildDrainPhase(options, own)}} }
               coordinated-shutdown.phases { {{BuildRoutesPhase(options, own)}} }
               extensions = {{List(Extensions.Union(own.GetStringList("akka.extensions")))}}
@@ -239,16 +238,6 @@ public static class AkkaConfig
         return $"{RoutesPhase} {{ timeout = {(int)options.Drain.Timeout.TotalMilliseconds + 1000}ms, depends-on = {List(earlier)} }}\n"
             + $"cluster-exiting-done.depends-on = [{RoutesPhase}]";
     }
-
-    private static string BuildDurableSettings(string store) => store.Length == 0
-        ? "{}"
-        : $$"""
-            {
-              keys = [{{SettingsTree.Quote(EntryBuckets.DurableKeys)}}]
-              store-actor-class = "Mesh.Upstreams.BucketStore, Mesh.Actors"
-              mesh-store = {{SettingsTree.Quote(Path.GetFullPath(store))}}
-            }
-            """;
 
     private static string List(IEnumerable<string> entries) => $"[{string.Join(", ", entries.Select(SettingsTree.Quote))}]";
 }

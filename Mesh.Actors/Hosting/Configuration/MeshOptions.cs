@@ -7,7 +7,6 @@ using Mesh.Hosting;
 using Mesh.Keys;
 using Mesh.Transport;
 using Mesh.TypedServices;
-using Mesh.Upstreams;
 
 namespace Mesh.Configuration;
 
@@ -60,9 +59,6 @@ internal sealed record MeshOptions(
 
     /// <summary>Where the audit log is written.</summary>
     public required AuditOptions Audit { get; init; }
-
-    /// <summary>How HTTP requests are forwarded to upstreams.</summary>
-    public required HttpOptions Http { get; init; }
 
     /// <summary>Where the state of typed services is.</summary>
     internal StateOptions State { get; init; } = StateOptions.InMemory;
@@ -128,9 +124,6 @@ internal sealed record MeshOptions(
     /// <summary>Whether the leases of jobs follow the clock of the database.</summary>
     internal bool UsesDatabaseClock { get; init; }
 
-    /// <summary>The upstreams that have a section, by name.</summary>
-    internal ImmutableArray<UpstreamSection> Upstreams { get; init; } = [];
-
     /// <summary>The callers that have tokens, by name.</summary>
     internal ImmutableArray<TokenDefinition> Tokens { get; init; } = [];
 
@@ -141,9 +134,6 @@ internal sealed record MeshOptions(
 
     /// <summary>The settings of the data plane.</summary>
     internal DataPlaneOptions DataPlane => new(Node, Links, Detection, Lease, Requests);
-
-    /// <summary>The settings for routes to upstreams.</summary>
-    internal UpstreamRoutingOptions UpstreamRouting => new(Http, Node.Zone, Ring.PointsPerWeight, Detection, Ejection, Requests.Retry);
 
     /// <summary>
     /// Returns the definition of a service. If the service has no configuration section, the definition has the default settings.

@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
-using System.Net;
 using Akka.Configuration;
 using Mesh.Administration;
 using Mesh.Hosting;
 using Mesh.Membership;
 using Mesh.Primitives;
-using Mesh.Upstreams;
 using Microsoft.Extensions.Logging;
 
 namespace Mesh.Configuration;
@@ -81,12 +79,6 @@ internal static class MeshOptionsReader
             Drain = new DrainOptions(
                 settings.Duration("mesh.drain.announce", TimeSpan.Zero, Minute),
                 settings.Duration("mesh.drain.timeout", TimeSpan.Zero, Minute)),
-            Http = new HttpOptions(
-                settings.Duration("mesh.http.connect-timeout", TenMilliseconds, Minute),
-                settings.Choice("mesh.http.forwarded", ["set", "append", "off"]),
-                settings.Number("mesh.http.max-probes", 1, 4_096),
-                settings.Text("mesh.http.store"),
-                DnsServers(settings)),
             State = StateOptionsReader.Read(settings, node, environment, machine),
             ComparesReads = ClusterOptionsReader.HasDatabase(settings),
             FlexiblePorts = ClusterOptionsReader.GetFlexiblePorts(settings),
@@ -101,7 +93,6 @@ internal static class MeshOptionsReader
             AlwaysOpensStore = settings.Flag("mesh.state.always-open"),
             UsesDatabaseClock = settings.Choice("mesh.state.lease-clock", ["node", "database"]) == "database",
             InboxRetention = settings.Duration("mesh.state.inbox-retention", Minute, TimeSpan.FromDays(365)),
-            Upstreams = UpstreamReader.Read(settings),
             Tls = TlsOptionsReader.Read(settings),
             Serializers = JoinTypeNames(settings.List("mesh.remoting.serializers")),
             Tokens = TokenReader.Read(settings),
@@ -129,27 +120,6 @@ internal static class MeshOptionsReader
             "auto" => NodeEnvironment.IsContainer(environment),
             var format => format == "json",
         };
-
-    private static ImmutableArray<IPEndPoint> DnsServers(SettingsReader settings)
-    {
-        const string Path = "mesh.http.dns-servers";
-        const int DnsPort = 53;
-        var servers = ImmutableArray.CreateBuilder<IPEndPoint>();
-        foreach (var text in settings.List(Path))
-        {
-            // A plain number would be parsed as an address, too.
-            if (text.ContainsAny('.', ':') && IPEndPoint.TryParse(text, out var server))
-            {
-                servers.Add(server.Port == 0 ? new IPEndPoint(server.Address, DnsPort) : server);
-            }
-            else
-            {
-                settings.Fault(Path, Setting.Show(text), "a list of IP addresses, each with a port unless the port is 53");
-            }
-        }
-
-        return servers.ToImmutable();
-    }
 
     private static FormationOptions Formation(SettingsReader settings) => new(
         settings.Flag("mesh.formation.alone"),

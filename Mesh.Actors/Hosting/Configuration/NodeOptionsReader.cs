@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using Mesh.Configuration;
 using Mesh.Membership;
 using Mesh.Primitives;
-using Mesh.Upstreams;
 
 namespace Mesh.Hosting;
 
@@ -166,9 +165,9 @@ internal static partial class NodeOptionsReader
     {
         const string Path = "mesh.node.zone";
         var zone = settings.Text(Path);
-        if (!InstanceValidator.IsZone(zone))
+        if (zone.Length > 0 && !NodeIdentity.IsName(zone))
         {
-            settings.Fault(Path, Setting.Show(zone), InstanceValidator.WantedZone);
+            settings.Fault(Path, Setting.Show(zone), "1 to 63 letters, digits, '-', '_' and '.', or empty");
         }
 
         return zone;

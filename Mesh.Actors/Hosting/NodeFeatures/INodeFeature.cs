@@ -6,6 +6,7 @@ namespace Mesh.Hosting;
 
 /// <summary>
 /// A part of a node outside of its core. It implements the members for what it brings, and has a line in <see cref="NodeFeatures"/>.
+/// Another package adds its features to the <see cref="Primitives.NodeModules"/>.
 /// </summary>
 internal interface INodeFeature
 {

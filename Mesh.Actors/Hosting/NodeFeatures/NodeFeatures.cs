@@ -17,7 +17,6 @@ internal static class NodeFeatures
         new HistoryFeature(node),
         new RingAgreementFeature(node),
         new CertificateDisputeFeature(node),
-        new UpstreamsFeature(node, options.UpstreamRouting, services),
         new StoreWatchFeature(node, services),
         new MissingStoreFeature(node),
         new ReplicaModeFeature(node),

@@ -31,6 +31,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     private const int TicksPerSweep = 5;
 
     private readonly IServiceProvider _provider;
+    private readonly NodeModules _modules;
+    private readonly ImmutableArray<INodeFeature> _features;
     private readonly PacedTimer _deadlines;
     private readonly RunningRequests _running;
     private readonly bool _watchesProcess; // false in a test cluster, whose nodes share the thread pool and the heap with other tests
@@ -130,7 +132,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         };
         ManagedNode.Drain.Add(OrderedCalls);
         PoolWatch = new(ManagedNode, options.Node.IsReplica ? CreateStandAside() : null, _starved);
-        Features = NodeFeatures.Of(ManagedNode, options, provider);
+        _modules = provider.GetService<NodeModules>() ?? new();
+        _features = NodeFeatures.Of(ManagedNode, options, provider);
         State.FeatureChecks = () => Features.Select(feature => feature.Readiness).OfType<ReadinessCheck>();
         Queries = new NodeQueryHandler(
             clock,
@@ -193,7 +196,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     /// <summary>The load of each node for each service, as this node measures it.</summary>
     public LoadTable Loads { get; }
 
-    public ImmutableArray<INodeFeature> Features { get; }
+    public IEnumerable<INodeFeature> Features => _modules.GetAll<INodeFeature>().Concat(_features);
 
     public MeshState State { get; }
 

@@ -17,7 +17,6 @@ internal static class Labels
     public const string Lag = "mesh.lag";
     public const string Plane = "mesh.plane";
     public const string Message = "mesh.message";
-    public const string Upstream = "mesh.upstream";
     public const string Topic = "mesh.topic";
     public const string Alarm = "mesh.alarm";
     public const string Instance = "mesh.instance";

@@ -31,11 +31,9 @@ internal static class Spans
     public static Activity? OfAttempt(Activity request, string service, string node) =>
         Begin("attempt ", service, node, ActivityKind.Client, request.Context);
 
-    /// <summary>Starts the span of a request to an instance of an upstream; null without a listener or a recorded trace.</summary>
-    public static Activity? OfForward(in ActivityContext parent, string upstream, string node) =>
-        Source.HasListeners() && IsRecorded(parent)
-            ? Begin("forward ", upstream, node, ActivityKind.Client, parent, Labels.Upstream)
-            : null;
+    /// <summary>Starts the span of a forwarded request, with the target in the given label; null without a listener or a recorded trace.</summary>
+    public static Activity? OfForward(in ActivityContext parent, string label, string target, string node) =>
+        Source.HasListeners() && IsRecorded(parent) ? Begin("forward ", target, node, ActivityKind.Client, parent, label) : null;
 
     /// <summary>
     /// Starts the span of a handler's run, which stays the thread's current activity; null

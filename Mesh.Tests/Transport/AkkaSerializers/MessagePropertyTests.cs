@@ -8,7 +8,7 @@ namespace Mesh.Tests.Transport;
 /// <summary>Messages of the control plane arrive as they were sent, whatever they contain.</summary>
 public sealed class MessagePropertyTests
 {
-    private readonly MeshSerializer _serializer = new(null!);
+    private readonly MeshSerializer _serializer = TestUpstreams.CreateSerializer();
 
     [Fact]
     public void ARequest() => MessageValues.Request.Seeded().Sample(request =>

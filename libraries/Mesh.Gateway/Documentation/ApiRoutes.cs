@@ -3,6 +3,7 @@ using Mesh.Administration;
 using Mesh.Gateway.Events;
 using Mesh.Gateway.Http;
 using Mesh.Gateway.State;
+using Mesh.Upstreams;
 
 namespace Mesh.Gateway.Documentation;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Mesh.Primitives;
 using Mesh.Telemetry;
+using Mesh.Upstreams;
 
 namespace Mesh.Gateway.Forwarding;
 
@@ -21,7 +22,7 @@ internal static class AttemptSpan
             return null;
         }
 
-        var span = Spans.OfForward(current.Context, request.Routes.Name, node)?
+        var span = Spans.OfForward(current.Context, UpstreamMeter.Label, request.Routes.Name, node)?
             .AddTag(Labels.Instance, attempt.Instance.Name)
             .AddTag("mesh.attempt", request.Attempts)
             .AddTag("mesh.route.rule", EnumNames.Of(attempt.Rule));

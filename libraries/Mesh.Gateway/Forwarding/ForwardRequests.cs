@@ -119,7 +119,7 @@ internal sealed class ForwardRequests(
             error, context.Response.StatusCode, request.Failure, context.RequestAborted.IsCancellationRequested);
         request.Routes.Calls.End(outcome, reason, request.Attempts);
         registry.Durations?.Record(
-            clock.GetElapsedTime(began).TotalSeconds, new(Labels.Upstream, request.Routes.Name),
+            clock.GetElapsedTime(began).TotalSeconds, new(UpstreamMeter.Label, request.Routes.Name),
             new(Labels.Outcome, EnumNames.Of(outcome)));
     }
 

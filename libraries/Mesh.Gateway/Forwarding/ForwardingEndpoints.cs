@@ -14,10 +14,9 @@ internal static class ForwardingEndpoints
     internal static IServiceCollection AddMeshForwarding(this IServiceCollection services)
     {
         services.AddHttpForwarder();
-        services.TryAddSingleton(new UpstreamRegistry(UpstreamDeclaration.None)); // unless the runtime has registered its own
-        services.TryAddSingleton(provider => new InstanceTransport(provider.GetRequiredService<MeshOptions>().Http));
+        services.AddMeshUpstreams();
+        services.TryAddSingleton(provider => new InstanceTransport(provider.GetRequiredService<HttpOptions>()));
         services.TryAddSingleton<IInstanceProber, InstanceProber>();
-        services.TryAddSingleton<INameResolver, NameResolver>();
         services.TryAddSingleton(HandlerOf);
         services.TryAddSingleton(TransformerOf);
         services.TryAddSingleton<ForwardFailureLog>();
@@ -63,8 +62,8 @@ internal static class ForwardingEndpoints
 
     private static ForwardTransformer TransformerOf(IServiceProvider provider)
     {
-        var (options, state) = (provider.GetRequiredService<MeshOptions>(), provider.GetRequiredService<IMeshState>());
-        var action = options.Http.Forwarded switch
+        var (options, state) = (provider.GetRequiredService<HttpOptions>(), provider.GetRequiredService<IMeshState>());
+        var action = options.Forwarded switch
         {
             "set" => ForwardedTransformActions.Set,
             "append" => ForwardedTransformActions.Append,

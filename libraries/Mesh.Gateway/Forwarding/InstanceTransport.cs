@@ -1,8 +1,8 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Mesh.Configuration;
 using Mesh.Gateway.Http;
+using Mesh.Upstreams;
 
 namespace Mesh.Gateway.Forwarding;
 

@@ -19,7 +19,7 @@ internal static class UpstreamEndpoints
         var state = provider.GetRequiredService<IMeshState>;
         var changes = provider.GetRequiredService<UpstreamChanges>;
         app.MapGet("/v1/upstreams", (RequestDelegate)(context => StateResponse.WriteAsync(
-            context, UpstreamsDocument.Of(state().NodeName, registry()), StateJson.RelaxedEscaping.UpstreamsDocument)))
+            context, UpstreamsDocument.Of(state().NodeName, registry()), UpstreamJson.RelaxedEscaping.UpstreamsDocument)))
             .WithMetadata(GatewayPolicies.Read);
         app.MapGet("/v1/upstreams/{service}", (RequestDelegate)(context => OneAsync(context, registry(), state().NodeName)))
             .WithMetadata(GatewayPolicies.Read);
@@ -37,7 +37,7 @@ internal static class UpstreamEndpoints
     {
         var name = Service(context);
         return UpstreamDocument.Of(node, registry, name) is { } document
-            ? StateResponse.WriteAsync(context, document, StateJson.RelaxedEscaping.UpstreamDocument)
+            ? StateResponse.WriteAsync(context, document, UpstreamJson.RelaxedEscaping.UpstreamDocument)
             : ProblemResponse.WriteAsync(context, ForwardRequests.Unknown(name, registry.Table));
     }
 

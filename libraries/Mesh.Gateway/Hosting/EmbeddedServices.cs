@@ -7,6 +7,7 @@ using Mesh.Gateway.Configuration;
 using Mesh.Gateway.Dashboard.Background;
 using Mesh.Gateway.Dashboard.Hosting;
 using Mesh.Gateway.Forwarding;
+using Mesh.Hosting;
 using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Upstreams;
@@ -47,6 +48,8 @@ internal static class EmbeddedServices
         services.AddSingleton(host.GetRequiredService<TimeProvider>());
         services.AddSingleton(host.GetRequiredService<IMeterFactory>());
         services.AddSingleton(host.GetRequiredService<TokenStore>());
+        services.AddSingleton(host.GetRequiredService<Deployment>());
+        services.AddSingleton(host.GetRequiredService<NodeModules>());
         services.AddSingleton(new StateBrowser(host));
         services.AddSingleton(new WorkServices(host));
 
@@ -55,7 +58,7 @@ internal static class EmbeddedServices
         {
             var server = host.GetService<IOptions<KestrelServerOptions>>()?.Value;
             return new InstanceTransport(
-                provider.GetRequiredService<MeshOptions>().Http,
+                provider.GetRequiredService<HttpOptions>(),
                 encodingOf: header => server?.RequestHeaderEncodingSelector(header) ?? Encoding.UTF8);
         });
 
@@ -65,7 +68,6 @@ internal static class EmbeddedServices
         Defer<MeshClient>();
         Defer<IMeshState>();
         Defer<Audit>();
-        Defer<UpstreamRegistry>();
         Defer<IClusterSnapshotSource>();
         Defer<TypedServiceSet>();
         Defer<Listeners>();

@@ -14,6 +14,7 @@ using Mesh.Gateway.Services;
 using Mesh.Gateway.State;
 using Mesh.Keys;
 using Mesh.Transport;
+using Mesh.Upstreams;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -56,6 +57,7 @@ internal static class GatewayEndpoints
         {
             json.SerializerOptions.PropertyNamingPolicy = JsonNamingPolicy.CamelCase;
             json.SerializerOptions.TypeInfoResolverChain.Insert(0, GatewayJson.RelaxedEscaping);
+            json.SerializerOptions.TypeInfoResolverChain.Insert(0, UpstreamJson.RelaxedEscaping);
             json.SerializerOptions.TypeInfoResolverChain.Insert(0, StateJson.RelaxedEscaping);
         });
         services.Configure<KestrelServerOptions>(server =>
@@ -72,6 +74,7 @@ internal static class GatewayEndpoints
     internal static WebApplication MapMeshGateway(this WebApplication app)
     {
         var provider = app.Services;
+        UpstreamHosting.AddToNode(provider, provider);
         var spans = provider.GetRequiredService<GatewaySpans>();
         app.Use(next => context => GatewayConnection.CountAsync(context, next));
         app.Use(next => context => spans.TraceAsync(context, next));

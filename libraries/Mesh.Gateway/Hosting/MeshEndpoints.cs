@@ -50,9 +50,7 @@ public static class MeshEndpoints
         var (gateway, node) = Read(host);
         var app = Build(host, gateway, node);
         var embedded = new EmbeddedGateway(app, servicesOnly: false);
-        var tools = host.GetRequiredService<UpstreamTools>();
-        tools.Prober = app.Services.GetRequiredService<IInstanceProber>;
-        tools.Resolver = app.Services.GetRequiredService<INameResolver>;
+        UpstreamHosting.AddToNode(host, app.Services);
         var dashboard = app.Services.GetRequiredService<DashboardHost>();
         host.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(() => EmbeddedAccess.Judge(
             host,

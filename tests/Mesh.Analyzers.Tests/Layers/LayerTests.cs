@@ -51,7 +51,6 @@ public sealed class LayerTests
         "Background/Sweeps",
         "Background/KeyFeatures",
         "Background/Schedules",
-        "Upstreams",
         "Administration",
         "Hosting",
     ];
@@ -78,6 +77,14 @@ public sealed class LayerTests
         from folder in SourceUses.Read("Mesh.Tests").Keys.Select(SourceUses.FolderOf).Distinct()
         where Layers.Contains(GetLayer(folder)) && !IsFolderOfTheRuntime(folder)
         select $"Mesh.Tests/{folder} mirrors no folder of Mesh.Actors");
+
+    /// <summary>The order of the projects keeps the runtime from using the gateway's types, but not from declaring such types again.</summary>
+    [Fact]
+    public void Runtime_OfUpstreams_DeclaresOnlyTheTypeThatStoredFilesName() => Assert.Equal(
+        ["UpstreamEntry"],
+        from source in SourceUses.Read("Mesh.Actors").Values
+        from declaration in Regex.Matches(source, @"\b(?:class|record|struct|interface|enum) (\w*Upstream\w*)")
+        select declaration.Groups[1].Value);
 
     [Fact]
     public void ArchitecturePage_Layers_AreInTheirOrder() => Assert.Equal(Layers, ReadTable("Layers"));

@@ -27,7 +27,7 @@ public sealed class InstanceTransportTests
         await using var server = await ServerAsync(port, certificate, asked);
         var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         trust.CustomTrustStore.Add(certificate);
-        using var transport = new InstanceTransport(TestDeployment.Options("mesh.http.connect-timeout = 30s").Http, trust);
+        using var transport = new InstanceTransport(TestUpstreams.Options("mesh.http.connect-timeout = 30s").Http, trust);
 
         using var good = await SendAsync(transport, port, $"orders.internal:{port}");
         var bad = await Assert.ThrowsAsync<HttpRequestException>(() => SendAsync(transport, port, "other.internal"));

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Mesh.Gateway.Forwarding;
 using Mesh.Tests.Support;
 using Mesh.Upstreams;
 
@@ -71,7 +70,7 @@ public sealed class NameResolverTests : IAsyncLifetime, IAsyncDisposable
         await using var second = new DnsServer();
         _dns.SetRecords("orders.internal", 30, "A 10.0.0.1", "AAAA 2001:db8::1");
         second.SetRecords("orders.internal", 30, "A 10.0.0.2", "AAAA 2001:db8::2");
-        var resolver = new NameResolver(TestDeployment.Options($"mesh.http.dns-servers = [\"{_dns.Endpoint}\", \"{second.Endpoint}\"]"));
+        var resolver = new NameResolver(TestUpstreams.Options($"mesh.http.dns-servers = [\"{_dns.Endpoint}\", \"{second.Endpoint}\"]").Http);
 
         for (var query = 0; query < 20; query++)
         {
@@ -155,6 +154,6 @@ public sealed class NameResolverTests : IAsyncLifetime, IAsyncDisposable
     public ValueTask DisposeAsync() => _dns.DisposeAsync();
 
     private Task<DnsAnswer> ResolveAsync(string name, IPEndPoint? server = null) =>
-        new NameResolver(TestDeployment.Options($"mesh.http.dns-servers = [\"{server ?? _dns.Endpoint}\"]"))
+        new NameResolver(TestUpstreams.Options($"mesh.http.dns-servers = [\"{server ?? _dns.Endpoint}\"]").Http)
             .ResolveAsync(DnsName.Parse(name, out _)!);
 }

@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json;
+using Mesh.Tests.Layers;
 using Mesh.Tests.Support;
 
 namespace Mesh.FunctionalTests.Forwarding;
@@ -26,6 +27,20 @@ public sealed class StoreTests : IDisposable
         Assert.Equal("cookie sid", document.GetProperty("key").GetString());
         Assert.Equal(
             "a", Assert.Single(document.GetProperty("instances").EnumerateArray().Select(instance => instance.GetProperty("id").GetString())));
+    }
+
+    /// <summary>The files name the type and the assembly of their entries.</summary>
+    [Fact]
+    public async Task Files_OfAnEarlierRelease_AreRead()
+    {
+        foreach (var file in new DirectoryInfo(Path.Combine(SourceUses.Repository, "tests/StoredData/0.9.0/fixtures/upstreams")).GetFiles())
+        {
+            file.CopyTo(Path.Combine(_directory.FullName, file.Name));
+        }
+
+        await using var cluster = await ForwardingCluster.StartAsync(hocon: $"mesh.http.store = \"{_directory.FullName.EscapeForHocon()}\"");
+
+        Assert.Equal("http://127.0.0.36:36010", (await cluster.InstanceAsync("bank1", "front")).GetProperty("address").GetString());
     }
 
     public void Dispose() => _directory.Delete(recursive: true);

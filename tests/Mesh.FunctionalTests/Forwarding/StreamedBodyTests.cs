@@ -26,7 +26,7 @@ public sealed class StreamedBodyTests
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
         var answered = AnswerAsync(server);
-        using var transport = new InstanceTransport(TestDeployment.Options("mesh.http.connect-timeout = 30s").Http);
+        using var transport = new InstanceTransport(TestUpstreams.Options("mesh.http.connect-timeout = 30s").Http);
         var content = new StreamedBody(new EndlessContent());
         content.Headers.ContentLength = announced;
         var request = new HttpRequestMessage(HttpMethod.Post, $"http://{server.LocalEndpoint}/") { Content = content };

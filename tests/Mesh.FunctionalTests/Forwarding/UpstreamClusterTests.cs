@@ -191,7 +191,8 @@ public sealed class UpstreamClusterTests
 
     /// <summary>The instances that a node finds suspect, as another one has it in the distributed data.</summary>
     private static async Task<string[]?> VotesOfAsync(TestNode asked, string node) =>
-        await UpstreamReplicator.Get(asked.System).Ask<IGetResponse>(Dsl.Get(EntryBuckets.OfSuspects(node), ReadLocal.Instance))
+        await asked.System.ActorSelection($"/system/{UpstreamEntry.ReplicatorName}")
+            .Ask<IGetResponse>(Dsl.Get(EntryBuckets.OfSuspects(node), ReadLocal.Instance), Patience)
             is GetSuccess { Data: LWWDictionary<string, UpstreamEntry> bucket }
         && bucket.TryGetValue(node, out var entry) ? [.. ((SuspectsEntry)entry).Instances] : null;
 

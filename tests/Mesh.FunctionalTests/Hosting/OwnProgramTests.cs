@@ -65,6 +65,27 @@ public sealed class OwnProgramTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Gateways_MappedAfterTheActorSystemWasCreated_ShareTheUpstreams()
+    {
+        await using var app = Build(beforeMapMesh: app =>
+        {
+            app.Services.GetRequiredService<ActorSystem>();
+            app.MapMesh("/first");
+        });
+        await Task.Run(() => app.StartAsync()).WaitAsync(Patience);
+        await app.Services.GetRequiredService<IMeshState>().WaitUntilReadyAsync().WaitAsync(Patience);
+        using var http = new HttpClient { BaseAddress = new Uri(app.Urls.Single()) };
+
+        (await http.PutAsJsonAsync("/mesh/v1/upstreams/self", new { check = new { path = "/hello" } })).EnsureSuccessStatusCode();
+        (await http.PutAsJsonAsync("/first/v1/upstreams/self/instances/a", new { address = app.Urls.Single() })).EnsureSuccessStatusCode();
+
+        Assert.Equal("hi", await http.GetStringAsync("/first/http/self/hello"));
+        Assert.Equal("hi", await http.GetStringAsync("/mesh/http/self/hello"));
+        Assert.Matches("(?m)^mesh_upstream_instances\\{.*mesh_upstream=\"self\"", await http.GetStringAsync("/mesh/metrics"));
+        await app.StopAsync();
+    }
+
+    [Fact]
     public async Task AStreamOfEventsHoldsUpNoStop()
     {
         using var stream = new StreamReader(await _http.GetStreamAsync("/mesh/v1/events").WaitAsync(Patience));
@@ -118,7 +139,7 @@ public sealed class OwnProgramTests : IAsyncLifetime, IDisposable
         Mentions.All(Assert.Single(fault.Faults), $"mesh.node.port is {port}", "already in use", "127.0.0.1");
     }
 
-    private static WebApplication Build(string? port = null)
+    private static WebApplication Build(string? port = null, Action<WebApplication>? beforeMapMesh = null)
     {
         var builder = WebApplication.CreateBuilder();
         builder.Logging.ClearProviders();
@@ -138,6 +159,7 @@ public sealed class OwnProgramTests : IAsyncLifetime, IDisposable
         builder.Services.AddHealthChecks().AddMesh();
         builder.Services.AddSingleton<StopOrder>().AddHostedService(provider => provider.GetRequiredService<StopOrder>());
         var app = builder.Build();
+        beforeMapMesh?.Invoke(app);
         app.MapMesh();
         app.MapHealthChecks("/health");
         app.MapGet("/hello", () => "hi");

@@ -56,15 +56,20 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>Starts another node. Wait for <see cref="AgreedAsync"/> before relying on it.</summary>
     public async Task<TestNode> AddAsync(string name, string hocon = "")
     {
+        var node = await TestNode.StartAsync(_build(CreateConfig(name, hocon), _services));
+        _nodes.Add(node);
+        return node;
+    }
+
+    /// <summary>Returns the configuration of another node of this cluster.</summary>
+    public Config CreateConfig(string name, string hocon)
+    {
         var port = _nodes.Count == 0 ? _seedPort : Ports.Free();
-        var config = ConfigurationFactory.ParseString(hocon)
+        return ConfigurationFactory.ParseString(hocon)
             .WithFallback(ConfigurationFactory.ParseString(_hocon))
             .WithFallback(ConfigurationFactory.ParseString(Quick))
             .WithFallback(ConfigurationFactory.ParseString(
                 $$"""mesh.node { name = "{{name}}", port = {{port}}, data-port = 0, seeds = ["127.0.0.1:{{_seedPort}}"] }"""));
-        var node = await TestNode.StartAsync(_build(config, _services));
-        _nodes.Add(node);
-        return node;
     }
 
     /// <summary>Stops a node as SIGTERM does.</summary>

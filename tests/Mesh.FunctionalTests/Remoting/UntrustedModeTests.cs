@@ -59,7 +59,6 @@ public sealed class UntrustedModeTests : IAsyncLifetime
         IActorRef[] found =
         [
             Akka.DistributedData.DistributedData.Get(Node).Replicator,
-            Upstreams.UpstreamReplicator.Get(Node),
             Akka.Cluster.Tools.PublishSubscribe.DistributedPubSub.Get(Node).Mediator,
             ClusterClientReceptionist.Get(Node).Underlying,
             watcher,

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Mesh.Configuration;
+using Mesh.Hosting;
 using Mesh.Keys;
 using Mesh.Storage.Sqlite;
 using Mesh.Tests.Support;
@@ -54,7 +55,7 @@ public sealed class ConfigurationTests : IDisposable
 
         Assert.Equal("2 tea", await cluster.Get<IBasket>("anna").Show());
         Assert.Empty(Directory.EnumerateFileSystemEntries(_folder));
-        Assert.Empty(GetOptions(cluster).Upstreams);
+        Assert.False(cluster.Nodes[0].Services.GetRequiredService<Deployment>().Settings.HasPath("mesh.upstreams.orders"));
         Mentions.All(Assert.Single(_log, line => line.Contains("ignores the application's", StringComparison.Ordinal)), key);
         Assert.DoesNotContain(_log, line => line.Contains("hush", StringComparison.Ordinal));
     }

@@ -4,6 +4,7 @@ using Mesh.Administration;
 using Mesh.Configuration;
 using Mesh.Gateway.Configuration;
 using Mesh.Gateway.Hosting;
+using Mesh.Hosting;
 using Mesh.Primitives;
 using Mesh.Tests.Support;
 using Microsoft.AspNetCore.Builder;
@@ -86,6 +87,7 @@ internal sealed class SampleGateway : IAsyncDisposable
         builder.Services.AddSingleton(new TokenStore(options.Tokens));
         builder.Services.AddSingleton<IMeshState>(new SampleState(() => _source.Latest));
         builder.Services.AddSingleton<IClusterSnapshotSource>(_source);
+        builder.Services.AddSingleton(new Deployment(config)).AddSingleton<NodeModules>();
         builder.Services.AddMeshGateway(gateway);
         var app = builder.Build();
         app.MapMeshGateway();

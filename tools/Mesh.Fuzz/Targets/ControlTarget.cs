@@ -8,6 +8,7 @@ using Mesh.Administration;
 using Mesh.Configuration;
 using Mesh.Fuzz.Targets.Wire;
 using Mesh.Membership;
+using Mesh.Primitives;
 using Mesh.Serialization;
 using Mesh.Transport;
 using Mesh.Upstreams;
@@ -29,7 +30,14 @@ internal sealed class ControlTarget : FuzzTarget
     private const int MaxFramePayload = 128 * 1024;
     private static readonly byte ConnectionMark = (byte)Manifests.Length;
 
-    private readonly MeshSerializer _serializer = new(null!);
+    private readonly MeshSerializer _serializer;
+
+    public ControlTarget()
+    {
+        var modules = new NodeModules();
+        modules.Add(UpstreamFormat.Instance);
+        _serializer = new(null, modules);
+    }
 
     public override string Name => "control";
 

@@ -1,8 +1,11 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Text;
+using Akka.Configuration;
 using Mesh.Configuration;
 using Mesh.Hosting;
+using Mesh.Primitives;
+using Mesh.Upstreams;
 
 namespace Mesh.Fuzz.Targets;
 
@@ -63,7 +66,9 @@ internal sealed class SettingsTarget : FuzzTarget
 
         (var options, faults) = MeshOptionsReader.Read(config, _ => null, Box);
         FindingException.ThrowUnless(options is null == !faults.IsEmpty, "there are neither options nor faults, or both");
-        return faults;
+        var settings = new SettingsReader(config, Config.Empty);
+        UpstreamOptions.Read(settings);
+        return [.. faults, .. settings.Faults];
     }
 
     private static string Reference()

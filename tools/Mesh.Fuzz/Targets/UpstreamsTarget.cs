@@ -73,7 +73,7 @@ internal sealed class UpstreamsTarget : FuzzTarget
 
         bytes.Position = 0;
         using var reader = new BinaryReader(bytes);
-        FindingException.ThrowUnless(entry.Equals(UpstreamFormat.Read(reader, UpstreamFormat.Manifest)), $"{entry} is another for other nodes");
+        FindingException.ThrowUnless(entry.Equals(UpstreamFormat.Read(reader)), $"{entry} is another for other nodes");
         if (entry is SettingsEntry settings)
         {
             var again = new SettingsReader(UpstreamReader.ConfigOf(Service, settings.Settings), Below);

@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using Mesh.Administration;
 using Mesh.Primitives;
 using Mesh.Telemetry;
 

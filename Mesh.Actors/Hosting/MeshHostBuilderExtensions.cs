@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Mesh.Configuration;
 using Mesh.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using Akka.Configuration;
+using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Keys;
 using Mesh.Primitives;

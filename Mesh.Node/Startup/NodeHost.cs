@@ -1,6 +1,7 @@
 using Akka;
 using Akka.Actor;
 using Mesh.Administration;
+using Mesh.Configuration;
 using Mesh.Gateway.Connections;
 using Mesh.Gateway.Dashboard.Hosting;
 using Mesh.Gateway.Events;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Mesh.Administration;
+using Mesh.Configuration;
 using Mesh.Hosting;
 using Mesh.Primitives;
 

@@ -2,6 +2,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using Mesh.Configuration;
 using Mesh.Hosting;
 using Mesh.Primitives;
 

@@ -1,3 +1,4 @@
+using Mesh.Configuration;
 using Mesh.Hosting;
 using Npgsql;
 

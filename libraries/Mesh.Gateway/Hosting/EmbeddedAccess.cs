@@ -1,3 +1,4 @@
+using Mesh.Configuration;
 using Mesh.Gateway.Access;
 using Mesh.Gateway.Configuration;
 using Mesh.Gateway.Http;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Mesh.Configuration;
 using Mesh.Gateway.Events;
 using Mesh.Hosting;
 using Mesh.Keys;

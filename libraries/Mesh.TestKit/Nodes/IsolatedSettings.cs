@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using Mesh.Configuration;
 using Mesh.Hosting;
 using Mesh.Primitives;
 

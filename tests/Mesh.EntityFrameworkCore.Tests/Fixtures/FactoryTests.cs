@@ -1,5 +1,6 @@
 using System.Net;
 using Mesh.Background;
+using Mesh.Configuration;
 using Mesh.EntityFrameworkCore.Tests.Support;
 using Mesh.Hosting;
 using Mesh.Keys;

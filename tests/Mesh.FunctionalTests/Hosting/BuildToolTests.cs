@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Akka.Configuration;
+using Mesh.Configuration;
 using Mesh.Hosting;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,10 +1,9 @@
 using System.Collections.Immutable;
 using Mesh.Administration;
-using Mesh.Configuration;
 using Mesh.Identity;
 using Mesh.Primitives;
 
-namespace Mesh.Hosting;
+namespace Mesh.Configuration;
 
 /// <summary>Requires TLS and tokens for pbm where others can reach it, because it can remove nodes from the cluster.</summary>
 internal static class PbmOptionsValidator

@@ -1,11 +1,10 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
-using Mesh.Configuration;
 using Mesh.Membership;
 using Mesh.Primitives;
 
-namespace Mesh.Hosting;
+namespace Mesh.Configuration;
 
 /// <summary>Reads <c>mesh.node</c>.</summary>
 internal static partial class NodeOptionsReader

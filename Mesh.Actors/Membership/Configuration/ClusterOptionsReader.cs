@@ -4,7 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using Mesh.Primitives;
 
-namespace Mesh.Hosting;
+namespace Mesh.Configuration;
 
 /// <summary>Reads <c>mesh.cluster</c>, and supplies the defaults that differ in replica mode.</summary>
 internal static class ClusterOptionsReader

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Mesh.Storage.Sqlite;
 
-namespace Mesh.Hosting;
+namespace Mesh.Configuration;
 
 /// <summary>Finds where a node keeps a file when no directory is configured.</summary>
 internal static class DefaultDirectories

@@ -3,7 +3,7 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 
-namespace Mesh.Hosting;
+namespace Mesh.Configuration;
 
 /// <summary>The facts about this machine that its configuration depends on.</summary>
 /// <param name="HostName">The machine's own host name.</param>

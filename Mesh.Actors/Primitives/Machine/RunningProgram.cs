@@ -3,7 +3,7 @@ using System.IO.Hashing;
 using System.Reflection;
 using System.Text;
 
-namespace Mesh.Hosting;
+namespace Mesh.Configuration;
 
 /// <summary>The program that a node is part of.</summary>
 /// <param name="Name">The name of its assembly.</param>

@@ -1,11 +1,10 @@
 using Mesh.Configuration;
-using Mesh.Keys;
 using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Storage.Postgres;
 using Mesh.Storage.Sqlite;
 
-namespace Mesh.Hosting;
+namespace Mesh.Keys;
 
 /// <summary>Reads <c>mesh.state</c>.</summary>
 internal static class StateOptionsReader

@@ -1,8 +1,7 @@
-using Mesh.Configuration;
 using Mesh.Identity;
 using Mesh.Primitives;
 
-namespace Mesh.Hosting;
+namespace Mesh.Configuration;
 
 /// <summary>Reads the <c>mesh.tls</c> section.</summary>
 internal static class TlsOptionsReader

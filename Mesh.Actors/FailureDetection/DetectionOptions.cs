@@ -1,3 +1,6 @@
+using Mesh.Primitives;
+using static Mesh.Primitives.Units;
+
 namespace Mesh.Configuration;
 
 /// <summary>The failure detection settings (<c>mesh.detection</c>).</summary>
@@ -23,4 +26,25 @@ internal sealed record DetectionOptions(
     int MaxSamples,
     int GoodAnswers,
     TimeSpan Tick,
-    int MaxDoubt);
+    int MaxDoubt)
+{
+    public static DetectionOptions Read(SettingsReader settings)
+    {
+        const string Ping = "mesh.detection.ping-interval", BusyPing = "mesh.detection.busy-ping-interval";
+        const string Timeout = "mesh.detection.min-ping-timeout", Tick = "mesh.detection.tick";
+        var options = new DetectionOptions(
+            settings.Duration(Ping, 10 * Millisecond, Minute),
+            settings.Duration(BusyPing, Millisecond, Minute),
+            settings.Duration(Timeout, Millisecond, Minute),
+            settings.Fraction("mesh.detection.round-trip-factor", 1, 1_000),
+            settings.Fraction("mesh.detection.phi-threshold", 0.1, 100),
+            settings.Duration("mesh.detection.min-deviation", Millisecond, Minute),
+            settings.Number("mesh.detection.max-samples", 10, 10_000),
+            settings.Number("mesh.detection.good-answers", 1, 100),
+            settings.Duration(Tick, Millisecond, Minute),
+            settings.Number("mesh.detection.max-doubt", 1, 8));
+        settings.CheckAtMost((BusyPing, options.BusyPingInterval), (Ping, options.PingInterval));
+        settings.CheckAtMost((Tick, options.Tick), (Timeout, options.MinPingTimeout));
+        return options;
+    }
+}

@@ -89,7 +89,7 @@ public static class MeshOutboxHosting
             reader.Fault(fault); // the reader removes passwords
         }
 
-        var maxPayloadBytes = MeshOptionsReader.ReadMaxPayload(reader);
+        var maxPayloadBytes = RequestLimits.ReadMaxPayload(reader);
         return reader.Faults.IsEmpty ? maxPayloadBytes : throw new MeshConfigurationException(reader.Faults);
     }
 

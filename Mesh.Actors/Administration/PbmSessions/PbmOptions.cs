@@ -1,4 +1,5 @@
 using System.Net;
+using Mesh.Primitives;
 
 namespace Mesh.Configuration;
 
@@ -10,4 +11,9 @@ internal sealed record PbmOptions(string Host, int Port, bool LogPalettesOnStart
 {
     /// <summary>Whether other machines can reach pbm's port.</summary>
     internal bool IsExposed => !(IPAddress.TryParse(Host, out var address) && IPAddress.IsLoopback(address));
+
+    public static PbmOptions Read(SettingsReader settings) => new(
+        NodeOptionsReader.ListenAddress(settings, "petabridge.cmd.host"),
+        settings.Number("petabridge.cmd.port", 0, 65_535),
+        settings.Flag("petabridge.cmd.log-palettes-on-startup"));
 }

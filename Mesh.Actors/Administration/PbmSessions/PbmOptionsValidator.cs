@@ -11,16 +11,15 @@ internal static class PbmOptionsValidator
     private const string Host = "petabridge.cmd.host";
     private const string Tls = "mesh.tls";
 
-    internal static void Check(SettingsReader settings, MeshOptions options)
+    internal static void Check(SettingsReader settings, PbmOptions pbm, string name, TlsOptions tls, ImmutableArray<TokenDefinition> tokens)
     {
-        if (!settings.AreValid(Host) || !options.Pbm.IsExposed)
+        if (!settings.AreValid(Host) || !pbm.IsExposed)
         {
             return;
         }
 
-        var name = options.Node.Name;
-        var found = $"{Host} is {options.Pbm.Host}, so other machines can reach the pbm port";
-        if (options.Tls.Files is null && settings.AreValid($"{Tls}.ca", $"{Tls}.certificate", $"{Tls}.key"))
+        var found = $"{Host} is {pbm.Host}, so other machines can reach the pbm port";
+        if (tls.Files is null && settings.AreValid($"{Tls}.ca", $"{Tls}.certificate", $"{Tls}.key"))
         {
             settings.Fault(
                 $"{found}, but TLS is not configured. Either listen on 127.0.0.1 (MESH_PBM_HOST=127.0.0.1), or configure TLS: create "
@@ -28,7 +27,7 @@ internal static class PbmOptionsValidator
                 + "(MESH_TLS_DIRECTORY=certs).");
         }
 
-        if (!AnyForPbm(options.Tokens))
+        if (!AnyForPbm(tokens))
         {
             settings.Fault(
                 $"{found}, but no access token for pbm is configured. Either listen on 127.0.0.1 (MESH_PBM_HOST=127.0.0.1), or configure a "

@@ -60,6 +60,9 @@ internal sealed record MeshOptions(
     /// <summary>Where the audit log is written.</summary>
     public required AuditOptions Audit { get; init; }
 
+    /// <summary>The configured settings of stateful keys. The container has the complete <see cref="KeySettings"/>.</summary>
+    public required KeySettings Keys { get; init; }
+
     /// <summary>Where the state of typed services is.</summary>
     internal StateOptions State { get; init; } = StateOptions.InMemory;
 
@@ -88,18 +91,6 @@ internal sealed record MeshOptions(
     internal ImmutableSortedDictionary<string, ScheduleDefinition> Schedules { get; init; } =
         ImmutableSortedDictionary<string, ScheduleDefinition>.Empty;
 
-    /// <summary>Whether stored reminders wait until a start without this.</summary>
-    internal bool HoldsReminders { get; init; }
-
-    /// <summary>The value of <c>mesh.state.store-exceptions</c>.</summary>
-    internal bool StoresExceptions { get; init; } = true;
-
-    /// <summary>The percentage by which a delay before a retry can be shortened; null for auto.</summary>
-    internal int? RetryJitterPercent { get; init; }
-
-    /// <summary>How long the suspects of a crash wait for the lost node to be replaced; null for the default.</summary>
-    internal TimeSpan? SuspectWait { get; init; }
-
     /// <summary>Whether the application calls <c>ConfigureAkka</c>.</summary>
     internal bool HasApplicationActors { get; init; }
 
@@ -109,20 +100,8 @@ internal sealed record MeshOptions(
     /// <summary>The value of <c>mesh.drain.force-exit</c>.</summary>
     internal bool MayForceExit { get; init; } = true;
 
-    /// <summary>How many keys that use the application's tables run background work at a time; null to derive the number.</summary>
-    internal int? BackgroundConnections { get; init; }
-
     /// <summary>The value of <c>mesh.workflows.concurrent-starts</c>.</summary>
     internal int ConcurrentStarts { get; init; }
-
-    /// <summary>Whether the node opens its store even if it has no stateful service, in order to send durable messages.</summary>
-    internal bool AlwaysOpensStore { get; init; }
-
-    /// <summary>How long the inbox keeps the ID of a durable send.</summary>
-    internal TimeSpan InboxRetention { get; init; }
-
-    /// <summary>Whether the leases of jobs follow the clock of the database.</summary>
-    internal bool UsesDatabaseClock { get; init; }
 
     /// <summary>The callers that have tokens, by name.</summary>
     internal ImmutableArray<TokenDefinition> Tokens { get; init; } = [];

@@ -22,7 +22,7 @@ internal static class SendHosting
                 provider.GetRequiredService<MeshOutbox>(),
                 provider.GetService<NpgsqlDataSource>,
                 provider.GetRequiredService<NodeContext>().RequestClock),
-            provider.GetRequiredService<MeshRuntime>().Options.InboxRetention,
+            provider.GetRequiredService<MeshRuntime>().Options.Keys.InboxRetention,
             provider.GetRequiredService<SendCounts>(),
             provider.GetRequiredService<NodeContext>().RequestClock));
     }

@@ -37,7 +37,7 @@ internal static class StateHosting
         var hasMailboxes = options.Services.Any(DurableServices.CanHaveMailboxes)
             && (options.ComparesReads || options.State.Provider is { CompletesSynchronously: true });
         var storesRoutedMessages = hasRoutes && options.State is { Provider: not null, IsDefault: false };
-        if (!options.Services.Any(DurableServices.HasState) && !options.Node.IsReplica && !options.AlwaysOpensStore && !hasMailboxes && !storesRoutedMessages)
+        if (!options.Services.Any(DurableServices.HasState) && !options.Node.IsReplica && !options.Keys.AlwaysOpensStore && !hasMailboxes && !storesRoutedMessages)
         {
             return options with { State = StateOptions.InMemory };
         }
@@ -82,7 +82,7 @@ internal static class StateHosting
                 && (DurableServices.FindStateType(service) != typeof(NoState) || needStore.Contains(service.Name)))
             .Select(service => $"'{service.Name}'")
             .ToArray();
-        if (names.Length == 0 && !options.AlwaysOpensStore)
+        if (names.Length == 0 && !options.Keys.AlwaysOpensStore)
         {
             return null;
         }
@@ -138,7 +138,7 @@ internal static class StateHosting
     /// <summary>Gives each stateless service workers. With <c>mesh.state.hold-reminders</c>, the keys decide which jobs may run.</summary>
     internal static void StartWorkers(this MeshRuntime runtime, NodeWorkers workers, TypedServiceSet typed)
     {
-        foreach (var host in runtime.Options.HoldsReminders ? [] : runtime.Services.All.OfType<HandlerHost>())
+        foreach (var host in runtime.Options.Keys.HoldsReminders ? [] : runtime.Services.All.OfType<HandlerHost>())
         {
             if (host.Keyed is { } mailboxes && typed.Find(host.Definition.Name) is { } service)
             {
@@ -161,21 +161,16 @@ internal static class StateHosting
     private static SuspectPace CreatePace(IServiceProvider provider)
     {
         var runtime = GetRuntime(provider);
-        var wait = runtime.Options.SuspectWait ?? (provider.GetService<NodeSubstitutes>() is null ? PaceRules.DefaultWait : TimeSpan.Zero);
+        var wait = runtime.Options.Keys.SuspectWait ?? (provider.GetService<NodeSubstitutes>() is null ? PaceRules.DefaultWait : TimeSpan.Zero);
         var cluster = wait > TimeSpan.Zero ? new SuspectCluster(runtime.ManagedNode, provider.GetRequiredService<INodeQueryClient>) : null;
         return new(runtime.Node, new(wait), cluster);
     }
 
-    private static KeySettings CreateSettings(MeshOptions options, Safeguards safeguards) => new(options.Requests.MaxPayloadBytes)
+    private static KeySettings CreateSettings(MeshOptions options, Safeguards safeguards) => options.Keys with
     {
         Json = options.Json,
-        HoldsReminders = options.HoldsReminders,
-        UsesDatabaseClock = options.UsesDatabaseClock,
         KeepStateServices = [.. options.Services.Where(service => service.OnRollback == OnRollback.KeepState).Select(service => service.Name)],
-        StoresExceptions = options.StoresExceptions,
-        InboxRetention = options.InboxRetention,
         TrustsLease = !options.ComparesReads || !safeguards.IsOn(Safeguard.CompareWithStore),
-        BackgroundConnections = options.BackgroundConnections,
     };
 
     private static StoreConnection CreateConnection(IServiceProvider provider, PostgresRegistration postgres)

@@ -49,7 +49,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Safeguards safeguards,
         NodeSubstitutes? substitutes = null)
     {
-        var jitter = RetryJitter.Create(options.RetryJitterPercent, clock);
+        var jitter = RetryJitter.Create(options.Requests.Retry.BackgroundJitterPercent, clock);
         var requestClock = substitutes?.RequestClock ?? clock;
         clock = substitutes?.Clock ?? clock;
         Options = options;

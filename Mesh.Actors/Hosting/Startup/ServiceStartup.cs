@@ -160,7 +160,7 @@ internal sealed class ServiceStartup(
             .Select(host => new KeptKeySweep(
                 host, typed.Find(host.Definition.Name), connection, runtime.Node, () => runtime.State.View)
             {
-                HoldsReminders = runtime.Options.HoldsReminders,
+                HoldsReminders = runtime.Options.Keys.HoldsReminders,
                 IsRoutedHere = key => runtime.Router.Routes.FindServer(host.Definition.Name, key) == runtime.Self,
             });
         KeptKeySweep.StartAll([.. sweeps], connection, runtime.Node.RequestClock, lifetime.ApplicationStopping);
@@ -186,7 +186,7 @@ internal sealed class ServiceStartup(
         }
 
         ClearWaiting();
-        if (runtime.Options.HoldsReminders && connection.IsOpen)
+        if (runtime.Options.Keys.HoldsReminders && connection.IsOpen)
         {
             runtime.Node.Log.RemindersHeld();
         }

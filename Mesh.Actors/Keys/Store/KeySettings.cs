@@ -1,6 +1,8 @@
 using System.Collections.Frozen;
 using System.Text.Json;
+using Mesh.Primitives;
 using Mesh.TypedServices;
+using static Mesh.Primitives.Units;
 
 namespace Mesh.Keys;
 
@@ -33,4 +35,22 @@ internal sealed record KeySettings(int MaxPayloadBytes)
 
     /// <summary>The value of <c>mesh.state.background-connections</c>; null for auto.</summary>
     public int? BackgroundConnections { get; init; }
+
+    /// <summary>How long the suspects of a crash wait for the lost node to be replaced; null for the default.</summary>
+    public TimeSpan? SuspectWait { get; init; }
+
+    /// <summary>Whether the node opens its store even if it has no stateful service, in order to send durable messages.</summary>
+    public bool AlwaysOpensStore { get; init; }
+
+    /// <summary>Reads the settings of <c>mesh.state</c> that do not choose the store.</summary>
+    public static KeySettings Read(SettingsReader settings, int maxPayloadBytes) => new(maxPayloadBytes)
+    {
+        HoldsReminders = settings.Flag("mesh.state.hold-reminders"),
+        StoresExceptions = settings.Flag("mesh.state.store-exceptions"),
+        SuspectWait = settings.DurationOr("auto", "mesh.state.suspect-wait", TimeSpan.Zero, Hour),
+        BackgroundConnections = settings.NumberOr("auto", "mesh.state.background-connections", 1, 10_000),
+        AlwaysOpensStore = settings.Flag("mesh.state.always-open"),
+        UsesDatabaseClock = settings.Choice("mesh.state.lease-clock", ["node", "database"]) == "database",
+        InboxRetention = settings.Duration("mesh.state.inbox-retention", Minute, TimeSpan.FromDays(365)),
+    };
 }

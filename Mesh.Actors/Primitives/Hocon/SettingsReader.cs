@@ -59,6 +59,15 @@ internal sealed class SettingsReader
         return true;
     }
 
+    /// <summary>Adds an error if the first duration is longer than the second, and both are valid by themselves.</summary>
+    internal void CheckAtMost((string Path, TimeSpan Value) lesser, (string Path, TimeSpan Value) greater)
+    {
+        if (lesser.Value > greater.Value && AreValid(lesser.Path, greater.Path))
+        {
+            Fault(lesser.Path, Quantity.Show(lesser.Value), $"at most {greater.Path} ({Quantity.Show(greater.Value)})");
+        }
+    }
+
     /// <summary>Reads a text; empty if the value is not one.</summary>
     internal string Text(string path, string wanted = "text", string? orElse = null) =>
         Parse(path, wanted, text => text, orElse) ?? string.Empty;

@@ -1,3 +1,6 @@
+using Mesh.Primitives;
+using static Mesh.Primitives.Units;
+
 namespace Mesh.Configuration;
 
 /// <summary>
@@ -18,4 +21,19 @@ internal sealed record EjectionOptions(
     int LeastRequests,
     double LeastGood,
     TimeSpan First,
-    TimeSpan Longest);
+    TimeSpan Longest)
+{
+    public static EjectionOptions Read(SettingsReader settings)
+    {
+        const string First = "mesh.ejection.first", Longest = "mesh.ejection.longest";
+        var options = new EjectionOptions(
+            settings.Flag("mesh.ejection.enabled"),
+            settings.Number("mesh.ejection.failures-in-a-row", 1, 1_000),
+            settings.Number("mesh.ejection.least-requests", 1, 100_000),
+            settings.Fraction("mesh.ejection.least-good", 0, 1),
+            settings.Duration(First, 10 * Millisecond, Hour),
+            settings.Duration(Longest, 10 * Millisecond, Hour));
+        settings.CheckAtMost((First, options.First), (Longest, options.Longest));
+        return options;
+    }
+}

@@ -1,3 +1,6 @@
+using Mesh.Primitives;
+using static Mesh.Primitives.Units;
+
 namespace Mesh.Configuration;
 
 /// <summary>
@@ -5,4 +8,8 @@ namespace Mesh.Configuration;
 /// </summary>
 /// <param name="Window">How long a node remembers the reply to a request that has an ID.</param>
 /// <param name="MemoryBytes">The maximum memory for all remembered replies, in bytes.</param>
-internal sealed record DedupOptions(TimeSpan Window, int MemoryBytes);
+internal sealed record DedupOptions(TimeSpan Window, int MemoryBytes)
+{
+    public static DedupOptions Read(SettingsReader settings) => new(
+        settings.Duration("mesh.requests.dedup-window", Millisecond, Hour), settings.Bytes("mesh.requests.dedup-memory", KiB, GiB));
+}

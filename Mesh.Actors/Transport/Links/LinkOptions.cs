@@ -1,3 +1,6 @@
+using Mesh.Primitives;
+using static Mesh.Primitives.Units;
+
 namespace Mesh.Configuration;
 
 /// <summary>The settings of the connections that carry requests between nodes (<c>mesh.links</c>).</summary>
@@ -23,4 +26,28 @@ internal sealed record LinkOptions(
     /// Whether threads poll busy connections before they block. With null, the node decides based on the available processors.
     /// </summary>
     public bool? BusyPoll { get; init; }
+
+    public static LinkOptions Read(SettingsReader settings, RequestLimits requests)
+    {
+        const string Outbox = "mesh.links.max-outbox", Min = "mesh.links.reconnect-min", Max = "mesh.links.reconnect-max";
+        var options = new LinkOptions(
+            settings.Bytes(Outbox, KiB, GiB),
+            settings.Duration("mesh.links.hello-timeout", 10 * Millisecond, Minute),
+            settings.Duration(Min, Millisecond, Minute),
+            settings.Duration(Max, Millisecond, Minute),
+            settings.Number("mesh.links.max-connections", 1, 65_535))
+        {
+            FullMesh = settings.Number("mesh.links.full-mesh", 1, 4_096),
+            IdleAfter = settings.Duration("mesh.links.idle-after", Second, Hour),
+            BusyPoll = settings.FlagOr("auto", "mesh.links.busy-poll"),
+        };
+        settings.CheckAtMost((Min, options.ReconnectMin), (Max, options.ReconnectMax));
+        if (options.MaxOutboxBytes < requests.MaxPayloadBytes && settings.AreValid(Outbox, RequestLimits.MaxPayloadKey))
+        {
+            var least = Quantity.Show(requests.MaxPayloadBytes);
+            settings.Fault(Outbox, Quantity.Show(options.MaxOutboxBytes), $"at least {RequestLimits.MaxPayloadKey} ({least})");
+        }
+
+        return options;
+    }
 }

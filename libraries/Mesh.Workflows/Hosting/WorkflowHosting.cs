@@ -103,7 +103,7 @@ internal sealed class WorkflowHosting : IMeshExtension
         var mailboxes = new MailboxReader(definition, store, runtime.Node.RequestClock);
         var host = new EngineHost(
             new(store, runtime.Node, () => queries.Find(definition.Service)?.Queries),
-            new InstancePlacement(definition.Service, runtime.Node.Name, store, runtime.Options.HoldsReminders, () => runtime.State.View),
+            new InstancePlacement(definition.Service, runtime.Node.Name, store, runtime.Options.Keys.HoldsReminders, () => runtime.State.View),
             provider.GetRequiredService<SuspectSteps>(),
             CreateCalls(provider))
         {

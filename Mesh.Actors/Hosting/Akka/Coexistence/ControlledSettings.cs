@@ -63,7 +63,7 @@ internal static class ControlledSettings
 
     /// <summary>The deployment's value was checked with its other settings, but the application's value is known only now.</summary>
     public static IEnumerable<string> CheckLease(LeaseOptions lease, Config given) =>
-        AkkaConfig.StableAfter(given) is { } stableAfter && OptionsValidator.EndsBeforeDowning(lease, stableAfter)
+        AkkaConfig.StableAfter(given) is { } stableAfter && lease.EndsBeforeDowning(stableAfter)
             ? []
             :
             [

@@ -1,6 +1,4 @@
 using System.Collections.Immutable;
-using System.Net;
-using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
 using Mesh.Administration;
@@ -11,12 +9,10 @@ using Mesh.Inspection;
 using Mesh.Keys;
 using Mesh.Membership;
 using Mesh.Primitives;
-using Mesh.Remoting;
 using Mesh.Transport;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Mesh;
@@ -115,9 +111,9 @@ public static class MeshHosting
         [
             .. options.Services.SelectMany(service => ServiceDefinitionReader.FaultsOf(service, options.Json)),
             .. options.ValidateStores(builder.Typed),
-            .. options.ValidateTopics(builder.Typed),
-            .. options.ValidateTransientTopics(),
-            .. options.ValidateSchedules(),
+            .. TopicValidator.Validate(builder.Typed, options.DefinitionOf, typeof(TopicService)),
+            .. TopicValidator.ValidateTransient(options.TransientTopics, options.Subscriptions, options.DefinitionOf),
+            .. ScheduleRegistration.Validate(options.Schedules, options.DefinitionOf, hasStore: options.State.Provider is not null),
             .. ReplicaHosting.ValidateServices(options, builder.HasSeedsOfTest, safeguards),
         ];
         if (!unfit.IsEmpty)
@@ -137,91 +133,62 @@ public static class MeshHosting
             throw new MeshConfigurationException(unusable);
         }
 
-        if (identity is not null)
-        {
-            services.AddSingleton(identity);
-        }
-
-        services.TryAddSingleton(TimeProvider.System);
-        services.AddSingleton(provider => options.Node.IsReplica && provider.GetService<HeldPorts>() is { } ports
-            ? ReplicaHosting.ChoosePorts(options, ports)
-            : FormerCluster.Judge(options, () => FormerCluster.ConnectionsOfThisMachine(options.Node)));
-        services.AddSingleton(new TokenStore(options.Tokens));
-        services.AddSingleton(options.Drain);
-        services.AddSingleton(safeguards);
-        services.AddSingleton(deployment);
-        services.AddSingleton<MeshRuntime>();
-        services.AddSingleton(provider => provider.GetRequiredService<MeshRuntime>().ManagedNode);
-        services.AddSingleton<IMeshState>(provider => provider.GetRequiredService<MeshRuntime>().State);
-        services.AddSingleton(provider => new MeshClient(provider.GetRequiredService<MeshRuntime>().Router));
-        services.AddSingleton(provider => provider.GetRequiredService<MeshRuntime>().Router.Decisions);
+        services.AddSingleton(safeguards).AddSingleton(deployment).TryAddSingleton(TimeProvider.System);
         services.AddSingleton<NodeModules>();
-        services.AddSingleton<INodeQueryClient>(provider => new NodeQueryClient(
-            provider.GetRequiredService<ActorSystem>(),
-            provider.GetRequiredService<IMeshState>(),
-            provider.GetRequiredService<MeshRuntime>().Queries));
-        services.AddSingleton<RecentWorkflowBacklogs>();
-        services.AddWorkAdministration();
-        services.AddSingleton<IClusterSnapshotSource>(provider => new ClusterSnapshotSource(
-            options.Node.Name,
-            provider.GetRequiredService<INodeQueryClient>(),
-            provider.GetRequiredService<ManagedNode>().History,
-            () => SnapshotFacts.Of(provider.GetRequiredService<ManagedNode>()) with
-            {
-                Topics = TopicSnapshot.Of(provider.GetRequiredService<NodeTopics>()),
-                Backlog = BacklogTable.Create(
-                    provider.GetRequiredService<StoreBacklog>().All, provider.GetRequiredService<RecentWorkflowBacklogs>().Read()),
-            },
-            provider.GetRequiredService<TimeProvider>(),
-            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh")));
-        services.AddMeshInspection();
-        services.AddSingleton<ICertificateSource>(new PeerCertificates(identity));
-        services.AddSingleton<CertificateInventory>();
-        services.AddSingleton<CertificateWatch>();
-        services.AddHostedService(provider => provider.GetRequiredService<CertificateWatch>());
-        services.AddMeshTelemetry();
-        services.AddSingleton(provider => new RemotingSetup(
-            provider.GetRequiredService<MeshRuntime>().Plane.Identity,
-            options.Links.MaxConnections,
-            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh"))
-        {
-            Disputes = provider.GetRequiredService<MeshRuntime>().Plane.Disputes,
-            Ports = provider.GetService<HeldPorts>(),
-            Dropped = provider.GetRequiredService<DroppedMessages>(),
-        });
-        services.AddSingleton(provider => new DroppedMessages(
-            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh"), provider.GetRequiredService<TimeProvider>()));
-        services.AddSingleton(provider =>
-        {
-            provider.GetService<PortGuard>()?.Check(); // before the first port is taken
-            var ports = provider.GetService<HeldPorts>();
-            foreach (var port in ListeningPort.Of(options))
-            {
-                ports?.Hold(port.EndPoint);
-            }
 
-            var node = provider.GetRequiredService<MeshOptions>().Node; // a replica may have chosen another port
-            return new DataPlaneSocket(new IPEndPoint(IPAddress.Parse(node.BindHostname), node.DataPort), ports);
-        });
+        // Hosted services start in the order of their registration, and stop in the reverse order.
+        services.AddRuntime(options);
+        services.AddTls(identity);
+        services.AddRemoting(options.Links.MaxConnections);
+        services.AddAdministration(builder, options);
         services.AddHostedService<ConnectionServer>();
         services.AddActorSystem(builder, ReplicaHosting.IsReplicaApplication(options, builder.HasSeedsOfTest));
         builder.Extensions.ForEach(extension => extension.AddTo(services, deployment, options));
         services.AddServices(options);
-        builder.Calls.AddTo(services, options.Json);
-        services.AddTypedServices(builder.Typed, options, builder.Features);
-        services.AddStatefulKeys(builder.Postgres);
-        services.AddSingleton(provider => new StoredDataCheck(
-            options,
-            builder.Typed,
-            builder.Calls.CreateContextTypes(options.Json),
-            (builder.Postgres ?? new()).ApplyTo(options.State, provider).Provider));
-        services.AddNodeSending(builder);
-        services.AddSchedules(options, builder.RunsSchedules);
-        services.AddListeners();
+        services.AddKeys(builder, options, safeguards);
+        services.AddBackgroundWork(builder, options);
         services.AddMessageRoutes(builder.Routes, options.Json);
-        services.AddTransientTopics(options);
         services.AddHostedService<LeaveOnStop>();
         return services;
+    }
+
+    private static void AddAdministration(this IServiceCollection services, MeshBuilder builder, MeshOptions options)
+    {
+        services.AddSingleton(new TokenStore(options.Tokens)); // replaces the empty store of a gateway that was added first
+        services.AddNodeQueries();
+        services.AddSnapshots();
+        services.AddWorkAdministration(builder.Typed);
+        services.AddMeshInspection();
+        services.AddMeshTelemetry();
+    }
+
+    private static void AddKeys(this IServiceCollection services, MeshBuilder builder, MeshOptions options, Safeguards safeguards)
+    {
+        var postgres = builder.Postgres ?? new();
+        builder.Calls.AddTo(services, options.Json);
+        services.AddTypedClient(options);
+        services.AddTypedServices(builder.Typed, options.Services.Select(DurableServices.FindStateType).OfType<Type>(), builder.Features);
+        services.AddStatefulKeys(options, safeguards, postgres);
+        services.AddStore();
+        services.AddCommits();
+        services.AddApplicationTables();
+        services.AddQueries();
+        services.AddSingleton(provider => new StoredDataCheck(
+            options, builder.Typed, builder.Calls.Contexts.CreateTypes(options.Json), postgres.ApplyTo(options.State, provider).Provider));
+    }
+
+    private static void AddBackgroundWork(this IServiceCollection services, MeshBuilder builder, MeshOptions options)
+    {
+        // No supervisor restarts the nodes that a test kills, so the suspects of a test cluster wait only if the test asks for it.
+        services.AddCrashDetection(provider => provider.GetService<NodeSubstitutes>() is null ? PaceRules.DefaultWait : TimeSpan.Zero);
+        services.AddJobs();
+        services.AddEvents(builder.Typed, options.TransientTopics);
+        services.AddNodeOutbox(builder.Typed);
+        services.AddDelays();
+        services.AddMessages();
+        services.AddJobWorkers();
+        services.AddSweeps(options.Services);
+        services.AddSchedules(options.Schedules, builder.RunsSchedules);
     }
 
     /// <summary>Every host builder registers its environment as an instance, before the application's services.</summary>

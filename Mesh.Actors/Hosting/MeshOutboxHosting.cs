@@ -57,7 +57,8 @@ public static class MeshOutboxHosting
         services.AddSingleton(new ServiceRegistrations(services)).AddSingleton(mesh.Features).AddSingleton(new TypedServiceSet([]));
         mesh.Calls.AddTo(services, mesh.Json);
         services.AddSingleton<SenderStore>(provider => new DatabaseSenderStore(() => CreateStoreProvider(mesh, hocon, provider)));
-        services.AddOutbox(mesh, provider => CreateSettings(mesh, maxPayloadBytes, provider), static _ => TimeProvider.System);
+        services.AddSingleton(provider => CreateSettings(mesh, maxPayloadBytes, provider));
+        services.AddOutbox(mesh.Typed, static _ => TimeProvider.System);
         return builder;
     }
 

@@ -20,18 +20,32 @@ internal sealed class TestKeys
         Func<MeshView> getView,
         CheckMailbox? notify = null)
     {
-        var services = new ServiceCollection()
+        var services = new ServiceCollection();
+        services.AddStore();
+        services.AddCommits();
+        services.AddApplicationTables();
+        services.AddQueries();
+        services.AddCrashDetection(_ => TimeSpan.Zero);
+        services.AddJobs();
+        services.AddEvents(classes: [], transientTopics: []);
+        services.AddNodeOutbox(classes: []);
+        services.AddDelays();
+        services.AddMessages();
+        services.AddJobWorkers();
+        services.AddSweeps(definitions: []);
+
+        // What a node supplies, and replacements for the components that would send requests
+        _provider = services
+            .AddSingleton<StatefulKeys>()
             .AddSingleton(node)
+            .AddSingleton(getView)
             .AddSingleton(settings)
             .AddSingleton(new StoreConnection(new(store), node))
             .AddSingleton(new MailNotices(notify ?? (_ => Task.CompletedTask)))
-            .AddSingleton(new SuspectPace(node, default, cluster: null))
             .AddSingleton(CallPipeline.Empty)
-            .AddSingleton(new EventTypeCheck([]))
-            .AddSingleton(new TopicCounts())
-            .AddSingleton(TestServices.CreatePublisher(node));
-        services.AddKeyComponents(_ => getView);
-        _provider = services.BuildServiceProvider();
+            .AddSingleton(new MeshAuthorizationOptions())
+            .AddSingleton(TestServices.CreatePublisher(node))
+            .BuildServiceProvider();
         Handlers = Get<StatefulKeys>();
     }
 

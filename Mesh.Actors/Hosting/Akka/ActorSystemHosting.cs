@@ -29,7 +29,7 @@ internal static class ActorSystemHosting
         {
             services.AddSingleton(provider => ActivatorUtilities.CreateInstance<ApplicationAkka>(provider, configure));
             services.AddSingleton<ApplicationStartup>();
-            services.AddSingleton(provider => new DispatcherCheck(builder.Calls.HasOwnContext, provider));
+            services.AddSingleton(provider => new DispatcherCheck(builder.Calls.Contexts.HasOwnContext, provider));
         }
 
         services.AddSingleton<ActorSystemSettings>();

@@ -25,7 +25,7 @@ public sealed partial class MeshBuilder
         ArgumentNullException.ThrowIfNull(configure);
         var options = new MeshContextOptions();
         configure(options);
-        Calls.AddContext<T>(options);
+        Calls.Contexts.Add<T>(options);
         _read = null;
         return this;
     }

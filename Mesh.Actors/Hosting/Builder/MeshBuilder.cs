@@ -154,7 +154,7 @@ public sealed partial class MeshBuilder
     private TypedServicesRead ReadTyped()
     {
         var read = _typed.ConvertAll(read => read(Json));
-        var faults = read.SelectMany(one => one.Faults).Concat(Calls.Validate(Json)).Concat(ValidateTransientTopics())
+        var faults = read.SelectMany(one => one.Faults).Concat(Calls.Contexts.Validate(Json)).Concat(ValidateTransientTopics())
             .Concat(MessageRouteHosting.Validate(Routes, Json)).Prepend(ContractJson.FaultOf(Json)).OfType<string>().Distinct();
         var messages = _messageEntries.IsEmpty ? ([], []) : MessageTypeSearch.Run(_messageEntries);
         return new([.. read.Select(one => one.Class).OfType<ServiceClass>()], messages.Types, [.. faults, .. messages.Faults]);

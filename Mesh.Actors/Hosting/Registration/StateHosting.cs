@@ -1,9 +1,7 @@
 using System.Collections.Immutable;
-using Mesh.Administration;
 using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Keys;
-using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
@@ -16,9 +14,6 @@ namespace Mesh.Hosting;
 /// <summary>Gives typed services the store that the configuration names.</summary>
 internal static class StateHosting
 {
-    /// <summary>How long to wait for a key that was notified of its mail. A key that takes longer continues its work.</summary>
-    private static readonly TimeSpan NotifyDeadline = TimeSpan.FromSeconds(2);
-
     /// <summary>Adds the value types of the services' collections.</summary>
     internal static MeshOptions WithCollections(this MeshOptions options, IEnumerable<ServiceClass> services) => options with
     {
@@ -115,24 +110,12 @@ internal static class StateHosting
             : null;
     }
 
-    internal static void AddStatefulKeys(this IServiceCollection services, PostgresRegistration? postgres)
+    /// <summary>Registers the settings, the store and the handlers of a node's stateful keys.</summary>
+    internal static void AddStatefulKeys(this IServiceCollection services, MeshOptions options, Safeguards safeguards, PostgresRegistration postgres)
     {
-        services.AddKeyComponents(BindView);
-        services.AddSingleton(provider => GetRuntime(provider).Node);
-        services.AddSingleton(provider => CreateSettings(GetRuntime(provider).Options, GetRuntime(provider).Node.Safeguards));
-        services.AddSingleton(provider => CreateConnection(provider, postgres ?? new()));
-        services.AddSingleton(CreatePace);
-        services.AddSingleton(CreateNotices);
-        services.AddSingleton<IBackgroundWork>(provider => provider.GetRequiredService<NodeWorkers>());
-        services.AddSingleton(CreateSweep);
-        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<PauseWatcher>(provider, BindView(provider)));
-        services.AddSingleton(provider => new PauseControl(GetRuntime(provider).Connection, GetRuntime(provider).Node, provider));
-        services.AddSingleton<MeshBackground>();
-        services.AddTransient<IMeshBackground>(provider =>
-        {
-            provider.GetRequiredService<OpenTransactions>().OnResolved(provider);
-            return provider.GetRequiredService<MeshBackground>();
-        });
+        services.AddSingleton(CreateSettings(options, safeguards));
+        services.AddSingleton(provider => CreateConnection(provider, postgres));
+        services.AddSingleton<StatefulKeys>();
     }
 
     /// <summary>Gives each stateless service workers. With <c>mesh.state.hold-reminders</c>, the keys decide which jobs may run.</summary>
@@ -149,23 +132,6 @@ internal static class StateHosting
         runtime.ManagedNode.Drain.Add(workers);
     }
 
-    private static MeshRuntime GetRuntime(IServiceProvider provider) => provider.GetRequiredService<MeshRuntime>();
-
-    private static Func<MeshView> BindView(IServiceProvider provider)
-    {
-        var state = GetRuntime(provider).State;
-        return () => state.View;
-    }
-
-    /// <summary>No supervisor restarts the nodes that a test kills, so the suspects of a test cluster wait only if the test asks for it.</summary>
-    private static SuspectPace CreatePace(IServiceProvider provider)
-    {
-        var runtime = GetRuntime(provider);
-        var wait = runtime.Options.Keys.SuspectWait ?? (provider.GetService<NodeSubstitutes>() is null ? PaceRules.DefaultWait : TimeSpan.Zero);
-        var cluster = wait > TimeSpan.Zero ? new SuspectCluster(runtime.ManagedNode, provider.GetRequiredService<INodeQueryClient>) : null;
-        return new(runtime.Node, new(wait), cluster);
-    }
-
     private static KeySettings CreateSettings(MeshOptions options, Safeguards safeguards) => options.Keys with
     {
         Json = options.Json,
@@ -175,7 +141,7 @@ internal static class StateHosting
 
     private static StoreConnection CreateConnection(IServiceProvider provider, PostgresRegistration postgres)
     {
-        var runtime = GetRuntime(provider);
+        var runtime = provider.GetRequiredService<MeshRuntime>();
         var state = postgres.ApplyTo(runtime.Options.State, provider);
         provider.GetService<TestDatabase>()?.ThrowIfOfDeveloper(state.Provider);
         var connection = new StoreConnection(state, runtime.Node)
@@ -185,78 +151,5 @@ internal static class StateHosting
         };
         runtime.Lifecycle.Exited += reason => _ = connection.UnlistAsync();
         return connection;
-    }
-
-    private static MailNotices CreateNotices(IServiceProvider provider)
-    {
-        var (runtime, delays) = (GetRuntime(provider), provider.GetRequiredService<DelayCounts>());
-        var notify = CreateNotifier(runtime, KeyCalls.Mail);
-        var jobs = new JobNotices(
-            runtime.Services, provider.GetRequiredService<StoreConnection>(), notify, CreateNotifier(runtime, KeyCalls.Job), runtime.Node.RequestClock);
-        return new(notify)
-        {
-            Pacing = new(BindView(provider)),
-            NotifyJob = jobs.NotifyAsync,
-            OnScheduled = service => delays.Add(service, DelayOutcome.Scheduled),
-            Log = runtime.Node.ThrottledLog,
-            Tracker = runtime.Node.Tracker,
-        };
-    }
-
-    private static MailSweep CreateSweep(IServiceProvider provider)
-    {
-        var runtime = GetRuntime(provider);
-        var services = runtime.Options.Services.Where(service => service.ReceivesMessages).Select(service => service.Name).ToList();
-
-        // In a test cluster, a pause would hide due work from a wait.
-        var notify = CreateNotifier(runtime, KeyCalls.Mail, runtime.Node.Tracker is not null ? null : service => PauseSweepAsync(runtime, service));
-        var sweep = ActivatorUtilities.CreateInstance<MailSweep>(provider, services, BindView(provider), notify);
-        sweep.IsLost = runtime.Links.IsLost;
-        foreach (var retention in runtime.Node.Safeguards.IsOn(Safeguard.DeleteInBulk) ? provider.GetServices<IKeyRetention>() : [])
-        {
-            if (runtime.Services.Keyed.FirstOrDefault(host => host.Definition.Name == retention.Service) is { } host)
-            {
-                sweep.Deleters[retention.Service] = ActivatorUtilities.CreateInstance<BulkDeleter>(provider, retention, host);
-            }
-        }
-
-        return sweep;
-    }
-
-    private static Task PauseSweepAsync(MeshRuntime runtime, string service)
-    {
-        var host = runtime.Services.Keyed.FirstOrDefault(host => host.Definition.Name == service);
-        return Task.Delay(SweepRules.GetDelayedKeyPause(host?.Background.LongestWait ?? TimeSpan.Zero), runtime.Node.RequestClock);
-    }
-
-    /// <summary>Notifies a key of its mail by an ordinary request, which goes to the owner of the key.</summary>
-    /// <param name="runtime">The node that sends the request.</param>
-    /// <param name="payload">One of the <see cref="KeyCalls"/>.</param>
-    /// <param name="onDelayed">Awaited if the key replies that it cannot check its mailbox soon.</param>
-    private static CheckMailbox CreateNotifier(MeshRuntime runtime, ReadOnlyMemory<byte> payload, Func<string, Task>? onDelayed = null)
-    {
-        var (router, limits) = (runtime.Router, runtime.Options.Requests);
-        var options = new RequestOptions
-        {
-            Deadline = NotifyDeadline < limits.MaxDeadline ? NotifyDeadline : limits.MaxDeadline,
-            Idempotent = true,
-            IsReadOnly = true,
-            IsSystemRequest = true,
-            IsForOwner = true,
-        };
-        return async key =>
-        {
-            var result = await router.SendAsync(key.Service, key.Key, payload, options, CancellationToken.None).ConfigureAwait(false);
-            var isDelayed = result.Payload.Span.SequenceEqual(KeyCalls.Delayed.Span);
-            if (isDelayed || result.Outcome != Outcome.Replied)
-            {
-                runtime.Node.Tracker?.HasStrandedMail = true;
-            }
-
-            if (isDelayed && onDelayed is not null)
-            {
-                await onDelayed(key.Service).ConfigureAwait(false);
-            }
-        };
     }
 }

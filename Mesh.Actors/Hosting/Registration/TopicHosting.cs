@@ -1,13 +1,10 @@
 using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Keys;
-using Mesh.TypedServices;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 
 namespace Mesh.Hosting;
 
-/// <summary>Runs topics on a node whose services publish or subscribe to events, and registers listeners on every node.</summary>
+/// <summary>Adds the built-in services for events to the services of a node, and starts them.</summary>
 internal static class TopicHosting
 {
     /// <summary>Adds the service that runs topics, if it is needed.</summary>
@@ -42,52 +39,20 @@ internal static class TopicHosting
         };
     }
 
-    /// <summary>Returns an error for each problem that prevents the delivery of events.</summary>
-    internal static IEnumerable<string> ValidateTopics(this MeshOptions options, IReadOnlyList<ServiceClass> services)
+    /// <summary>Adds the service that holds the keys of transient topics, if it is needed.</summary>
+    internal static MeshOptions WithTransientTopics(this MeshOptions options, MeshBuilder builder)
     {
-        var topics = options.DefinitionOf(TopicKey.Service);
-        foreach (var service in services.Where(service => service.UsesEvents))
+        options = options with { TransientTopics = builder.TransientTopics };
+        var definition = options.DefinitionOf(TopicKey.TransientService);
+        if (options.TransientTopics.IsEmpty || builder.IsCallerOnly || definition.Type is not null)
         {
-            var definition = options.DefinitionOf(service.Contract.Name);
-            if (topics.Type != typeof(TopicService))
-            {
-                yield return $"{TypeNames.Of(service.Type)} publishes or subscribes to events, but the application has a service named "
-                    + $"'{TopicKey.Service}'. That name is reserved for the built-in service that delivers events. "
-                    + "Rename the application's service.";
-            }
-            else if (definition.IsDurable != topics.IsDurable)
-            {
-                yield return $"{TypeNames.Of(service.Type)} publishes or subscribes to events, so its state and the topics must be in the "
-                    + $"same store. mesh.services.{(topics.IsDurable ? definition : topics).Name}.state is memory; it must be auto.";
-            }
+            return options;
         }
 
-        var named = services.SelectMany(service => service.Contract.Methods).Select(method => method.On?.Topic).OfType<Topic>()
-            .DistinctBy(topic => topic.Type)
-            .Where(topic => !topic.Type.IsDefined(typeof(MeshTopicAttribute), inherit: false)) // such types share a name on purpose
-            .GroupBy(topic => topic.Name, topic => topic.Type.FullName);
-        foreach (var types in named.Where(types => types.Count() > 1))
-        {
-            yield return $"The event types {string.Join(" and ", types)} have the same topic name, '{types.Key}'. "
-                + "Give one type a different topic name with [MeshTopic(\"name\")].";
-        }
+        // Each listening node has a request waiting for each of its keys.
+        var service = definition with { Type = typeof(TransientTopicService), Concurrency = 2 * RecentEvents.MaxWaiting };
+        return options with { Services = [.. options.Services.Where(other => other.Name != service.Name), service] };
     }
-
-    internal static void AddListeners(this IServiceCollection services) => services.AddSingleton(provider =>
-    {
-        var runtime = provider.GetRequiredService<MeshRuntime>();
-        var transient = provider.GetRequiredService<TransientTopics>();
-        var listeners = new Listeners(
-            provider.GetRequiredService<MeshClient>().SendAsync,
-            runtime.Options.Requests.MaxDeadline,
-            runtime.Node,
-            provider.GetRequiredService<TopicCounts>())
-        {
-            IsTransient = topic => transient.InCluster.Contains(topic),
-        };
-        provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping.Register(listeners.Dispose);
-        return listeners;
-    });
 
     /// <summary>Starts the topics of a node whose store is open, if it runs any.</summary>
     /// <exception cref="OperationCanceledException">The startup was canceled.</exception>

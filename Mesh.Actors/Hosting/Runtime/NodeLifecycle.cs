@@ -1,6 +1,7 @@
 using Akka;
 using Akka.Actor;
 using Akka.Cluster;
+using Mesh.Primitives;
 using Mesh.Services;
 using Microsoft.Extensions.Logging;
 
@@ -9,7 +10,7 @@ namespace Mesh.Hosting;
 /// <summary>
 /// Ends this node: at once when it can't continue, or after it has drained. Thread-safe; the first reason is kept.
 /// </summary>
-internal sealed class NodeLifecycle(ILogger log)
+internal sealed class NodeLifecycle(ILogger log) : INodeExit
 {
     private ActorSystem? _system;
 

@@ -1,6 +1,4 @@
-using Mesh.Background;
 using Mesh.Inspection;
-using Mesh.Keys;
 using Mesh.Remoting;
 using Mesh.Transport;
 using Microsoft.Extensions.DependencyInjection;
@@ -10,7 +8,7 @@ using Microsoft.Extensions.Hosting;
 namespace Mesh.Administration;
 
 /// <summary>Registers the metrics of a node.</summary>
-internal static class TelemetryServices
+internal static class MetricRegistration
 {
     public static void AddMeshTelemetry(this IServiceCollection services)
     {
@@ -18,12 +16,8 @@ internal static class TelemetryServices
         services.AddSingleton<IRefusingPort>(provider => provider.GetRequiredService<ManagedNode>().Plane);
         services.AddSingleton<IRefusingPort>(provider => provider.GetRequiredService<RemotingSetup>());
         services.AddSingleton<IRefusingPort>(provider => provider.GetRequiredService<PbmConnectionHandler>());
-        services.AddSingleton(provider =>
-        {
-            var node = provider.GetRequiredService<ManagedNode>();
-            var connection = provider.GetRequiredService<StoreConnection>();
-            return new StoreBacklog(node.Context, connection, provider.GetRequiredService<SweepTakeovers>(), () => node.State.View);
-        });
+        services.AddSingleton<StoreBacklog>();
+        services.AddSingleton<WorkMeter>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, MeshInstruments>());
     }
 }

@@ -2,9 +2,16 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.Routing;
 
-/// <summary>Log events about routes and ordered requests: 2940 to 2949 of <c>docs/reference/log-events.md</c>.</summary>
+/// <summary>Log events about routes and ordered requests.</summary>
 internal static partial class OrderedCallLog
 {
+    [LoggerMessage(
+        2682,
+        LogLevel.Error,
+        "Tell failed in a route: the receiver of the message {MessageType} from the route to '{Service}' threw an exception. That message is lost, "
+        + "and the route continues. Fix the receiver, for example the hash mapping of its router.")]
+    public static partial void RouteTellFailed(this ILogger log, string messageType, string service, Exception exception);
+
     [LoggerMessage(2940, LogLevel.Warning, "Routed message dropped: the route to '{Service}' did not run the message {MessageType}. {Why}")]
     public static partial void RoutedMessageDropped(this ILogger log, string service, string messageType, string why);
 

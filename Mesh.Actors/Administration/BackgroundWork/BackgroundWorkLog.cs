@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.Administration;
 
-/// <summary>Log events about the states and actions of background work: 2870 to 2889 of <c>docs/reference/log-events.md</c>.</summary>
+/// <summary>Log events about operators' changes of background work.</summary>
 internal static partial class BackgroundWorkLog
 {
     [LoggerMessage(2870, LogLevel.Information, "Background work changed: {Action} was applied to {Count} {State} items of '{Name}'.")]
@@ -11,11 +11,7 @@ internal static partial class BackgroundWorkLog
     [LoggerMessage(
         2871, LogLevel.Warning, "Failed to count background work. Its metrics are missing until a count succeeds. Cause: {Why}")]
     public static partial void BackgroundCountFailed(this ILogger log, string why);
-}
 
-/// <summary>Log events about operators' changes of jobs: 3410 to 3419 of <c>docs/reference/log-events.md</c>.</summary>
-internal static partial class JobControlLog
-{
     [LoggerMessage(3410, LogLevel.Information, "Job canceled: an operator or the application has ended the job {Key} of {Service}.")]
     public static partial void JobCanceled(this ILogger log, string key, string service);
 }

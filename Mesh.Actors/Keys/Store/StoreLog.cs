@@ -2,21 +2,45 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.Keys;
 
-/// <summary>Log events about the configuration and maintenance of the store: 2340 to 2359 of <c>docs/reference/log-events.md</c>.</summary>
+/// <summary>Log events about the store of a node.</summary>
 internal static partial class StoreLog
 {
-    [LoggerMessage(2340, LogLevel.Error, "Rejecting requests for '{Service}'. The node keeps running because the quorum needs it. {Reason}")]
-    public static partial void RequestsRejectedWithoutStore(this ILogger log, string service, string reason);
+    [LoggerMessage(2300, LogLevel.Information, "State store opened: the state of typed services is in {Store}")]
+    public static partial void StoreOpened(this ILogger log, string store);
 
-    [LoggerMessage(2341, LogLevel.Warning, "State is not stored on all nodes: '{Service}' is in memory on {Nodes}, and in a store on other "
-        + "nodes. Keys that move between these nodes lose changes. Give all nodes the same mesh.state and the same settings for the service")]
-    public static partial void StateNotStoredEverywhere(this ILogger log, string service, string nodes);
+    [LoggerMessage(
+        2301,
+        LogLevel.Warning,
+        "Waiting for the state store. The node is not ready until the store accepts writes, and keeps retrying. Cause: {Why}")]
+    public static partial void StoreAwaited(this ILogger log, string why);
 
-    [LoggerMessage(2342, LogLevel.Error, "Store maintenance keeps failing: job {Job}: {Error}. The node continues to retry the job")]
-    public static partial void MaintenanceFailing(this ILogger log, string job, string error);
+    [LoggerMessage(
+        2302,
+        LogLevel.Warning,
+        "Failed to load or store the state of '{Service}'. Requests that need the store are delayed or rejected. A timeout can come "
+        + "from the database, the network, or a node that lacks processor time (event 1410). Cause: {Why}")]
+    public static partial void StoreNotReached(this ILogger log, string service, string why);
 
-    [LoggerMessage(2343, LogLevel.Information, "Store maintenance has stopped failing: job {Job}")]
-    public static partial void MaintenanceAlarmEnded(this ILogger log, string job);
+    [LoggerMessage(
+        2303,
+        LogLevel.Warning,
+        "Commit discarded: another node has claimed a key of '{Service}', so the key is reloaded. No committed data is lost. This is "
+        + "normal while keys move. If it persists, check whether two clusters share one database")]
+    public static partial void ClaimLost(this ILogger log, string service);
+
+    [LoggerMessage(
+        2304,
+        LogLevel.Error,
+        "State store is not shared: '{Service}' is also offered by {Node}, which does not use this node's SQLite file. Requests that must "
+        + "load a key are rejected. Give all nodes on one machine the same mesh.state.directory, or set mesh.state.postgres on all nodes")]
+    public static partial void StoreNotShared(this ILogger log, string service, string node);
+
+    [LoggerMessage(
+        2305,
+        LogLevel.Warning,
+        "Commit outcome unknown: the store did not confirm a change to a key of '{Service}', so the key is reloaded. If this persists, "
+        + "check the connection to the database, and its synchronous standbys if it has any")]
+    public static partial void CommitInDoubt(this ILogger log, string service);
 
     [LoggerMessage(2344, LogLevel.Error, "Another cluster uses this node's store. Its nodes are {Nodes}. Requests are slower until that "
         + "cluster has stopped, because each request checks the store so that it does not use stale state. "
@@ -39,28 +63,23 @@ internal static partial class StoreLog
     [LoggerMessage(2348, LogLevel.Information, "The replicas are in one cluster again")]
     public static partial void OneClusterAgain(this ILogger log);
 
-    [LoggerMessage(2349, LogLevel.Warning, "Database objects need repair: {Defects}")]
-    public static partial void StoreSchemaDefective(this ILogger log, string defects);
-
-    [LoggerMessage(2350, LogLevel.Warning, "Database privileges are wider than those of mesh_state: {Privileges}")]
-    public static partial void StorePrivilegesWider(this ILogger log, string privileges);
-
-    [LoggerMessage(2351, LogLevel.Warning, "A long transaction slows down the store: {Transaction}")]
-    public static partial void StoreSlowedByTransaction(this ILogger log, string transaction);
-
     [LoggerMessage(2352, LogLevel.Warning, "Store queue is full or too slow: work of '{Service}' is delayed or rejected. The database is "
         + "reachable, but this node starts operations faster than they finish. Reduce the load or background-limit, or add capacity. "
         + "Cause: {Why}")]
     public static partial void StoreQueueFull(this ILogger log, string service, string why);
 
-    [LoggerMessage(2353, LogLevel.Information, "The test has overridden the application's database, so the node uses {Database}")]
-    public static partial void TestDatabaseChosen(this ILogger log, string database);
-
-    [LoggerMessage(2354, LogLevel.Warning, "The test's node may be using a development database: {Database}, because {Why}. The node "
-        + "runs the messages and jobs that wait there. {Remedy}")]
-    public static partial void TestDatabaseNotOverridden(this ILogger log, string database, string why, string remedy);
-
     [LoggerMessage(2355, LogLevel.Warning, "Waiting for Mesh 1.x nodes to stop. This node is not ready, has changed nothing, and starts by "
         + "itself after the last 1.x node has stopped. {Why}")]
     public static partial void StoreUpgradeAwaited(this ILogger log, string why);
+
+    [LoggerMessage(2780, LogLevel.Warning, "Table changes were rolled back, so a method of '{Service}' must run again. {Reason}")]
+    public static partial void TableChangesRolledBack(this ILogger log, Exception? exception, string service, string reason);
+
+    [LoggerMessage(
+        3420,
+        LogLevel.Warning,
+        "Too few PostgreSQL connections: {Nodes} nodes need {Needed} connections, and the limit is {MaxConnections}. The server "
+        + "may refuse nodes and other clients. Raise max_connections or the connection limit of the role or the database, run fewer nodes, "
+        + "or connect through a pooler such as PgBouncer")]
+    public static partial void TooFewConnections(this ILogger log, int nodes, int needed, int maxConnections);
 }

@@ -41,20 +41,6 @@ internal static partial class ServiceLog
     public static partial void DeactivationFailed(this ILogger log, Exception fault, string service, DeactivationReason reason, string step);
 
     [LoggerMessage(
-        1605,
-        LogLevel.Error,
-        "Failed to create service '{Service}': its constructor, or the constructor of a dependency, threw an exception. "
-        + "The node cannot start until you fix the cause.")]
-    public static partial void ServiceNotMade(this ILogger log, Exception fault, string service);
-
-    [LoggerMessage(
-        1606,
-        LogLevel.Warning,
-        "Startup is waiting for service '{Service}': its constructor, or the constructor of a dependency, has not returned. "
-        + "Move slow or blocking work out of the constructor.")]
-    public static partial void ServiceTakesLong(this ILogger log, string service);
-
-    [LoggerMessage(
         1607,
         LogLevel.Warning,
         "Timers lost: an actor of service '{Service}' stopped ({Reason}) with {Timers} active timers, which will not fire. "

@@ -48,9 +48,9 @@ public sealed class LayerTests
         "Background/Delays",
         "Background/Messages",
         "Background/JobWorkers",
-        "Background/Sweeps",
         "Background/KeyFeatures",
         "Background/Schedules",
+        "Background/Sweeps",
         "Administration",
         "Hosting",
     ];

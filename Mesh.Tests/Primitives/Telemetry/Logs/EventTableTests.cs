@@ -12,13 +12,13 @@ namespace Mesh.Tests.Telemetry;
 /// <summary><c>docs/reference/log-events.md</c> lists exactly what nodes log.</summary>
 public sealed partial class EventTableTests
 {
-    private static readonly (string Area, LoggerMessageAttribute Message, MethodInfo Method)[] Logged =
+    private static readonly (LoggerMessageAttribute Message, MethodInfo Method)[] Logged =
     [
         .. new[] { typeof(IMeshState), typeof(GatewayLog), typeof(NodeHost), typeof(MeshClientBuilder), typeof(WorkflowLog) }
             .SelectMany(type => type.Assembly.GetTypes())
             .SelectMany(type => type.GetMethods(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic))
-            .Select(method => (method.DeclaringType!.Name, method.GetCustomAttribute<LoggerMessageAttribute>()!, method))
-            .Where(found => found.Item2 is not null),
+            .Select(method => (Message: method.GetCustomAttribute<LoggerMessageAttribute>()!, method))
+            .Where(found => found.Message is not null),
     ];
 
     private static readonly string Document = Read();
@@ -33,14 +33,14 @@ public sealed partial class EventTableTests
 
     [Fact]
     public void TheTableSaysWhichEventsThereAreAndHowBadTheyAre() => Assert.Equal(
-        Logged.Select(one => $"{one.Area} {one.Message.EventId} {NameOf(one)} {Word(one.Message.Level)}").Order(),
-        Rows().Select(row => $"{row.Area} {row.Id} {row.Event} {row.Level}").Order());
+        Logged.Select(one => $"{one.Message.EventId} {NameOf(one)} {Word(one.Message.Level)}").Order(),
+        Rows().Select(row => $"{row.Id} {row.Event} {row.Level}").Order());
 
     [Fact]
     public void EachAreaKeepsToItsIds()
     {
         var areas = Heading().Matches(Document)
-            .Select(match => (Area: match.Groups[1].Value, From: Number(match.Groups[2].Value), To: Number(match.Groups[3].Value)))
+            .Select(match => (Area: match.Value, From: Number(match.Groups[1].Value), To: Number(match.Groups[2].Value)))
             .ToArray();
 
         Assert.All(Rows(), row => Assert.Contains(areas, area => area.Area == row.Area && row.Id >= area.From && row.Id <= area.To));
@@ -62,14 +62,14 @@ public sealed partial class EventTableTests
             row => Assert.True(row.Deed.EndsWith('.'), $"{row.Id} has no action."));
     }
 
-    private static string NameOf((string Area, LoggerMessageAttribute Message, MethodInfo Method) one) => one.Message.EventName ?? one.Method.Name;
+    private static string NameOf((LoggerMessageAttribute Message, MethodInfo Method) one) => one.Message.EventName ?? one.Method.Name;
 
     private static IEnumerable<(string Area, int Id, string Event, string Level, string Meaning, string Deed)> Rows()
     {
         var area = "";
         foreach (var line in Document.Split('\n'))
         {
-            area = Heading().Match(line) is { Success: true } heading ? heading.Groups[1].Value : area;
+            area = Heading().Match(line) is { Success: true } heading ? heading.Value : area;
             if (line.Split('|', StringSplitOptions.TrimEntries) is ["", var id, var name, var level, var meaning, var deed, ""]
                 && int.TryParse(id, out var number))
             {
@@ -92,6 +92,6 @@ public sealed partial class EventTableTests
 
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 
-    [GeneratedRegex("^### `([A-Za-z]+)`: ([0-9]+) to ([0-9]+), ", RegexOptions.Multiline)]
+    [GeneratedRegex("^### ([0-9]+) to ([0-9]+): ", RegexOptions.Multiline)]
     private static partial Regex Heading();
 }

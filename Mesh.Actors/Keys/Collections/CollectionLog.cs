@@ -2,8 +2,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.Keys;
 
-/// <summary>Log events about stored values that do not match their types: 2670 to 2679 of <c>docs/reference/log-events.md</c>.</summary>
-internal static partial class StoredValueLog
+/// <summary>Log events about collections.</summary>
+internal static partial class CollectionLog
 {
     [LoggerMessage(
         2671,

@@ -1,10 +1,13 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Routing;
+namespace Mesh.Keys;
 
-/// <summary>Log events about the messages of <see cref="IActors"/> and the replies of routes: 2680 to 2689 of <c>docs/reference/log-events.md</c>.</summary>
-internal static partial class TellLog
+/// <summary>Log events about the application's actors.</summary>
+internal static partial class ActorLog
 {
+    [LoggerMessage(2373, LogLevel.Warning, "Failed to dispose of the dependencies of a keyed actor of the class {Class}")]
+    public static partial void ActorScopeNotDisposed(this ILogger log, Exception exception, string @class);
+
     [LoggerMessage(
         2680,
         LogLevel.Error,
@@ -18,11 +21,4 @@ internal static partial class TellLog
         "Subscribers unknown: the mediator of DistributedPubSub has not learned the subscribers on {Nodes} within ten rounds of gossip. This node "
         + "publishes without them until their gossip arrives. Check the connections, and use the same akka.cluster.pub-sub settings on all nodes.")]
     public static partial void SubscribersUnknown(this ILogger log, string nodes);
-
-    [LoggerMessage(
-        2682,
-        LogLevel.Error,
-        "Tell failed in a route: the receiver of the message {MessageType} from the route to '{Service}' threw an exception. That message is lost, "
-        + "and the route continues. Fix the receiver, for example the hash mapping of its router.")]
-    public static partial void RouteTellFailed(this ILogger log, string messageType, string service, Exception exception);
 }

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Mesh.Transport;
 
 /// <summary>Log messages about certificates: events 2100 to 2199 of <c>docs/reference/log-events.md</c>.</summary>
-internal static partial class ExpiryLog
+internal static partial class CertificateLog
 {
     [LoggerMessage(
         2100,

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Keys;
+namespace Mesh.Background;
 
-/// <summary>Log events about schedules: 2900 to 2919 of <c>docs/reference/log-events.md</c>.</summary>
+/// <summary>Log events about schedules.</summary>
 internal static partial class ScheduleLog
 {
     [LoggerMessage(2900, LogLevel.Information, "Schedule stored: '{Schedule}' calls {Service}.{Method} at \"{Expression}\" in {TimeZone}.")]
@@ -69,11 +69,7 @@ internal static partial class ScheduleLog
         "Scheduled service not offered: the schedule '{Schedule}' calls {Service}, which no node offers. The run waits in the store. Add "
         + "the service with AddService or AddWorkflow, or start a node that has it.")]
     public static partial void ScheduledServiceNotOffered(this ILogger log, string schedule, string service);
-}
 
-/// <summary>Log events about changed schedules and abandoned runs: 2970 to 2979 of <c>docs/reference/log-events.md</c>.</summary>
-internal static partial class ScheduleControlLog
-{
     [LoggerMessage(2970, LogLevel.Information, "Schedule changed: '{Schedule}' runs at \"{Expression}\" in {TimeZone}, {Duration}.")]
     public static partial void ScheduleChanged(this ILogger log, string schedule, string expression, string timeZone, string duration);
 
@@ -84,11 +80,4 @@ internal static partial class ScheduleControlLog
         + "the application has changed it to \"{Expression}\" in {TimeZone}. To use the declared times, call ResetScheduleAsync.")]
     public static partial void DeclaredTimesIgnored(
         this ILogger log, string schedule, string declaredExpression, string declaredTimeZone, string expression, string timeZone);
-
-    [LoggerMessage(
-        2972,
-        LogLevel.Warning,
-        "Scheduled run waits for an abandoned method: the run '{Key}' of {Service} is not retried, and its schedule skips its occurrences, "
-        + "until that method returns. If the method never returns, restart this node.")]
-    public static partial void RunAwaitsAbandonedAttempt(this ILogger log, string key, string service);
 }

@@ -2,8 +2,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.Services;
 
-/// <summary>Log events about code that hangs or crashes its process: 2810 to 2829 of <c>docs/reference/log-events.md</c>.</summary>
-internal static partial class ContainmentLog
+/// <summary>Log events about methods that hang.</summary>
+internal static partial class HangLog
 {
     [LoggerMessage(
         2810,
@@ -26,19 +26,6 @@ internal static partial class ContainmentLog
         "Hung call: {Method} of service '{Service}' (key '{Key}') is still running after its deadline. Its caller no longer waits. "
         + "Make the method observe its cancellation token.")]
     public static partial void CallHangs(this ILogger log, string method, string service, string? key);
-
-    [LoggerMessage(
-        2813,
-        LogLevel.Warning,
-        "Crash suspect runs alone: {Suspect} for key '{Key}' of service '{Service}' was running when a process ended, and starts again. "
-        + "If this process ends before the next such line, that code is the likely cause.")]
-    public static partial void SuspectRunsAlone(this ILogger log, string suspect, string key, string service);
-
-    [LoggerMessage(
-        2814,
-        LogLevel.Information,
-        "Crash suspects wait, because {Why}. One of them may crash this node. Other work continues. If nodes are missing, start them.")]
-    public static partial void SuspectsWait(this ILogger log, string why);
 
     [LoggerMessage(
         2825,

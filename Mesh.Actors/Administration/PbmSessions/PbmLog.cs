@@ -1,10 +1,10 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.Administration;
+namespace Mesh.Inspection;
 
-/// <summary>Log messages about pbm sessions and their queries: events 1800 to 1899 of <c>docs/reference/log-events.md</c>.</summary>
-internal static partial class InspectionLog
+/// <summary>Log events about the sessions of <c>pbm</c>.</summary>
+internal static partial class PbmLog
 {
     [LoggerMessage(1800, LogLevel.Debug, "Received petabridge.cmd connection from client [{Client}]")]
     public static partial void ClientCame(this ILogger log, EndPoint? client);
@@ -24,9 +24,6 @@ internal static partial class InspectionLog
     [LoggerMessage(1804, LogLevel.Debug, "Failed to tell a pbm client why its session ends. No action is needed.")]
     public static partial void ClientUntold(this ILogger log, Exception gone);
 
-    [LoggerMessage(1805, LogLevel.Information, "Temporary log level expired for {Source}. The configured level applies again.")]
-    public static partial void LogLevelBack(this ILogger log, string source);
-
     [LoggerMessage(
         1810,
         LogLevel.Error,
@@ -40,11 +37,4 @@ internal static partial class InspectionLog
         "The pbm command \"{Command}\" threw an exception while it was stopping. If the command is your own, fix its handler. "
         + "Otherwise, report this error.")]
     public static partial void CommandThrewAtItsEnd(this ILogger log, Exception fault, string command);
-
-    [LoggerMessage(
-        1812,
-        LogLevel.Error,
-        "Failed to answer the status query '{Kind}' from another node. The pbm or dashboard output on that node is incomplete. "
-        + "Report this error with the exception.")]
-    public static partial void InquiryFailed(this ILogger log, Exception fault, string kind);
 }

@@ -3,7 +3,6 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Mesh.Administration;
 using Mesh.Configuration;
-using Mesh.Hosting;
 using Mesh.Primitives;
 
 namespace Mesh.Node.Startup;

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Mesh.Configuration;
-using Mesh.Hosting;
 using Mesh.Node.Services;
 using Mesh.Primitives;
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Mesh.Keys;
 using Mesh.Membership;
 using Mesh.Services;
 using Mesh.Storage;

@@ -1,5 +1,4 @@
 using Mesh.Primitives;
-using Mesh.Services;
 using Mesh.Telemetry;
 
 namespace Mesh.Background;

@@ -1,4 +1,3 @@
-using Mesh.Keys;
 using Mesh.Primitives;
 using Microsoft.Extensions.Logging;
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Mesh.Contracts;
-using Mesh.Keys;
 using Mesh.Membership;
 using Mesh.Primitives;
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Mesh.Contracts;
-using Mesh.Keys;
 using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Telemetry;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Mesh.Keys;
 using Mesh.Membership;
 
 namespace Mesh.Background;

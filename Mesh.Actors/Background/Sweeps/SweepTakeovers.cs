@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Telemetry;
 

@@ -3,7 +3,6 @@ using System.Runtime.CompilerServices;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Mesh.Configuration;
-using Mesh.Hosting;
 using Mesh.Primitives;
 
 namespace Mesh;

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Storage.Memory;
 using Mesh.Storage.Postgres;

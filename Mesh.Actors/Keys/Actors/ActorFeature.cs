@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Mesh.Contracts;
 using Mesh.Primitives;
-using Mesh.Routing;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;

@@ -3,7 +3,6 @@ using Akka.Cluster;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
 using Mesh.Membership;
-using Mesh.Routing;
 using Microsoft.Extensions.Logging;
 
 namespace Mesh.Keys;

@@ -1,4 +1,3 @@
-using Mesh.Membership;
 using Mesh.Primitives;
 using static Mesh.Primitives.Units;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using Akka.Configuration;
 using Mesh.Configuration;
-using Mesh.Hosting;
 using Mesh.Membership;
 using Mesh.Tests.Keys;
 using Mesh.Tests.Support;

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Mesh.Configuration;
-using Mesh.Hosting;
 using Mesh.Keys;
 using Mesh.Storage.Postgres;
 using Mesh.Storage.Sqlite;

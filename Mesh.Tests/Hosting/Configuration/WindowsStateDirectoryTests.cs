@@ -1,5 +1,4 @@
 using Mesh.Configuration;
-using Mesh.Hosting;
 using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Hosting;

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
 using Mesh.Configuration;
-using Mesh.Hosting;
 using Mesh.Primitives;
 
 namespace Mesh.Gateway.Configuration;

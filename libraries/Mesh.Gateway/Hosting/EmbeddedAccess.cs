@@ -2,7 +2,6 @@ using Mesh.Configuration;
 using Mesh.Gateway.Access;
 using Mesh.Gateway.Configuration;
 using Mesh.Gateway.Http;
-using Mesh.Hosting;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Mesh.Configuration;
 using Mesh.Gateway.Events;
-using Mesh.Hosting;
 using Mesh.Keys;
 using Microsoft.AspNetCore.Authorization;
 

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Configuration;
 using Mesh.Configuration;
-using Mesh.Hosting;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

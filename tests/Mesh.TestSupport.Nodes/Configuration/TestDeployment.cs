@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Text.RegularExpressions;
 using Mesh.Configuration;
-using Mesh.Hosting;
 
 namespace Mesh.Tests.Support;
 

@@ -3,7 +3,6 @@ using System.Net;
 using System.Text;
 using Akka.Configuration;
 using Mesh.Configuration;
-using Mesh.Hosting;
 using Mesh.Primitives;
 using Mesh.Upstreams;
 

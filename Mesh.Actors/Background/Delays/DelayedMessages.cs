@@ -16,9 +16,7 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
 {
     /// <summary>Applies a message that has a <see cref="Deferral"/>. Returns null if the message is done.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
-    public async Task<DeliveryFailure?> ApplyAsync<TState>(
-        DurableKeyContext<TState> context, StoredMessage message, StoredCall call, KeyChanges<TState> changes)
-        where TState : class, new()
+    public async Task<DeliveryFailure?> ApplyAsync(IAttemptScope context, StoredMessage message, StoredCall call, KeyChanges changes)
     {
         var (key, deferral) = (context.Key, call.Deferral!);
         if (deferral.Name == Deferral.AllName)
@@ -84,8 +82,7 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
     }
 
     /// <summary>Runs the checks that the sender of a delayed message or a cancellation has left to this node. Returns null if they pass.</summary>
-    public async ValueTask<DeliveryFailure?> CheckSenderAsync<TState>(DurableKeyContext<TState> context, StoredCall call, KeyChanges<TState> changes)
-        where TState : class, new()
+    public async ValueTask<DeliveryFailure?> CheckSenderAsync(IAttemptScope context, StoredCall call, KeyChanges changes)
     {
         var failure = DeliveryFilters.Run(changes.Settings, context.Key, context.Service.Class?.Contract, call);
         return failure is null && call is { Deferral.IsCancellation: false, Checks.HasAuthorization: false }
@@ -94,15 +91,13 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
     }
 
     /// <summary>Returns null if the sender of a message may set or remove a call.</summary>
-    public ValueTask<DeliveryFailure?> AuthorizeAsync<TState>(DurableKeyContext<TState> context, StoredCall sender, StoredCall call)
-        where TState : class, new() => authorization.CheckAsync(
-            context.Service.Class, context.Key, sender, call, context.Served.Definition.BackgroundTimeout, context.Clock);
+    public ValueTask<DeliveryFailure?> AuthorizeAsync(IAttemptScope context, StoredCall sender, StoredCall call) =>
+        authorization.CheckAsync(context.Service.Class, context.Key, sender, call, context.Served.Definition.BackgroundTimeout, context.Clock);
 
     /// <summary>Returns the changes that move a due message to its mailbox, or that postpone it until its cancellation has run.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
-    public async Task<KeyChanges<TState>> ReleaseAsync<TState>(
-        DurableKeyContext<TState> context, LoadedState<TState> loaded, string name, StoredReminder reminder, StoredCall call)
-        where TState : class, new()
+    public async Task<KeyChanges> ReleaseAsync(
+        IMailboxScope context, LoadedState loaded, string name, StoredReminder reminder, StoredCall call)
     {
         var (key, now) = (context.Key, context.Clock.GetUtcNow());
 
@@ -131,8 +126,7 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
     /// <summary>Returns a wait if a later message in the mailbox is about to cancel or replace a message that has become due.</summary>
     /// <remarks>Under strict order, that later message cannot run first.</remarks>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
-    public static async ValueTask<AttemptResult?> FindHoldAsync<TState>(DurableKeyContext<TState> context, long number, string name)
-        where TState : class, new()
+    public static async ValueTask<AttemptResult?> FindHoldAsync(IAttemptScope context, long number, string name)
     {
         if (HasStrictOrder(context))
         {
@@ -146,12 +140,10 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         return isPending ? AttemptResult.Wait(DelayRules.GetNextCheck(now, now)) : null;
     }
 
-    private static bool HasStrictOrder<TState>(DurableKeyContext<TState> context)
-        where TState : class, new() => context.Served.Definition.MessageOrder == MessageOrder.Strict;
+    private static bool HasStrictOrder(IAttemptScope context) =>
+        context.Served.Definition.MessageOrder == MessageOrder.Strict;
 
-    private static DeliveryFailure? Change<TState>(
-        KeyChanges<TState> changes, string name, StoredMessage message, Deferral deferral, DateTimeOffset now)
-        where TState : class, new()
+    private static DeliveryFailure? Change(KeyChanges changes, string name, StoredMessage message, Deferral deferral, DateTimeOffset now)
     {
         var others = changes.Reminders.Remove(name);
         if (deferral.Due is not { } due)
@@ -178,8 +170,7 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
     }
 
     /// <summary>Returns the number of a waiting message that cancels or replaces a due message; null if there is none.</summary>
-    private static async Task<long?> FindPendingChangeAsync<TState>(DurableKeyContext<TState> context, string? name, DateTimeOffset due)
-        where TState : class, new()
+    private static async Task<long?> FindPendingChangeAsync(IAttemptScope context, string? name, DateTimeOffset due)
     {
         using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
         var deletions = await new NamedMail(context.Store, context.Key, Deferral.AllName, deadline).ListAsync().ConfigureAwait(false);
@@ -209,9 +200,8 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
     }
 
     /// <summary>Collects the earlier messages of the same name in the mailbox. Returns null if they may be removed.</summary>
-    private async Task<DeliveryFailure?> FindOvertakenAsync<TState>(
-        DurableKeyContext<TState> context, StoredMessage message, StoredCall call, KeyChanges<TState> changes, Overtaken overtaken)
-        where TState : class, new()
+    private async Task<DeliveryFailure?> FindOvertakenAsync(
+        IAttemptScope context, StoredMessage message, StoredCall call, KeyChanges changes, Overtaken overtaken)
     {
         if (call.Deferral is not { Name: { } name } deferral || deferral is { Name: Deferral.JobName, IsCancellation: false })
         {
@@ -248,8 +238,7 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
     }
 
     /// <summary>Removes the delayed messages that precede the deletion of their key, and were still in the mailbox then.</summary>
-    private void CancelAll<TState>(KeyChanges<TState> changes, DurableKey key, Deferral cancellation, long number)
-        where TState : class, new()
+    private void CancelAll(KeyChanges changes, DurableKey key, Deferral cancellation, long number)
     {
         var earlier = changes.Reminders.OnlyDelayedMessages().All.Where(entry => entry.Value.SetIn < number);
         foreach (var (name, _) in earlier.Where(entry => !cancellation.Spares(entry.Value.SetIn, entry.Value.Id, entry.Value.ParseCall())))

@@ -10,8 +10,8 @@ internal readonly struct OutageCheck(IApplicationTables? tables)
     private readonly long _knownOutages = tables?.KnownOutages ?? 0;
 
     /// <summary>Begins the check. Call this before the method starts.</summary>
-    public static OutageCheck Begin<TState>(DurableKeyContext<TState> context)
-        where TState : class, new() => new(context.UsesTables ? context.Store.ApplicationTables : null);
+    public static OutageCheck Begin(IAttemptScope context) =>
+        new(context.UsesTables ? context.Store.ApplicationTables : null);
 
     public Task<bool> HasOccurredAsync() => tables?.HasOutageSinceAsync(_knownOutages) ?? Task.FromResult(false);
 }

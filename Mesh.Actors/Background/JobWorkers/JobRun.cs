@@ -110,7 +110,7 @@ internal sealed class JobRun : IKeyHandler, IReplySink
         }
     }
 
-    private async Task<AttemptResult> CallAsync(KeyChanges<NoState> changes, RunningTurn turn)
+    private async Task<AttemptResult> CallAsync(KeyChanges changes, RunningTurn turn)
     {
         var tries = _job.AddCrashes(_job.Tried);
         var final = tries.Failures == 0 ? null : Mailbox.FindFinalFailure(_job, tries);

@@ -28,8 +28,7 @@ internal static class JobChains
 
     /// <summary>Returns whether a job's own cancellation is done. If somebody else has canceled that job, removes its successors.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
-    public static async Task<bool> TrySkipAsync<TState>(DurableKeyContext<TState> context, long number, JobParent parent, KeyChanges<TState> changes)
-        where TState : class, new()
+    public static async Task<bool> TrySkipAsync(IAttemptScope context, long number, JobParent parent, KeyChanges changes)
     {
         using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
         var (key, mail) = (context.Key, new NamedMail(context.Store, context.Key, Deferral.JobName, deadline));

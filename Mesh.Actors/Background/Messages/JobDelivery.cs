@@ -12,8 +12,7 @@ internal sealed class JobDelivery(
     private int _hasReportedSchema;
 
     /// <summary>Returns the kind of a row in a key's service. A byte-level service has no jobs.</summary>
-    public static RowKind GetKind<TState>(DurableKeyContext<TState> context, DecodedMessage message)
-        where TState : class, new()
+    public static RowKind GetKind(IAttemptScope context, DecodedMessage message)
     {
         if (context.Service.Class is not { } service)
         {
@@ -26,9 +25,8 @@ internal sealed class JobDelivery(
 
     /// <summary>Returns the jobs and the cancellations that matter for a batch. Returns null if the batch must not run now.</summary>
     /// <remarks>A worker takes only the single row of a key, and only if it is not marked. So no lease begins after the key's take.</remarks>
-    public async ValueTask<IReadOnlyList<MessageItem>?> ListRowsAsync<TState>(
-        DurableKeyContext<TState> context, StoredMailbox mailbox, IReadOnlyList<StoredMessage> batch, StoreDeadline deadline)
-        where TState : class, new()
+    public async ValueTask<IReadOnlyList<MessageItem>?> ListRowsAsync(
+        IAttemptScope context, StoredMailbox mailbox, IReadOnlyList<StoredMessage> batch, StoreDeadline deadline)
     {
         if (!NeedsRows(context.Key.Key, batch, isStateless: context.Service.Class is { IsStateless: true }))
         {
@@ -43,9 +41,7 @@ internal sealed class JobDelivery(
     }
 
     /// <summary>Runs a job or its failure handler, unless the job is a duplicate or has to wait.</summary>
-    public async Task<AttemptResult> RunAsync<TState>(
-        DurableKeyContext<TState> context, JobAttempt attempt, KeyChanges<TState> changes, RunningTurn turn)
-        where TState : class, new()
+    public async Task<AttemptResult> RunAsync(IAttemptScope context, JobAttempt attempt, KeyChanges changes, RunningTurn turn)
     {
         var (rows, obstacle) = await _waitingIds.ReplaceFailedAsync(context, attempt, changes).ConfigureAwait(false);
         if (obstacle is not null)
@@ -109,8 +105,7 @@ internal sealed class JobDelivery(
         return batch.Count > 0 && (isStateless || batch is not [{ Tries: 0, Method: not JobRows.DeferredMethod }]);
     }
 
-    private static void LogDuplicate<TState>(DurableKeyContext<TState> context, MessageItem original)
-        where TState : class, new()
+    private static void LogDuplicate(IAttemptScope context, MessageItem original)
     {
         var key = context.Key;
         if (original.IsParked)
@@ -124,9 +119,7 @@ internal sealed class JobDelivery(
     }
 
     /// <summary>Returns why a job does not begin now; null if it begins.</summary>
-    private async ValueTask<AttemptResult?> FindWaitAsync<TState>(
-        DurableKeyContext<TState> context, JobAttempt attempt, KeyChanges<TState> changes, DateTimeOffset now)
-        where TState : class, new()
+    private async ValueTask<AttemptResult?> FindWaitAsync(IAttemptScope context, JobAttempt attempt, KeyChanges changes, DateTimeOffset now)
     {
         var (key, job) = (context.Key, attempt.Job);
         if (JobRules.FindLaterTime(job, now) is { } due)
@@ -162,8 +155,7 @@ internal sealed class JobDelivery(
         return isHeld ? AttemptResult.Wait(now + MailRules.HoldRecheckInterval) : null;
     }
 
-    private void ReportMissingObjects<TState>(DurableKeyContext<TState> context)
-        where TState : class, new()
+    private void ReportMissingObjects(IAttemptScope context)
     {
         var problem = context.Store.BackgroundJobs.Tables switch
         {

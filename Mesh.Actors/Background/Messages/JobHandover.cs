@@ -10,9 +10,7 @@ namespace Mesh.Background;
 /// </remarks>
 internal static class JobHandover
 {
-    public static async Task RunAsync<TState>(
-        DurableKeyContext<TState> context, MessageProcessor<TState> messages, Request request, RunningTurn turn)
-        where TState : class, new()
+    public static async Task RunAsync(IMailboxScope context, MessageProcessor messages, Request request, RunningTurn turn)
     {
         using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
         if (await LoadAsync().ConfigureAwait(false) is not { } first)
@@ -33,7 +31,7 @@ internal static class JobHandover
 
         await messages.HandBackAsync().ConfigureAwait(false);
 
-        async Task<LoadedState<TState>?> LoadAsync()
+        async Task<LoadedState?> LoadAsync()
         {
             var (loaded, _) = await context.LoadAsync(request, deadline, null).ConfigureAwait(false);
             return loaded;

@@ -18,8 +18,7 @@ internal sealed class MailboxFactory(
     ParkGrace parkGrace,
     ServiceVersions versions)
 {
-    public MailboxTurns CreateTurns<TState>(DurableKeyContext<TState> context)
-        where TState : class, new()
+    public MailboxTurns CreateTurns(IMailboxScope context)
     {
         return new(context.Key, context.Served, context.Clock, context.Log)
         {
@@ -30,17 +29,15 @@ internal sealed class MailboxFactory(
         };
     }
 
-    public MailProcessors<TState> CreateProcessors<TState>(DurableKeyContext<TState> context, MailboxTurns turns)
-        where TState : class, new()
+    public MailProcessors CreateProcessors(IMailboxScope context, MailboxTurns turns)
     {
         var gate = new SuspectGate(suspects, turns.RequestAsync, context.Clock, context.Store.Resumption, context.Stopping);
         var mailbox = CreateMailbox(context, turns.Ahead, lease: null);
-        var messages = new MessageProcessor<TState>(context, gate, mailbox, turns.Ahead, calls, jobs, declines, parkGrace, versions);
+        var messages = new MessageProcessor(context, gate, mailbox, turns.Ahead, calls, jobs, declines, parkGrace, versions);
         return new(messages, new(context, gate, delayed) { Jitter = node.Jitter, Counts = node.Retries }, gate);
     }
 
-    public StoredMailbox CreateMailbox<TState>(DurableKeyContext<TState> context, TakeAhead? ahead, JobLease? lease)
-        where TState : class, new()
+    public StoredMailbox CreateMailbox(IAttemptScope context, TakeAhead? ahead, JobLease? lease)
     {
         return new(connection, context.Key, context.Served, context.Clock, context.Log, context.Stopping)
         {
@@ -56,6 +53,4 @@ internal sealed class MailboxFactory(
 }
 
 /// <summary>The processors of one key, and the gate that they share.</summary>
-internal sealed record MailProcessors<TState>(
-    MessageProcessor<TState> Messages, ReminderProcessor<TState> Reminders, SuspectGate SuspectGate)
-    where TState : class, new();
+internal sealed record MailProcessors(MessageProcessor Messages, ReminderProcessor Reminders, SuspectGate SuspectGate);

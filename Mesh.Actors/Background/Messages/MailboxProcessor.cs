@@ -6,20 +6,19 @@ namespace Mesh.Background;
 
 /// <summary>Runs the background work of a stored key in mailbox turns: its messages, its due reminders and its expiry.</summary>
 /// <remarks>Most keys never have background work, so the parts that do it are created on first use.</remarks>
-internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context, MailboxFactory factory) : IKeyMailbox
-    where TState : class, new()
+internal sealed class MailboxProcessor(IMailboxScope context, MailboxFactory factory) : IKeyMailbox
 {
     /// <summary>A turn has nothing left to do when a step for reminders and a step for messages have both found no work.</summary>
     private const int IdleStepsToFinish = 2;
 
     private MailboxTurns? _turns; // any thread may create it
-    private MailProcessors<TState>? _processors; // created by the first turn; turns never overlap
+    private MailProcessors? _processors; // created by the first turn; turns never overlap
     private int _remindersInRow; // since the last step for messages
 
     /// <summary>Whether the key waits for a turn, or for its place among the suspects. Thread-safe.</summary>
     public bool IsWaiting => Volatile.Read(ref _turns) is { HasTurn: true } || _processors is { SuspectGate.IsWaiting: true };
 
-    /// <inheritdoc cref="MessageProcessor{TState}.HasPendingRetry"/>
+    /// <inheritdoc cref="MessageProcessor.HasPendingRetry"/>
     public bool HasPendingRetry => _processors is { Messages.HasPendingRetry: true };
 
     private MailboxTurns Turns => Volatile.Read(ref _turns) ?? CreateTurns();
@@ -36,7 +35,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
     {
         var canStart = MayTakeAhead && !context.UsesTables && !IsWaiting && context.Served.IsIdle && context.Served.IsHere
             && context.RunsMail && !context.IsPaused;
-        return canStart && context.StoredKey.Loaded is { } loaded
+        return canStart && context.Loaded is { } loaded
             ? Turns.TryReserve(loaded.Version.Claim, _processors?.Messages.Limit ?? MailboxBatch.FirstLimit)
             : null;
     }
@@ -113,7 +112,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
                 // A batch that was taken ahead is marked as started, so it must not wait for another turn.
                 if (turn.IsTimeUp && !Turns.Ahead.HasBatch)
                 {
-                    if (!turn.HasEmptiedMailbox || context.StoredKey.LastKnown?.Column.NextDue <= context.Clock.GetUtcNow())
+                    if (!turn.HasEmptiedMailbox || context.LastKnown?.Column.NextDue <= context.Clock.GetUtcNow())
                     {
                         RequestTurn();
                     }
@@ -122,7 +121,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
                 }
 
                 using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
-                var firstBatch = MayTakeAhead && !foundWork && context.StoredKey.LastKnown is null
+                var firstBatch = MayTakeAhead && !foundWork && context.LastKnown is null
                     ? Turns.Ahead.Offer(processors.Messages.Limit)
                     : null;
                 var (loaded, rejection) = await context.LoadAsync(request, deadline, firstBatch).ConfigureAwait(false);
@@ -155,7 +154,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
             if (!foundWork) // the node that woke the key may have seen a newer version of it in the store
             {
                 using var deadline = new StoreDeadline(context.Clock, BackgroundTimeouts.Load, context.Stopping);
-                await context.StoredKey.RefreshAsync(deadline.OrStopped).ConfigureAwait(false);
+                await context.RefreshAsync(deadline.OrStopped).ConfigureAwait(false);
             }
 
             return Reply.Empty;
@@ -227,8 +226,8 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
         try
         {
             // The store does not check the claim when it records an attempt, and the key may have moved since the method began.
-            if (Volatile.Read(ref _turns) is not { } turns || context.StoredKey.LastKnown is not { } loaded
-                || !await context.StoredKey.IsStoredAsync(loaded, deadline.Token).ConfigureAwait(false))
+            if (Volatile.Read(ref _turns) is not { } turns || context.LastKnown is not { } loaded
+                || !await context.IsStoredAsync(loaded, deadline.Token).ConfigureAwait(false))
             {
                 return;
             }
@@ -255,7 +254,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
     /// <summary>Runs the first due reminder, the messages that precede it, or the key's expiry. Returns null if nothing has run.</summary>
     /// <remarks>The take and the reminder are one step. Otherwise a slow take could use up every turn before the reminder starts.</remarks>
     private async ValueTask<CommitResult?> RunReminderStepAsync(
-        MailProcessors<TState> processors, LoadedState<TState> loaded, RunningTurn turn, StoreDeadline deadline)
+        MailProcessors processors, LoadedState loaded, RunningTurn turn, StoreDeadline deadline)
     {
         var (messages, reminders, _) = processors;
         if (reminders.FindDueTime(loaded) is not { } due)
@@ -287,24 +286,23 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
         return result;
     }
 
-    private Task<CommitResult?> RunMessageStepAsync(
-        MailProcessors<TState> processors, LoadedState<TState> loaded, RunningTurn turn, StoreDeadline deadline)
+    private Task<CommitResult?> RunMessageStepAsync(MailProcessors processors, LoadedState loaded, RunningTurn turn, StoreDeadline deadline)
     {
         _remindersInRow = 0;
         return processors.Messages.ProcessBatchAsync(loaded, turn, deadline);
     }
 
     /// <summary>Deletes the key if it has expired, or moves its expiry. Returns null if there is nothing to do.</summary>
-    private async Task<CommitResult?> ExpireAsync(LoadedState<TState> loaded, StoreDeadline deadline)
+    private async Task<CommitResult?> ExpireAsync(LoadedState loaded, StoreDeadline deadline)
     {
-        var changes = await context.Expirer.CheckAsync(loaded, deadline).ConfigureAwait(false);
+        var changes = await context.CheckExpiryAsync(loaded, deadline).ConfigureAwait(false);
         if (changes is null)
         {
             return null;
         }
 
         // A refused commit counts as no work. Otherwise this turn would retry it without a pause.
-        var result = await context.Committer.CommitBackgroundAsync(loaded, changes, CommitOutcome.Unavailable).ConfigureAwait(false);
+        var result = await context.CommitAsync(loaded, changes, CommitOutcome.Unavailable).ConfigureAwait(false);
         Turns.Ahead.Expire(); // the commit may have used up the turn's time limit
         return result.Outcome == CommitOutcome.Refused ? null : result;
     }
@@ -312,14 +310,14 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
     /// <summary>
     /// Postpones the reminders of an unreadable key, and records a failure for its waiting messages, because none of its methods can run.
     /// </summary>
-    private async Task<Reply> HandleUnreadableKeyAsync(MessageProcessor<TState> messages, IncompatibleStateException cause)
+    private async Task<Reply> HandleUnreadableKeyAsync(MessageProcessor messages, IncompatibleStateException cause)
     {
         var key = context.Key;
         context.Log.Of($"{key.Service} unreadable").KeyUnreadable(key.Service, key.Key, cause.Message);
         using var deadline = new StoreDeadline(context.Clock, BackgroundTimeouts.Commit, context.Stopping);
         try
         {
-            await context.StoredKey.PauseUnreadableAsync(context.Clock.GetUtcNow(), MailRules.VersionPause, deadline.OrStopped)
+            await context.PauseUnreadableAsync(context.Clock.GetUtcNow(), MailRules.VersionPause, deadline.OrStopped)
                 .ConfigureAwait(false);
             await messages.FailWaitingAsync(cause.Message, deadline).ConfigureAwait(false);
             return cause.ToReply();

@@ -11,10 +11,9 @@ namespace Mesh.Background;
 internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersions versions, DelayedMessages delayed, NodeContext node)
 {
     /// <summary>Calls a message's method, or the failure handler if the message has a final failure.</summary>
-    public async Task<AttemptResult> RunAsync<TState>(
-        DurableKeyContext<TState> context, DecodedMessage message, KeyChanges<TState> changes, RunningTurn turn, FinalFailure? final,
+    public async Task<AttemptResult> RunAsync(
+        IAttemptScope context, DecodedMessage message, KeyChanges changes, RunningTurn turn, FinalFailure? final,
         bool isJob = false)
-        where TState : class, new()
     {
         var hold = message.Call is { Deferral: null, DelayName: { } name }
             ? await DelayedMessages.FindHoldAsync(context, message.Seq, name).ConfigureAwait(false)
@@ -23,8 +22,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
     }
 
     /// <summary>Logs a warning for an event that was published before the due time of a reminder that has already run.</summary>
-    public static void WarnIfOvertaken<TState>(DurableKeyContext<TState> context, DecodedMessage message, DateTimeOffset reminderDue)
-        where TState : class, new()
+    public static void WarnIfOvertaken(IAttemptScope context, DecodedMessage message, DateTimeOffset reminderDue)
     {
         if (message.FindQueueTime(context.Clock.GetUtcNow()) is { } published
             && published.ToUnixTimeMilliseconds() < reminderDue.ToUnixTimeMilliseconds()
@@ -36,10 +34,9 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
     }
 
     /// <summary>Returns null if the message is done.</summary>
-    private async Task<DeliveryFailure?> CallAsync<TState>(
-        DurableKeyContext<TState> context, DecodedMessage message, KeyChanges<TState> changes, RunningTurn turn, FinalFailure? final,
+    private async Task<DeliveryFailure?> CallAsync(
+        IAttemptScope context, DecodedMessage message, KeyChanges changes, RunningTurn turn, FinalFailure? final,
         bool isJob)
-        where TState : class, new()
     {
         var key = context.Key;
         if (message.Call is not { } stored)
@@ -62,7 +59,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
             return null; // an operator has unsubscribed the service, so the event is dropped
         }
 
-        if (final is not null && changes.State.ReadError is { } readError)
+        if (final is not null && changes.StateReadError is { } readError)
         {
             return versions.HasNewerVersion(key.Service) ? new(readError, NeedsOtherVersion: true) : final.Unhandled;
         }
@@ -121,7 +118,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         }
 
         // If a newer version of the service runs elsewhere, that version probably wrote the state that this version cannot read.
-        if (failure is { NeedsOtherVersion: false } && changes.State.ReadError is not null)
+        if (failure is { NeedsOtherVersion: false } && changes.StateReadError is not null)
         {
             return failure.Value with { NeedsOtherVersion = versions.HasNewerVersion(key.Service), SkipsHandler = true };
         }
@@ -130,9 +127,8 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
     }
 
     /// <summary>Returns null if the handler has ended the message. Otherwise returns the failure with which the message is parked.</summary>
-    private DeliveryFailure? EndHandler<TState>(
-        DurableKey key, DecodedMessage message, StoredCall call, KeyChanges<TState> changes, FinalFailure final, bool isHandled)
-        where TState : class, new()
+    private DeliveryFailure? EndHandler(
+        DurableKey key, DecodedMessage message, StoredCall call, KeyChanges changes, FinalFailure final, bool isHandled)
     {
         if (!isHandled)
         {

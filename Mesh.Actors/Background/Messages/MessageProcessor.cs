@@ -8,8 +8,8 @@ namespace Mesh.Background;
 /// Runs the messages of a stored key, including the events that it subscribes to. Several messages share one commit. A message that fails
 /// contributes nothing to that commit, and is retried later. Only the key's mailbox turn may use this object.
 /// </summary>
-internal sealed class MessageProcessor<TState>(
-    DurableKeyContext<TState> context,
+internal sealed class MessageProcessor(
+    IMailboxScope context,
     SuspectGate suspectGate,
     StoredMailbox mailbox,
     TakeAhead ahead,
@@ -18,7 +18,6 @@ internal sealed class MessageProcessor<TState>(
     JobDeclines declines,
     ParkGrace parkGrace,
     ServiceVersions versions)
-    where TState : class, new()
 {
     // After the store has refused a shared commit, each message up to this sequence number gets its own commit, to find the cause.
     private long _commitSeparatelyUpTo = long.MinValue;
@@ -39,7 +38,7 @@ internal sealed class MessageProcessor<TState>(
     private DurableKey Key => context.Key;
 
     /// <summary>Runs a batch of messages and commits it. Returns null if no message is ready, or if a suspect has to wait.</summary>
-    public async Task<CommitResult?> ProcessBatchAsync(LoadedState<TState> loaded, RunningTurn turn, StoreDeadline deadline)
+    public async Task<CommitResult?> ProcessBatchAsync(LoadedState loaded, RunningTurn turn, StoreDeadline deadline)
     {
         if (turn.HasEmptiedMailbox)
         {
@@ -51,7 +50,7 @@ internal sealed class MessageProcessor<TState>(
     }
 
     /// <summary>Takes the next batch. The messages stay in the mailbox until a commit consumes them.</summary>
-    public async ValueTask<IReadOnlyList<StoredMessage>> TakeAsync(LoadedState<TState> loaded, RunningTurn turn, StoreDeadline deadline)
+    public async ValueTask<IReadOnlyList<StoredMessage>> TakeAsync(LoadedState loaded, RunningTurn turn, StoreDeadline deadline)
     {
         if (ahead.HasBatch)
         {
@@ -71,11 +70,11 @@ internal sealed class MessageProcessor<TState>(
 
     /// <summary>Returns whether the messages wait for a full mailbox of another key, which can last indefinitely.</summary>
     public async ValueTask<bool> IsHeldUpAsync(StoreDeadline deadline) =>
-        _retry is { Receivers.Count: > 0 } retry && await context.Committer.IsHeldUpAsync(retry.Receivers, deadline).ConfigureAwait(false);
+        _retry is { Receivers.Count: > 0 } retry && await context.IsHeldUpAsync(retry.Receivers, deadline).ConfigureAwait(false);
 
     /// <summary>Runs and commits at most the first <paramref name="count"/> messages of the batch that was just taken.</summary>
     public async Task<CommitResult?> ProcessAsync(
-        IReadOnlyList<StoredMessage> messages, int count, LoadedState<TState> loaded, RunningTurn turn, StoreDeadline deadline)
+        IReadOnlyList<StoredMessage> messages, int count, LoadedState loaded, RunningTurn turn, StoreDeadline deadline)
     {
         if (_retry is not null && await CheckRetryAsync(messages, deadline).ConfigureAwait(false) is { } delayed)
         {
@@ -154,7 +153,7 @@ internal sealed class MessageProcessor<TState>(
         }
 
         if (context.Clock.Monotonic() < retry.ResumesAt
-            || await context.Committer.IsHeldUpAsync(retry.Receivers, deadline).ConfigureAwait(false))
+            || await context.IsHeldUpAsync(retry.Receivers, deadline).ConfigureAwait(false))
         {
             _retry = retry;
             return new(CommitOutcome.Unavailable, retry.Result.Detail);
@@ -164,7 +163,7 @@ internal sealed class MessageProcessor<TState>(
     }
 
     private async Task<CommitResult?> RunAndCommitAsync(
-        IReadOnlyList<StoredMessage> messages, int count, LoadedState<TState> loaded, RunningTurn turn)
+        IReadOnlyList<StoredMessage> messages, int count, LoadedState loaded, RunningTurn turn)
     {
         var startedAt = context.Clock.Monotonic();
         var outage = OutageCheck.Begin(context);
@@ -199,7 +198,7 @@ internal sealed class MessageProcessor<TState>(
             || outgoing.Any(message => message.To == Key); // a key that sends to itself continues in this turn
         var nextBatch = hasRunAll && hasMore ? OfferNextBatch(turn, messages.Count, isSlow) : null;
         var result = changes.DiffersFrom(loaded)
-            ? await context.Committer.CommitBackgroundAsync(loaded, changes, CommitOutcome.Unavailable, nextBatch).ConfigureAwait(false)
+            ? await context.CommitAsync(loaded, changes, CommitOutcome.Unavailable, nextBatch).ConfigureAwait(false)
             : new(CommitOutcome.Committed);
         if (result.Outcome != CommitOutcome.Committed)
         {
@@ -230,7 +229,7 @@ internal sealed class MessageProcessor<TState>(
             await RecordAsync(message, attemptResult).ConfigureAwait(false);
         }
 
-        if (failed.Count > 0 && context.Current.MayRunOnStaleState) // stale state may be why they have failed, unnoticed by any commit
+        if (failed.Count > 0 && context.MayRunOnStaleState) // stale state may be why they have failed, unnoticed by any commit
         {
             await RefreshAsync().ConfigureAwait(false);
         }
@@ -249,7 +248,7 @@ internal sealed class MessageProcessor<TState>(
             : ahead.Offer(MailboxBatch.GetNextLimit(mailbox.Limit, consumed, isSlow));
 
     private async Task<CommitResult> PlanRetryAsync(
-        KeyChanges<TState> changes, IReadOnlyList<OutgoingMessage> outgoing, CommitResult result, OutageCheck outage)
+        KeyChanges changes, IReadOnlyList<OutgoingMessage> outgoing, CommitResult result, OutageCheck outage)
     {
         var message = changes.Consumed[0];
         if (!result.HasLostTransaction)
@@ -289,7 +288,7 @@ internal sealed class MessageProcessor<TState>(
     private async Task RefreshAsync()
     {
         using var deadline = new StoreDeadline(context.Clock, BackgroundTimeouts.Load, context.Stopping);
-        await context.StoredKey.RefreshAsync(deadline.OrStopped).ConfigureAwait(false);
+        await context.RefreshAsync(deadline.OrStopped).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -297,7 +296,7 @@ internal sealed class MessageProcessor<TState>(
     /// keeps their order.
     /// </summary>
     private async ValueTask<bool> TryRunBatchAsync(
-        IEnumerable<StoredMessage> messages, KeyChanges<TState> changes, List<FailedAttempt> failed, RunningTurn turn)
+        IEnumerable<StoredMessage> messages, KeyChanges changes, List<FailedAttempt> failed, RunningTurn turn)
     {
         var hasMessages = false;
         foreach (var row in messages)
@@ -374,7 +373,7 @@ internal sealed class MessageProcessor<TState>(
         };
     }
 
-    private MessageBatchState DescribeBatch(KeyChanges<TState> changes, RunningTurn turn, bool hasMessages) => new()
+    private MessageBatchState DescribeBatch(KeyChanges changes, RunningTurn turn, bool hasMessages) => new()
     {
         HasMessages = hasMessages,
         IsPaused = context.IsPaused,
@@ -387,7 +386,7 @@ internal sealed class MessageProcessor<TState>(
 
     /// <summary>Takes the step of a message.</summary>
     private async ValueTask<AttemptResult> RunAttemptAsync(
-        DecodedMessage message, MessageTries tries, MessageAttempt attempt, KeyChanges<TState> changes, RunningTurn turn)
+        DecodedMessage message, MessageTries tries, MessageAttempt attempt, KeyChanges changes, RunningTurn turn)
     {
         if (attempt.IsSuspect)
         {

@@ -5,8 +5,7 @@ using Mesh.Storage;
 namespace Mesh.Background;
 
 /// <summary>Commits a <see cref="ReminderChange"/> in the key's turn. No method, hook or filter of the application runs.</summary>
-internal readonly struct ReminderChangeProcessor<TState>(DurableKeyContext<TState> context, MailboxProcessor<TState> mailbox)
-    where TState : class, new()
+internal readonly struct ReminderChangeProcessor(IMailboxScope context, MailboxProcessor mailbox)
 {
     /// <summary>Replies with the number of changed reminders, as JSON.</summary>
     public async ValueTask<Reply> ChangeAsync(Request request)
@@ -39,7 +38,7 @@ internal readonly struct ReminderChangeProcessor<TState>(DurableKeyContext<TStat
             changes.JobEnd = JobRules.CreateEnd(context.Served.Definition, context.Key, job, outcome) with { DropsDuplicates = false };
         }
 
-        var result = await context.Committer.CommitBackgroundAsync(loaded, changes, CommitOutcome.Refused).ConfigureAwait(false);
+        var result = await context.CommitAsync(loaded, changes, CommitOutcome.Refused).ConfigureAwait(false);
         if (!change.Deletes)
         {
             mailbox.RequestTurn();

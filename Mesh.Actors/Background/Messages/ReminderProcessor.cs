@@ -10,23 +10,21 @@ namespace Mesh.Background;
 /// Runs the due reminders of a stored key. One commit records the attempt before the method starts. A second commit stores the method's
 /// changes and removes the reminder. Only the key's mailbox turn may use this object.
 /// </summary>
-internal sealed class ReminderProcessor<TState>(
-    DurableKeyContext<TState> context, SuspectGate suspectGate, DelayedMessages delayed)
-    where TState : class, new()
+internal sealed class ReminderProcessor(IMailboxScope context, SuspectGate suspectGate, DelayedMessages delayed)
 {
     private Attempt? _lastAttempt;
-    private (LoadedState<TState> State, string Name, StoredReminder Started)? _running; // stays set if its method is abandoned
+    private (LoadedState State, string Name, StoredReminder Started)? _running; // stays set if its method is abandoned
 
     public RetryJitter Jitter { private get; init; }
 
     public required RetryCounts Counts { private get; init; }
 
     /// <summary>Returns when the first due reminder became due; null if no reminder is due.</summary>
-    public DateTimeOffset? FindDueTime(LoadedState<TState> loaded) =>
+    public DateTimeOffset? FindDueTime(LoadedState loaded) =>
         !context.Settings.HoldsReminders && loaded.Reminders.NextDue is { } due && due <= context.Clock.GetUtcNow() ? due : null;
 
     /// <summary>Runs or parks the first due reminder. Returns null if no reminder is due, or if the reminder has to wait.</summary>
-    public async Task<CommitResult?> ProcessNextAsync(LoadedState<TState> loaded, RunningTurn turn)
+    public async Task<CommitResult?> ProcessNextAsync(LoadedState loaded, RunningTurn turn)
     {
         if (context.Settings.HoldsReminders
             || loaded.Reminders.DueAt(context.Clock.GetUtcNow()).FirstOrDefault() is not { Name: { } name, Reminder: { } reminder })
@@ -51,7 +49,7 @@ internal sealed class ReminderProcessor<TState>(
         ? RecordFailureAsync(state, name, started, DeliveryFailure.Abandoned)
         : Task.CompletedTask;
 
-    private async Task<CommitResult?> TakeStepAsync(LoadedState<TState> loaded, RunningTurn turn, string name, StoredReminder reminder)
+    private async Task<CommitResult?> TakeStepAsync(LoadedState loaded, RunningTurn turn, string name, StoredReminder reminder)
     {
         if (reminder.IsDelayedMessage && reminder.ParseCall() is { Deferral: not null } message)
         {
@@ -105,7 +103,7 @@ internal sealed class ReminderProcessor<TState>(
         }
     }
 
-    private async Task<CommitResult?> RunAsync(LoadedState<TState> loaded, RunningTurn turn, string name, StoredReminder reminder)
+    private async Task<CommitResult?> RunAsync(LoadedState loaded, RunningTurn turn, string name, StoredReminder reminder)
     {
         var makesCalls = context.Service.Class is { MakesCalls: true };
         var id = await BackgroundCallIds.CreateForReminderAsync(context.Store, context.Clock, context.Key, name, reminder, makesCalls)
@@ -158,8 +156,7 @@ internal sealed class ReminderProcessor<TState>(
     }
 
     /// <summary>Counts a failed attempt, and schedules the next attempt if there is one.</summary>
-    private async Task<CommitResult> RecordFailureAsync(
-        LoadedState<TState> current, string name, StoredReminder started, DeliveryFailure failure)
+    private async Task<CommitResult> RecordFailureAsync(LoadedState current, string name, StoredReminder started, DeliveryFailure failure)
     {
         var now = context.Clock.GetUtcNow();
         var retries = GetRetries(started);
@@ -204,7 +201,7 @@ internal sealed class ReminderProcessor<TState>(
 
     /// <summary>Replaces a reminder with its next occurrence, if it has one, and then calls its method, which may change it again.</summary>
     private async Task<DeliveryFailure?> CallAsync(
-        RunningTurn turn, KeyChanges<TState> changes, string name, StoredReminder reminder, string requestId, long version)
+        RunningTurn turn, KeyChanges changes, string name, StoredReminder reminder, string requestId, long version)
     {
         if (reminder.ParseCall() is not { } call)
         {
@@ -234,8 +231,7 @@ internal sealed class ReminderProcessor<TState>(
     /// Ends the retries of a reminder. A recurring reminder skips the occurrence, because parking every occurrence would fill the mailbox.
     /// Returns null if this node cannot evaluate the schedule: the reminder must then stay, so that the schedule is not lost.
     /// </summary>
-    private async Task<CommitResult?> EndRetriesAsync(
-        LoadedState<TState> loaded, string name, StoredReminder failed, DeliveryFailure failure)
+    private async Task<CommitResult?> EndRetriesAsync(LoadedState loaded, string name, StoredReminder failed, DeliveryFailure failure)
     {
         StoredReminder? next;
         try
@@ -261,7 +257,7 @@ internal sealed class ReminderProcessor<TState>(
     }
 
     /// <summary>Converts a reminder into a parked message to its key, which operators can list, retry or drop.</summary>
-    private Task<CommitResult> ParkAsync(LoadedState<TState> loaded, string name, StoredReminder reminder)
+    private Task<CommitResult> ParkAsync(LoadedState loaded, string name, StoredReminder reminder)
     {
         if (context.Service.Class is { HandlesFailures: true })
         {
@@ -276,8 +272,7 @@ internal sealed class ReminderProcessor<TState>(
     }
 
     /// <summary>Replaces the stored reminder that has the name. The returned state is valid only if the commit succeeded.</summary>
-    private async Task<(LoadedState<TState> After, CommitResult Result)> ReplaceAsync(
-        LoadedState<TState> loaded, string name, StoredReminder reminder)
+    private async Task<(LoadedState After, CommitResult Result)> ReplaceAsync(LoadedState loaded, string name, StoredReminder reminder)
     {
         var changes = context.BeginChanges(loaded);
         changes.Reminders = changes.Reminders.Set(name, reminder);
@@ -288,8 +283,8 @@ internal sealed class ReminderProcessor<TState>(
     /// <summary>
     /// Commits changes. A receiver's full mailbox counts as a failure of the reminder, so the reminder is retried after a pause.
     /// </summary>
-    private Task<CommitResult> CommitAsync(LoadedState<TState> before, KeyChanges<TState> changes) =>
-        context.Committer.CommitBackgroundAsync(before, changes, outcomeIfMailboxFull: CommitOutcome.Refused);
+    private Task<CommitResult> CommitAsync(LoadedState before, KeyChanges changes) =>
+        context.CommitAsync(before, changes, outcomeIfMailboxFull: CommitOutcome.Refused);
 
     private MailRetries GetRetries(StoredReminder reminder) =>
         MailRetries.ForReminders(context.Served.Definition).With(context.Service.Class?.FindOptions(reminder.Method));

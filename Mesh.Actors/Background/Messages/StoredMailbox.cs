@@ -9,7 +9,7 @@ using Mesh.Telemetry;
 namespace Mesh.Background;
 
 /// <summary>The mailbox of one key in the store: takes messages from it, and records their attempts. Not thread-safe.</summary>
-/// <remarks>A message leaves the mailbox only through a commit of the key (<see cref="KeyChanges{T}.Consume"/>).</remarks>
+/// <remarks>A message leaves the mailbox only through a commit of the key (<see cref="KeyChanges.Consume"/>).</remarks>
 /// <param name="store">The node's store.</param>
 /// <param name="key">The key.</param>
 /// <param name="served">Provides the settings of the key's service.</param>

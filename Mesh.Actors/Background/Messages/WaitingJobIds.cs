@@ -7,8 +7,7 @@ namespace Mesh.Background;
 internal sealed class WaitingJobIds(DelayedMessages delayed, JobCounts counts)
 {
     /// <summary>Makes the end of a job drop only the duplicates that were listed before its method began.</summary>
-    public static void SpareLaterJobs<TState>(DurableKeyContext<TState> context, JobAttempt attempt, KeyChanges<TState> changes)
-        where TState : class, new()
+    public static void SpareLaterJobs(IAttemptScope context, JobAttempt attempt, KeyChanges changes)
     {
         if (changes.JobEnd is { DropsDuplicates: true } end && FindOptions(context, attempt.Job) is not null)
         {
@@ -20,9 +19,8 @@ internal sealed class WaitingJobIds(DelayedMessages delayed, JobCounts counts)
 
     /// <summary>Discards the failed job that has the ID of a new job. Returns the remaining rows, and why the new job cannot begin.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
-    public async ValueTask<(IReadOnlyList<MessageItem> Rows, AttemptResult? Obstacle)> ReplaceFailedAsync<TState>(
-        DurableKeyContext<TState> context, JobAttempt attempt, KeyChanges<TState> changes)
-        where TState : class, new()
+    public async ValueTask<(IReadOnlyList<MessageItem> Rows, AttemptResult? Obstacle)> ReplaceFailedAsync(
+        IAttemptScope context, JobAttempt attempt, KeyChanges changes)
     {
         var (key, rows, now) = (context.Key, attempt.Rows, context.Clock.GetUtcNow());
         if (attempt.Job is not { IsDeferredJob: true, Call: { } call }
@@ -68,6 +66,6 @@ internal sealed class WaitingJobIds(DelayedMessages delayed, JobCounts counts)
         return ([.. rows.Where(row => row != original)], null);
     }
 
-    private static MessageOptionsAttribute? FindOptions<TState>(DurableKeyContext<TState> context, DecodedMessage job)
-        where TState : class, new() => context.Service.Class?.FindOptions(job.Method) is { UniqueOnlyWhileWaiting: true } options ? options : null;
+    private static MessageOptionsAttribute? FindOptions(IAttemptScope context, DecodedMessage job) =>
+        context.Service.Class?.FindOptions(job.Method) is { UniqueOnlyWhileWaiting: true } options ? options : null;
 }

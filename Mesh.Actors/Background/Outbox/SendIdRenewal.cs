@@ -12,9 +12,8 @@ internal static class SendIdRenewal
     private const int MaxStoredIds = 1_000;
 
     /// <summary>Renews the IDs if the attempt has asked for a later try. Returns the failure with the IDs that must be stored.</summary>
-    public static async Task<DeliveryFailure> EndFailedAsync<TState>(
-        DurableKeyContext<TState> context, DecodedMessage message, MessageSends attempt, DeliveryFailure failure)
-        where TState : class, new()
+    public static async Task<DeliveryFailure> EndFailedAsync(
+        IAttemptScope context, DecodedMessage message, MessageSends attempt, DeliveryFailure failure)
     {
         // This try may have ended before it has reached the sends of earlier tries.
         Guid[] ids = [.. (message.Error?.SentIds ?? []).Union(attempt.Ids)];
@@ -36,8 +35,7 @@ internal static class SendIdRenewal
         return failure with { SentIds = [.. ids.Take(MaxStoredIds)] };
     }
 
-    private static async Task RenewAsync<TState>(DurableKeyContext<TState> context, Guid[] ids, TimeSpan delay)
-        where TState : class, new()
+    private static async Task RenewAsync(IAttemptScope context, Guid[] ids, TimeSpan delay)
     {
         try
         {
@@ -51,7 +49,6 @@ internal static class SendIdRenewal
         }
     }
 
-    private static void WarnOfExpiry<TState>(DurableKeyContext<TState> context, string why)
-        where TState : class, new() =>
+    private static void WarnOfExpiry(IAttemptScope context, string why) =>
         context.Log.Of($"{context.Key.Service} send IDs").SendIdsMayExpire(context.Key.Service, context.Key.Key, why);
 }

@@ -11,7 +11,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     where TState : class, new()
 {
     private readonly DurableKeyContext<TState> _context;
-    private readonly MailboxProcessor<TState> _mailbox;
+    private readonly MailboxProcessor _mailbox;
     private readonly RequestProcessor<TState> _requests;
     private readonly ReadProcessor<TState> _reads;
 
@@ -65,7 +65,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
             RequestKind.MailboxTurn when request.Payload.Span.SequenceEqual(KeyCalls.HandOverJobs.Span) =>
                 _mailbox.HandOverJobsAsync(request, cancellationToken),
             RequestKind.MailboxTurn => _mailbox.RunTurnAsync(request, cancellationToken),
-            RequestKind.ReminderChange => new ReminderChangeProcessor<TState>(_context, _mailbox).ChangeAsync(request),
+            RequestKind.ReminderChange => new ReminderChangeProcessor(_context, _mailbox).ChangeAsync(request),
             _ => _requests.WriteAsync(request, cancellationToken),
         };
         return _context.Participants is { } participants ? participants.AbandonAfterAsync(turn) : turn;

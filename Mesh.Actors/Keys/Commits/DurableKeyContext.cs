@@ -8,20 +8,20 @@ namespace Mesh.Keys;
 
 /// <summary>What the processors of one stored key share: the key, and the steps before and after a method.</summary>
 /// <remarks><see cref="DurableKeyContextFactory"/> creates a context for each activation of a key.</remarks>
-internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContextSupport support)
+internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContextSupport support) : IMailboxScope
     where TState : class, new()
 {
     private volatile bool _isRunningMethod;
 
-    /// <summary>Runs the key's methods.</summary>
+    /// <inheritdoc/>
     public IKeyRequests Service => service;
 
     public required DurableKey Key { get; init; }
 
-    /// <summary>Reports whether this node still serves the key.</summary>
+    /// <inheritdoc/>
     public required ServedKey Served { get; init; }
 
-    /// <summary>Canceled when the key must move to another node.</summary>
+    /// <inheritdoc/>
     public required CancellationToken Stopping { get; init; }
 
     public required StoredKey<TState> StoredKey { get; init; }
@@ -32,17 +32,17 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
     /// <summary>The participants of the key's commits; null unless a feature of the service takes part in commits.</summary>
     public required CommitParticipants? Participants { get; init; }
 
-    /// <summary>Whether the key's methods can have a transaction on the application's tables.</summary>
+    /// <inheritdoc/>
     public required bool UsesTables { get; init; }
 
     public KeySettings Settings => support.Settings;
 
     public StateStore Store => support.Connection.Store;
 
-    /// <summary>Whether this cluster runs the key's messages and reminders. If not, another cluster on the same store runs them.</summary>
+    /// <inheritdoc/>
     public bool RunsMail => support.Connection.Sharing.RunsMail(Key.Service);
 
-    /// <inheritdoc cref="PauseGate.HoldsMail"/>
+    /// <inheritdoc/>
     public bool IsPaused => support.Connection.Pauses.HoldsMail(Key.Service);
 
     /// <inheritdoc cref="StoreHealth.MayBeLost"/>
@@ -54,7 +54,7 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
 
     public Safeguards Safeguards => support.Node.Safeguards;
 
-    /// <summary>The longest time that the method of a message or a reminder may take.</summary>
+    /// <inheritdoc/>
     public TimeSpan LongestTimeout => (service.Class?.Options ?? MethodOptions.None).GetLongestTimeout(Served.Definition.BackgroundTimeout);
 
     public CurrentState<TState> Current => new(this);
@@ -72,6 +72,12 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
         set => _isRunningMethod = value;
     }
 
+    LoadedState? IMailboxScope.Loaded => StoredKey.Loaded;
+
+    LoadedState? IMailboxScope.LastKnown => StoredKey.LastKnown;
+
+    bool IMailboxScope.MayRunOnStaleState => Current.MayRunOnStaleState;
+
     /// <inheritdoc cref="Activation.BeginMethod"/>
     public void BeginMethod(RunningMethod method)
     {
@@ -79,7 +85,7 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
         IsRunningMethod = true;
     }
 
-    /// <summary>Like <see cref="BeginMethod"/>, for a message or a reminder.</summary>
+    /// <inheritdoc/>
     public void BeginBackgroundMethod(RequestKind kind, string name, MessageOptionsAttribute? options, long? number = null, RunningJob? job = null)
     {
         var timeout = options?.Timeout ?? Served.Definition.BackgroundTimeout;
@@ -94,8 +100,7 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
         return isActive;
     }
 
-    /// <summary>Called when the method of a message or a reminder has returned.</summary>
-    /// <exception cref="MethodAbandonedException">The method has been abandoned, and its failure is recorded without this turn.</exception>
+    /// <inheritdoc/>
     public void EndBackgroundMethod()
     {
         if (!TryEndMethod())
@@ -104,7 +109,7 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
         }
     }
 
-    /// <summary>Limits a wait for the store. The deadline shares its timer with the deadlines of other keys.</summary>
+    /// <inheritdoc/>
     public StoreDeadline CreateDeadline(TimeSpan timeLeft) => new(Clock, timeLeft, Stopping, support.Deadlines);
 
     /// <summary>Returns a working copy of the committed state.</summary>
@@ -132,8 +137,7 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
         return changes;
     }
 
-    /// <summary>Returns the committed state for a request. If the state is null, the request must not run and gets the rejection.</summary>
-    /// <exception cref="IncompatibleStateException">The key's stored reminders cannot be read.</exception>
+    /// <inheritdoc cref="IMailboxScope.LoadAsync"/>
     public async ValueTask<(LoadedState<TState>? Loaded, Reply Rejection)> LoadAsync(
         Request request, StoreDeadline deadline, TakeOffer? firstBatch = null)
     {
@@ -171,10 +175,10 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
         }
     }
 
-    /// <summary>Ends the transactions of changes that are not committed, and returns their connections.</summary>
+    /// <inheritdoc/>
     public ValueTask AbandonParticipantsAsync() => Participants?.AbandonAsync() ?? default;
 
-    /// <summary>Returns the reply for a store operation that threw, and reports an unreachable store to the node.</summary>
+    /// <inheritdoc/>
     public Reply HandleStoreFailure(Exception exception)
     {
         if (exception is StoreRefusedException)
@@ -191,11 +195,32 @@ internal sealed class DurableKeyContext<TState>(IKeyRequests service, KeyContext
         return StoreReplies.Unavailable(exception.Message);
     }
 
-    /// <inheritdoc cref="StoreHealth.OnNotReached"/>
+    /// <inheritdoc/>
     public void ReportStoreNotReached(string reason) => support.Health.OnNotReached(Key.Service, reason);
 
     /// <summary>Counts the calls that have shared one commit, for the metrics.</summary>
     public void CountSharedCommit(int calls) => support.Health.Commits.AddShared(Key.Service, calls);
+
+    async ValueTask<(LoadedState? Loaded, Reply Rejection)> IMailboxScope.LoadAsync(
+        Request request, StoreDeadline deadline, TakeOffer? firstBatch) => await LoadAsync(request, deadline, firstBatch).ConfigureAwait(false);
+
+    KeyChanges IMailboxScope.BeginChanges(LoadedState loaded) => BeginChanges((LoadedState<TState>)loaded);
+
+    Task<CommitResult> IMailboxScope.CommitAsync(LoadedState before, KeyChanges changes, CommitOutcome outcomeIfMailboxFull, TakeOffer? nextBatch) =>
+        Committer.CommitBackgroundAsync((LoadedState<TState>)before, (KeyChanges<TState>)changes, outcomeIfMailboxFull, nextBatch);
+
+    Task<bool> IMailboxScope.IsHeldUpAsync(IEnumerable<DurableKey> keys, StoreDeadline deadline) => Committer.IsHeldUpAsync(keys, deadline);
+
+    Task<KeyChanges?> IMailboxScope.CheckExpiryAsync(LoadedState loaded, StoreDeadline deadline) =>
+        Expirer.CheckAsync((LoadedState<TState>)loaded, deadline);
+
+    Task<bool> IMailboxScope.IsStoredAsync(LoadedState loaded, CancellationToken cancellationToken) =>
+        StoredKey.IsStoredAsync((LoadedState<TState>)loaded, cancellationToken);
+
+    Task IMailboxScope.RefreshAsync(CancellationToken cancellationToken) => StoredKey.RefreshAsync(cancellationToken);
+
+    Task IMailboxScope.PauseUnreadableAsync(DateTimeOffset now, TimeSpan pause, CancellationToken cancellationToken) =>
+        StoredKey.PauseUnreadableAsync(now, pause, cancellationToken);
 
     private StoredEntries? CreateEntries(LoadedState<TState> loaded, StoreDeadline? deadline, IEarlierCalls? earlierCalls) =>
         CommitGate is null

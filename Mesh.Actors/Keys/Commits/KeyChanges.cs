@@ -1,28 +1,20 @@
 using Mesh.Contracts;
 using Mesh.Storage;
-using Mesh.TypedServices;
 using Mesh.Workflows;
 
 namespace Mesh.Keys;
 
 /// <summary>
 /// The working copy of a stored key. Collects the changes of one request, or of a batch of messages, until they are committed together.
-/// A method that fails adds nothing. Calls that share a commit each have their own copy: see <see cref="Continue"/>.
+/// A method that fails adds nothing. Calls that share a commit each have their own copy: see <see cref="KeyChanges{T}.Continue"/>.
 /// </summary>
 /// <param name="service">The service; null for a <see cref="KeyedActor"/>.</param>
 /// <param name="support">Does the work that needs the node.</param>
 /// <param name="version">The key with its committed version.</param>
-/// <param name="state">A copy of the committed state.</param>
 /// <param name="column">The reminders and the metadata with which the copy begins.</param>
-/// <param name="loadNumber">See <see cref="KeyState.LoadNumber"/>.</param>
-internal sealed class KeyChanges<T>(
-    ServiceClass? service, WorkingCopySupport support, KeyVersion version, StateInMemory<T> state, ReminderColumn column,
-    int loadNumber = 0)
+internal abstract class KeyChanges(ServiceClass? service, WorkingCopySupport support, KeyVersion version, ReminderColumn column)
     : KeyState, IKeyOutbox, IKeyReminders, IKeyCollections, IKeyJournal
-    where T : class, new()
 {
-    private static readonly bool HasIndexes = StateIndexes.AreDeclaredBy(typeof(T));
-
     private ReminderColumn _column = column; // the result of the last GetColumn
     private List<OutgoingMessage>? _sent; // both lists are created on first use, because most requests need neither
     private List<MessageName>? _consumed;
@@ -30,16 +22,15 @@ internal sealed class KeyChanges<T>(
     private List<AddedRow>? _addedRows;
     private Action? _afterCommit;
     private Action? _afterUnknownOutcome;
-    private KeyChanges<T>? _previous; // the uncommitted copy that this copy continues
 
-    /// <summary>The state.</summary>
-    public StateInMemory<T> State => state;
+    /// <inheritdoc cref="StateInMemory{T}.ReadError"/>
+    public abstract string? StateReadError { get; }
 
     /// <summary>The reminders.</summary>
     public ReminderSet Reminders { get; set; } = column.Reminders;
 
     /// <summary>The subscriptions, the expiry, and whether the key is kept active.</summary>
-    public KeyMetadata Metadata { get; private set; } = column.Metadata;
+    public KeyMetadata Metadata { get; protected set; } = column.Metadata;
 
     /// <summary>The changes to the key's collections.</summary>
     public CollectionChanges Collections { get; set; } = CollectionChanges.None;
@@ -79,7 +70,7 @@ internal sealed class KeyChanges<T>(
     }
 
     /// <summary>Whether a method or a hook has started on this copy.</summary>
-    public bool IsUsed { get; private set; }
+    public bool IsUsed { get; protected set; }
 
     /// <inheritdoc/>
     public bool IsRunningOneWayMessage { get; set; }
@@ -115,14 +106,7 @@ internal sealed class KeyChanges<T>(
     public IReadOnlyList<MessageName> Consumed => _consumed ?? (IReadOnlyList<MessageName>)[];
 
     /// <inheritdoc/>
-    public override bool IsEmpty => state.IsEmpty && Reminders.IsEmpty && Subscriptions.IsEmpty && !KeepsActive
-        && (service is not { HasCollections: true } || Collections.LeavesNoEntries);
-
-    /// <inheritdoc/>
     public override bool HasMoreThanState => true;
-
-    /// <inheritdoc/>
-    public override int LoadNumber => loadNumber;
 
     /// <inheritdoc/>
     public override bool KeepsActive
@@ -151,62 +135,27 @@ internal sealed class KeyChanges<T>(
         set => Metadata = Metadata with { Expiry = value };
     }
 
-    /// <summary>Returns one copy with the changes of a sequence of copies, each of which continues the previous copy.</summary>
-    public static KeyChanges<T> Merge(IReadOnlyList<KeyChanges<T>> copies)
-    {
-        var merged = copies[^1].Continue();
-        foreach (var copy in copies)
-        {
-            merged.Send(copy.Sent);
-            copy._addedRows?.ForEach(merged.AddRow);
-            merged._afterCommit += copy._afterCommit;
-            merged._afterUnknownOutcome += copy._afterUnknownOutcome;
-        }
+    protected ServiceClass? Service => service;
 
-        return merged;
-    }
+    protected WorkingCopySupport Support => support;
 
-    /// <summary>
-    /// Returns a copy for the next call of a batch. It begins with this copy's state, reminders and entries, and has its own messages and
-    /// callbacks. This copy stays as it is, so that it can be committed meanwhile.
-    /// </summary>
-    public KeyChanges<T> Continue() => new(service, support, version, state.Copy(), GetColumn(), loadNumber)
-    {
-        Collections = Collections,
-        _previous = this,
-    };
+    protected KeyVersion Version => version;
 
-    /// <summary>Prepares this copy for a separate commit, after the earlier calls of its batch are committed.</summary>
-    /// <remarks>Their commit may have renewed the key's expiry. Their entries are written again, which changes nothing.</remarks>
-    public void ContinueAfter(LoadedState<T> committed)
-    {
-        if (_previous is not null && Expiry != committed.Metadata.Expiry)
-        {
-            Expiry = committed.Metadata.Expiry;
-        }
-    }
+    /// <summary>Whether the commit writes rows besides those of the key's own data.</summary>
+    protected bool ChangesOtherRows => _sent is not null || _consumed is not null || _addedRows is not null || HasParticipants;
 
     /// <summary>Whether there is anything to commit, apart from the changes of the copies that this copy continues.</summary>
     /// <param name="before">The last committed state.</param>
-    public bool DiffersFrom(LoadedState<T> before) => _sent is not null || _consumed is not null || _addedRows is not null || HasParticipants
-        || (_previous is { } previous
-            ? DiffersFrom(previous.State, previous.Reminders, previous.Metadata) || !ReferenceEquals(Collections, previous.Collections)
-            : DiffersFrom(before.State, before.Reminders, before.Metadata) || !Collections.IsEmpty);
+    public abstract bool DiffersFrom(LoadedState before);
 
     /// <inheritdoc/>
-    public override bool Includes(KeyState other) => other == this || _previous?.Includes(other) == true;
+    public abstract Func<bool> WatchChanges();
 
     /// <inheritdoc/>
     public override void EndBatch() => EndsBatch = true;
 
     /// <summary>Combines the reminders and the metadata for the store. The result is reused until one of them changes.</summary>
     public ReminderColumn GetColumn() => _column = _column.With(Reminders, Metadata);
-
-    /// <summary>Returns the values of the state's indexed members.</summary>
-    /// <param name="json">The state as the commit stores it; null for no state.</param>
-    public IReadOnlyList<IndexValue> GetIndexValues(byte[]? json) => HasIndexes && json is not null && state.ReadError is null
-        ? support.GetIndexValues(version.Key.Service, state.GetValueAsStored(json))
-        : [];
 
     /// <summary>Adds a message to the commit.</summary>
     public void Send(OutgoingMessage message)
@@ -220,13 +169,6 @@ internal sealed class KeyChanges<T>(
     {
         (_addedRows ??= []).Add(row);
         SentBytes += row.Bytes;
-    }
-
-    /// <inheritdoc/>
-    public Func<bool> WatchChanges()
-    {
-        var (oldState, oldCollections) = (state.Copy(), Collections);
-        return () => !state.IsSameAs(oldState) || !ReferenceEquals(Collections, oldCollections);
     }
 
     /// <inheritdoc/>
@@ -281,25 +223,6 @@ internal sealed class KeyChanges<T>(
         ];
     }
 
-    /// <summary>Deletes the key outside a request, with the same effect as <see cref="IState{T}.DeleteKey"/>.</summary>
-    public void DeleteKey()
-    {
-        var access = state.Begin(isReadOnly: false);
-        ((IState<T>)access).Clear();
-        access.Accept();
-        Send(Subscriptions.GetTopicKeys()
-            .Select(topicKey => RequestSubscriptions.CreateMessage(topicKey, TopicMessage.Unsubscribe, version.Key)));
-        (Reminders, Metadata) = (Reminders.RemoveAll(), KeyMetadata.None with { Journal = JournalPosition });
-        Collections = service is { HasCollections: true } ? CollectionChanges.AllCleared : Collections;
-    }
-
-    /// <inheritdoc/>
-    public override RequestState Begin(bool isReadOnly, UnitOfWork? work = null)
-    {
-        IsUsed = true;
-        return state.Begin(isReadOnly, work);
-    }
-
     /// <inheritdoc/>
     public RequestReminders BeginReminders(RequestReminders prototype, RequestAccess access, ReminderSet before) =>
         support.BeginReminders(prototype, access, before, version.Version);
@@ -317,6 +240,12 @@ internal sealed class KeyChanges<T>(
     /// <inheritdoc/>
     public override void Enlist(ICommitParticipant participant) => Participants!.Add(this, participant);
 
-    private bool DiffersFrom(StateInMemory<T> otherState, ReminderSet otherReminders, KeyMetadata otherMetadata) =>
-        !state.IsSameAs(otherState) || Reminders != otherReminders || Metadata != otherMetadata;
+    /// <summary>Adds the messages, the rows and the callbacks of another copy.</summary>
+    protected void Append(KeyChanges other)
+    {
+        Send(other.Sent);
+        other._addedRows?.ForEach(AddRow);
+        _afterCommit += other._afterCommit;
+        _afterUnknownOutcome += other._afterUnknownOutcome;
+    }
 }

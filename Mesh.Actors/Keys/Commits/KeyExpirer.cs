@@ -25,7 +25,7 @@ internal readonly struct KeyExpirer<T>(DurableKeyContext<T> context, WorkingCopy
 
     /// <summary>Returns the changes that delete a key or move its expiry; null if no check is due.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
-    public async Task<KeyChanges<T>?> CheckAsync(LoadedState<T> loaded, StoreDeadline deadline)
+    public async Task<KeyChanges?> CheckAsync(LoadedState<T> loaded, StoreDeadline deadline)
     {
         var (key, now) = (loaded.Version.Key, context.Clock.GetUtcNow());
         if (loaded.Metadata.Expiry is not { } expiry || expiry.CheckAt > now || context.Settings.HoldsReminders)

@@ -5,11 +5,25 @@ namespace Mesh.Keys;
 
 /// <summary>The committed data of a key, as its owner caches it. Immutable: each commit creates a new instance.</summary>
 /// <param name="Version">The key with its claim and its version.</param>
+/// <param name="Column">The reminders and the metadata.</param>
+internal abstract record LoadedState(KeyVersion Version, ReminderColumn Column)
+{
+    public ReminderSet Reminders => Column.Reminders;
+
+    public KeyMetadata Metadata => Column.Metadata;
+
+    /// <summary>Returns the committed data after changes that began from this data have been committed.</summary>
+    public abstract LoadedState Apply(KeyChanges changes);
+}
+
+/// <summary>The committed data of a key, with its state.</summary>
+/// <param name="Version">The key with its claim and its version.</param>
 /// <param name="State">The state.</param>
 /// <param name="Column">The reminders and the metadata.</param>
 /// <param name="Shape">See <see cref="StoredState"/>.</param>
 /// <param name="LastCheck">The conditions under which the data was loaded or last checked against the store.</param>
 internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State, ReminderColumn Column, int Shape, StoreCheck LastCheck)
+    : LoadedState(Version, Column)
     where T : class, new()
 {
     /// <summary>
@@ -35,10 +49,6 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
 
     /// <inheritdoc cref="KeyState.LoadNumber"/>
     public int LoadNumber { get; init; }
-
-    public ReminderSet Reminders => Column.Reminders;
-
-    public KeyMetadata Metadata => Column.Metadata;
 
     /// <summary>Whether nothing is stored.</summary>
     public bool IsEmpty => State.IsEmpty && Column.IsEmpty;
@@ -70,11 +80,11 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
         };
     }
 
-    /// <summary>Returns the committed data after the changes have been committed.</summary>
-    public LoadedState<T> Apply(KeyChanges<T> changes) => this with
+    /// <inheritdoc/>
+    public override LoadedState<T> Apply(KeyChanges changes) => this with
     {
         Version = Version with { Version = Version.Version + 1 },
-        State = changes.State,
+        State = ((KeyChanges<T>)changes).State,
         Column = changes.GetColumn(),
     };
 

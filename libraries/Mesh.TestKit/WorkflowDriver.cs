@@ -125,7 +125,7 @@ internal sealed class WorkflowDriver(MeshTestCluster cluster, TimeProvider clock
             plan.Add(resume);
         }
 
-        var waiting = tables.AllMail.Where(message => message.Mail.Message.Tries >= 0); // the end of a lease is no reason to move the clock
+        var waiting = tables.AllMail.Where(message => message.Mail.Message.Tried.UnknownEnds == 0); // the end of a lease is no reason to move the clock
         if (reminders.Concat(waiting.Select(message => message.Mail.Due)).Where(due => due > plan.Now).Min() is { } earliest)
         {
             plan.Add(earliest);

@@ -128,7 +128,8 @@ public abstract class MailboxContract : StoreTest
         {
             var messages = await Store.TakeAsync(Key("ben"), default);
 
-            Assert.Equal(expected, (messages.Count, MailboxBatch.IsComplete(messages, MailboxBatch.FirstLimit)));
+            var bytes = messages.Sum(message => message.Body.Length);
+            Assert.Equal(expected, (messages.Count, MailboxBatch.IsComplete(messages.Count, bytes, MailboxBatch.FirstLimit)));
             await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("ben"), Consumed = [.. messages.Select(one => one.Name)] }, default);
         }
 

@@ -25,13 +25,13 @@ internal sealed class JobCanceler(
         for (var round = 0; round < MaxRounds && await reader.LocateAsync(key, cancellationToken).ConfigureAwait(false) is { } job; round++)
         {
             // A refused row does not occupy the ID, so its cancellation must not replace the record of a later job.
-            if (job.Job.Tried.IsForbidden && await reader.DescribeAsync(key, job).ConfigureAwait(false) is not { State: MeshJobState.Failed })
+            if (job.Job.IsForbidden && await reader.DescribeAsync(key, job).ConfigureAwait(false) is not { State: MeshJobState.Failed })
             {
                 break;
             }
 
             await (authorize?.Invoke(job) ?? Task.CompletedTask).ConfigureAwait(false);
-            var ending = job.Row is { } row ? CancelRowAsync(row) : CancelReminderAsync(key, job, cancellationToken);
+            var ending = job.Reminder is null ? CancelRowAsync(job.Job) : CancelReminderAsync(key, job, cancellationToken);
             if (await ending.ConfigureAwait(false))
             {
                 node.Log.JobCanceled(key.Key, key.Service);
@@ -60,12 +60,12 @@ internal sealed class JobCanceler(
         return Nothing.Instance;
     }
 
-    private async Task<bool> CancelRowAsync(MessageItem row)
+    private async Task<bool> CancelRowAsync(WorkRow row)
     {
         var hasEnded = await store.UseAsync(open => rows.EndAsync(open, row, MeshJobState.Canceled, includesTaken: true)).ConfigureAwait(false);
 
         // The row is gone in any case, and a node may have taken it since it was read. Nodes that do not answer are ignored.
-        var query = new CancelJobQuery(row.Key.Service, row.Key.Key, row.Message.Seq);
+        var query = new CancelJobQuery(row.Key.Service, row.Key.Key, row.Seq);
         await getClient().AskAllAsync(NodeQueryKinds.CancelJob, query, CancellationToken.None).ConfigureAwait(false);
         return hasEnded;
     }

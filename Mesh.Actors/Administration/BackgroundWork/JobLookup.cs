@@ -60,7 +60,7 @@ internal sealed class JobLookup(
         var key = id;
         AmbientContext.Run(context, () =>
         {
-            key = JobRows.IsGeneratedKey(id)
+            key = JobKeys.IsGenerated(id)
                 ? id
                 : JobKeys.FromChosenId(id, check.FindJobKeyPrefix(service, id, method: null), settings.GetSendFilters(), context);
             check.Run(MeshSendKind.Message, service, key, method);

@@ -21,20 +21,20 @@ internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMes
     {
         var stored = await LocateAsync(key, cancellationToken).ConfigureAwait(false);
         var job = await DescribeAsync(key, stored).ConfigureAwait(false);
-        if (job is not { State: MeshJobState.Running } || stored?.Row is not { } row)
+        if (job is not { State: MeshJobState.Running } || stored is not { Reminder: null, Job: var row })
         {
             return job;
         }
 
         var gaps = new List<string>();
         var executing = await running.ListAsync(key.Service, isLimit: false, gaps, cancellationToken).ConfigureAwait(false);
-        if (executing.Find(entry => entry.Item!.Number == row.Message.Seq)?.Item is { } attempt)
+        if (executing.Find(entry => entry.Item!.Number == row.Seq)?.Item is { } attempt)
         {
             return job with { Node = attempt.Node, StartedAt = attempt.Since };
         }
 
         var latest = await FindStoredAsync(key, cancellationToken).ConfigureAwait(false); // the attempt may have just ended
-        return latest == job ? job with { IsInterrupted = gaps.Count == 0 && !JobRows.IsLeased(row, store.Now) } : latest;
+        return latest == job ? job with { IsInterrupted = gaps.Count == 0 && !(row.LeaseUntil > store.Now) } : latest;
     }
 
     /// <summary>Reads only the store. Returns null if the job is unknown.</summary>
@@ -59,7 +59,7 @@ internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMes
 
         var column = StoredKeyOutput.TryParseReminders(await store.ReadAsync(key, cancellationToken).ConfigureAwait(false));
         var reminder = column?.Reminders.All.GetValueOrDefault(ReminderChange.JobReminder);
-        return DelayRules.ToJob(reminder) is { } job
+        return DelayRules.ToJob(key, reminder) is { } job
             ? new StoredJob(job, JobRules.FindCancellation(rows, number: 0) is not null) { Reminder = reminder }
             : await FindRowAsync(key, await ListRowsAsync(key).ConfigureAwait(false)).ConfigureAwait(false);
     }
@@ -68,7 +68,7 @@ internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMes
     public async Task<MeshJob?> DescribeAsync(DurableKey key, StoredJob? stored)
     {
         var job = stored is null ? null : Describe(key, stored, store.Now);
-        if (stored is { Job.Tried.IsForbidden: false } || key.Validate() is not null || !mesh.DefinitionOf(key.Service).RecordsJobs)
+        if (stored is { Job.IsForbidden: false } || key.Validate() is not null || !mesh.DefinitionOf(key.Service).RecordsJobs)
         {
             return job; // without records, an old record may belong to an earlier job with this ID
         }
@@ -103,22 +103,17 @@ internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMes
     private static MeshJob Describe(DurableKey key, StoredJob stored, DateTimeOffset now)
     {
         var job = stored.Job;
-        var later = stored.Reminder?.NextAttemptAt <= now ? null : JobRules.FindLaterTime(job, now);
-        var state = JobRules.GetState(job, now) switch
-        {
-            MeshJobState.Running when later is not null => MeshJobState.Scheduled, // a node has taken the row only to postpone it
-            MeshJobState.Scheduled when later is null => MeshJobState.Queued, // an operator has made the reminder due
-            var own => own,
-        };
+        var later = stored.Reminder?.NextAttemptAt <= now ? null : JobRules.FindLaterTime(job, now); // an operator can make it due
+        var state = JobRules.ToJobState(job, isDelayed: later is not null, now);
         return new()
         {
             Service = key.Service,
             Id = key.Key,
             Method = job.Method,
             State = state,
-            Attempts = state == MeshJobState.Scheduled ? 0 : job.Tried.All,
+            Attempts = state == MeshJobState.Scheduled ? 0 : job.Tries.All,
             EnqueuedAt = job.FindQueueTime(now),
-            DueAt = state switch { MeshJobState.Scheduled => later, MeshJobState.Retrying => job.RetryAt, _ => null },
+            DueAt = state switch { MeshJobState.Scheduled => later, MeshJobState.Retrying => job.Due, _ => null },
             EndedAt = state == MeshJobState.Failed ? job.Error?.At : null,
             Arguments = Excerpts.FromValue(DefaultArguments.Remove(job.DisplayedCall.Arguments)),
             Error = BackgroundError.From(job.Error),
@@ -126,22 +121,23 @@ internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMes
         };
     }
 
-    private Task<IReadOnlyList<MessageItem>> ListRowsAsync(DurableKey key) => store.UseAsync(open => open.BackgroundJobs.Tables.ListAsync(key));
+    private async Task<IReadOnlyList<WorkRow>> ListRowsAsync(DurableKey key) =>
+        RowCodec.Decode(await store.UseAsync(open => open.BackgroundJobs.Tables.ListAsync(key)).ConfigureAwait(false));
 
     /// <summary>Prefers a job that has started, and then the job that follows the last cancellation.</summary>
-    private async Task<StoredJob?> FindRowAsync(DurableKey key, IReadOnlyList<MessageItem> rows)
+    private async Task<StoredJob?> FindRowAsync(DurableKey key, IReadOnlyList<WorkRow> rows)
     {
-        var lastCancellation = rows.LastOrDefault(row => row.Message is { Method: JobRows.CancelMethod, Tried.IsForbidden: false })?.Message.Seq;
-        var numbers = rows.Where(row => row.Message.Method != JobRows.CancelMethod)
-            .OrderBy(row => row.Message.Tried.IsForbidden)
-            .ThenBy(row => row.Message.Seq < lastCancellation && row.Message.Tries >= 0)
-            .ThenBy(row => row is { Message.Tries: 0, Due: null }) // a duplicate that has committed late can have the lowest number
-            .Select(row => row.Message.Seq)
+        var lastCancellation = rows.LastOrDefault(row => row is { IsJobCancellation: true, IsForbidden: false })?.Seq;
+        var numbers = rows.Where(row => !row.IsJobCancellation)
+            .OrderBy(row => row.IsForbidden)
+            .ThenBy(row => row.Seq < lastCancellation && !row.IsStarted)
+            .ThenBy(row => row is { Tries.All: 0, Due: null }) // a duplicate that has committed late can have the lowest number
+            .Select(row => row.Seq)
             .Take(MaxCandidates)
             .ToList();
 
         // Only its arguments mark the run of a schedule, which is the first message of its key.
-        if (numbers.Count == 0 && !JobRows.IsGeneratedKey(key.Key)
+        if (numbers.Count == 0 && !JobKeys.IsGenerated(key.Key)
             && await store.RunAsync(tables => tables.FindFirstAsync(key)).ConfigureAwait(false) is { } first)
         {
             numbers.Add(first);
@@ -154,10 +150,10 @@ internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMes
                 continue;
             }
 
-            var job = new DecodedMessage(item);
-            if (item.Key == key && job.GetKind(key).IsJob())
+            var job = RowCodec.Decode(item);
+            if (job.Key == key && job.Kind == WorkKind.Job)
             {
-                return new(job, HasCancellation: number < lastCancellation) { Row = item };
+                return new(job, HasCancellation: number < lastCancellation);
             }
         }
 
@@ -165,10 +161,9 @@ internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMes
     }
 }
 
-/// <summary>A job that has not ended. It has either a row or a reminder.</summary>
-internal sealed record StoredJob(DecodedMessage Job, bool HasCancellation)
+/// <summary>A job that has not ended.</summary>
+internal sealed record StoredJob(WorkRow Job, bool HasCancellation)
 {
-    public MessageItem? Row { get; init; }
-
+    /// <summary>The reminder that holds the job; null if the job has a row.</summary>
     public StoredReminder? Reminder { get; init; }
 }

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Contracts;
-using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Storage.Queries;
 
@@ -93,7 +92,7 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
         var idle = Array.FindAll(messages, item => idleKeys.Contains(item.Key));
         return idle.Length == 0 ? count : count + await ApplyAsync(MessageChange.DeleteBlocked, idle).ConfigureAwait(false);
 
-        bool IsUnchanged(MessageItem row) => GetState(row, store.Now) == found;
+        bool IsUnchanged(WorkRow row) => ToBackgroundState(row.GetState(store.Now)) == found;
 
         async Task<int> ApplyAsync(MessageChange kind, BackgroundItem[] items)
         {
@@ -117,12 +116,13 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
     };
 
     /// <summary>Agrees with the counts of the store. A delayed job that no node has postponed yet is therefore queued.</summary>
-    private static BackgroundState GetState(MessageItem row, DateTimeOffset now) => new DecodedMessage(row).GetState(now) switch
+    private static BackgroundState ToBackgroundState(WorkState state) => state switch
     {
-        MessageState.Failed => BackgroundState.Failed,
-        MessageState.Queued => BackgroundState.Queued,
-        _ when JobRows.IsLeased(row, now) => BackgroundState.Running,
-        _ => PostponedRows.IsScheduled(row.Message) ? BackgroundState.Scheduled : BackgroundState.Retrying,
+        WorkState.Scheduled => BackgroundState.Scheduled,
+        WorkState.Queued => BackgroundState.Queued,
+        WorkState.Running => BackgroundState.Running,
+        WorkState.Retrying => BackgroundState.Retrying,
+        _ => BackgroundState.Failed,
     };
 
     private static IReadOnlyList<MessagePlace> SelectNumbers(IEnumerable<string> ids, MessagePlace? after) =>
@@ -131,33 +131,32 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
             .Select(number => new MessagePlace("", number, Due: null)),
     ];
 
-    private static BackgroundItem CreateItem(MessageItem item, DateTimeOffset now)
+    private static BackgroundItem CreateItem(WorkRow message, DateTimeOffset now)
     {
-        var message = new DecodedMessage(item);
         var call = message.DisplayedCall;
         var error = BackgroundError.From(message.Error);
-        var own = GetState(item, now);
+        var own = ToBackgroundState(message.GetState(now));
         var isScheduled = own == BackgroundState.Scheduled; // release 1.7 has reported such a job as a reminder
-        var queuedAt = (message.IsDeferredJob ? item.Due : null) ?? (now - MessageIds.GetAge(message.Name.Id, now));
-        var wasScheduled = message.IsDeferredJob && call.Deferral is { IsImmediate: false } && (item.Due is not null || item.IsParked);
+        var queuedAt = (message.IsDeferredJob ? message.Due : null) ?? (now - MessageIds.GetAge(message.Id, now));
+        var wasScheduled = message.IsDeferredJob && call.Deferral is { IsImmediate: false } && message.State != WorkState.Queued;
         var delayedUntil = own == BackgroundState.Queued && call.Deferral?.Due > now ? call.Deferral?.Due : null;
         return new()
         {
-            Id = isScheduled ? WorkIds.ForReminder(item.Key.Key, ReminderChange.JobReminder) : WorkIds.ForMessage(message.Seq),
+            Id = isScheduled ? WorkIds.ForReminder(message.Key.Key, ReminderChange.JobReminder) : WorkIds.ForMessage(message.Seq),
             Kind = isScheduled ? BackgroundItemKind.Reminder : BackgroundItemKind.Message,
             ReminderName = isScheduled ? ReminderChange.JobReminder : null,
-            JobId = message.GetKind(item.Key).IsJob() ? item.Key.Key : null,
+            JobId = message.Kind == WorkKind.Job ? message.Key.Key : null,
             State = own,
-            Service = item.Key.Service,
-            Key = item.Key.Key,
+            Service = message.Key.Service,
+            Key = message.Key.Key,
             Method = call.Method,
             Arguments = Excerpts.FromValue(call.Arguments),
-            FailedAttempts = message.Tried.Failures,
+            FailedAttempts = message.Failures,
             Since = own switch { BackgroundState.Queued => queuedAt, BackgroundState.Running => null, _ => error?.FailedAt },
 
             // A deletion by age must not reach delayed work, which it has never selected.
             CreatedAt = call.DueTime is null && !wasScheduled ? message.FindQueueTime(now) : null,
-            DueAt = own is BackgroundState.Retrying or BackgroundState.Scheduled ? message.RetryAt : delayedUntil,
+            DueAt = own is BackgroundState.Retrying or BackgroundState.Scheduled ? message.Due : delayedUntil,
             WaitsFor = own == BackgroundState.Queued ? "its key or a worker" : null,
             Error = error,
 
@@ -227,9 +226,9 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
         while (unread.Length > 0 && await store.RunAsync(tables => tables.ReadAsync(unread)).ConfigureAwait(false) is [.., var last] read)
         {
             var now = store.Now;
-            foreach (var message in read)
+            foreach (var message in RowCodec.Decode(read))
             {
-                items[message.Message.Seq] = CreateItem(message, now);
+                items[message.Seq] = CreateItem(message, now);
             }
 
             unread = [.. unread.Where(number => number > last.Message.Seq)]; // large messages need several reads

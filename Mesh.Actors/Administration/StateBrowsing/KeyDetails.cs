@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Mesh.Background;
 using Mesh.Keys;
-using Mesh.Storage;
 
 namespace Mesh.Administration;
 
@@ -67,11 +67,10 @@ internal sealed record KeyDetails
         return new(Excerpts.FromText(name), StoredKeyOutput.TimeOf(reminder.Due), schedule, Describe(call), reminder.Tries);
     }
 
-    private static MessageSummary Summarize(MessageItem item)
+    private static MessageSummary Summarize(WorkRow message)
     {
-        var message = new DecodedMessage(item);
-        var retryAt = message.RetryAt is { } due ? StoredKeyOutput.TimeOf(due) : null;
-        return new(message.Seq, Describe(message.DisplayedCall), message.Tried.All, item.IsParked, retryAt);
+        var retryAt = message.Due is { } due ? StoredKeyOutput.TimeOf(due) : null;
+        return new(message.Seq, Describe(message.DisplayedCall), message.Tries.All, message.State == WorkState.Failed, retryAt);
     }
 
     private static string Describe(StoredCall call) => $"{Excerpts.FromText(call.Method)} {Excerpts.FromValue(call.Arguments)}";

@@ -14,22 +14,21 @@ internal sealed class JobRowChanger(IMeshState state, JobCounts counts, NodeCont
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
     /// <summary>Deletes a job and its duplicates, and records its end. Returns false if the row is gone, or had to stay.</summary>
-    public async Task<bool> EndAsync(StateStore store, MessageItem row, MeshJobState outcome, bool includesTaken)
+    public async Task<bool> EndAsync(StateStore store, WorkRow row, MeshJobState outcome, bool includesTaken)
     {
         using var deadline = new StoreDeadline(node.RequestClock, Timeout, CancellationToken.None);
-        var job = new DecodedMessage(row);
         var end = JobRules.CreateEnd(
-            state.DefinitionOf(row.Key.Service), row.Key, job, new(outcome, job.Tried.All, Started: null, node.RequestClock.GetUtcNow()));
+            state.DefinitionOf(row.Key.Service), row, new(outcome, row.Tries.All, Started: null, node.RequestClock.GetUtcNow()));
 
         // The deletion of a duplicate, or of a row whose sender was refused, must leave the job that has the ID alone.
         var rows = end.DropsDuplicates && outcome == MeshJobState.Discarded
-            ? await store.BackgroundJobs.ListAsync(row.Key, deadline.OrStopped).ConfigureAwait(false)
+            ? await store.ListJobRowsAsync(row.Key, deadline.OrStopped).ConfigureAwait(false)
             : [];
-        var isDuplicate = JobRules.FindOriginal(rows, job.Seq, node.RequestClock.GetUtcNow()) is not null;
+        var isDuplicate = JobRules.FindOriginal(rows, row.Seq, node.RequestClock.GetUtcNow()) is not null;
         end = end with
         {
             Record = isDuplicate ? null : end.Record,
-            DropsDuplicates = end.DropsDuplicates && !isDuplicate && !job.Tried.IsForbidden,
+            DropsDuplicates = end.DropsDuplicates && !isDuplicate && !row.IsForbidden,
             KeepsStarted = !includesTaken,
         };
         var hasEnded = await store.BackgroundJobs.EndAsync(end, deadline.OrStopped).ConfigureAwait(false);
@@ -42,20 +41,20 @@ internal sealed class JobRowChanger(IMeshState state, JobCounts counts, NodeCont
     }
 
     /// <summary>Discards those of the messages that are jobs, and still qualify. Returns their count.</summary>
-    public Task<int> DiscardAsync(StateStore store, long[] numbers, Func<MessageItem, bool> qualifies, bool includesTaken) =>
+    public Task<int> DiscardAsync(StateStore store, long[] numbers, Func<WorkRow, bool> qualifies, bool includesTaken) =>
         ChangeAsync(store, numbers, qualifies, row => EndAsync(store, row, MeshJobState.Discarded, includesTaken));
 
     /// <summary>Ends the delay of those scheduled jobs that still qualify. Returns their count.</summary>
-    public Task<int> RunNowAsync(StateStore store, long[] numbers, Func<MessageItem, bool> qualifies) =>
+    public Task<int> RunNowAsync(StateStore store, long[] numbers, Func<WorkRow, bool> qualifies) =>
         ChangeAsync(store, numbers, qualifies, row => MakeDueAsync(store, row));
 
     private static async Task<int> ChangeAsync(
-        StateStore store, long[] unread, Func<MessageItem, bool> qualifies, Func<MessageItem, Task<bool>> change)
+        StateStore store, long[] unread, Func<WorkRow, bool> qualifies, Func<WorkRow, Task<bool>> change)
     {
         var count = 0;
-        while (unread.Length > 0 && await store.Work!.ReadAsync(unread).ConfigureAwait(false) is [.., var last] rows)
+        while (unread.Length > 0 && await store.Work!.ReadAsync(unread).ConfigureAwait(false) is [.., var last] items)
         {
-            var jobs = rows.Where(row => qualifies(row) && new DecodedMessage(row).GetKind(row.Key).IsJob());
+            var jobs = RowCodec.Decode(items).Where(row => qualifies(row) && row.Kind == WorkKind.Job);
             foreach (var keys in jobs.GroupBy(row => row.Key).Chunk(Concurrency))
             {
                 count += (await Task.WhenAll(keys.Select(key => ChangeKeyAsync(key, change))).ConfigureAwait(false)).Sum();
@@ -68,7 +67,7 @@ internal sealed class JobRowChanger(IMeshState state, JobCounts counts, NodeCont
     }
 
     /// <summary>Duplicates come first, because they would otherwise vanish with their job, and be reported as skipped.</summary>
-    private static async Task<int> ChangeKeyAsync(IEnumerable<MessageItem> rows, Func<MessageItem, Task<bool>> change)
+    private static async Task<int> ChangeKeyAsync(IEnumerable<WorkRow> rows, Func<WorkRow, Task<bool>> change)
     {
         var count = 0;
         foreach (var row in rows.Reverse())
@@ -80,14 +79,16 @@ internal sealed class JobRowChanger(IMeshState state, JobCounts counts, NodeCont
     }
 
     /// <summary>Changes the time of the row, and the time in its arguments. The job's method still sees its original due time.</summary>
-    private async Task<bool> MakeDueAsync(StateStore store, MessageItem row)
+    private async Task<bool> MakeDueAsync(StateStore store, WorkRow row)
     {
         using var deadline = new StoreDeadline(node.RequestClock, Timeout, CancellationToken.None);
         var now = JobRows.ToMilliseconds(node.RequestClock.GetUtcNow());
-        var body = new DecodedMessage(row).Call is { Deferral: { IsImmediate: false } deferral } call
-            ? (call with { Deferral = deferral with { Due = now }, DueTime = call.DueTime ?? deferral.Due }).ToStored().Arguments
-            : null;
-        var move = new JobMove(row.Key, row.Message.Name, row.Due!.Value, row.Message.Tries, now, body);
-        return await store.BackgroundJobs.MoveAsync(move, deadline.OrStopped).ConfigureAwait(false);
+        var update = new RowUpdate(row.Tries, now);
+        if (row.Call is { Deferral: { IsImmediate: false } deferral } call)
+        {
+            update = update.WithCall(call with { Deferral = deferral with { Due = now }, DueTime = call.DueTime ?? deferral.Due });
+        }
+
+        return await store.MoveRowAsync(row, row.Due!.Value, update, deadline.OrStopped).ConfigureAwait(false);
     }
 }

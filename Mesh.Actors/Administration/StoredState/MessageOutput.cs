@@ -1,11 +1,10 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Mesh.Background;
 using Mesh.Contracts;
 using Mesh.Inspection;
 using Mesh.Keys;
-using Mesh.Storage;
-using Mesh.Storage.Queries;
 
 namespace Mesh.Administration;
 
@@ -15,20 +14,21 @@ internal static class MessageOutput
     private const int MostOfACall = 40;
 
     /// <summary>Returns the document of one message.</summary>
-    public static JsonNode DocumentOf(MessageItem message)
+    public static JsonNode DocumentOf(WorkRow message)
     {
-        var document = WithCall(message.Message.Method, message.Message.Body, new JsonObject
+        var (method, arguments) = message.RawCall;
+        var document = WithCall(method, arguments, new JsonObject
         {
-            ["number"] = message.Message.Seq,
+            ["number"] = message.Seq,
             ["service"] = message.Key.Service,
             ["key"] = message.Key.Key,
-            ["method"] = message.Message.Method,
-            ["arguments"] = StoredKeyOutput.NodeOf(MessageCodec.RemoveError(message.Message.Body)),
-            ["tries"] = message.Message.Tried.All,
-            ["state"] = message.IsParked ? "parked" : message.Due is null ? "waiting" : "postponed",
+            ["method"] = method,
+            ["arguments"] = StoredKeyOutput.NodeOf(arguments),
+            ["tries"] = message.Tries.All,
+            ["state"] = message.State switch { WorkState.Failed => "parked", WorkState.Queued => "waiting", _ => "postponed" },
             ["due"] = message.Due,
         });
-        return WithError(new DecodedMessage(message).Error, document);
+        return WithError(message.Error, document);
     }
 
     /// <summary>Adds the member <c>error</c> to the document of a message or a reminder that has failed.</summary>
@@ -60,14 +60,14 @@ internal static class MessageOutput
     /// <summary>Returns a table.</summary>
     /// <param name="messages">Its rows.</param>
     /// <param name="hasKey">Whether it says to whom they are.</param>
-    public static IEnumerable<OutputPart> Table(IEnumerable<MessageItem> messages, bool hasKey) => Output.Table(
+    public static IEnumerable<OutputPart> Table(IEnumerable<WorkRow> messages, bool hasKey) => Output.Table(
         [new("MESSAGE", ToTheRight: true), .. hasKey ? [new OutputColumn("TO")] : Array.Empty<OutputColumn>(), new("CALL"), new("TRIES", ToTheRight: true), new("")],
         messages.Select(message => (ImmutableArray<OutputSpan>)
         [
-            message.Message.Seq.ToString(CultureInfo.InvariantCulture),
+            message.Seq.ToString(CultureInfo.InvariantCulture),
             .. hasKey ? [new(message.Key.ToString())] : Array.Empty<OutputSpan>(),
-            CallOf(new DecodedMessage(message).DisplayedCall),
-            message.Message.Tried.All.ToString(CultureInfo.InvariantCulture),
+            CallOf(message.DisplayedCall),
+            message.Tries.All.ToString(CultureInfo.InvariantCulture),
             DescribeState(message),
         ]));
 
@@ -79,24 +79,16 @@ internal static class MessageOutput
         return call.Length <= MostOfACall ? call : $"{call[..(MostOfACall - 3)]}...";
     }
 
-    private static OutputSpan DescribeState(MessageItem message)
+    private static OutputSpan DescribeState(WorkRow message)
     {
-        var cause = new DecodedMessage(message).Error is { } failure ? $" ({failure.Summary})" : "";
-        if (message.IsParked)
+        var cause = message.Error is { } failure ? $" ({failure.Summary})" : "";
+        return message.State switch
         {
-            return new($"parked{cause}", Tone.Bad);
-        }
-
-        if (message.Due is not null && message.Message.Tries < 0 && JobRows.IsForWorkers(message.Key.Key, message.Message.Method))
-        {
-            return new($"started{cause}");
-        }
-
-        if (message.Due is { } time && PostponedRows.IsScheduled(message.Message))
-        {
-            return new($"due at {StoredKeyOutput.TimeOf(time)}");
-        }
-
-        return message.Due is { } due ? new($"retry at {StoredKeyOutput.TimeOf(due)}{cause}", Tone.Doubtful) : new($"waiting{cause}");
+            WorkState.Failed => new($"parked{cause}", Tone.Bad),
+            WorkState.Running => new($"started{cause}"),
+            WorkState.Scheduled => new($"due at {StoredKeyOutput.TimeOf(message.Due!.Value)}"),
+            WorkState.Retrying => new($"retry at {StoredKeyOutput.TimeOf(message.Due!.Value)}{cause}", Tone.Doubtful),
+            _ => new($"waiting{cause}"),
+        };
     }
 }

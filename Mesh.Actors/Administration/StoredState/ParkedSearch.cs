@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Mesh.Background;
 using Mesh.Keys;
 using Mesh.Storage;
 
@@ -17,7 +18,7 @@ internal sealed record ParkedSearch(string? Service)
     public string? Method { get; init; }
 
     /// <summary>Reads those of the messages that are still parked, page by page. The numbers must be in ascending order.</summary>
-    public static async IAsyncEnumerable<IReadOnlyList<MessageItem>> ReadAsync(
+    public static async IAsyncEnumerable<IReadOnlyList<WorkRow>> ReadAsync(
         IParkedMessages parked, IEnumerable<long> numbers, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         foreach (var page in numbers.Chunk(PageSize))
@@ -26,7 +27,7 @@ internal sealed record ParkedSearch(string? Service)
             while (unread.Length > 0 && await parked.ReadAsync(unread) is [.., var last] messages)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                yield return messages;
+                yield return RowCodec.Decode(messages);
                 unread = [.. unread.Where(number => number > last.Message.Seq)];
             }
         }
@@ -54,9 +55,9 @@ internal sealed record ParkedSearch(string? Service)
         var numbers = await parked.FindAsync(filter, long.MaxValue, cancellationToken).Order().ToArrayAsync(cancellationToken);
         await foreach (var page in ReadAsync(parked, numbers, cancellationToken))
         {
-            foreach (var item in page.Where(item => new DecodedMessage(item).Call?.Deferral?.Method == Method))
+            foreach (var row in page.Where(row => row.Call?.Deferral?.Method == Method))
             {
-                yield return item.Message.Seq;
+                yield return row.Seq;
             }
         }
     }

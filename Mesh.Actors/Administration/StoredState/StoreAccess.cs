@@ -1,4 +1,5 @@
 using System.Globalization;
+using Mesh.Background;
 using Mesh.Inspection;
 using Mesh.Keys;
 using Mesh.Storage;
@@ -58,7 +59,8 @@ internal static class StoreAccess
     /// <summary>Deletes parked messages, and records the jobs among them as discarded. Returns the number of deleted messages.</summary>
     public static Task<int> DropParkedAsync(this CommandContext context, long[] numbers) => context.UseStoreAsync(async store =>
     {
-        var jobs = await context.Services.GetRequiredService<JobRowChanger>().DiscardAsync(store, numbers, row => row.IsParked, includesTaken: false);
+        var jobs = await context.Services.GetRequiredService<JobRowChanger>()
+            .DiscardAsync(store, numbers, row => row.State == WorkState.Failed, includesTaken: false);
         return jobs + await store.Archive.Parked.DropAsync(numbers);
     });
 

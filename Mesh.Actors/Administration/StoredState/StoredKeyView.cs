@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Mesh.Background;
 using Mesh.Storage;
 
 namespace Mesh.Administration;
@@ -10,7 +11,7 @@ namespace Mesh.Administration;
 /// <param name="HasMoreMessages">Whether it has further messages.</param>
 /// <param name="Collections">Its collections that have entries.</param>
 internal sealed record StoredKeyView(
-    DurableKey Key, StoredState Stored, ImmutableArray<MessageItem> Messages, bool HasMoreMessages, IReadOnlyList<CollectionSize> Collections)
+    DurableKey Key, StoredState Stored, ImmutableArray<WorkRow> Messages, bool HasMoreMessages, IReadOnlyList<CollectionSize> Collections)
 {
     /// <summary>Reads a key; returns null if nothing is stored for it.</summary>
     /// <exception cref="DatabaseException">The store did not answer.</exception>
@@ -29,7 +30,7 @@ internal sealed record StoredKeyView(
             return null;
         }
 
-        var messages = items.OfType<MessageItem>().ToArray();
+        var messages = items.OfType<MessageItem>().Select(RowCodec.Decode).ToArray();
         var collections = store.CollectionTablesError is null ? await store.Collections.ListAsync(key, cancellationToken) : [];
         var stored = items.OfType<KeyItem>().FirstOrDefault()?.Stored ?? StoredState.None;
         return new(key, stored, [.. messages.Take(maxMessages)], messages.Length > maxMessages, collections);

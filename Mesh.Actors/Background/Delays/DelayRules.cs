@@ -18,7 +18,7 @@ internal static class DelayRules
     private static readonly TimeSpan MaxHold = TimeSpan.FromMinutes(1);
 
     /// <summary>Returns the name of the reminder. An application cannot choose a name that begins with <c>$</c>.</summary>
-    public static string GetReminderName(Deferral deferral, StoredMessage message) =>
+    public static string GetReminderName(Deferral deferral, WorkRow message) =>
         MessageCodec.DelayedReminderPrefix + (deferral.Name ?? FormattableString.Invariant($"${message.Id ?? Guid.Empty:N}-{message.Seq}"));
 
     /// <summary>Returns the name with which a cancellation finds a reminder, even if its message has no name.</summary>
@@ -26,13 +26,14 @@ internal static class DelayRules
 
     /// <summary>Creates the reminder. A time that had passed at the send becomes the time of the send.</summary>
     /// <exception cref="JsonException">The message is too deep for a reminder.</exception>
-    public static StoredReminder ToReminder(StoredMessage message, DateTimeOffset due, DateTimeOffset now)
+    public static StoredReminder ToReminder(WorkRow message, DateTimeOffset due, DateTimeOffset now)
     {
         var sentAt = now - (MessageIds.GetAge(message.Id, now) ?? TimeSpan.Zero);
         var dueAt = (due > sentAt ? due : sentAt).ToUnixTimeMilliseconds();
         var options = new JsonDocumentOptions { MaxDepth = StoredCall.MaxReminderDepth };
-        var arguments = JsonElement.Parse(MessageCodec.RemoveError(message.Body), options);
-        return new(DateTimeOffset.FromUnixTimeMilliseconds(dueAt), message.Method, arguments) { Id = message.Id, SetIn = message.Seq };
+        var call = message.RawCall;
+        var arguments = JsonElement.Parse(call.Arguments, options);
+        return new(DateTimeOffset.FromUnixTimeMilliseconds(dueAt), call.Method, arguments) { Id = message.Id, SetIn = message.Seq };
     }
 
     /// <summary>Returns why a key has no space for a further delayed message; null if it has.</summary>
@@ -52,16 +53,14 @@ internal static class DelayRules
     {
         // Release 1.7 also stores a job with a chosen ID as a reminder. Only its deferral marks that message as a job.
         var sentAt = reminder.Due < now ? reminder.Due : now;
-        var deferral = call.Deferral is { Name: Deferral.JobName } job && !JobRows.IsGeneratedKey(key.Key) ? job with { Due = sentAt } : null;
+        var deferral = call.Deferral is { Name: Deferral.JobName } job && !JobKeys.IsGenerated(key.Key) ? job with { Due = sentAt } : null;
         var dueTime = call.DueTime ?? (deferral is { IsImmediate: true } ? null : call.Deferral?.Due);
         var name = call.Deferral?.Name is { } own and not Deferral.JobName ? own : null;
         return (call with { Deferral = deferral, DueTime = dueTime, DelayName = name }).ToMessage(key) with { SentAt = sentAt };
     }
 
     /// <summary>Returns the job that a reminder holds, as the message that it was; null without a reminder.</summary>
-    public static DecodedMessage? ToJob(StoredReminder? reminder) => reminder is null
-        ? null
-        : new(new StoredMessage(Seq: 0, reminder.Method, JsonMarshal.GetRawUtf8Value(reminder.Arguments).ToArray(), Tries: 0) { Id = reminder.Id });
+    public static WorkRow? ToJob(DurableKey key, StoredReminder? reminder) => reminder is null ? null : RowCodec.DecodeReminder(key, reminder);
 
     /// <summary>Returns whether a replacement may have been committed before a due time.</summary>
     public static bool IsInTime(MessageName change, DateTimeOffset due, DateTimeOffset now) =>

@@ -16,7 +16,7 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
 {
     /// <summary>Applies a message that has a <see cref="Deferral"/>. Returns null if the message is done.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
-    public async Task<DeliveryFailure?> ApplyAsync(IAttemptScope context, StoredMessage message, StoredCall call, KeyChanges changes)
+    public async Task<DeliveryFailure?> ApplyAsync(IAttemptScope context, WorkRow message, StoredCall call, KeyChanges changes)
     {
         var (key, deferral) = (context.Key, call.Deferral!);
         if (deferral.Name == Deferral.AllName)
@@ -53,10 +53,10 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         }
 
         changes.Supersede(overtaken.Names);
-        if (message.Method == JobRows.CancelMethod && (overtaken.Job ?? DelayRules.ToJob(existing)) is { } job)
+        if (message.IsJobCancellation && (overtaken.Job ?? DelayRules.ToJob(key, existing)) is { } job)
         {
-            var outcome = new JobOutcome(MeshJobState.Canceled, job.Tried.Failures, Started: null, context.Clock.GetUtcNow());
-            changes.JobEnd = JobRules.CreateEnd(context.Served.Definition, key, job, outcome) with { DropsDuplicates = false };
+            var outcome = new JobOutcome(MeshJobState.Canceled, job.Failures, Started: null, context.Clock.GetUtcNow());
+            changes.JobEnd = JobRules.CreateEnd(context.Served.Definition, job, outcome) with { DropsDuplicates = false };
             changes.AfterCommit(() => jobCounts.Add(key.Service, outcome.State));
             if (job.Error is not null || job.Call?.Deferral?.Parent is not null) // the log or the job has announced a further attempt
             {
@@ -136,14 +136,14 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
         var (mail, now) = (new NamedMail(context.Store, context.Key, name, deadline), context.Clock.GetUtcNow());
         var later = (await mail.ListAsync().ConfigureAwait(false)).Where(change => change.Seq > number);
-        var isPending = await mail.ReadAsync(later).AnyAsync(change => change.Message.Tried.Failures == 0).ConfigureAwait(false);
+        var isPending = await mail.ReadAsync(later).AnyAsync(change => change.Row.Failures == 0).ConfigureAwait(false);
         return isPending ? AttemptResult.Wait(DelayRules.GetNextCheck(now, now)) : null;
     }
 
     private static bool HasStrictOrder(IAttemptScope context) =>
         context.Served.Definition.MessageOrder == MessageOrder.Strict;
 
-    private static DeliveryFailure? Change(KeyChanges changes, string name, StoredMessage message, Deferral deferral, DateTimeOffset now)
+    private static DeliveryFailure? Change(KeyChanges changes, string name, WorkRow message, Deferral deferral, DateTimeOffset now)
     {
         var others = changes.Reminders.Remove(name);
         if (deferral.Due is not { } due)
@@ -189,8 +189,8 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         await foreach (var (message, call) in mail.ReadAsync(changes).ConfigureAwait(false))
         {
             // A sender without access must not hold the message back. A late replacement would not see the released message, which follows it.
-            var replacesLate = !HasStrictOrder(context) && message.Tried.Failures == 0;
-            if (!message.Tried.IsForbidden && (call.Deferral!.IsCancellation || replacesLate || DelayRules.IsInTime(message.Name, due, now)))
+            var replacesLate = !HasStrictOrder(context) && message.Failures == 0;
+            if (!message.IsForbidden && (call.Deferral!.IsCancellation || replacesLate || DelayRules.IsInTime(message.Name, due, now)))
             {
                 return message.Seq;
             }
@@ -201,7 +201,7 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
 
     /// <summary>Collects the earlier messages of the same name in the mailbox. Returns null if they may be removed.</summary>
     private async Task<DeliveryFailure?> FindOvertakenAsync(
-        IAttemptScope context, StoredMessage message, StoredCall call, KeyChanges changes, Overtaken overtaken)
+        IAttemptScope context, WorkRow message, StoredCall call, KeyChanges changes, Overtaken overtaken)
     {
         if (call.Deferral is not { Name: { } name } deferral || deferral is { Name: Deferral.JobName, IsCancellation: false })
         {
@@ -212,7 +212,7 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
         var mail = new NamedMail(context.Store, context.Key, name, deadline);
         var dueMethods = context.Service.Class?.Contract.Methods;
         var list = name == Deferral.JobName
-            ? mail.ListJobsAsync(before: JobRows.IsGeneratedKey(context.Key.Key) ? message.Seq : long.MaxValue) // see JobChains
+            ? mail.ListJobsAsync(before: message.HasGeneratedKey ? message.Seq : long.MaxValue) // see JobChains
             : mail.ListAsync(before: message.Seq, dueMethods?.SelectMany(method => method.Names));
         var others = (await list.ConfigureAwait(false)).Except([message.Name, .. changes.GetRemovedMessages()]);
         await foreach (var (other, otherCall) in mail.ReadAsync(others).ConfigureAwait(false))
@@ -225,13 +225,13 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
                 continue;
             }
 
-            if (isCall && !other.Tried.IsForbidden && await AuthorizeAsync(context, call, otherCall).ConfigureAwait(false) is { } failure)
+            if (isCall && !other.IsForbidden && await AuthorizeAsync(context, call, otherCall).ConfigureAwait(false) is { } failure)
             {
                 return failure;
             }
 
             overtaken.Names.Add(other.Name);
-            overtaken.Job ??= isCall && name == Deferral.JobName ? new(other) : null;
+            overtaken.Job ??= isCall && name == Deferral.JobName ? other : null;
         }
 
         return null;
@@ -256,6 +256,6 @@ internal sealed class DelayedMessages(DelayAuthorization authorization, DelayCou
     {
         public List<MessageName> Names { get; } = [];
 
-        public DecodedMessage? Job { get; set; }
+        public WorkRow? Job { get; set; }
     }
 }

@@ -15,7 +15,7 @@ internal static class FailureRules
         retries.IsExhausted(tries.Failures) ? tries.UnknownEnds < MailRules.CrashLimit : tries.UnknownEnds == MailRules.CrashLimit;
 
     /// <summary>Describes a message for which <see cref="IsHandlerDue"/> is true.</summary>
-    public static FinalFailure Describe(DecodedMessage message, MessageTries tries, MailRetries retries, DateTimeOffset now)
+    public static FinalFailure Describe(WorkRow message, MessageTries tries, MailRetries retries, DateTimeOffset now)
     {
         var stored = message.Error;
         if (!retries.IsExhausted(tries.Failures))

@@ -7,7 +7,7 @@ namespace Mesh.Background;
 /// <summary>Logs what follows from the failure of a job or a message.</summary>
 internal static class RowChangeLog
 {
-    public static void Write(ThrottledLog log, DecodedMessage message, in DeliveryFailure failure, in AttemptFacts facts, in RowChange change)
+    public static void Write(ThrottledLog log, WorkRow message, in DeliveryFailure failure, in AttemptFacts facts, in RowChange change)
     {
         var (service, key, method) = (facts.Key.Service, facts.Key.Key, message.Method);
         var (exception, why) = (failure.Exception, failure.Detail);

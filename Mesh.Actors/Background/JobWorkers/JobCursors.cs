@@ -38,11 +38,11 @@ internal sealed class JobCursors
         return cursor;
     }
 
-    public void EndTake(IReadOnlyList<MessageItem> rows, int limit)
+    public void EndTake(IReadOnlyList<WorkRow> rows, int limit)
     {
         if (!_tookDueLast && rows.Count > 0)
         {
-            _lastNumber = rows.Max(row => row.Message.Seq);
+            _lastNumber = rows.Max(row => row.Seq);
         }
 
         if (rows.Count == limit)

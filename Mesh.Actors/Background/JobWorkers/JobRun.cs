@@ -22,14 +22,14 @@ internal sealed class JobRun : IKeyHandler, IReplySink
     private readonly JobSupport _support;
     private readonly Activation _activation;
     private readonly DurableKeyContext<NoState> _context;
-    private readonly DecodedMessage _job;
+    private readonly WorkRow _job;
     private readonly Action<JobRun> _onEnded;
     private readonly SkippedJobs _skipped;
     private int _hasEnded;
 
     public JobRun(JobLease lease, KeyedHost host, IKeyRequests service, JobSupport support, SkippedJobs skipped, Action<JobRun> onEnded)
     {
-        (Lease, _support, _skipped, _onEnded, _job) = (lease, support, skipped, onEnded, new(lease.Row.Message));
+        (Lease, _support, _skipped, _onEnded, _job) = (lease, support, skipped, onEnded, lease.Row);
         _activation = new(lease.Row.Key.Key, position: 0, limit: 1, host.Now) { HangWatch = host.HangWatch, IsDetached = true, Handler = this };
         _context = support.Contexts.Create<NoState>(service, lease.Row.Key, new(host, _activation), _activation.Work);
     }
@@ -112,14 +112,14 @@ internal sealed class JobRun : IKeyHandler, IReplySink
 
     private async Task<AttemptResult> CallAsync(KeyChanges changes, RunningTurn turn)
     {
-        var tries = _job.AddCrashes(_job.Tried);
+        var tries = _job.Tries with { UnknownEnds = _job.Crashes };
         var final = tries.Failures == 0 ? null : Mailbox.FindFinalFailure(_job, tries);
         if (tries.Failures > 0 && final is null && Mailbox.GetRetries(_job).IsExhausted(tries.Failures))
         {
             return AttemptResult.Fail(DeliveryFailure.NoAttemptsLeft);
         }
 
-        return JobDelivery.GetKind(_context, _job).IsJob()
+        return JobDelivery.IsJob(_context, _job)
             ? await _support.Delivery.RunAsync(_context, new(_job, tries, final, Rows: []), changes, turn).ConfigureAwait(false)
             : await _support.Calls.RunAsync(_context, _job, changes, turn, final).ConfigureAwait(false);
     }

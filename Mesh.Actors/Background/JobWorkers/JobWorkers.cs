@@ -192,13 +192,14 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
         using var deadline = new StoreDeadline(Clock, BackgroundTimeouts.Load, cancellationToken);
         await support.LeaseClock.ReadAsync(deadline.OrStopped).ConfigureAwait(false);
         var skipped = _skipped.List(Clock.Monotonic(), getView().Services.GetValueOrDefault(Service)?.RingVersion ?? 0);
-        var rows = await Store.BackgroundJobs.RunAsync(
+        var taken = await Store.BackgroundJobs.RunAsync(
             tables =>
             {
                 leaseEnd = JobLease.GetEnd(support.LeaseClock.Now);
                 return tables.TakeAsync(new(Service, from, limit, Clock.GetUtcNow(), leaseEnd) { Skipped = skipped });
             },
             deadline.OrStopped).ConfigureAwait(false);
+        var rows = RowCodec.Decode(taken);
         lock (_lock)
         {
             _cursors.EndTake(rows, limit);

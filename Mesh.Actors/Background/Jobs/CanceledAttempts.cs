@@ -9,13 +9,14 @@ internal static class CanceledAttempts
 {
     /// <summary>Returns the log for the next step of a failed job. If the job is canceled, logs that, and returns a silent log.</summary>
     public static async Task<ThrottledLog> ChooseLogAsync(
-        StateStore store, DurableKey key, DecodedMessage job, DeliveryFailure failure, ThrottledLog log, TimeProvider clock)
+        StateStore store, WorkRow job, DeliveryFailure failure, ThrottledLog log, TimeProvider clock)
     {
-        IReadOnlyList<MessageItem> rows;
+        var key = job.Key;
+        IReadOnlyList<WorkRow> rows;
         try
         {
             using var deadline = new StoreDeadline(clock, BackgroundTimeouts.Load, CancellationToken.None);
-            rows = await store.BackgroundJobs.ListAsync(key, deadline.OrStopped).ConfigureAwait(false);
+            rows = await store.ListJobRowsAsync(key, deadline.OrStopped).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is StoreRefusedException or StoreUnavailableException)
         {
@@ -23,7 +24,7 @@ internal static class CanceledAttempts
         }
 
         var awaitsCancellation = JobRules.FindCancellation(rows, JobChains.GetPlace(job)) is not null;
-        if (rows.Any(row => row.Message.Name == job.Name) && !awaitsCancellation)
+        if (rows.Any(row => row.Name == job.Name) && !awaitsCancellation)
         {
             return log;
         }

@@ -15,10 +15,10 @@ internal static class JobChains
 {
     /// <summary>Returns the number after which a cancellation must have been stored to apply to a job.</summary>
     /// <remarks>An import gives the job a new number, which can be lower than the number that the job has stored.</remarks>
-    public static long GetPlace(DecodedMessage job) => Math.Min(job.Call?.Deferral?.Parent?.First ?? job.Seq, job.Seq);
+    public static long GetPlace(WorkRow job) => Math.Min(job.Call?.Deferral?.Parent?.First ?? job.Seq, job.Seq);
 
     /// <summary>Describes an attempt that begins. Returns null if the job cannot have a chosen ID.</summary>
-    public static OwnJob? Describe(DecodedMessage job, RunningJob? attempt) =>
+    public static OwnJob? Describe(WorkRow job, RunningJob? attempt) =>
         job.IsDeferredJob && attempt is not null ? new(new(job.Seq, GetPlace(job)), () => attempt.IsCanceled) : null;
 
     /// <summary>Returns whether a cancellation or a replacement applies to another row of its name.</summary>
@@ -34,8 +34,8 @@ internal static class JobChains
         var (key, mail) = (context.Key, new NamedMail(context.Store, context.Key, Deferral.JobName, deadline));
         MessageName[] rows = [.. await mail.ListJobsAsync(before: long.MaxValue).ConfigureAwait(false)];
         var successors = await mail.ReadAsync(rows.Where(row => row.Seq > number))
-            .Where(row => row.Call.Deferral?.Parent == parent)
-            .Select(row => (row.Message.Name, row.Call.Deferral!.IsCancellation))
+            .Where(found => found.Call.Deferral?.Parent == parent)
+            .Select(found => (found.Row.Name, found.Call.Deferral!.IsCancellation))
             .ToListAsync().ConfigureAwait(false);
 
         // An operator's cancellation has no row. It deletes the job at once, and leaves only the record.

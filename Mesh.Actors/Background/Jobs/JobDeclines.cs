@@ -1,4 +1,3 @@
-using Mesh.Keys;
 using Mesh.Membership;
 using Mesh.Telemetry;
 
@@ -15,7 +14,7 @@ internal sealed class JobDeclines(NodeContext node, Func<MeshView> getView)
     private static readonly TimeSpan OwnerPause = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns how a worker declines a job; null if no other node is left to try it.</summary>
-    public JobDecline? DeclineAsWorker(string service, DecodedMessage job)
+    public JobDecline? DeclineAsWorker(string service, WorkRow job)
     {
         string[] nodes = [.. (job.Error?.DeclinedBy ?? []).Union([node.Name])];
         var members = getView().Services.GetValueOrDefault(service)?.Members ?? [];
@@ -25,7 +24,7 @@ internal sealed class JobDeclines(NodeContext node, Func<MeshView> getView)
     }
 
     /// <summary>Returns how the owner of its key declines a job; null if no other node is left to try it.</summary>
-    public JobDecline? DeclineAsOwner(string service, DecodedMessage job) =>
+    public JobDecline? DeclineAsOwner(string service, WorkRow job) =>
         DeclineAsWorker(service, job) is { } decline ? decline with { Pause = OwnerPause } : null;
 }
 

@@ -12,7 +12,7 @@ namespace Mesh.Background;
 /// <param name="row">The row before the take.</param>
 /// <param name="end">When the lease ends unless it is renewed.</param>
 /// <param name="cancellationToken">Ends the waits for the store.</param>
-internal sealed class JobLease(StateStore store, MessageItem row, DateTimeOffset end, CancellationToken cancellationToken)
+internal sealed class JobLease(StateStore store, WorkRow row, DateTimeOffset end, CancellationToken cancellationToken)
 {
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(10);
@@ -25,7 +25,7 @@ internal sealed class JobLease(StateStore store, MessageItem row, DateTimeOffset
     private volatile bool _hasCrashed;
     private volatile bool _isUnmarked;
 
-    public MessageItem Row => row;
+    public WorkRow Row => row;
 
     /// <summary>Whether somebody else has taken or deleted the row.</summary>
     public bool IsLost => _isLost;
@@ -35,7 +35,7 @@ internal sealed class JobLease(StateStore store, MessageItem row, DateTimeOffset
 
     private DateTimeOffset Due => DateTimeOffset.FromUnixTimeMilliseconds(Volatile.Read(ref _due));
 
-    private int StartedTries => row.Message.Tries - (_isUnmarked ? 0 : MessageTries.PerEnd);
+    private MessageTries StartedTries => _isUnmarked ? row.Tries : row.Tries with { UnknownEnds = row.Tries.UnknownEnds + 1 };
 
     public static DateTimeOffset GetEnd(DateTimeOffset now) => JobRows.ToMilliseconds(now + Duration);
 
@@ -49,7 +49,7 @@ internal sealed class JobLease(StateStore store, MessageItem row, DateTimeOffset
 
         try
         {
-            _isLost = !await WriteAsync(() => _isReleased ? Task.FromResult(true) : MoveAsync(StartedTries, GetEnd(now), body: null))
+            _isLost = !await WriteAsync(() => _isReleased ? Task.FromResult(true) : MoveAsync(new(StartedTries, GetEnd(now))))
                 .ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is StoreRefusedException or StoreUnavailableException)
@@ -62,18 +62,18 @@ internal sealed class JobLease(StateStore store, MessageItem row, DateTimeOffset
     }
 
     /// <summary>Stores the attempts and the time of the next attempt. Without a time, the job is parked.</summary>
-    public Task ReleaseAsync(MessageTries tries, DateTimeOffset? due, byte[]? body = null)
+    public Task ReleaseAsync(RowUpdate update)
     {
         _isReleased = true;
-        var time = RetryAt = due is null ? null : JobRows.ToMilliseconds(due.Value);
-        return WriteAsync(() => MoveAsync(tries.Stored, time, body));
+        var time = RetryAt = update.Due is { } due ? JobRows.ToMilliseconds(due) : null;
+        return WriteAsync(() => MoveAsync(update with { Due = time }));
     }
 
     /// <summary>Removes the mark of the start. The row stays postponed, because the method may run until this process has exited.</summary>
     public Task UnmarkAsync()
     {
         _isUnmarked = true;
-        return WriteAsync(() => _isReleased ? Task.FromResult(true) : MoveAsync(StartedTries, Due, body: null));
+        return WriteAsync(() => _isReleased ? Task.FromResult(true) : MoveAsync(new(StartedTries, Due)));
     }
 
     /// <summary>Deletes the job, and returns whether it existed. A success counts even if the lease has ended.</summary>
@@ -87,7 +87,7 @@ internal sealed class JobLease(StateStore store, MessageItem row, DateTimeOffset
     public Task CrashAsync(DateTimeOffset now)
     {
         _hasCrashed = true;
-        var expired = new JobMove(row.Key, row.Message.Name, Due, StartedTries, JobRows.ToMilliseconds(now));
+        var expired = RowCodec.EncodeMove(row, Due, new(StartedTries, JobRows.ToMilliseconds(now)));
         return _isReleased ? Task.CompletedTask : store.BackgroundJobs.Tables.MoveAsync([expired]);
     }
 
@@ -104,11 +104,10 @@ internal sealed class JobLease(StateStore store, MessageItem row, DateTimeOffset
         }
     }
 
-    private async Task<bool> MoveAsync(int tries, DateTimeOffset? due, byte[]? body)
+    private async Task<bool> MoveAsync(RowUpdate update)
     {
-        var isMoved = !_isLost
-            && await store.BackgroundJobs.MoveAsync(new(row.Key, row.Message.Name, Due, tries, due, body), cancellationToken).ConfigureAwait(false);
-        if (isMoved && due is { } time)
+        var isMoved = !_isLost && await store.MoveRowAsync(row, Due, update, cancellationToken).ConfigureAwait(false);
+        if (isMoved && update.Due is { } time)
         {
             Volatile.Write(ref _due, time.ToUnixTimeMilliseconds());
         }

@@ -25,33 +25,32 @@ internal readonly struct NamedMail(StateStore store, DurableKey key, string name
 
     /// <summary>Does the same as <see cref="ListAsync"/> for the name of jobs, and includes a job that was not delayed.</summary>
     public async Task<IEnumerable<MessageName>> ListJobsAsync(long before) =>
-        (await store.BackgroundJobs.ListAsync(key, deadline.OrStopped).ConfigureAwait(false))
-        .Select(row => row.Message.Name).Where(message => message.Seq < before);
+        (await store.ListJobRowsAsync(key, deadline.OrStopped).ConfigureAwait(false))
+        .Select(row => row.Name).Where(message => message.Seq < before);
 
     /// <summary>Reads those of the listed messages that still exist. Only a page of them is in memory at a time.</summary>
-    public async IAsyncEnumerable<(StoredMessage Message, StoredCall Call)> ReadAsync(IEnumerable<MessageName> messages)
+    public async IAsyncEnumerable<(WorkRow Row, StoredCall Call)> ReadAsync(IEnumerable<MessageName> messages)
     {
         long[] unread = [.. messages.Select(message => message.Seq)];
         while (unread.Length > 0 && await ReadPageAsync(unread).ConfigureAwait(false) is [.., var last] page)
         {
-            foreach (var message in page.Select(item => item.Message))
+            foreach (var row in page)
             {
-                var decoded = new DecodedMessage(message);
-                if (decoded.Call is { } call && ((call.Deferral?.Name ?? call.DelayName) == name || (name == Deferral.JobName && decoded.GetKind(key).IsJob())))
+                if (row.Call is { } call && (row.DelayName == name || (name == Deferral.JobName && row.Kind == WorkKind.Job)))
                 {
-                    yield return (message, call);
+                    yield return (row, call);
                 }
             }
 
-            unread = [.. unread.Where(number => number > last.Message.Seq)];
+            unread = [.. unread.Where(number => number > last.Seq)];
         }
     }
 
-    private async Task<IReadOnlyList<MessageItem>> ReadPageAsync(long[] numbers)
+    private async Task<IReadOnlyList<WorkRow>> ReadPageAsync(long[] numbers)
     {
         try
         {
-            return await store.Work!.ReadAsync(numbers).WaitAsync(deadline.OrStopped).ConfigureAwait(false);
+            return RowCodec.Decode(await store.Work!.ReadAsync(numbers).WaitAsync(deadline.OrStopped).ConfigureAwait(false));
         }
         catch (Exception exception) when (exception is DatabaseException or OperationCanceledException)
         {

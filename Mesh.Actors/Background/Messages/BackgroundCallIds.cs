@@ -17,11 +17,11 @@ internal static class BackgroundCallIds
 {
     /// <summary>Returns the request id of a message. A parked reminder keeps the name that it had as a reminder.</summary>
     /// <remarks>A failure handler has its own id, so that its calls do not get the stored replies of the failed method.</remarks>
-    public static string CreateForMessage(DecodedMessage message, bool isForHandler = false)
+    public static string CreateForMessage(WorkRow message, bool isForHandler = false)
     {
         var name = message.ReminderCallName
-            ?? (message.Name.Id is { } id ? $"message {id:N}" : string.Create(CultureInfo.InvariantCulture, $"message {message.Seq}"));
-        var origin = new CallOrigin(message.Seq, message.Name.Id).ToString();
+            ?? (message.Id is { } id ? $"message {id:N}" : string.Create(CultureInfo.InvariantCulture, $"message {message.Seq}"));
+        var origin = new CallOrigin(message.Seq, message.Id).ToString();
         return ParsedRequestId.FormatBackgroundCall(isForHandler ? $"failed {name}" : name, origin);
     }
 

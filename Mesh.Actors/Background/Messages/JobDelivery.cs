@@ -11,32 +11,25 @@ internal sealed class JobDelivery(
     private readonly WaitingJobIds _waitingIds = new(delayed, counts);
     private int _hasReportedSchema;
 
-    /// <summary>Returns the kind of a row in a key's service. A byte-level service has no jobs.</summary>
-    public static RowKind GetKind(IAttemptScope context, DecodedMessage message)
-    {
-        if (context.Service.Class is not { } service)
-        {
-            return RowKind.Message;
-        }
-
-        var kind = message.GetKind(context.Key);
-        return kind.IsJob() && WorkflowArguments.IsWorkflow(service.Contract.Type) ? kind.InWorkflow() : kind;
-    }
+    /// <summary>Returns whether a key runs a row as a job. A byte-level service has no jobs.</summary>
+    /// <remarks>A workflow keeps a delayed start as a reminder, where its cancellation finds that start.</remarks>
+    public static bool IsJob(IAttemptScope context, WorkRow row) => context.Service.Class is { } service && row.Kind == WorkKind.Job
+        && !((row.IsDeferredJob || row.IsScheduleRun) && WorkflowArguments.IsWorkflow(service.Contract.Type));
 
     /// <summary>Returns the jobs and the cancellations that matter for a batch. Returns null if the batch must not run now.</summary>
     /// <remarks>A worker takes only the single row of a key, and only if it is not marked. So no lease begins after the key's take.</remarks>
-    public async ValueTask<IReadOnlyList<MessageItem>?> ListRowsAsync(
-        IAttemptScope context, StoredMailbox mailbox, IReadOnlyList<StoredMessage> batch, StoreDeadline deadline)
+    public async ValueTask<IReadOnlyList<WorkRow>?> ListRowsAsync(
+        IAttemptScope context, StoredMailbox mailbox, IReadOnlyList<WorkRow> batch, StoreDeadline deadline)
     {
-        if (!NeedsRows(context.Key.Key, batch, isStateless: context.Service.Class is { IsStateless: true }))
+        if (!NeedsRows(batch, isStateless: context.Service.Class is { IsStateless: true }))
         {
             return [];
         }
 
-        var rows = await context.Store.BackgroundJobs.ListAsync(context.Key, deadline.OrStopped).ConfigureAwait(false);
+        var rows = await context.Store.ListJobRowsAsync(context.Key, deadline.OrStopped).ConfigureAwait(false);
         var now = await leaseClock.ReadAsync(deadline.OrStopped).ConfigureAwait(false);
-        var hasLease = rows.Any(row => JobRows.IsLeased(row, now) && !mailbox.HasMarked(row.Message.Name));
-        var mustWait = leases.Holds(context.Key) || hasLease || HasDeletedJob(context.Key, batch, rows);
+        var hasLease = rows.Any(row => row.LeaseUntil > now && !mailbox.HasMarked(row.Name));
+        var mustWait = leases.Holds(context.Key) || hasLease || HasDeletedJob(batch, rows);
         return mustWait ? null : rows;
     }
 
@@ -53,7 +46,7 @@ internal sealed class JobDelivery(
         var (key, job, started) = (context.Key, attempt.Job, context.Clock.GetUtcNow());
         if (job.IsDeferredJob && JobRules.FindOriginal(attempt.Rows, job.Seq, started) is { } original)
         {
-            changes.Supersede(JobRows.FindDuplicates(attempt.Rows, original.Message.Seq, from: job.Seq).Select(row => row.Message.Name));
+            changes.Supersede(JobRules.FindDuplicates(attempt.Rows, original.Seq, from: job.Seq).Select(row => row.Name));
             LogDuplicate(context, original);
             return AttemptResult.Duplicate;
         }
@@ -83,7 +76,7 @@ internal sealed class JobDelivery(
             JobOutcome outcome = attempt.Final is { } final
                 ? new(MeshJobState.Discarded, final.Attempts, Started: null, context.Clock.GetUtcNow())
                 : new(MeshJobState.Succeeded, attempt.Tries.All + 1, started, context.Clock.GetUtcNow());
-            changes.JobEnd = JobRules.CreateEnd(context.Served.Definition, key, job, outcome);
+            changes.JobEnd = JobRules.CreateEnd(context.Served.Definition, job, outcome);
             WaitingJobIds.SpareLaterJobs(context, attempt, changes);
             changes.AfterCommit(() => counts.Add(key.Service, outcome.State));
         }
@@ -92,23 +85,23 @@ internal sealed class JobDelivery(
     }
 
     /// <summary>A worker may have ended its job since the take, which has deleted the duplicates in the batch.</summary>
-    private static bool HasDeletedJob(DurableKey key, IReadOnlyList<StoredMessage> batch, IReadOnlyList<MessageItem> rows) =>
-        batch.Where(message => JobRows.IsForWorkers(key.Key, message.Method)).ExceptBy(rows.Select(row => row.Message.Seq), message => message.Seq).Any();
+    private static bool HasDeletedJob(IReadOnlyList<WorkRow> batch, IReadOnlyList<WorkRow> rows) =>
+        batch.Where(static row => row.IsForWorkers).ExceptBy(rows.Select(static row => row.Seq), static row => row.Seq).Any();
 
-    private static bool NeedsRows(string key, IReadOnlyList<StoredMessage> batch, bool isStateless)
+    private static bool NeedsRows(IReadOnlyList<WorkRow> batch, bool isStateless)
     {
-        if (!JobRows.IsGeneratedKey(key))
+        if (batch is not [{ HasGeneratedKey: true }, ..])
         {
-            return batch.Any(static row => row.Method is JobRows.DeferredMethod or JobRows.CancelMethod);
+            return batch.Any(static row => row.IsDeferredJob || row.IsJobCancellation);
         }
 
-        return batch.Count > 0 && (isStateless || batch is not [{ Tries: 0, Method: not JobRows.DeferredMethod }]);
+        return isStateless || batch is not [{ Tries.All: 0, IsDeferredJob: false }];
     }
 
-    private static void LogDuplicate(IAttemptScope context, MessageItem original)
+    private static void LogDuplicate(IAttemptScope context, WorkRow original)
     {
         var key = context.Key;
-        if (original.IsParked)
+        if (original.State == WorkState.Failed)
         {
             context.Log.Of($"{key.Service} blocked ID").FailedJobBlocksId(key.Service, key.Key);
         }
@@ -143,12 +136,12 @@ internal sealed class JobDelivery(
                 return AttemptResult.Fail(refusal.Value);
             }
 
-            if (cancellation.Message.Tried.Failures > 0)
+            if (cancellation.Failures > 0)
             {
-                context.Log.Of($"{key.Service} {job.Method} held").DelayedMessageHeld(job.Method, key.Service, key.Key, cancellation.Message.Seq);
+                context.Log.Of($"{key.Service} {job.Method} held").DelayedMessageHeld(job.Method, key.Service, key.Key, cancellation.Seq);
             }
 
-            return AttemptResult.Wait(DelayRules.GetNextCheck(new DecodedMessage(cancellation).FindQueueTime(now) ?? now, now));
+            return AttemptResult.Wait(DelayRules.GetNextCheck(cancellation.FindQueueTime(now) ?? now, now));
         }
 
         var isHeld = context.Settings.HoldsReminders && job.Call?.Deferral is { IsImmediate: false };
@@ -175,4 +168,4 @@ internal sealed class JobDelivery(
 /// <param name="Tries">The earlier attempts.</param>
 /// <param name="Final">The failure for which the failure handler runs instead of the method; otherwise null.</param>
 /// <param name="Rows">The jobs and the cancellations of the key. The list can be empty if the job is the only row.</param>
-internal readonly record struct JobAttempt(DecodedMessage Job, MessageTries Tries, FinalFailure? Final, IReadOnlyList<MessageItem> Rows);
+internal readonly record struct JobAttempt(WorkRow Job, MessageTries Tries, FinalFailure? Final, IReadOnlyList<WorkRow> Rows);

@@ -19,7 +19,7 @@ internal static class JobHandover
         }
 
         var batch = await messages.TakeAsync(first, turn, deadline).ConfigureAwait(false);
-        foreach (var row in batch.OrderByDescending(static row => row.Method == JobRows.CancelMethod).Where(messages.NeedsNoSlot))
+        foreach (var row in batch.OrderByDescending(static row => row.IsJobCancellation).Where(messages.NeedsNoSlot))
         {
             if (await LoadAsync().ConfigureAwait(false) is not { } loaded
                 || await messages.ProcessAsync([row], count: 1, loaded, turn, deadline).ConfigureAwait(false)

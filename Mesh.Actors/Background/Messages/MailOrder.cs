@@ -17,7 +17,7 @@ internal static class MailOrder
     /// <param name="due">When the reminder became due.</param>
     /// <param name="now">The current time.</param>
     /// <param name="remindersInRow">How many reminders have run since the messages last had their turn.</param>
-    public static int CountBefore(IReadOnlyList<StoredMessage> batch, DateTimeOffset due, DateTimeOffset now, int remindersInRow)
+    public static int CountBefore(IReadOnlyList<WorkRow> batch, DateTimeOffset due, DateTimeOffset now, int remindersInRow)
     {
         if (remindersInRow >= MaxRemindersInRow)
         {

@@ -1,13 +1,11 @@
-using Mesh.Storage;
-
 namespace Mesh.Background;
 
 /// <summary>Decides which messages of a mailbox run, and which of them share a commit. Pure.</summary>
 internal static class MessageBatchRules
 {
     /// <summary>Returns the messages that may run. The cancellation of a job runs first and alone, so that the job does not begin.</summary>
-    public static IEnumerable<StoredMessage> Select(IReadOnlyList<StoredMessage> batch, int count) =>
-        batch.FirstOrDefault(static message => message.Method == JobRows.CancelMethod) is { } cancellation ? [cancellation] : batch.Take(count);
+    public static IEnumerable<WorkRow> Select(IReadOnlyList<WorkRow> batch, int count) =>
+        batch.FirstOrDefault(static message => message.IsJobCancellation) is { } cancellation ? [cancellation] : batch.Take(count);
 
     /// <summary>Decides what a batch does with its next message.</summary>
     public static BatchAdmission Admit(in MessageAttempt attempt, in MessageBatchState batch)

@@ -12,7 +12,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
 {
     /// <summary>Calls a message's method, or the failure handler if the message has a final failure.</summary>
     public async Task<AttemptResult> RunAsync(
-        IAttemptScope context, DecodedMessage message, KeyChanges changes, RunningTurn turn, FinalFailure? final,
+        IAttemptScope context, WorkRow message, KeyChanges changes, RunningTurn turn, FinalFailure? final,
         bool isJob = false)
     {
         var hold = message.Call is { Deferral: null, DelayName: { } name }
@@ -22,7 +22,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
     }
 
     /// <summary>Logs a warning for an event that was published before the due time of a reminder that has already run.</summary>
-    public static void WarnIfOvertaken(IAttemptScope context, DecodedMessage message, DateTimeOffset reminderDue)
+    public static void WarnIfOvertaken(IAttemptScope context, WorkRow message, DateTimeOffset reminderDue)
     {
         if (message.FindQueueTime(context.Clock.GetUtcNow()) is { } published
             && published.ToUnixTimeMilliseconds() < reminderDue.ToUnixTimeMilliseconds()
@@ -35,7 +35,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
 
     /// <summary>Returns null if the message is done.</summary>
     private async Task<DeliveryFailure?> CallAsync(
-        IAttemptScope context, DecodedMessage message, KeyChanges changes, RunningTurn turn, FinalFailure? final,
+        IAttemptScope context, WorkRow message, KeyChanges changes, RunningTurn turn, FinalFailure? final,
         bool isJob)
     {
         var key = context.Key;
@@ -50,7 +50,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         }
         else if (stored.Deferral is not null)
         {
-            return await delayed.ApplyAsync(context, message.Row, stored, changes).ConfigureAwait(false);
+            return await delayed.ApplyAsync(context, message, stored, changes).ConfigureAwait(false);
         }
 
         var topic = EventMethod.TopicOf(stored.Method);
@@ -128,7 +128,7 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
 
     /// <summary>Returns null if the handler has ended the message. Otherwise returns the failure with which the message is parked.</summary>
     private DeliveryFailure? EndHandler(
-        DurableKey key, DecodedMessage message, StoredCall call, KeyChanges changes, FinalFailure final, bool isHandled)
+        DurableKey key, WorkRow message, StoredCall call, KeyChanges changes, FinalFailure final, bool isHandled)
     {
         if (!isHandled)
         {

@@ -23,7 +23,7 @@ internal sealed class MessageProcessor(
     private long _commitSeparatelyUpTo = long.MinValue;
     private MessageName? _suspect; // the suspect that the current batch has run
     private RetryState? _retry;
-    private IReadOnlyList<MessageItem> _jobRows = []; // of the current batch
+    private IReadOnlyList<WorkRow> _jobRows = []; // of the current batch
     private volatile RunningMessage? _running; // stays set if its method is abandoned
 
     /// <inheritdoc cref="StoredMailbox.Limit"/>
@@ -50,7 +50,7 @@ internal sealed class MessageProcessor(
     }
 
     /// <summary>Takes the next batch. The messages stay in the mailbox until a commit consumes them.</summary>
-    public async ValueTask<IReadOnlyList<StoredMessage>> TakeAsync(LoadedState loaded, RunningTurn turn, StoreDeadline deadline)
+    public async ValueTask<IReadOnlyList<WorkRow>> TakeAsync(LoadedState loaded, RunningTurn turn, StoreDeadline deadline)
     {
         if (ahead.HasBatch)
         {
@@ -74,7 +74,7 @@ internal sealed class MessageProcessor(
 
     /// <summary>Runs and commits at most the first <paramref name="count"/> messages of the batch that was just taken.</summary>
     public async Task<CommitResult?> ProcessAsync(
-        IReadOnlyList<StoredMessage> messages, int count, LoadedState loaded, RunningTurn turn, StoreDeadline deadline)
+        IReadOnlyList<WorkRow> messages, int count, LoadedState loaded, RunningTurn turn, StoreDeadline deadline)
     {
         if (_retry is not null && await CheckRetryAsync(messages, deadline).ConfigureAwait(false) is { } delayed)
         {
@@ -112,7 +112,7 @@ internal sealed class MessageProcessor(
         foreach (var message in mailbox.HasStrictOrder ? messages.Take(1) : messages)
         {
             var failure = new DeliveryFailure(detail, NeedsOtherVersion: versions.HasNewerVersion(Key.Service)) { SkipsHandler = true };
-            await mailbox.RecordAsync(new(message), AttemptResult.Fail(failure)).ConfigureAwait(false);
+            await mailbox.RecordAsync(message, AttemptResult.Fail(failure)).ConfigureAwait(false);
         }
     }
 
@@ -124,9 +124,9 @@ internal sealed class MessageProcessor(
         _running is { IsJob: true } running ? mailbox.UnmarkAsync(running.Message.Name, running.Before) : Task.CompletedTask;
 
     /// <summary>Returns whether a taken message can take its step without a slot: a cancellation, or a job that need not run alone.</summary>
-    public bool NeedsNoSlot(StoredMessage row) => mailbox.IsTaken(row.Name)
-        && PlanAttempt(new(row), mailbox.Track(row)) is { Step: not MailStep.RunAlone } attempt
-        && (attempt.IsJob || (row.Method == JobRows.CancelMethod && attempt.Final is null));
+    public bool NeedsNoSlot(WorkRow row) => mailbox.IsTaken(row.Name)
+        && PlanAttempt(row, mailbox.Track(row)) is { Step: not MailStep.RunAlone } attempt
+        && (attempt.IsJob || (row.IsJobCancellation && attempt.Final is null));
 
     /// <inheritdoc cref="StoredMailbox.ReleaseTakenAsync"/>
     public Task StopAsync(CancellationToken cancellationToken) =>
@@ -136,7 +136,7 @@ internal sealed class MessageProcessor(
     public Task HandBackAsync() => mailbox.HandBackAsync();
 
     /// <summary>Handles the pending retry of the previous batch. Returns null if the messages may run.</summary>
-    private async Task<CommitResult?> CheckRetryAsync(IReadOnlyList<StoredMessage> messages, StoreDeadline deadline)
+    private async Task<CommitResult?> CheckRetryAsync(IReadOnlyList<WorkRow> messages, StoreDeadline deadline)
     {
         var retry = _retry!;
         _retry = null;
@@ -148,7 +148,7 @@ internal sealed class MessageProcessor(
         if (retry.Counts)
         {
             var failure = DeliveryFailure.FromCommit(retry.Result);
-            await RecordAsync(new(remaining), AttemptResult.Fail(failure)).ConfigureAwait(false);
+            await RecordAsync(remaining, AttemptResult.Fail(failure)).ConfigureAwait(false);
             return new(CommitOutcome.Refused, failure.Detail);
         }
 
@@ -163,7 +163,7 @@ internal sealed class MessageProcessor(
     }
 
     private async Task<CommitResult?> RunAndCommitAsync(
-        IReadOnlyList<StoredMessage> messages, int count, LoadedState loaded, RunningTurn turn)
+        IReadOnlyList<WorkRow> messages, int count, LoadedState loaded, RunningTurn turn)
     {
         var startedAt = context.Clock.Monotonic();
         var outage = OutageCheck.Begin(context);
@@ -194,7 +194,7 @@ internal sealed class MessageProcessor(
         // A full mailbox of a receiver is not a failure of these messages. They wait, and keep their order.
         var outgoing = changes.GetOutgoing();
         var hasRunAll = messages.Count > 0 && changes.Consumed.Count == messages.Count;
-        var hasMore = !MailboxBatch.IsComplete(messages, mailbox.Limit)
+        var hasMore = !MailboxBatch.IsComplete(messages.Count, messages.Sum(static message => (long)message.Bytes), mailbox.Limit)
             || outgoing.Any(message => message.To == Key); // a key that sends to itself continues in this turn
         var nextBatch = hasRunAll && hasMore ? OfferNextBatch(turn, messages.Count, isSlow) : null;
         var result = changes.DiffersFrom(loaded)
@@ -215,7 +215,7 @@ internal sealed class MessageProcessor(
             _commitSeparatelyUpTo = changes.Consumed.Select(message => message.Seq).Append(_commitSeparatelyUpTo).Max();
             if (changes.Consumed.Count == 1)
             {
-                var refused = new DecodedMessage(messages.First(message => message.Name == changes.Consumed[0]));
+                var refused = messages.First(message => message.Name == changes.Consumed[0]);
                 failed.Add(new(refused, AttemptResult.Fail(DeliveryFailure.FromCommit(result))));
             }
         }
@@ -267,10 +267,10 @@ internal sealed class MessageProcessor(
         return new(CommitOutcome.Refused, result.Detail);
     }
 
-    private async Task RecordAsync(DecodedMessage message, AttemptResult result)
+    private async Task RecordAsync(WorkRow message, AttemptResult result)
     {
         var decline = result.Failure is { MayRunElsewhere: true } && context.Served.Background.Workers is { IsEnabled: true }
-            && JobRows.IsForWorkers(Key.Key, message.Row.Method)
+            && message.IsForWorkers
             ? declines.DeclineAsOwner(Key.Service, message)
             : null;
         if (await mailbox.RecordAsync(message, result, decline).ConfigureAwait(false) is { KeyPause: { } pause })
@@ -296,19 +296,18 @@ internal sealed class MessageProcessor(
     /// keeps their order.
     /// </summary>
     private async ValueTask<bool> TryRunBatchAsync(
-        IEnumerable<StoredMessage> messages, KeyChanges changes, List<FailedAttempt> failed, RunningTurn turn)
+        IEnumerable<WorkRow> messages, KeyChanges changes, List<FailedAttempt> failed, RunningTurn turn)
     {
         var hasMessages = false;
-        foreach (var row in messages)
+        foreach (var message in messages)
         {
-            var message = new DecodedMessage(row);
-            var tries = mailbox.Track(row);
+            var tries = mailbox.Track(message);
             var attempt = PlanAttempt(message, tries);
             var admission = MessageBatchRules.Admit(attempt, DescribeBatch(changes, turn, hasMessages));
             if (admission is BatchAdmission.Hold or BatchAdmission.HoldAndEndBatch)
             {
                 var recheckAt = context.Clock.GetUtcNow() + MailRules.HoldRecheckInterval;
-                await mailbox.ReturnAsync(message.Name, tries, recheckAt).ConfigureAwait(false);
+                await mailbox.ReturnAsync(message.Name, new(tries, recheckAt)).ConfigureAwait(false);
             }
 
             if (admission == BatchAdmission.Hold)
@@ -355,7 +354,7 @@ internal sealed class MessageProcessor(
         return true;
     }
 
-    private MessageAttempt PlanAttempt(DecodedMessage message, MessageTries stored)
+    private MessageAttempt PlanAttempt(WorkRow message, MessageTries stored)
     {
         var tries = message.AddCrashes(stored);
         var unknownEnds = context.Service.IsTrusted ? 0 : tries.UnknownEnds;
@@ -366,7 +365,7 @@ internal sealed class MessageProcessor(
         return new(step)
         {
             Final = final,
-            IsJob = JobDelivery.GetKind(context, message).IsJob(),
+            IsJob = JobDelivery.IsJob(context, message),
             HasRun = tries.Failures > 0 || message.Error is { IsRetryLater: true },
             HasReachedCrashLimit = unknownEnds >= MailRules.CrashLimit,
             WasInRefusedCommit = message.Seq <= _commitSeparatelyUpTo,
@@ -386,7 +385,7 @@ internal sealed class MessageProcessor(
 
     /// <summary>Takes the step of a message.</summary>
     private async ValueTask<AttemptResult> RunAttemptAsync(
-        DecodedMessage message, MessageTries tries, MessageAttempt attempt, KeyChanges changes, RunningTurn turn)
+        WorkRow message, MessageTries tries, MessageAttempt attempt, KeyChanges changes, RunningTurn turn)
     {
         if (attempt.IsSuspect)
         {
@@ -419,7 +418,7 @@ internal sealed class MessageProcessor(
     }
 
     /// <summary>Returns whether a message may take its step now. Otherwise the key gets another mailbox turn later.</summary>
-    private bool TryBeginStep(DecodedMessage message, in MessageAttempt attempt)
+    private bool TryBeginStep(WorkRow message, in MessageAttempt attempt)
     {
         // The message stays due during its grace period, so the sweep wakes the key again. A reminder that was converted into a message
         // has no grace period, because it was converted only to be parked.
@@ -437,9 +436,9 @@ internal sealed class MessageProcessor(
         return true;
     }
 
-    private readonly record struct FailedAttempt(DecodedMessage Message, AttemptResult Result);
+    private readonly record struct FailedAttempt(WorkRow Message, AttemptResult Result);
 
-    private sealed record RunningMessage(DecodedMessage Message, MessageTries Before, bool IsJob);
+    private sealed record RunningMessage(WorkRow Message, MessageTries Before, bool IsJob);
 
     /// <summary>A batch whose methods have run, and whose changes are not known to be stored.</summary>
     /// <param name="Message">A message of the batch. This state ends when that message is gone.</param>

@@ -14,12 +14,7 @@ internal static class ParkedReminder
     public static OutgoingMessage ToMessage(in DurableKey key, string name, StoredReminder reminder)
     {
         var callName = BackgroundCallIds.GetCallName(name, reminder);
-        var body = MessageCodec.AddReminderCallName(reminder.Arguments, callName);
-        return new(key, reminder.Method, reminder.Error is null ? body : MessageCodec.SetError(body, reminder.Error))
-        {
-            Id = BackgroundCallIds.GetOriginId(key, callName, reminder),
-            // These attempts make the next mailbox turn park the message.
-            Tries = new MessageTries(Math.Max(0, reminder.Tries - reminder.UnknownEnds), reminder.UnknownEnds).Stored,
-        };
+        var tries = new MessageTries(Math.Max(0, reminder.Tries - reminder.UnknownEnds), reminder.UnknownEnds); // the next turn parks it
+        return RowCodec.EncodeReminder(key, reminder, callName, tries) with { Id = BackgroundCallIds.GetOriginId(key, callName, reminder) };
     }
 }

@@ -53,7 +53,7 @@ internal sealed class StoredMailbox(
     /// </summary>
     /// <param name="claim">The key's claim; null if the key is not loaded. Another owner may have run a batch of an earlier claim.</param>
     /// <param name="deadline">Limits the wait.</param>
-    public async ValueTask<IReadOnlyList<StoredMessage>> TakeAsync(long? claim, StoreDeadline deadline)
+    public async ValueTask<IReadOnlyList<WorkRow>> TakeAsync(long? claim, StoreDeadline deadline)
     {
         ForgetIfServedElsewhere();
         (_standAsideChanges, _tookAsStandIn) = (served.StandAsideChanges, served.IsStandIn && !stopping.IsCancellationRequested);
@@ -68,12 +68,13 @@ internal sealed class StoredMailbox(
             return [];
         }
 
-        var take = HasStrictOrder ? TakeInOrderAsync(deadline) : store.Store.TakeAsync(key, deadline.OrStopped, Limit);
-        return await take.ConfigureAwait(false);
+        return HasStrictOrder
+            ? await TakeInOrderAsync(deadline).ConfigureAwait(false)
+            : RowCodec.DecodeBatch(key, await store.Store.TakeAsync(key, deadline.OrStopped, Limit).ConfigureAwait(false));
     }
 
     /// <summary>Returns the retry limits of a message. A reminder that was converted in order to be parked keeps its limit.</summary>
-    public MailRetries GetRetries(DecodedMessage message)
+    public MailRetries GetRetries(WorkRow message)
     {
         if (message.Call is { IsRouted: true }) // a route does not repeat a failed method, and a retry would run after the sender's later messages
         {
@@ -87,14 +88,14 @@ internal sealed class StoredMailbox(
     }
 
     /// <summary>Returns the final failure of a message whose next step is the service's failure handler; null for any other message.</summary>
-    public FinalFailure? FindFinalFailure(DecodedMessage message, MessageTries tries) =>
+    public FinalFailure? FindFinalFailure(WorkRow message, MessageTries tries) =>
         HasHandler(message) && FailureRules.IsHandlerDue(tries, GetRetries(message))
             && message.Error is not { SkipsHandler: true } // a reminder whose access was denied
             ? FailureRules.Describe(message, tries, GetRetries(message), clock.GetUtcNow())
             : null;
 
     /// <inheritdoc cref="TakenMessages.Track"/>
-    public MessageTries Track(StoredMessage message) => _taken.Track(message);
+    public MessageTries Track(WorkRow message) => _taken.Track(message);
 
     /// <summary>Returns whether this node has taken a message, and has neither finished nor returned it.</summary>
     public bool IsTaken(MessageName message) => _taken.Find(message) is not null;
@@ -117,14 +118,14 @@ internal sealed class StoredMailbox(
     /// <param name="message">The message.</param>
     /// <param name="result">How the attempt has ended.</param>
     /// <param name="decline">Set if this node leaves a job that it cannot run to other nodes.</param>
-    public async Task<RowChange> RecordAsync(DecodedMessage message, AttemptResult result, JobDecline? decline = null)
+    public async Task<RowChange> RecordAsync(WorkRow message, AttemptResult result, JobDecline? decline = null)
     {
         if (decline is not null)
         {
             result = AttemptResult.Fail(result.Failure!.Value with { NeedsOtherVersion = true }); // uses no attempt
         }
 
-        var stored = _taken.Find(message.Name) ?? message.Tried;
+        var stored = _taken.Find(message.Name) ?? message.Tries;
         var before = result.End is AttemptEnd.Failed or AttemptEnd.LeftToWorkers ? message.AddCrashes(stored) : stored;
         var final = result.Failure is null ? null : FindFinalFailure(message, before);
         var facts = new AttemptFacts(key, before, GetRetries(message), clock.GetUtcNow())
@@ -140,20 +141,24 @@ internal sealed class StoredMailbox(
         var change = RowRules.Decide(result, facts);
         if (result.Failure is { } failure)
         {
-            var outcomeLog = message.GetKind(key) is RowKind.Job or RowKind.DeferredJob
-                ? await CanceledAttempts.ChooseLogAsync(store.Store, key, message, failure, log, clock).ConfigureAwait(false)
+            var outcomeLog = message is { Kind: WorkKind.Job, IsScheduleRun: false }
+                ? await CanceledAttempts.ChooseLogAsync(store.Store, message, failure, log, clock).ConfigureAwait(false)
                 : log;
             RowChangeLog.Write(outcomeLog, message, failure, facts, change);
         }
 
-        var error = CreateError(message, result.Failure, facts, change, final);
-        var body = error is null ? null : MessageCodec.SetError(message.Row.Body, error with { DeclinedBy = decline?.Nodes });
-        await ReturnAsync(message.Name, change.Tries, change.Due, body).ConfigureAwait(false);
+        var update = new RowUpdate(change.Tries, change.Due);
+        if (CreateError(message, result.Failure, facts, change, final) is { } error)
+        {
+            update = update.WithError(message, error with { DeclinedBy = decline?.Nodes });
+        }
+
+        await ReturnAsync(message.Name, update).ConfigureAwait(false);
         if (change.Action == RowAction.Postpone)
         {
             Counts.AddPostponed(key.Service);
         }
-        else if (change.Parks && message.GetKind(key).IsJob())
+        else if (change.Parks && message.Kind == WorkKind.Job)
         {
             JobCounts.Add(key.Service, MeshJobState.Failed);
         }
@@ -163,7 +168,7 @@ internal sealed class StoredMailbox(
 
     /// <summary>Records the failure of an abandoned message. Under strict order, its retry waits until its method has returned.</summary>
     /// <remarks>So does the run of a schedule that allows no overlap. That run is parked only afterward, because a parked run has ended.</remarks>
-    public async Task RecordAbandonedAsync(DecodedMessage message)
+    public async Task RecordAbandonedAsync(WorkRow message)
     {
         var (_, tries, retryAt) = await RecordAsync(message, AttemptResult.Fail(DeliveryFailure.Abandoned)).ConfigureAwait(false);
         var forbidsOverlap = Lease is null && ScheduledRuns.ForbidsOverlap(message.Call?.Context, key.Service, key.Key);
@@ -174,7 +179,7 @@ internal sealed class StoredMailbox(
                 log.Of($"{key.Service} {message.Method}").RunAwaitsAbandonedAttempt(key.Key, key.Service);
             }
 
-            var hold = new MailboxHold(due => PostponeAsync(message.Name, tries, due, isUrgent: false), retryAt, clock);
+            var hold = new MailboxHold(due => UpdateAsync(message.Name, new(tries, due), isUrgent: false), retryAt, clock);
             await hold.RenewAsync().ConfigureAwait(false);
             served.AddHold(hold);
         }
@@ -182,13 +187,13 @@ internal sealed class StoredMailbox(
 
     /// <summary>Removes the mark of a running job's start, and postpones the job until this process has exited. Thread-safe.</summary>
     public Task UnmarkAsync(MessageName job, MessageTries before) =>
-        store.Store.PostponeAsync(key, job, before.Stored, JobLease.GetEnd(clock.GetUtcNow()), CancellationToken.None);
+        store.Store.UpdateRowAsync(key, job, new(before, JobLease.GetEnd(clock.GetUtcNow())), isUrgent: false, CancellationToken.None);
 
-    /// <summary>Returns a message to the mailbox with the given attempts. A null due time parks the message.</summary>
+    /// <summary>Returns a message to the mailbox, or parks it.</summary>
     /// <remarks>If the write fails, the message stays tracked, so that this node does not mistake its own mark for a crash.</remarks>
-    public async Task ReturnAsync(MessageName message, MessageTries tries, DateTimeOffset? due, byte[]? body = null)
+    public async Task ReturnAsync(MessageName message, RowUpdate update)
     {
-        await PostponeAsync(message, tries, due, isUrgent: false, body).ConfigureAwait(false);
+        await UpdateAsync(message, update, isUrgent: false).ConfigureAwait(false);
         _taken.Remove(message);
     }
 
@@ -197,7 +202,7 @@ internal sealed class StoredMailbox(
     {
         var started = before with { UnknownEnds = before.UnknownEnds + 1 };
         _taken.OnTriesStored(message, started);
-        return PostponeAsync(message, started, MailRules.GetImmediateDueTime(clock.GetUtcNow()), isUrgent: isAlone);
+        return UpdateAsync(message, new(started, MailRules.GetImmediateDueTime(clock.GetUtcNow())), isUrgent: isAlone);
     }
 
     /// <summary>Clears the suspicion of a message whose method has ended, unless the message's outcome is already stored.</summary>
@@ -208,7 +213,7 @@ internal sealed class StoredMailbox(
         {
             var due = MailRules.GetImmediateDueTime(clock.GetUtcNow());
             var wasHandler = tries.UnknownEnds >= MailRules.CrashLimit; // a handler that ends proves nothing about the message's method
-            await PostponeAsync(message, wasHandler ? tries : tries with { UnknownEnds = 0 }, due, isUrgent: true).ConfigureAwait(false);
+            await UpdateAsync(message, new(wasHandler ? tries : tries with { UnknownEnds = 0 }, due), isUrgent: true).ConfigureAwait(false);
             _taken.Remove(message);
         }
     }
@@ -227,7 +232,7 @@ internal sealed class StoredMailbox(
             foreach (var (message, tries) in _taken.Unfinished)
             {
                 var due = MailRules.GetImmediateDueTime(clock.GetUtcNow());
-                await store.Store.PostponeAsync(key, message, tries.Stored, due, cancellationToken).ConfigureAwait(false);
+                await store.Store.UpdateRowAsync(key, message, new(tries, due), isUrgent: false, cancellationToken).ConfigureAwait(false);
             }
         }
         catch (StoreUnavailableException)
@@ -244,7 +249,7 @@ internal sealed class StoredMailbox(
         await CollectAheadAsync(() => deadline.OrStopped).ConfigureAwait(false);
         foreach (var (message, tries) in _taken.Unfinished.ToArray())
         {
-            await ReturnAsync(message, tries, MailRules.GetImmediateDueTime(clock.GetUtcNow())).ConfigureAwait(false);
+            await ReturnAsync(message, new(tries, MailRules.GetImmediateDueTime(clock.GetUtcNow()))).ConfigureAwait(false);
         }
     }
 
@@ -268,12 +273,12 @@ internal sealed class StoredMailbox(
         return batch;
     }
 
-    private bool HasHandler(DecodedMessage message) =>
+    private bool HasHandler(WorkRow message) =>
         Class is { HandlesFailures: true } && message.RunsMethod
         && Class.FindCalledMethod(message.Method) is { IsSystem: false };
 
     /// <summary>Returns the error that the row gets; null if the row keeps the error that it has.</summary>
-    private StoredFailure? CreateError(DecodedMessage message, DeliveryFailure? result, in AttemptFacts facts, in RowChange change, FinalFailure? final)
+    private StoredFailure? CreateError(WorkRow message, DeliveryFailure? result, in AttemptFacts facts, in RowChange change, FinalFailure? final)
     {
         var (earlier, crashes) = (message.Error, facts.Before.UnknownEnds);
         if (change.Action == RowAction.Free && crashes > 0)
@@ -303,16 +308,16 @@ internal sealed class StoredMailbox(
             };
     }
 
-    private async Task<IReadOnlyList<StoredMessage>> TakeInOrderAsync(StoreDeadline deadline)
+    private async Task<IReadOnlyList<WorkRow>> TakeInOrderAsync(StoreDeadline deadline)
     {
         // Read the time first. A failed message that becomes due after the take is missing from the result, and must still block.
         var now = clock.GetUtcNow();
-        if (_wasBlocked && !JobRows.IsGeneratedKey(key.Key) && await IsBlockedAsync(now, deadline).ConfigureAwait(false))
+        if (_wasBlocked && !JobKeys.IsGenerated(key.Key) && await IsBlockedAsync(now, deadline).ConfigureAwait(false))
         {
             return [];
         }
 
-        var messages = await store.Store.TakeAsync(key, deadline.OrStopped, Limit).ConfigureAwait(false);
+        var messages = RowCodec.DecodeBatch(key, await store.Store.TakeAsync(key, deadline.OrStopped, Limit).ConfigureAwait(false));
         foreach (var message in messages)
         {
             _taken.Track(message); // the store counts a taken message as started, even if it does not run
@@ -320,7 +325,7 @@ internal sealed class StoredMailbox(
 
         // Check after the take, because the key's previous owner may record a failure at any moment.
         return messages.Count > 0 && await IsBlockedAsync(now, deadline).ConfigureAwait(false)
-            ? [.. messages.Where(message => message.Method == JobRows.CancelMethod)] // a failed job must not block its own cancellation
+            ? [.. messages.Where(message => message.IsJobCancellation)] // a failed job must not block its own cancellation
             : messages;
     }
 
@@ -336,16 +341,15 @@ internal sealed class StoredMailbox(
         return _wasBlocked;
     }
 
-    /// <summary>Stores a message's attempts and its due time. A null due time parks the message.</summary>
-    private async Task PostponeAsync(MessageName message, MessageTries tries, DateTimeOffset? due, bool isUrgent, byte[]? body = null)
+    private async Task UpdateAsync(MessageName message, RowUpdate update, bool isUrgent)
     {
         if (Lease is not null)
         {
-            await Lease.ReleaseAsync(tries, due, body).ConfigureAwait(false);
+            await Lease.ReleaseAsync(update).ConfigureAwait(false);
             return;
         }
 
         using var deadline = new StoreDeadline(clock, BackgroundTimeouts.Commit, stopping);
-        await store.Store.PostponeAsync(key, message, tries.Stored, due, body, isUrgent, deadline.Token).ConfigureAwait(false);
+        await store.Store.UpdateRowAsync(key, message, update, isUrgent, deadline.Token).ConfigureAwait(false);
     }
 }

@@ -122,7 +122,7 @@ internal sealed class TakeAhead(DurableKey key, ServedKey served, TaskCreationOp
                 Clear();
             }
 
-            pending.SetResult(new(messages, claim, limit));
+            pending.SetResult(new(RowCodec.DecodeBatch(key, messages), claim, limit));
             onEnded?.Invoke(messages.Count > 0);
         }
     }
@@ -137,7 +137,7 @@ internal sealed class TakeAhead(DurableKey key, ServedKey served, TaskCreationOp
 }
 
 /// <summary>The messages that were taken ahead, with the claim and the limit of their take.</summary>
-internal readonly record struct TakenBatch(IReadOnlyList<StoredMessage> Messages, long Claim, int Limit)
+internal readonly record struct TakenBatch(IReadOnlyList<WorkRow> Messages, long Claim, int Limit)
 {
     /// <summary>Whether the batch can replace a take. Otherwise its messages are only tracked, because the store has marked them.</summary>
     public bool MayRun { get; init; }

@@ -18,9 +18,9 @@ internal sealed class TakenMessages
         .Select(entry => (entry.Key, entry.Value.Before));
 
     /// <summary>Tracks a message that was just taken, and returns its attempts from before this node first took it.</summary>
-    public MessageTries Track(StoredMessage message)
+    public MessageTries Track(WorkRow message)
     {
-        var tries = message.Tried;
+        var tries = message.Tries;
         if (_messages.TryGetValue(message.Name, out var tracked) && tracked.Stored == tries)
         {
             return tracked.Before;

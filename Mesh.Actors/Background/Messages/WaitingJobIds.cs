@@ -12,26 +12,26 @@ internal sealed class WaitingJobIds(DelayedMessages delayed, JobCounts counts)
         if (changes.JobEnd is { DropsDuplicates: true } end && FindOptions(context, attempt.Job) is not null)
         {
             changes.JobEnd = end with { DropsDuplicates = false };
-            var served = attempt.Final is null ? JobRows.FindDuplicates(attempt.Rows, attempt.Job.Seq, from: 0) : [];
-            changes.Supersede(served.Select(row => row.Message.Name));
+            var served = attempt.Final is null ? JobRules.FindDuplicates(attempt.Rows, attempt.Job.Seq, from: 0) : [];
+            changes.Supersede(served.Select(row => row.Name));
         }
     }
 
     /// <summary>Discards the failed job that has the ID of a new job. Returns the remaining rows, and why the new job cannot begin.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
-    public async ValueTask<(IReadOnlyList<MessageItem> Rows, AttemptResult? Obstacle)> ReplaceFailedAsync(
+    public async ValueTask<(IReadOnlyList<WorkRow> Rows, AttemptResult? Obstacle)> ReplaceFailedAsync(
         IAttemptScope context, JobAttempt attempt, KeyChanges changes)
     {
         var (key, rows, now) = (context.Key, attempt.Rows, context.Clock.GetUtcNow());
         if (attempt.Job is not { IsDeferredJob: true, Call: { } call }
-            || JobRules.FindOriginal(rows, attempt.Job.Seq, now) is not { Message.Tried.Failures: > 0 } original)
+            || JobRules.FindOriginal(rows, attempt.Job.Seq, now) is not { Failures: > 0 } original)
         {
             return (rows, null);
         }
 
         using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
-        var failed = await new NamedMail(context.Store, key, Deferral.JobName, deadline).ReadAsync([original.Message.Name])
-            .Select(row => new DecodedMessage(row.Message)).FirstOrDefaultAsync().ConfigureAwait(false);
+        var failed = await new NamedMail(context.Store, key, Deferral.JobName, deadline).ReadAsync([original.Name])
+            .Select(static found => found.Row).FirstOrDefaultAsync().ConfigureAwait(false);
         if (failed is null)
         {
             return (rows, AttemptResult.Wait(now)); // an operator has just removed that job
@@ -42,9 +42,9 @@ internal sealed class WaitingJobIds(DelayedMessages delayed, JobCounts counts)
             return (rows, null);
         }
 
-        if (!original.IsParked) // a retry serves the new job too, but a failure handler does not
+        if (original.State != WorkState.Failed) // a retry serves the new job too, but a failure handler does not
         {
-            var isForHandler = MailRetries.ForMessages(context.Served.Definition).With(options).IsExhausted(failed.Tried.Failures);
+            var isForHandler = MailRetries.ForMessages(context.Served.Definition).With(options).IsExhausted(failed.Failures);
             return (rows, isForHandler ? AttemptResult.Wait(DelayRules.GetNextCheck(failed.Error?.At ?? now, now)) : null);
         }
 
@@ -66,6 +66,6 @@ internal sealed class WaitingJobIds(DelayedMessages delayed, JobCounts counts)
         return ([.. rows.Where(row => row != original)], null);
     }
 
-    private static MessageOptionsAttribute? FindOptions(IAttemptScope context, DecodedMessage job) =>
+    private static MessageOptionsAttribute? FindOptions(IAttemptScope context, WorkRow job) =>
         context.Service.Class?.FindOptions(job.Method) is { UniqueOnlyWhileWaiting: true } options ? options : null;
 }

@@ -13,7 +13,7 @@ internal static class SendIdRenewal
 
     /// <summary>Renews the IDs if the attempt has asked for a later try. Returns the failure with the IDs that must be stored.</summary>
     public static async Task<DeliveryFailure> EndFailedAsync(
-        IAttemptScope context, DecodedMessage message, MessageSends attempt, DeliveryFailure failure)
+        IAttemptScope context, WorkRow message, MessageSends attempt, DeliveryFailure failure)
     {
         // This try may have ended before it has reached the sends of earlier tries.
         Guid[] ids = [.. (message.Error?.SentIds ?? []).Union(attempt.Ids)];

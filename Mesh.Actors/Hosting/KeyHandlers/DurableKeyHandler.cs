@@ -30,7 +30,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     public bool HasWaitingWork => _mailbox.IsWaiting;
 
     /// <inheritdoc/>
-    public bool IsFinished => JobRows.IsGeneratedKey(_context.Key.Key) && !_mailbox.IsWaiting && !_mailbox.HasPendingRetry
+    public bool IsFinished => JobKeys.IsGenerated(_context.Key.Key) && !_mailbox.IsWaiting && !_mailbox.HasPendingRetry
         && _context.StoredKey.LastKnown is { State.IsEmpty: true };
 
     /// <inheritdoc/>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Mesh.Background;
 using Mesh.Contracts;
 using Mesh.Keys;
 using Mesh.Storage;
@@ -66,8 +67,7 @@ internal sealed class ServiceDataCheck(Type? state, ServiceClass? service, CallC
     {
         KeyItem key => [("state", CheckState(key.Stored.State)), .. CheckReminders(key)],
         EntryItem entry => [($"entry '{entry.Entry.Key}' of '{entry.Collection}'", CheckEntry(entry))],
-        MessageItem { Message: var message } =>
-            [($"message {message.Seq}", CheckCall(item.Key, StoredCall.Parse(message.Method, message.Body), RequestKind.Message))],
+        MessageItem row => [($"message {row.Message.Seq}", CheckCall(item.Key, RowCodec.Decode(row).Call, RequestKind.Message))],
         _ => [],
     };
 

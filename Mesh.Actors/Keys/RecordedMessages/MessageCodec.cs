@@ -5,7 +5,6 @@ using System.Text;
 using System.Text.Json;
 using Mesh.Contracts;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Keys;
 
@@ -16,9 +15,8 @@ namespace Mesh.Keys;
 /// call wait. Only the code that delivers stored calls reads this format, so a caller cannot forge a context with it.
 /// </para>
 /// <para>
-/// The arguments are <c>{"$error":…,"$mesh":{…},ARGUMENTS,"$reminder":"…"}</c>, and each addition is optional. No parameter can have such a
-/// name, so a release ignores the additions that it does not know. The error must be first. The reminder, or the span that
-/// <see cref="MessageTrace"/> appends, must be last.
+/// The arguments are <c>{"$mesh":{…},ARGUMENTS}</c>. No parameter can have such a name. The span that <see cref="MessageTrace"/> appends
+/// must be last.
 /// </para>
 /// </remarks>
 internal static class MessageCodec
@@ -40,13 +38,7 @@ internal static class MessageCodec
     private const string CancelPrefix = Deferral.CancelMethod + ":";
 
     /// <summary>Has no depth limit. The application's options limited the depth when the arguments were written.</summary>
-    private static readonly JsonReaderOptions ReaderOptions = new() { MaxDepth = int.MaxValue };
-
-    private static ReadOnlySpan<byte> ErrorStart => "{\"$error\":"u8;
-
-    private static ReadOnlySpan<byte> ReminderStart => "\"$reminder\":"u8;
-
-    private static ReadOnlySpan<byte> Whitespace => " \t\r\n"u8;
+    public static JsonReaderOptions ReaderOptions { get; } = new() { MaxDepth = int.MaxValue };
 
     /// <summary>Returns each name under which an immediate call of a method can be stored.</summary>
     public static string[] GetStoredNames(string method) => [method, ExtendedPrefix + method, AskPrefix + method, RoutedPrefix + method];
@@ -89,7 +81,6 @@ internal static class MessageCodec
     /// </summary>
     public static StoredCall? ReadCall(string storedMethod, byte[] storedArguments)
     {
-        storedArguments = RemoveError(storedArguments);
         if (!storedMethod.StartsWith(ExtendedPrefix, StringComparison.Ordinal))
         {
             return new(storedMethod, storedArguments);
@@ -175,64 +166,6 @@ internal static class MessageCodec
         }
     }
 
-    /// <summary>Returns the arguments with a failure, which replaces an earlier failure.</summary>
-    public static byte[] SetError(byte[] arguments, StoredFailure failure)
-    {
-        ReadOnlySpan<byte> own = RemoveError(arguments);
-        if (own.TrimStart(Whitespace) is not [(byte)'{', .. var members])
-        {
-            return arguments; // only an import can store arguments that are not an object
-        }
-
-        var separator = members.TrimStart(Whitespace).StartsWith("}"u8) ? default : ","u8;
-        return [.. ErrorStart, .. JsonSerializer.SerializeToUtf8Bytes(failure, ContractJson.Options), .. separator, .. members];
-    }
-
-    /// <summary>Returns the failure; null if the message has none.</summary>
-    public static StoredFailure? FindError(byte[] arguments)
-    {
-        try
-        {
-            var failure = FindErrorEnd(arguments) is { } end
-                ? JsonSerializer.Deserialize<StoredFailure>(arguments.AsSpan(ErrorStart.Length..end), ContractJson.Options)
-                : null;
-            return failure?.Summary is null ? null : failure;
-        }
-        catch (JsonException)
-        {
-            return null; // the value was edited
-        }
-    }
-
-    /// <summary>Returns the arguments as they were sent.</summary>
-    public static byte[] RemoveError(byte[] arguments) => FindErrorEnd(arguments) is { } end
-        ? [(byte)'{', .. arguments.AsSpan(end).TrimStart(Whitespace).TrimStart((byte)',')]
-        : arguments;
-
-    /// <summary>Returns the arguments of the message that a reminder becomes when it is parked.</summary>
-    public static byte[] AddReminderCallName(JsonElement arguments, string callName) =>
-    [
-        .. JsonMarshal.GetRawUtf8Value(arguments)[..^1], // without the closing brace
-        .. arguments.EnumerateObject().Any() ? ","u8 : default,
-        .. ReminderStart,
-        .. JsonSerializer.SerializeToUtf8Bytes(callName),
-        .. "}"u8,
-    ];
-
-    /// <summary>Returns the call name that a message had as a reminder; null for any other message.</summary>
-    public static string? FindReminderCallName(ReadOnlySpan<byte> arguments)
-    {
-        var start = arguments.EndsWith("\"}"u8) ? arguments.LastIndexOf(ReminderStart) : -1;
-        if (start < 0)
-        {
-            return null;
-        }
-
-        var value = arguments[(start + ReminderStart.Length)..^1];
-        var reader = new Utf8JsonReader(value);
-        return value[0] == '"' && reader.Read() && reader.BytesConsumed == value.Length ? reader.GetString() : null;
-    }
-
     private static int GetPrefixLength(string storedMethod)
     {
         if (storedMethod.StartsWith(AskPrefix, StringComparison.Ordinal))
@@ -252,19 +185,6 @@ internal static class MessageCodec
         (deferral.IsCancellation ? CancelPrefix : DelayPrefix) + (deferral.Name is null ? deferral.Method : Hash(deferral.Name));
 
     private static string Hash(string name) => Convert.ToHexStringLower(XxHash64.Hash(Encoding.UTF8.GetBytes(name)));
-
-    private static int? FindErrorEnd(ReadOnlySpan<byte> arguments)
-    {
-        if (!arguments.StartsWith(ErrorStart))
-        {
-            return null;
-        }
-
-        var reader = new Utf8JsonReader(arguments[ErrorStart.Length..], ReaderOptions);
-        reader.Read();
-        reader.Skip();
-        return ErrorStart.Length + (int)reader.BytesConsumed;
-    }
 
     private static byte[]? FindMember(JsonElement members, string name) =>
         members.TryGetProperty(name, out var value) ? JsonMarshal.GetRawUtf8Value(value).ToArray() : null;
@@ -294,4 +214,17 @@ internal static class MessageCodec
         arguments.Write("}"u8);
         return (arguments.WrittenSpan.ToArray(), extra);
     }
+}
+
+/// <summary>What the prefix of a stored method says about its call.</summary>
+internal enum MessageKind
+{
+    /// <summary>Runs a method. Events, and delayed messages that have become due, have this kind too.</summary>
+    Call,
+
+    /// <summary>Sets the reminder that holds a call until it is due. A job waits in its row instead.</summary>
+    Delayed,
+
+    /// <summary>Removes a delayed message.</summary>
+    Cancellation,
 }

@@ -96,7 +96,7 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         where T : class
     {
         ArgumentNullException.ThrowIfNull(jobId);
-        if (!JobRows.IsGeneratedKey(jobId))
+        if (!JobKeys.IsGenerated(jobId))
         {
             throw new ArgumentException(
                 "Cannot cancel a job, because its ID is invalid. Pass the result of Enqueue, EnqueueAfter or EnqueueAt. If you have chosen "
@@ -222,7 +222,7 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         {
             (true, _) => call with { Audience = MessageAudience.Workers },
             (_, Deferral.JobName) => call with { Audience = MessageAudience.WorkersIfAlone },
-            _ => call with { IsFollowUp = RowKinds.ClassifyKey(to, context).IsJob() },
+            _ => call with { IsFollowUp = JobKeys.BelongsToJob(to, context) },
         };
         Destination.Add(to, call, recorded);
     }

@@ -1,5 +1,4 @@
 using Mesh.Background;
-using Mesh.Storage;
 
 namespace Mesh.Tests.Background;
 
@@ -170,7 +169,7 @@ public sealed class SuspectMessageTests : MailTest
     public void Unfinished_AfterEarlierMessagesWereRemoved_KeepsTheOrder()
     {
         var taken = new TakenMessages();
-        StoredMessage[] messages = [.. Enumerable.Range(1, 6).Select(seq => new StoredMessage(seq, "deposit", [], Tries: 0))];
+        WorkRow[] messages = [.. Enumerable.Range(1, 6).Select(seq => RowCodec.Decode(new("account", "a"), new(seq, "deposit", [], Tries: 0)))];
         Array.ForEach(messages[..3], message => taken.Track(message));
         Array.ForEach(messages[..3], message => taken.Remove(message.Name));
         Array.ForEach(messages[3..], message => taken.Track(message));

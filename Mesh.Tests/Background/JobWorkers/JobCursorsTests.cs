@@ -56,9 +56,9 @@ public sealed class JobCursorsTests
         Assert.True(_cursors.HasWork);
     }
 
-    private static MessageItem Row(long number, DateTimeOffset? due = null) => new(new("mail", "a"), new(number, "run", [], 0), due, false);
+    private static WorkRow Row(long number, DateTimeOffset? due = null) => RowCodec.Decode(new("mail", "a"), new(number, "run", [], 0), due);
 
-    private JobCursor Take(params MessageItem[] rows)
+    private JobCursor Take(params WorkRow[] rows)
     {
         var cursor = _cursors.BeginTake();
         _cursors.EndTake(rows, limit: 2);

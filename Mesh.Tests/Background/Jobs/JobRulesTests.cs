@@ -25,33 +25,34 @@ public sealed class JobRulesTests
     [InlineData(9, null, 0, false, MeshJobState.Scheduled)] // no node has postponed the row yet
     [InlineData(0, 9, 0, false, MeshJobState.Queued)] // waits for its cancellation
     [InlineData(0, null, -100, false, MeshJobState.Running)]
+    [InlineData(9, null, -100, false, MeshJobState.Scheduled)] // a key has taken the row only to postpone it
     [InlineData(0, 30, -99, true, MeshJobState.Running)]
     [InlineData(0, 9, 1, true, MeshJobState.Retrying)]
     [InlineData(0, 9, 0, true, MeshJobState.Retrying)] // has asked for a later try
     [InlineData(0, 0, 1, true, MeshJobState.Queued)]
-    public void GetState_RowThatIsNotParked_NamesItsState(int delaySeconds, int? postponedSeconds, int tries, bool hasError, MeshJobState state)
+    public void ToJobState_RowThatIsNotParked_NamesItsState(int delaySeconds, int? postponedSeconds, int tries, bool hasError, MeshJobState state)
     {
         var job = CreateJob(Now.AddSeconds(delaySeconds));
-        job = job with { Tries = tries, Body = hasError ? MessageCodec.SetError(job.Body, new("broken")) : job.Body };
-        var row = new MessageItem(Key, job, postponedSeconds is { } seconds ? Now.AddSeconds(seconds) : null, IsParked: false);
+        job = job with { Tries = tries, Body = hasError ? RowCodec.SetError(job.Body, new("broken")) : job.Body };
+        var row = RowCodec.Decode(Key, job, postponedSeconds is { } seconds ? Now.AddSeconds(seconds) : null);
 
-        Assert.Equal(state, JobRules.GetState(new(row), Now));
+        Assert.Equal(state, JobRules.ToJobState(row, isDelayed: JobRules.FindLaterTime(row, Now) is not null, Now));
     }
 
     [Fact]
-    public void GetState_ParkedRow_IsFailed() =>
-        Assert.Equal(MeshJobState.Failed, JobRules.GetState(new(new MessageItem(Key, CreateJob(Now), Due: null, IsParked: true)), Now));
+    public void ToJobState_ParkedRow_IsFailed() =>
+        Assert.Equal(MeshJobState.Failed, JobRules.ToJobState(RowCodec.Decode(Key, CreateJob(Now), isParked: true), isDelayed: false, Now));
 
     [Fact]
     public void FindLaterTime_DueTimeBetweenMilliseconds_HasThePrecisionOfTheStores()
     {
-        Assert.Null(JobRules.FindLaterTime(new(CreateJob(Now.AddTicks(9_999))), Now));
-        Assert.Equal(Now.AddMilliseconds(1), JobRules.FindLaterTime(new(CreateJob(Now.AddTicks(10_001))), Now));
+        Assert.Null(JobRules.FindLaterTime(RowCodec.Decode(Key, CreateJob(Now.AddTicks(9_999))), Now));
+        Assert.Equal(Now.AddMilliseconds(1), JobRules.FindLaterTime(RowCodec.Decode(Key, CreateJob(Now.AddTicks(10_001))), Now));
     }
 
     [Fact]
     public void FindLaterTime_ImmediateJobFromAClockThatIsAhead_DoesNotWait() =>
-        Assert.Null(JobRules.FindLaterTime(new(CreateJob(Now.AddMinutes(1), isImmediate: true)), Now));
+        Assert.Null(JobRules.FindLaterTime(RowCodec.Decode(Key, CreateJob(Now.AddMinutes(1), isImmediate: true)), Now));
 
     [Theory]
     [InlineData("J", 0, null, null)]
@@ -65,8 +66,8 @@ public sealed class JobRulesTests
     {
         var rows = CreateRows(Key, log);
 
-        Assert.Equal(original, (int?)JobRules.FindOriginal(rows, job, Now)?.Message.Seq);
-        Assert.Equal(cancellation, (int?)JobRules.FindCancellation(rows, job)?.Message.Seq);
+        Assert.Equal(original, (int?)JobRules.FindOriginal(rows, job, Now)?.Seq);
+        Assert.Equal(cancellation, (int?)JobRules.FindCancellation(rows, job)?.Seq);
     }
 
     [Fact]
@@ -77,19 +78,18 @@ public sealed class JobRulesTests
     public void FindOriginal_DuplicateHasCommittedLate_PrefersTheScheduledJob()
     {
         var rows = CreateRows(Key, "JJ");
-        rows[1] = rows[1] with { Due = Now.AddHours(1) };
+        rows[1] = RowCodec.Decode(Key, rows[1].Encoded, Now.AddHours(1));
 
         Assert.Same(rows[1], JobRules.FindOriginal(rows, 0, Now));
     }
 
     /// <summary>J is a job, and C is a cancellation. A small letter stands for a row whose sender was refused.</summary>
-    private static MessageItem[] CreateRows(DurableKey key, string log) =>
+    private static WorkRow[] CreateRows(DurableKey key, string log) =>
     [
-        .. log.Select((letter, number) => new MessageItem(
+        .. log.Select((letter, number) => RowCodec.Decode(
             key,
             new(number, letter is 'J' or 'j' ? JobRows.DeferredMethod : JobRows.CancelMethod, [], char.IsLower(letter) ? 100 : 0),
-            Due: null,
-            IsParked: char.IsLower(letter))),
+            isParked: char.IsLower(letter))),
     ];
 
     private static StoredMessage CreateJob(DateTimeOffset due, bool isImmediate = false)

@@ -22,7 +22,7 @@ public sealed class ParkedReminderTests
 
         var message = ParkedReminder.ToMessage(new DurableKey("card", "anna"), "one \"é\" {more}", reminder);
 
-        Assert.Equal(BackgroundCallIds.GetCallName("one \"é\" {more}", reminder), MessageCodec.FindReminderCallName(message.Body));
+        Assert.Equal(BackgroundCallIds.GetCallName("one \"é\" {more}", reminder), RowCodec.FindReminderCallName(message.Body));
         Assert.Equal(1 + reminder.Arguments.EnumerateObject().Count(), JsonSerializer.Deserialize<JsonElement>(message.Body).EnumerateObject().Count());
         Assert.Equal(hasId, message.Id == reminder.Id);
     }
@@ -33,5 +33,5 @@ public sealed class ParkedReminderTests
     [InlineData("""{"map":{"$reminder":"x"}}""")]
     [InlineData("""{"map":{"$reminder":"x"},"text":"y"}""")]
     [InlineData("""{"map":{"$reminder":7},"text":"y"}""")]
-    public void OtherMessagesHaveNone(string arguments) => Assert.Null(MessageCodec.FindReminderCallName(Encoding.UTF8.GetBytes(arguments)));
+    public void OtherMessagesHaveNone(string arguments) => Assert.Null(RowCodec.FindReminderCallName(Encoding.UTF8.GetBytes(arguments)));
 }

@@ -39,7 +39,7 @@ internal sealed class TrackedMessage(DbSet<Dictionary<string, object>> rows, Dic
     /// <summary>Whether another message has the same receiver and method. Each job with a generated ID has its own key.</summary>
     public bool HasSameTarget(TrackedMessage other) =>
         Message.To.Service == other.Message.To.Service && pending.Call.Method == other.Pending.Call.Method
-        && (Message.To.Key == other.Message.To.Key || (JobRows.IsGeneratedKey(Message.To.Key) && JobRows.IsGeneratedKey(other.Message.To.Key)));
+        && (Message.To.Key == other.Message.To.Key || (JobKeys.IsGenerated(Message.To.Key) && JobKeys.IsGenerated(other.Message.To.Key)));
 
     public override string ToString() => $"'{MessageCodec.ReadSentMethod(Message)}' to '{Message.To.Service}'";
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Mesh.Background;
 using Mesh.Keys;
 using Mesh.Storage;
 
@@ -21,8 +22,8 @@ internal static class SystemCalls
     /// <summary>Withdraws the start whose reply address has an ID.</summary>
     public static StoredCall CreateWithdrawal(string id) => new(WithdrawMethod, RawJson.ToArguments("id", id));
 
-    public static string? ReadWithdrawnId(StoredMessage withdrawal) =>
-        new DecodedMessage(withdrawal).Call is { } call ? JsonElement.Parse(call.Arguments).GetProperty("id").GetString() : null;
+    public static string? ReadWithdrawnId(WorkRow withdrawal) =>
+        withdrawal.Call is { } call ? JsonElement.Parse(call.Arguments).GetProperty("id").GetString() : null;
 
     public static ReplyAddress CreateReplyAddress(string service, string key, string id, int maxBytes) =>
         new(service, key, "$answer", id, maxBytes);

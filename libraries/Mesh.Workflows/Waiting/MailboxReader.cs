@@ -61,7 +61,7 @@ internal sealed class MailboxReader(WorkflowDefinition definition, StoreConnecti
 
             long[] numbers = [.. found.Select(name => name.Seq)];
             var rows = await store.Work!.ReadAsync(numbers).WaitAsync(deadline.OrStopped).ConfigureAwait(false);
-            return rows.Any(row => SystemCalls.ReadWithdrawnId(row.Message) == id);
+            return RowCodec.Decode(rows).Any(row => SystemCalls.ReadWithdrawnId(row) == id);
         }
         catch (Exception exception)
             when (exception is StoreUnavailableException or StoreRefusedException or DatabaseException or OperationCanceledException)
@@ -86,10 +86,10 @@ internal sealed class MailboxReader(WorkflowDefinition definition, StoreConnecti
             while (unread.Length > 0 && await tables.ReadAsync(unread).WaitAsync(token).ConfigureAwait(false) is [.., var last] page)
             {
                 found.AddRange(
-                    from row in page
-                    let deferral = new DecodedMessage(row).Call?.Deferral
+                    from row in RowCodec.Decode(page)
+                    let deferral = row.Call?.Deferral
                     where deferral is { IsCancellation: false }
-                    select new DelayedCall(DelayRules.GetReminderName(deferral, row.Message), deferral.Method, row.Message.Seq));
+                    select new DelayedCall(DelayRules.GetReminderName(deferral, row), deferral.Method, row.Seq));
                 unread = [.. unread.Where(number => number > last.Message.Seq)];
             }
 

@@ -40,6 +40,7 @@ public sealed class LayerTests
         "Keys/Calls",
         "Keys/RowReads",
         "Keys/Queries",
+        "Background/Rows",
         "Background/Failures",
         "Background/Crashes",
         "Background/Jobs",

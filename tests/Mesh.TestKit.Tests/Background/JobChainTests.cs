@@ -1,6 +1,5 @@
 using System.Transactions;
 using Mesh.Background;
-using Mesh.Keys;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Background;
@@ -112,10 +111,11 @@ public sealed class JobChainTests(ITestOutputHelper output) : ClusterTest(output
         await StartAndHoldAsync(isStateful: false, "hold cancel enqueue");
         _release.SetResult();
         await _cluster.WaitUntilIdleAsync();
-        var successor = Assert.Single(_cluster.Database.Tables.AllMail).Mail.Message;
+        var (key, mail) = Assert.Single(_cluster.Database.Tables.AllMail);
+        var successor = mail.Message;
 
-        Assert.InRange(JobChains.GetPlace(new DecodedMessage(successor)), 2, successor.Seq - 1);
-        Assert.Equal(1, JobChains.GetPlace(new DecodedMessage(successor with { Seq = 1 })));
+        Assert.InRange(JobChains.GetPlace(RowCodec.Decode(key, successor)), 2, successor.Seq - 1);
+        Assert.Equal(1, JobChains.GetPlace(RowCodec.Decode(key, successor with { Seq = 1 })));
     }
 
     private static async Task RunAsync(JobWork work, string script, Func<Action<IMessages>, ValueTask> send, Func<string, Task> other)

@@ -41,8 +41,7 @@ public sealed class MailOrderTests(ITestOutputHelper output) : ClusterTest(outpu
     public void CountBefore_MessagesSentAroundTheDueTime_EndsWithTheLastEarlierMessage(int remindersInRow, int expected, int[] offsets)
     {
         var due = Clock.GetUtcNow().AddTicks(5_000); // IDs have whole milliseconds
-        var batch = Array.ConvertAll(
-            offsets, offset => new StoredMessage(1, "note", [], 0) { Id = MessageIds.Create(Guid.NewGuid(), due.AddMilliseconds(offset)) });
+        var batch = Array.ConvertAll(offsets, offset => CreateRow(MessageIds.Create(Guid.NewGuid(), due.AddMilliseconds(offset))));
 
         Assert.Equal(expected, MailOrder.CountBefore(batch, due, due + Minute, remindersInRow));
     }
@@ -51,7 +50,9 @@ public sealed class MailOrderTests(ITestOutputHelper output) : ClusterTest(outpu
     [InlineData(0, 0)]
     [InlineData(1, 1)]
     public void CountBefore_MessageHasNoTime_Alternates(int remindersInRow, int expected) =>
-        Assert.Equal(expected, MailOrder.CountBefore([new(1, "note", [], 0)], Clock.GetUtcNow(), Clock.GetUtcNow(), remindersInRow));
+        Assert.Equal(expected, MailOrder.CountBefore([CreateRow(id: null)], Clock.GetUtcNow(), Clock.GetUtcNow(), remindersInRow));
+
+    private static WorkRow CreateRow(Guid? id) => RowCodec.Decode(new("notes", "a"), new StoredMessage(1, "note", [], 0) { Id = id });
 
     [Theory]
     [InlineData(1)]

@@ -1,14 +1,14 @@
 using System.Diagnostics.Metrics;
 using System.Text;
+using Mesh.Background;
 using Mesh.Contracts;
-using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
-using Xunit.Abstractions;
 using static Mesh.BackgroundAction;
 using static Mesh.BackgroundState;
+using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests;
 
@@ -192,7 +192,7 @@ public sealed class MessageStateTests(ITestOutputHelper output) : BackgroundWork
     public async Task StoredError_PassedToAMethodAsRelease16Does_IsIgnored()
     {
         await StartPostAsync("");
-        var body = MessageCodec.SetError("""{"text":"old"}"""u8.ToArray(), StoredFailure.Create("why", new IOException("cause")));
+        var body = RowCodec.SetError("""{"text":"old"}"""u8.ToArray(), StoredFailure.Create("why", new IOException("cause")));
 
         var result = await Cluster.Client.SendAsync("post", "a", TypedCall.ToPayload("deliver", body));
 
@@ -206,12 +206,12 @@ public sealed class MessageStateTests(ITestOutputHelper output) : BackgroundWork
     [InlineData("""{"a":[1],"$reminder":"reminder 1"}""", "reminder 1")]
     public void SetError_Twice_KeepsOneErrorAndTheLastArgument(string arguments, string? reminder)
     {
-        var first = MessageCodec.SetError(Encoding.UTF8.GetBytes(arguments), new("first"));
-        var second = MessageCodec.SetError(first, new("\"$reminder\":\"x\"}"));
+        var first = RowCodec.SetError(Encoding.UTF8.GetBytes(arguments), new("first"));
+        var second = RowCodec.SetError(first, new("\"$reminder\":\"x\"}"));
 
-        Assert.Equal("\"$reminder\":\"x\"}", MessageCodec.FindError(second)?.Summary);
-        Assert.Equal(reminder, MessageCodec.FindReminderCallName(second));
-        Assert.Equal(arguments.Replace("{ }", "{}", StringComparison.Ordinal), Encoding.UTF8.GetString(MessageCodec.RemoveError(second)));
+        Assert.Equal("\"$reminder\":\"x\"}", RowCodec.FindError(second)?.Summary);
+        Assert.Equal(reminder, RowCodec.FindReminderCallName(second));
+        Assert.Equal(arguments.Replace("{ }", "{}", StringComparison.Ordinal), Encoding.UTF8.GetString(RowCodec.RemoveError(second)));
     }
 
     [Fact]

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
+using Mesh.Background;
 using Mesh.Inspection;
-using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Microsoft.Extensions.DependencyInjection;
@@ -81,12 +81,13 @@ internal static class StateDropCommand
     private static async Task<Output> DropMessageAsync(CommandContext context, long number)
     {
         var found = await context.AskStoreAsync(store => store.Parked.ReadAsync([number]));
-        if (found is not [var message])
+        if (found is not [var item])
         {
             throw new CommandFailedException($"There is no parked message {number}.");
         }
 
-        var call = new DecodedMessage(message).DisplayedCall;
+        var message = RowCodec.Decode(item);
+        var call = message.DisplayedCall;
         Confirm(context, $"{call.Method} {StoredJson.OneLine(call.Arguments)}, to {message.Key}");
         return await context.DropParkedAsync([number]) > 0
             ? new(MessageOutput.DocumentOf(message), [Output.LineOf($"Message {number} to {message.Key} was deleted.")])

@@ -18,8 +18,7 @@ internal static class MailboxBatch
 
     /// <summary>Returns whether a batch is below both limits, and therefore has every message that was ready.</summary>
     /// <remarks>The size has a margin, because a database counts bytes in its own encoding.</remarks>
-    public static bool IsComplete(IReadOnlyList<StoredMessage> batch, int limit) =>
-        batch.Count < limit && batch.Sum(message => (long)message.Body.Length) < FullBytes / 2;
+    public static bool IsComplete(int count, long bytes, int limit) => count < limit && bytes < FullBytes / 2;
 
     /// <summary>Returns the limit of the next read, after a commit has consumed messages of a batch.</summary>
     /// <remarks>

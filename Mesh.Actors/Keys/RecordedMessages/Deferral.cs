@@ -66,7 +66,7 @@ internal sealed record Deferral(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Guid[]? Keeps { get; init; }
 
-    /// <summary>Null unless a running job has sent this job or cancellation to its own ID.</summary>
+    /// <summary>Null unless a running job has sent this job or cancellation to its own ID, itself or through a call.</summary>
     [JsonPropertyName("parent")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JobParent? Parent { get; init; }

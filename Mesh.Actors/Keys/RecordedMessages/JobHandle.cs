@@ -41,8 +41,18 @@ internal sealed class JobHandle<T>(MessageRecorder recorder, DurableKey key) : I
         recorder.Send(key, recorded, createDeferral(recorded) with { Parent = GetParent() });
     }
 
-    /// <summary>Returns the running job if it has this ID. A canceled attempt must neither revive its ID, nor cancel its replacement.</summary>
-    private JobParent? GetParent() => OwnCall?.Job is { } job && job.IsCanceled()
-        ? throw new OperationCanceledException($"Cannot use the ID '{Id}' in its own job, because the running attempt was canceled.")
-        : OwnCall?.Job?.Parent;
+    /// <summary>Returns the job with this ID if its attempt runs the current code, or waits for it.</summary>
+    /// <remarks>A canceled attempt must neither revive its ID, nor cancel its replacement.</remarks>
+    private JobParent? GetParent()
+    {
+        if (RunningCall.CurrentJob is not { } job || job.Service != key.Service || job.Key != key.Key)
+        {
+            return null;
+        }
+
+        return job.IsCanceled()
+            ? throw new OperationCanceledException(
+                $"Cannot use the ID '{Id}' in its own job or in a call from that job, because the running attempt was canceled.")
+            : job.Parent with { IsCallee = OwnCall?.Job is null };
+    }
 }

@@ -33,6 +33,9 @@ internal sealed class CallChain(string service, string key, CallChain? caller)
 
     public CallChain? Caller => caller;
 
+    /// <summary>The job whose attempt is this call, or waits for it; null for none.</summary>
+    public JobIdentity? Job { get; init; }
+
     /// <summary>Identifies the call on every node.</summary>
     public ulong Id
     {

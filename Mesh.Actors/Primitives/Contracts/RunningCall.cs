@@ -11,8 +11,7 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
 {
     private static readonly AsyncLocal<RunningCall?> Flow = new();
 
-    private volatile CallChain? _chain = caller; // gets its own link on first use, because most calls send no request
-    private volatile bool _hasOwnLink;
+    private volatile CallChain? _link; // created on first use, because most calls send no request
     private volatile bool _hasEnded;
     private bool _isInherited;
 
@@ -23,6 +22,9 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
     public static CallChain? CurrentChain => Flow.Value is { _hasEnded: false } call && call.GetChain() is { HasEnded: false } chain
         ? chain
         : null;
+
+    /// <summary>The job whose attempt runs the current code, or waits for it; null for none.</summary>
+    public static JobIdentity? CurrentJob => Flow.Value is { _hasEnded: false } call ? call.AwaitingJob : null;
 
     /// <summary>Whether <see cref="BeforeLeavingAsync"/> has something to wait for.</summary>
     public static bool SeesUncommittedState => Own?.EarlierCalls is not null;
@@ -53,13 +55,32 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
     public bool HoldsJobId { get; set; }
 
     /// <summary>Null unless the method belongs to a job that is delayed, or has a chosen ID.</summary>
-    public OwnJob? Job { get; set; }
+    /// <remarks>The messages of one mailbox turn share this object, so each job gets its own link of the chain.</remarks>
+    public JobIdentity? Job
+    {
+        get;
+        set
+        {
+            if (value is null && field is null)
+            {
+                return;
+            }
+
+            lock (this)
+            {
+                _link?.End();
+                (field, _link) = (value, null);
+            }
+        }
+    }
 
     /// <summary>The sends of the message that a stateless service is running; null in any other call.</summary>
     public MessageSends? Sends { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>Whether the key has preferred affinity, so that its term fences nothing.</summary>
     public bool LacksTerm { get; init; }
+
+    private JobIdentity? AwaitingJob => Job ?? caller?.Job;
 
     /// <summary>Returns a term that the application's code reads.</summary>
     /// <exception cref="InvalidOperationException">The term fences nothing.</exception>
@@ -70,8 +91,8 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
         : term;
 
     /// <summary>Passes a chain on to the requests of the current code, which is not a key's method.</summary>
-    public static void Inherit(CallChain caller) =>
-        Flow.Value = new(caller.Service, caller.Key, caller) { _isInherited = true, _hasOwnLink = true };
+    public static RunningCall Inherit(CallChain caller) =>
+        Flow.Value = new(caller.Service, caller.Key, caller) { _isInherited = true, _link = caller };
 
     /// <summary>Must complete before a call, a query or an event leaves the method, because it may be based on uncommitted state.</summary>
     /// <inheritdoc cref="IEarlierCalls.CommitAsync" path="/exception"/>
@@ -81,16 +102,16 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
     public void Enter() => Flow.Value = this;
 
     /// <summary>Whether this call waits for a request that has a given chain.</summary>
-    public bool IsIn(CallChain? chain) => _hasOwnLink && chain?.Contains(_chain!) == true;
+    public bool IsIn(CallChain? chain) => _link is { } link && chain?.Contains(link) == true;
 
     /// <summary>Called when the call has been answered.</summary>
     public void End()
     {
         _hasEnded = true;
         (Part, Scope) = (null, null); // work that the method has left running keeps this object alive
-        if (_hasOwnLink)
+        if (!_isInherited)
         {
-            _chain!.End();
+            _link?.End();
         }
     }
 
@@ -99,13 +120,7 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
         HasReturned = false; // an interceptor of the application may wait for this request
         lock (this)
         {
-            if (!_hasOwnLink)
-            {
-                _chain = new(service, key, _chain);
-                _hasOwnLink = true;
-            }
-
-            return _chain!;
+            return _link ??= new(service, key, caller) { Job = AwaitingJob };
         }
     }
 }

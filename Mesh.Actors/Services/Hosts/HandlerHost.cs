@@ -164,13 +164,15 @@ internal sealed class HandlerHost(
 
         var cancellation = new CancellationTokenSource(); // never reused or disposed: the handler may keep the token
         HandlerSpan? span;
+        RunningCall? jobsCall = null; // ends with the handler, so that work which the handler leaves running enqueues no successor
         AttemptReply answer;
         using (CallersContext.Hide()) // this thread may be the caller's, or have run another request before
         {
             span = HandlerSpan.Of(request, Node);
             if (request.Chain is not null)
             {
-                RunningCall.Inherit(request.Chain); // the handler's own requests carry on the calls that wait for this one
+                var call = RunningCall.Inherit(request.Chain); // the handler's own requests carry on the calls that wait for this one
+                jobsCall = request.Chain.Job is null ? null : call;
             }
 
             if (request.Metadata is { IsBackground: true })
@@ -188,7 +190,7 @@ internal sealed class HandlerHost(
                 var reply = _handler!.HandleAsync(begun, cancellation.Token);
                 if (!reply.IsCompleted)
                 {
-                    _ = FinishAsync(reply, Running.Add(request, cancellation, this), span);
+                    _ = FinishAsync(reply, Running.Add(request, cancellation, this), span, jobsCall);
                     return false;
                 }
 
@@ -200,6 +202,7 @@ internal sealed class HandlerHost(
             }
         }
 
+        jobsCall?.End();
         span?.End(answer);
         RecordEnd(IsUseful(answer, isCanceled: false));
         request.Answer(answer);
@@ -212,7 +215,7 @@ internal sealed class HandlerHost(
         Threads?.OnCallEnded(isAnswered);
     }
 
-    private async Task FinishAsync(ValueTask<Reply> reply, RunningRequest request, HandlerSpan? span)
+    private async Task FinishAsync(ValueTask<Reply> reply, RunningRequest request, HandlerSpan? span, RunningCall? jobsCall)
     {
         AttemptReply answer;
         try
@@ -228,6 +231,7 @@ internal sealed class HandlerHost(
             answer = LogFailure(fault);
         }
 
+        jobsCall?.End();
         span?.End(answer);
         RecordEnd(IsUseful(answer, request.IsCancelled));
         if (Running.TryEnd(request))

@@ -35,6 +35,19 @@ public sealed class CallChainFieldTests
         Assert.Equal(Enumerable.Range(84, 16).Reverse().Select(number => $"{number}"), keys);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Job_LongChainAndLongId_ArrivesWhole(bool isCanceled)
+    {
+        var job = new JobIdentity("feeds", new string('€', 200), new(Number: 7, First: 3), () => isCanceled);
+        var chain = Enumerable.Range(0, 100).Aggregate((CallChain?)null, (caller, number) => new CallChain("s", $"{number}", caller) { Job = job });
+
+        var read = Read(Write(chain)).Chain!.Job!;
+
+        Assert.Equal((job.Service, job.Key, job.Parent, isCanceled), (read.Service, read.Key, read.Parent, read.IsCanceled()));
+    }
+
     [Fact]
     public void MoreThanAreSentAreRefused()
     {

@@ -1,8 +1,22 @@
 using System.CommandLine;
+using Mesh.Benchmarks.Backlogs;
+using Mesh.Benchmarks.Collections;
+using Mesh.Benchmarks.Events;
+using Mesh.Benchmarks.Failover;
+using Mesh.Benchmarks.Forwarding;
+using Mesh.Benchmarks.Http;
+using Mesh.Benchmarks.Idle;
+using Mesh.Benchmarks.Jobs;
+using Mesh.Benchmarks.Keys;
 using Mesh.Benchmarks.Overload;
+using Mesh.Benchmarks.Processes;
 using Mesh.Benchmarks.Replicas;
 using Mesh.Benchmarks.Rings;
 using Mesh.Benchmarks.Scale;
+using Mesh.Benchmarks.Soak;
+using Mesh.Benchmarks.Starts;
+using Mesh.Benchmarks.Timers;
+using Mesh.Benchmarks.Workflows;
 
 namespace Mesh.Benchmarks.Cli;
 

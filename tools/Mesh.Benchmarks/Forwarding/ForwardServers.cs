@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Globalization;
-using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.Http;
 using Mesh.Benchmarks.Processes;
 

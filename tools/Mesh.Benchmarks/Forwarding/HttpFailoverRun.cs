@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
-using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.Failover;
 using Mesh.Benchmarks.Processes;
 

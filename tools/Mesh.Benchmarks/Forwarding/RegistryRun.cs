@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
-using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.Processes;
 
 namespace Mesh.Benchmarks.Forwarding;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.Contenders;
 
 namespace Mesh.Benchmarks.Processes;

@@ -1,8 +1,8 @@
 using System.CommandLine;
-using Mesh.Benchmarks.Forwarding;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.Reports;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Forwarding;
 
 /// <summary>
 /// <c>http-failover</c>: sends a steady load to three HTTP servers behind Mesh, nginx and HAProxy, and makes one of them fail.

@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using System.Globalization;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.ClosedLoop;
-using Mesh.Benchmarks.Forwarding;
 using Mesh.Benchmarks.Http;
 using Mesh.Benchmarks.Reports;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Forwarding;
 
 /// <summary><c>forward</c>: compares a node that forwards HTTP with plain YARP.</summary>
 internal static class ForwardVerb

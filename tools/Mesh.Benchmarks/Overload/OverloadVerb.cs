@@ -1,8 +1,8 @@
 using System.CommandLine;
-using Mesh.Benchmarks.Overload;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.Reports;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Overload;
 
 /// <summary><c>overload</c>: overloads a stored key, and starves the thread pool of a node, in Mesh and in Orleans.</summary>
 internal static class OverloadVerb

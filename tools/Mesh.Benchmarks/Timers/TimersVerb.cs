@@ -1,8 +1,8 @@
 using System.CommandLine;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.Reports;
-using Mesh.Benchmarks.Timers;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Timers;
 
 /// <summary><c>timers</c>: how late the ticks of many keys are on one node.</summary>
 internal static class TimersVerb

@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
 using System.CommandLine;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Idle;
 using Mesh.Benchmarks.Processes;
-using Mesh.Benchmarks.Replicas;
 using Mesh.Benchmarks.Reports;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Replicas;
 
 /// <summary><c>replicas</c>: what replica processes cost as their cluster grows, with one subcommand for each measurement.</summary>
 internal static class ReplicasVerb

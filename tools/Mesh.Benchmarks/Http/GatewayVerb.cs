@@ -1,9 +1,9 @@
 using System.CommandLine;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.ClosedLoop;
-using Mesh.Benchmarks.Http;
 using Mesh.Benchmarks.Reports;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Http;
 
 /// <summary><c>gateway</c>: compares a node's gateway with a bare Kestrel.</summary>
 internal static class GatewayVerb

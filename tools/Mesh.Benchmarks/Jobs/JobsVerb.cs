@@ -1,14 +1,14 @@
 using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders;
 using Mesh.Benchmarks.Contenders.Postgres;
-using Mesh.Benchmarks.Jobs;
 using Mesh.Benchmarks.Processes;
 using Mesh.Benchmarks.Reports;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Jobs;
 
 /// <summary><c>jobs</c>: light jobs and workflows of one step, beside Hangfire with the same number of workers.</summary>
 internal static class JobsVerb

@@ -1,10 +1,10 @@
 using System.CommandLine;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders;
-using Mesh.Benchmarks.Idle;
 using Mesh.Benchmarks.Reports;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Idle;
 
 /// <summary><c>light-traffic</c>: the processor time that a few requests a second add to three idle nodes.</summary>
 internal static class LightTrafficVerb

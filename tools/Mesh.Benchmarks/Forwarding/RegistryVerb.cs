@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
-using Mesh.Benchmarks.Forwarding;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.Reports;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Forwarding;
 
 /// <summary><c>registry</c>: registers very many upstream instances with three nodes.</summary>
 internal static class RegistryVerb

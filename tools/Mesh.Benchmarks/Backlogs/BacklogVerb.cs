@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
 using System.CommandLine;
-using Mesh.Benchmarks.Backlogs;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.Contenders;
 using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Jobs;
 using Mesh.Benchmarks.Reports;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Backlogs;
 
 /// <summary><c>backlog</c>: what a backlog of jobs or messages costs, with one subcommand for each measurement.</summary>
 internal static class BacklogVerb

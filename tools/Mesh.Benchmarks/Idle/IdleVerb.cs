@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.CommandLine;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.Contenders;
-using Mesh.Benchmarks.Idle;
 using Mesh.Benchmarks.Reports;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Idle;
 
 /// <summary><c>idle</c>: what three nodes of each contender take while nobody asks them anything.</summary>
 internal static class IdleVerb

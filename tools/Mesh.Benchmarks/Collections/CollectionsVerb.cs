@@ -1,9 +1,9 @@
 using System.CommandLine;
-using Mesh.Benchmarks.Collections;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Reports;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Collections;
 
 /// <summary><c>collections</c>: whether appends and queries get slower as the data grows.</summary>
 internal static class CollectionsVerb

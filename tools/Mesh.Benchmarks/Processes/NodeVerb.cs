@@ -1,8 +1,8 @@
 using System.CommandLine;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.Contenders;
-using Mesh.Benchmarks.Processes;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Processes;
 
 /// <summary><c>node</c>: runs one process of a contender's cluster, controlled by the process that started it.</summary>
 internal static class NodeVerb

@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Mesh.Benchmarks.Http;
+using Mesh.Benchmarks.Cli;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Http;
 
 /// <summary><c>kestrel</c>: runs the bare echo that <c>gateway</c> compares with.</summary>
 internal static class KestrelVerb

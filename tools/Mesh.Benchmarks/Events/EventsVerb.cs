@@ -1,11 +1,11 @@
 using System.CommandLine;
 using System.Globalization;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.Contenders;
-using Mesh.Benchmarks.Events;
 using Mesh.Benchmarks.Processes;
 using Mesh.Benchmarks.Reports;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Events;
 
 /// <summary><c>events</c>: how fast events reach keys that subscribe, and listeners.</summary>
 internal static class EventsVerb

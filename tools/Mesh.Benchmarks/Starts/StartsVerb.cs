@@ -1,9 +1,9 @@
 using System.CommandLine;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.Contenders;
 using Mesh.Benchmarks.Reports;
-using Mesh.Benchmarks.Starts;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Starts;
 
 /// <summary><c>starts</c>: measures cold and warm starts of test clusters and nodes, in turn with those of Orleans.</summary>
 internal static class StartsVerb

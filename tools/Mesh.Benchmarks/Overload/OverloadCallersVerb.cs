@@ -1,11 +1,11 @@
 using System.CommandLine;
 using System.Diagnostics;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.Contenders.Postgres;
-using Mesh.Benchmarks.Overload;
 using Mesh.Benchmarks.Processes;
 using Mesh.Benchmarks.Reports;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Overload;
 
 /// <summary><c>overload callers</c>: bursts to a new replica, and then overload from HTTP callers that leave after two seconds.</summary>
 internal static class OverloadCallersVerb

@@ -1,9 +1,9 @@
 using System.CommandLine;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Reports;
-using Mesh.Benchmarks.Workflows;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Workflows;
 
 /// <summary><c>workflows</c>: the speed of workflows beside DBOS, and the cost of long and of sleeping instances.</summary>
 internal static class WorkflowsVerb

@@ -1,9 +1,9 @@
 using System.CommandLine;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.Contenders;
-using Mesh.Benchmarks.Failover;
 using Mesh.Benchmarks.Reports;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Failover;
 
 /// <summary><c>failover</c>: sends a steady load to three nodes, and kills or freezes one of them.</summary>
 internal static class FailoverVerb

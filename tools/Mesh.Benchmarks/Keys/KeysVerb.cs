@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.CommandLine;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.Contenders;
-using Mesh.Benchmarks.Keys;
 using Mesh.Benchmarks.Reports;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Keys;
 
 /// <summary><c>keys</c>: how much memory a key takes while it has an actor.</summary>
 internal static class KeysVerb

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.CommandLine;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.ClosedLoop;
-using Mesh.Benchmarks.Http;
 using Mesh.Benchmarks.Reports;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Http;
 
 /// <summary><c>startup</c>: measures the time from the start of a process to its first answer.</summary>
 internal static class StartupVerb

@@ -1,10 +1,10 @@
 using System.CommandLine;
+using Mesh.Benchmarks.Cli;
 using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Reports;
-using Mesh.Benchmarks.Soak;
 
-namespace Mesh.Benchmarks.Cli;
+namespace Mesh.Benchmarks.Soak;
 
 /// <summary><c>soak</c>: shows whether the rate, the nodes' memory and the tables level off under a constant load.</summary>
 internal static class SoakVerb

@@ -144,7 +144,7 @@ internal static class Contestants
     private static IEnumerable<IContender> WithRecords =>
     [
         .. Typed, MeshContender.Filtered, MeshContender.TypedAsMessagePack, MeshContender.Soak, MeshContender.Workflows, .. Stored,
-        .. RoutesInMemory, .. StoredRoutes,
+        .. RoutesInMemory, .. StoredRoutes, MeshContender.TypedList, MeshContender.StoredList,
     ];
 
     private static IEnumerable<IContender> Known =>

@@ -186,6 +186,23 @@ internal sealed class MeshContender : IContender
         mesh => mesh.AddService<IOrders, OrdersService>(),
         (host, place) => new TypedNode(host, place, Read, prepare: Add));
 
+    /// <summary><see cref="TypedState"/> with a larger argument, result and state.</summary>
+    internal static MeshContender TypedList { get; } = new(
+        "mesh-typed-list",
+        "mesh-typed-state with a list of 20 records, about 2 KB of JSON, as the argument, the result and the state",
+        mesh => mesh.AddService<IOrderLists, OrderListService>(),
+        (host, place) => new TypedNode(host, place, ReplaceAsync, idempotent: null));
+
+    /// <summary><see cref="Stored"/> with a larger argument, result and state.</summary>
+    internal static MeshContender StoredList { get; } = new(
+        "mesh-stored-list",
+        "mesh-stored with a list of 20 records, about 2 KB of JSON, as the argument, the result and the state",
+        mesh => mesh.AddService<IOrderLists, OrderListService>(),
+        (host, place) => new TypedNode(host, place, ReplaceAsync, idempotent: null))
+    {
+        IsStored = true,
+    };
+
     /// <summary><see cref="Stored"/> in replica mode.</summary>
     internal static MeshContender Replica { get; } = new(
         "mesh-replica",
@@ -510,6 +527,9 @@ internal sealed class MeshContender : IContender
     private static ValueTask<Order> Add(IMesh mesh, string key, RequestOptions options) => mesh.Get<IOrders>(key, options).AddAsync(Order.Sample);
 
     private static ValueTask<Order> Read(IMesh mesh, string key, RequestOptions options) => mesh.Get<IOrders>(key, options).ReadAsync();
+
+    private static async ValueTask<Order> ReplaceAsync(IMesh mesh, string key, RequestOptions options) =>
+        (await mesh.Get<IOrderLists>(key, options).ReplaceAsync(OrderList.Sample)).Orders[0];
 
     private static void AddOrdersRoute(MeshBuilder mesh) => AddRoute(mesh.AddService<IOrders, OrdersService>());
 

@@ -36,7 +36,7 @@ internal static class ClusterReport
 
     private static string DescribePayload(Plan plan) => string.Join(" or ", plan.Contenders
         .Select(contender => Contestants.TakesRecords(contender)
-            ? $"a record of {PreparedStatement.StateBytes} bytes as JSON"
+            ? $"records of {PreparedStatement.StateBytes} bytes as JSON"
             : $"{Workload.PayloadBytes} bytes echoed")
         .Distinct());
 }

@@ -20,11 +20,8 @@ public sealed class PemFileTests : IDisposable
         { "byte order mark", text => Utf8("\uFEFF" + text) },
         { "UTF-16", text => [.. LittleEndian.GetPreamble(), .. LittleEndian.GetBytes(text)] },
         { "UTF-16, big-endian", text => [.. BigEndian.GetPreamble(), .. BigEndian.GetBytes(text)] },
-        { "UTF-16 without a mark", LittleEndian.GetBytes },
         { "text around", text => Utf8($"Bag Attributes\n    friendlyName: Jürgen's\n# a - b -- c\n{text}\nsubject=/CN=x\n") },
         { "indented", text => Utf8(text.ReplaceLineEndings("\n    ")) },
-        { "no-break spaces", text => Utf8(text.ReplaceLineEndings("\u00A0\n")) },
-        { "one line, as in JSON", text => Utf8(text.ReplaceLineEndings("\\n")) },
     };
 
     private readonly Certificates _certificates = new("node1");
@@ -51,6 +48,24 @@ public sealed class PemFileTests : IDisposable
         Assert.True(fault is null, $"{form}: {fault}");
         Assert.Equal(expected.Own.Thumbprint, material!.Own.Thumbprint);
         Assert.Equal(expected.Authorities.Select(one => one.Thumbprint), material.Authorities.Select(one => one.Thumbprint));
+    }
+
+    [Theory]
+    [InlineData("\u00A0\n")]
+    [InlineData("\\n")]
+    public void Read_LineEndsThatPemDoesNotAllow_NamesTheDamagedBlock(string lineEnd)
+    {
+        File.WriteAllText(_files.Authorities, File.ReadAllText(_files.Authorities).ReplaceLineEndings(lineEnd));
+
+        Mentions.All(Fault(), "ca.pem cannot be used", "line 1 is damaged");
+    }
+
+    [Fact]
+    public void Read_Utf16WithoutAByteOrderMark_IsNotPem()
+    {
+        File.WriteAllBytes(_files.Authorities, LittleEndian.GetBytes(File.ReadAllText(_files.Authorities)));
+
+        Mentions.All(Fault(), "ca.pem cannot be used", "not in PEM format");
     }
 
     [Fact]
@@ -99,6 +114,9 @@ public sealed class PemFileTests : IDisposable
         var authority = File.ReadAllText(_files.Authorities);
         File.WriteAllText(_files.Authorities, authority + authority.Remove(100, 1));
         Mentions.All(Fault(), "ca.pem cannot be used", $"line {authority.Count(one => one == '\n') + 1}", "damaged");
+
+        File.WriteAllText(_files.Authorities, authority.Remove(100, 1) + authority);
+        Mentions.All(Fault(), "line 1 is damaged");
 
         File.WriteAllText(_files.Authorities, authority + authority[..200]);
         Assert.Contains("is damaged, or its END line is missing.", Fault(), StringComparison.Ordinal);

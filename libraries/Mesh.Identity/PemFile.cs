@@ -5,13 +5,15 @@ using System.Security.Cryptography.X509Certificates;
 namespace Mesh.Identity;
 
 /// <summary>
-/// Reads certificates and keys from PEM files. The blocks can be in any order, in one file or two, surrounded by other text, and in any
-/// encoding. Every error is a <see cref="CryptographicException"/> that names the file and the cause.
+/// Reads certificates and keys from PEM files. The blocks can be in any order, in one file or two, and surrounded by other text.
+/// Every error is a <see cref="CryptographicException"/> that names the file and the cause.
 /// </summary>
 internal static class PemFile
 {
+    private const string Begin = "-----BEGIN ";
     private const string Key = "PRIVATE KEY";
     private const string EncryptedKey = "ENCRYPTED PRIVATE KEY";
+    private const string EncryptedHeader = "Proc-Type: 4,ENCRYPTED"; // RFC 1421, which PemEncoding does not read
     private const int PasswordChars = 32;
 
     private static readonly ImmutableArray<string> CertificateLabels = ["CERTIFICATE", "X509 CERTIFICATE"];
@@ -50,13 +52,10 @@ internal static class PemFile
             throw Unusable(keyFile, "the file contains no private key");
         }
 
-        var open = keys.Where(key => !IsEncrypted(key)).Select(key => PemEncoding.WriteString(key.Label, key.Content.AsSpan())).ToArray();
+        var open = keys.Where(key => key.Label != EncryptedKey).Select(key => PemEncoding.WriteString(key.Label, key.Content)).ToArray();
         if (open.Length == 0)
         {
-            throw Unusable(
-                keyFile,
-                "the key is protected by a passphrase, which is not supported. "
-                + $"To remove the passphrase, run: openssl pkey -in {keyFile} -out NEW.key");
+            throw HasPassphrase(keyFile);
         }
 
         var own = Pair(certificates, open, out var why)
@@ -99,14 +98,14 @@ internal static class PemFile
         return X509CertificateLoader.LoadPkcs12(pair.Export(X509ContentType.Pkcs12, password), password);
     }
 
-    private static X509Certificate2Collection CertificatesOf(string file, ImmutableArray<PemBlock> blocks)
+    private static X509Certificate2Collection CertificatesOf(string file, List<Block> blocks)
     {
         var certificates = new X509Certificate2Collection();
         foreach (var block in blocks.Where(block => CertificateLabels.Contains(block.Label)))
         {
             try
             {
-                certificates.Add(X509CertificateLoader.LoadCertificate(block.Content.AsSpan()));
+                certificates.Add(X509CertificateLoader.LoadCertificate(block.Content));
             }
             catch (CryptographicException fault)
             {
@@ -120,40 +119,52 @@ internal static class PemFile
                 $"the file contains no CERTIFICATE block, only {string.Join(", ", blocks.Select(block => block.Label).Distinct())}");
     }
 
-    private static ImmutableArray<PemBlock> Blocks(string file)
+    /// <summary>Refuses a damaged block. .NET would skip that block, and a node would trust or present less than the file has.</summary>
+    private static List<Block> Blocks(string file)
     {
-        byte[] bytes;
+        var text = ReadText(file);
+        var blocks = new List<Block>();
+        for (var at = 0; (at = text.IndexOf(Begin, at, StringComparison.Ordinal)) >= 0; at += Begin.Length)
+        {
+            var rest = text[at..];
+            if (!PemEncoding.TryFind(rest, out var found) || found.Location.Start.Value != 0)
+            {
+                var line = text.AsSpan(0, at).Count('\n') + 1;
+                throw rest.Contains(EncryptedHeader, StringComparison.Ordinal)
+                    ? HasPassphrase(file)
+                    : Unusable(file, $"the PEM block that begins on line {line} is damaged, or its END line is missing");
+            }
+
+            blocks.Add(new(rest[found.Label], Convert.FromBase64String(rest[found.Base64Data])));
+        }
+
+        return blocks.Count > 0 ? blocks : throw NotPem(file);
+    }
+
+    private static string ReadText(string file)
+    {
         try
         {
-            bytes = File.ReadAllBytes(file);
+            return File.ReadAllText(file);
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
             throw Unusable(file, $"the PEM file cannot be read ({fault.Message.TrimEnd('.')})");
         }
-
-        try
-        {
-            return PemBlock.Parse(bytes) is { IsEmpty: false } blocks ? blocks : throw new FormatException(WithoutBlocks(file, bytes));
-        }
-        catch (FormatException fault)
-        {
-            throw Unusable(file, fault.Message);
-        }
     }
 
-    private static string WithoutBlocks(string file, byte[] bytes) => bytes switch
-    {
-        [] => "the file is empty, but it must be in PEM format",
-        [0x30, >= 0x80, ..] => // the beginning of DER
-            $"the file is binary, but it must be in PEM format. Convert it with openssl x509 -inform der -in {file}, or for PKCS#12 (.pfx, "
-            + $".p12) with openssl pkcs12 -nodes -in {file}",
-        _ => "the file is not in PEM format. It has no line such as -----BEGIN CERTIFICATE-----, with five hyphens on both sides",
-    };
+    private static bool IsKey(Block block) => block.Label.EndsWith(Key, StringComparison.Ordinal);
 
-    private static bool IsKey(PemBlock block) => block.Label.EndsWith(Key, StringComparison.Ordinal);
+    private static CryptographicException NotPem(string file) => Unusable(
+        file,
+        "the file is empty, or not in PEM format. It has no line such as -----BEGIN CERTIFICATE-----, with five hyphens on both sides. "
+        + $"Convert a binary file with openssl x509 -inform der -in {file}, or for PKCS#12 (.pfx, .p12) with openssl pkcs12 -nodes -in {file}");
 
-    private static bool IsEncrypted(PemBlock block) => block.IsEncrypted || block.Label == EncryptedKey;
+    private static CryptographicException HasPassphrase(string file) => Unusable(
+        file,
+        $"the key is protected by a passphrase, which is not supported. To remove the passphrase, run: openssl pkey -in {file} -out NEW.key");
 
     private static CryptographicException Unusable(string file, string why) => new($"{file} cannot be used: {why}");
+
+    private sealed record Block(string Label, byte[] Content);
 }

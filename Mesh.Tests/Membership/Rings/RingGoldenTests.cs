@@ -26,4 +26,19 @@ public sealed class RingGoldenTests
         Assert.Equal(position, Ring.PositionOf(key));
         Assert.Equal(names, RingSamples.RingOf("node1", "node2", "node3").PreferenceListNames(position, 3));
     }
+
+    /// <summary>XxHash3 has a different algorithm for each of several ranges of lengths.</summary>
+    [Theory]
+    [InlineData(4, 10520735299970832685UL)]
+    [InlineData(8, 10292479672485922449UL)]
+    [InlineData(9, 14991858353386452875UL)]
+    [InlineData(16, 2802807980951672744UL)]
+    [InlineData(17, 11724343742677902522UL)]
+    [InlineData(42, 8813268311599603074UL)]
+    [InlineData(43, 8638017589862743908UL)]
+    [InlineData(128, 10822016408139113788UL)]
+    [InlineData(129, 14633237793714845863UL)]
+    [InlineData(1024, 17510420491203547228UL)]
+    public void PositionOf_KeyOfACertainLength_IsFixed(int length, ulong position) =>
+        Assert.Equal(position, Ring.PositionOf(string.Concat(Enumerable.Range(0, length).Select(index => (char)('a' + (index % 26))))));
 }

@@ -1,19 +1,23 @@
+using TimeZoneConverter;
+
 namespace Mesh.Keys;
 
 /// <summary>Finds time zones by their IANA or Windows name, in any letter case. Thread-safe.</summary>
 /// <remarks>
 /// On Linux, .NET ignores the case only for zones that the process has already loaded. A name with the wrong case would therefore work
-/// until the next restart.
+/// until the next restart. With invariant globalization, .NET knows no Windows names at all.
 /// </remarks>
 internal static class TimeZones
 {
     public const int MaxNameLength = 100;
 
-    /// <summary>
-    /// The names of the zone files. They include aliases such as <c>US/Eastern</c>, which <see cref="TimeZoneInfo.GetSystemTimeZones()"/>
-    /// omits.
-    /// </summary>
-    private static readonly Lazy<HashSet<string>> FileNames = new(ListFiles, LazyThreadSafetyMode.PublicationOnly);
+    /// <summary>Windows names that TimeZoneConverter maps to other zones. Existing schedules must keep their zones.</summary>
+    private static readonly Dictionary<string, string> FixedNames = new(StringComparer.OrdinalIgnoreCase)
+    {
+        ["Central Asia Standard Time"] = "Asia/Almaty",
+        ["Greenwich Standard Time"] = "Atlantic/Reykjavik",
+        ["Mountain Standard Time (Mexico)"] = "America/Chihuahua",
+    };
 
     /// <exception cref="FormatException">This machine has no time zone with that name.</exception>
     public static TimeZoneInfo Find(string name)
@@ -25,8 +29,7 @@ internal static class TimeZones
         }
 
         if (TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone)
-            || (FileNames.Value.TryGetValue(name, out var id) && TimeZoneInfo.TryFindSystemTimeZoneById(id, out zone))
-            || (WindowsTimeZones.IanaNames.TryGetValue(name, out id) && TimeZoneInfo.TryFindSystemTimeZoneById(id, out zone)))
+            || (FindIanaName(name) is { } ianaName && TimeZoneInfo.TryFindSystemTimeZoneById(ianaName, out zone)))
         {
             return zone;
         }
@@ -36,11 +39,8 @@ internal static class TimeZones
             + "database (tzdata).");
     }
 
-    private static HashSet<string> ListFiles()
-    {
-        var directory = Environment.GetEnvironmentVariable("TZDIR") is { Length: > 0 } given ? given : "/usr/share/zoneinfo";
-        var options = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2 }; // some systems have a link cycle
-        var files = Directory.Exists(directory) ? Directory.EnumerateFiles(directory, "*", options) : [];
-        return new(files.Select(file => Path.GetRelativePath(directory, file)), StringComparer.OrdinalIgnoreCase);
-    }
+    private static string? FindIanaName(string name) =>
+        FixedNames.TryGetValue(name, out var ianaName) || TZConvert.TryWindowsToIana(name, out ianaName)
+            ? ianaName
+            : TZConvert.KnownIanaTimeZoneNames.FirstOrDefault(known => known.Equals(name, StringComparison.OrdinalIgnoreCase));
 }

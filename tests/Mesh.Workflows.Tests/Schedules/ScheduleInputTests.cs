@@ -39,8 +39,17 @@ public sealed class ScheduleInputTests(ITestOutputHelper output) : ScheduleTest(
 
     [Fact]
     public void FindZone_EachWindowsNameInLowercase_IsKnown() => Assert.All(
-        WindowsTimeZones.IanaNames,
-        zone => Assert.Equal(TimeZones.Find(zone.Value).BaseUtcOffset, TimeZones.Find(zone.Key.ToLowerInvariant()).BaseUtcOffset));
+        TimeZoneConverter.TZConvert.KnownWindowsTimeZoneIds,
+        name => Assert.Equal(TimeZones.Find(name).BaseUtcOffset, TimeZones.Find(name.ToLowerInvariant()).BaseUtcOffset));
+
+    [Theory]
+    [InlineData("central asia standard time", "Asia/Almaty")]
+    [InlineData("greenwich standard time", "Atlantic/Reykjavik")]
+    [InlineData("mountain standard time (mexico)", "America/Chihuahua")]
+    [InlineData("india standard time", "Asia/Kolkata")]
+    [InlineData("w. europe standard time", "Europe/Berlin")]
+    public void FindZone_WindowsName_IsTheZoneThatEarlierReleasesStored(string name, string stored) =>
+        Assert.Equal(OperatingSystem.IsWindows() ? name : stored, TimeZones.Find(name).Id, ignoreCase: true);
 
     [Theory]
     [InlineData(" America/New_York\n")]

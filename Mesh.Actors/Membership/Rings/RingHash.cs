@@ -13,7 +13,7 @@ namespace Mesh.Membership;
 internal static class RingHash
 {
     // Eight letters each, read as a big-endian number: MeshKeys, MeshRing, MeshDgst.
-    public const long KeySeed = 0x4D6573684B657973;
+    private const long KeySeed = 0x4D6573684B657973;
     private const long PointSeed = 0x4D65736852696E67;
     private const long DigestSeed = 0x4D65736844677374;
 

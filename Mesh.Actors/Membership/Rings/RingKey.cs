@@ -15,7 +15,9 @@ internal static class RingKey
     public static ulong PositionOf(string key)
     {
         ArgumentNullException.ThrowIfNull(key);
-        return AsciiHash.TryPositionOf(key, out var position) ? position : PositionOfEncoded(key);
+        return key.Length <= ShortKeyChars
+            ? PositionOf(key, stackalloc byte[MaxBytesPerChar * ShortKeyChars])
+            : PositionOf(key, stackalloc byte[RequestKey.MaxBytes]);
     }
 
     /// <summary>Returns the position of a key in UTF-8.</summary>
@@ -23,10 +25,6 @@ internal static class RingKey
         key.Length is >= 1 and <= RequestKey.MaxBytes
             ? RingHash.PositionOf(key)
             : throw new ArgumentException(Fault(key.Length), nameof(key));
-
-    private static ulong PositionOfEncoded(string key) => key.Length <= ShortKeyChars
-        ? PositionOf(key, stackalloc byte[MaxBytesPerChar * ShortKeyChars])
-        : PositionOf(key, stackalloc byte[RequestKey.MaxBytes]);
 
     private static ulong PositionOf(string key, Span<byte> buffer) =>
         Encoding.UTF8.TryGetBytes(key, buffer, out var written) && written > 0

@@ -3,8 +3,8 @@ using Mesh.Membership;
 
 namespace Mesh.Tests.Membership;
 
-/// <summary>A key has the same position whether it is hashed as a string or as bytes, and the library's hash gives it, too.</summary>
-public sealed class AsciiHashTests
+/// <summary>A key has the same position whether it is hashed as a string or as bytes.</summary>
+public sealed class RingKeyTests
 {
     [Fact]
     public void KeysOfEveryLengthHaveThePositionOfTheirBytes()

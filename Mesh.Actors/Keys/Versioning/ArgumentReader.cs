@@ -122,7 +122,7 @@ internal static class ArgumentReader
                 {
                     current = parameter;
                     reader.Read();
-                    arguments[parameter.Position] = parameter.Reader.Read(ref reader);
+                    arguments[parameter.Position] = JsonSerializer.Deserialize(ref reader, parameter.Json);
                     current = null;
                 }
                 else

@@ -22,9 +22,6 @@ internal sealed record ContractParameter(
     /// <summary>The name in calls that have the format of the contract.</summary>
     public ReadOnlyMemory<byte> NameBytes { get; } = Encoding.UTF8.GetBytes(Name);
 
-    /// <summary>Reads its values out of the JSON of a call.</summary>
-    public JsonValueReader Reader { get; } = JsonValueReader.Of(Json);
-
     /// <summary>Writes and reads its values in the contract's format; null if the contract has none.</summary>
     public FormattedValue? Formatted { get; init; }
 

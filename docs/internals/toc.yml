@@ -33,6 +33,8 @@
   items:
   - name: Typed services
     href: benchmarks/typed.md
+  - name: JSON codecs
+    href: benchmarks/json-codecs.md
   - name: Stored state
     href: benchmarks/durable.md
   - name: One busy key

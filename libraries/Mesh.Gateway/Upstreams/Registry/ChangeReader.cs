@@ -99,7 +99,7 @@ internal sealed class ChangeReader(Config settings)
 
         try
         {
-            using var document = JsonDocument.Parse(Encodings.ToUtf8(json), Strict);
+            using var document = JsonDocument.Parse(json, Strict);
             if (document.RootElement.ValueKind != JsonValueKind.Object)
             {
                 return (null, [$"The request body is JSON of kind {document.RootElement.ValueKind}; it must be an object."]);

@@ -8,7 +8,7 @@ using Mesh.Transport;
 namespace Mesh.Routing;
 
 /// <summary>This node as a candidate of its own routes: never suspect, and reached without a connection.</summary>
-internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink sink, StandAsideState? standAside = null) : IPeer, IRowReadingPeer
+internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink sink, PublishedStandAside? standAside = null) : IPeer, IRowReadingPeer
 {
     private int _inFlight;
 

@@ -31,7 +31,7 @@ internal class ServedKey(KeyedHost host, Activation activation)
     /// <inheritdoc cref="KeyOwnershipGuard.HasYieldedAt"/>
     public bool HasYielded => host.Strict?.HasYieldedAt(activation.Position) == true;
 
-    /// <inheritdoc cref="StandAsideState.Changes"/>
+    /// <inheritdoc cref="IStandAside.Changes"/>
     public int StandAsideChanges => host.Strict?.StandAside?.Changes ?? 0;
 
     /// <summary>The settings of its service.</summary>

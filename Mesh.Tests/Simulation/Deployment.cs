@@ -105,7 +105,7 @@ internal sealed class Deployment
             Seeds = [.. Machines.Where(other => other.IsVoter && !HasReplicas).Select(other => new HostPort(other.Name, 4053))],
             IsReplica = HasReplicas,
         },
-        MayStandAside = MayStandAside,
+        StandAside = new(MayStandAside),
         Links = Defaults.Links with
         {
             FullMesh = _fullMesh,

@@ -62,9 +62,9 @@ internal static class IneffectiveSettings
     {
         ServiceDefinition[] offered = [.. services.Where(service => service.Type is not null)];
         var hasClusterDatabase = settings.Text(ClusterOptionsReader.Postgres).Length > 0;
-        if (!hasClusterDatabase && IsGiven(ClusterOptionsReader.StandAside))
+        if (!hasClusterDatabase && IsGiven(StandAsideOptions.Key))
         {
-            yield return (ClusterOptionsReader.StandAside, "it applies only in replica mode. Remove the setting.");
+            yield return (StandAsideOptions.Key, "it applies only in replica mode. Remove the setting.");
         }
 
         var staleReads = new Rule(

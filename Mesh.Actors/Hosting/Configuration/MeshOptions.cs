@@ -94,11 +94,7 @@ internal sealed record MeshOptions(
     /// <summary>Whether the application calls <c>ConfigureAkka</c>.</summary>
     internal bool HasApplicationActors { get; init; }
 
-    /// <summary>The value of <c>mesh.cluster.stand-aside</c>.</summary>
-    internal bool MayStandAside { get; init; } = true;
-
-    /// <summary>The value of <c>mesh.drain.force-exit</c>.</summary>
-    internal bool MayForceExit { get; init; } = true;
+    internal StandAsideOptions StandAside { get; init; } = new();
 
     /// <summary>The value of <c>mesh.workflows.concurrent-starts</c>.</summary>
     internal int ConcurrentStarts { get; init; }

@@ -37,7 +37,6 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     private readonly RunningRequests _running;
     private readonly bool _watchesProcess; // false in a test cluster, whose nodes share the thread pool and the heap with other tests
     private readonly MemoryWatch _memory;
-    private readonly StarvedMembers _starved = new();
     private int _ticks;
     private long _sweptAt; // monotonic time, in ticks
 
@@ -131,7 +130,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             Leave = Lifecycle.Leave,
         };
         ManagedNode.Drain.Add(OrderedCalls);
-        PoolWatch = new(ManagedNode, options.Node.IsReplica ? CreateStandAside() : null, _starved);
+        PoolWatch = ManagedNode.AddStandingAside(Self, options);
         _modules = provider.GetService<NodeModules>() ?? new();
         _features = NodeFeatures.Of(ManagedNode, options, provider);
         State.FeatureChecks = () => Features.Select(feature => feature.Readiness).OfType<ReadinessCheck>();
@@ -239,7 +238,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     public void Identify(ActorSystem system)
     {
         Lifecycle.Start(system);
-        LinkAwareFailureDetector.UseLinks(system.EventStream, new LinkEvidence(Plane, Links, Directory, () => View, _starved));
+        LinkAwareFailureDetector.UseLinks(system.EventStream, new LinkEvidence(Plane, Links, Directory, () => View, PoolWatch.StarvedMembers));
         Identify(Cluster.Get(system).SelfUniqueAddress.Uid);
         if (Directory is not null)
         {
@@ -248,7 +247,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
 
         if (_watchesProcess)
         {
-            var exit = Options.MayForceExit ? new ForcedExit(Node, Options.Drain.Timeout, ForcedExit.EndProcess) : null;
+            var exit = Options.StandAside.MayForceExit ? new ForcedExit(Node, Options.Drain.Timeout, ForcedExit.EndProcess) : null;
             PoolWatch.Start(() => Lifecycle.ExitReason, () => Lifecycle.HasEnded, exit);
         }
     }
@@ -341,14 +340,6 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Services.Stop();
         _deadlines.Dispose();
         Router.Stop();
-    }
-
-    private StandAsideCoordinator CreateStandAside()
-    {
-        var coordinator = new StandAsideCoordinator(ManagedNode, Self, Options.MayStandAside);
-        Plane.Statuses.Changed = coordinator.OnPeerStatus;
-        ManagedNode.Drain.OfferKeys = coordinator.OnDraining;
-        return coordinator;
     }
 
     /// <summary>Beyond a full mesh, a stand-in can have a connection to this node, while this node has no link to it.</summary>

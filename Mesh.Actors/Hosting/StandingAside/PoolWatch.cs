@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Mesh.Administration;
 using Mesh.Membership;
 using Mesh.Primitives;
 
@@ -8,13 +7,14 @@ namespace Mesh.Hosting;
 /// <summary>Probes the thread pool, and runs the checks that must work while the pool is starved. Nothing here waits for a thread of the pool.</summary>
 /// <param name="node">The node.</param>
 /// <param name="standAside">Moves the node's stored keys; null with seeds.</param>
-/// <param name="starved">Decides whether starved peers stay members.</param>
-internal sealed class PoolWatch(ManagedNode node, StandAsideCoordinator? standAside, StarvedMembers starved) : IThreadPoolWorkItem, IDisposable
+internal sealed class PoolWatch(IStandAsideNode node, StandAsideCoordinator? standAside) : IThreadPoolWorkItem, IDisposable
 {
-    private readonly StandAsideAlarms _alarms = new(node);
+    private readonly StandAsideAlarms _alarms = new(node, isReplica: standAside is not null);
     private readonly TaskCompletionSource _stopped = new();
     private volatile bool _hasProbeRun = true;
     private PoolHealth _health;
+
+    public StarvedMembers StarvedMembers { get; } = new();
 
     /// <summary>Queues a probe. A test replaces it to starve one of the nodes of its process.</summary>
     public Action<IThreadPoolWorkItem> QueueProbe { get; set; } = static probe => WorkPool.Queue(probe, preferLocal: false);
@@ -35,32 +35,20 @@ internal sealed class PoolWatch(ManagedNode node, StandAsideCoordinator? standAs
         }
 
         node.Context.IsPoolStarved = _health.IsStarved;
-        if (_health.StarvedFor is not null && !isExiting && node.Plane.Leases.IsReplica)
+        if (_health.StarvedFor is not null && !isExiting && standAside is not null)
         {
-            AskWhetherRemoved();
+            node.AskWhetherRemoved(); // the usual pings wait for the pool
         }
 
         standAside?.Check(_health, isExiting);
         _alarms.Update(_health);
-        var isPeerStarved = Array.Exists(node.Links.Active, static link => link.Status.Problems.HasFlag(ReplicaProblem.ThreadPoolStarved));
-        starved.Update(node.State.View, isPeerStarved, node.Context.Clock.Monotonic());
+        var isPeerStarved = node.Links.Any(static link => link.Status.Problems.HasFlag(ReplicaProblem.ThreadPoolStarved));
+        StarvedMembers.Update(node.View, isPeerStarved, node.Context.Clock.Monotonic());
     }
 
     public void Dispose() => _stopped.TrySetResult();
 
     void IThreadPoolWorkItem.Execute() => _hasProbeRun = true;
-
-    /// <summary>
-    /// A peer closes its connection when the cluster has removed this node, and reports the removal in answer to a ping. The usual pings
-    /// wait for the pool.
-    /// </summary>
-    private void AskWhetherRemoved()
-    {
-        foreach (var link in node.Links.Active.Where(link => !node.Plane.Statuses.HasInboundConnection(link.Identity)))
-        {
-            link.PingNow();
-        }
-    }
 
     private void QueueNextProbe()
     {

@@ -1,12 +1,10 @@
-using Mesh.Administration;
 using Mesh.Membership;
-using Mesh.Transport;
 
 namespace Mesh.Hosting;
 
 /// <summary>Reports starved thread pools, replicas that stand aside, and data ports that cannot be reached. Not thread-safe.</summary>
 /// <remarks>The peers of a replica that stands aside raise the alarm too, because that replica may not answer an operator.</remarks>
-internal sealed class StandAsideAlarms(ManagedNode node)
+internal sealed class StandAsideAlarms(IStandAsideNode node, bool isReplica)
 {
     public const string StarvedKind = "thread-pool-starved";
     public const string StandsAsideKind = "stands-aside";
@@ -24,7 +22,7 @@ internal sealed class StandAsideAlarms(ManagedNode node)
 
     public void Update(PoolHealth pool)
     {
-        var cause = node.Plane.StandAside.Cause;
+        var cause = node.Published.Cause;
         LogStarvation(cause == ReplicaProblem.ThreadPoolStarved || pool.StarvedFor >= StarvedAfter || (_isStarved && pool.IsStarved));
         LogCause(cause);
 
@@ -60,27 +58,27 @@ internal sealed class StandAsideAlarms(ManagedNode node)
             yield return Describe(cause, node.Context.Name);
         }
 
-        foreach (var link in node.Links.Active)
+        foreach (var link in node.Links)
         {
             if (link.Status.AsideBecause is var peersCause && IsFault(peersCause))
             {
-                yield return Describe(peersCause, link.Name);
+                yield return Describe(peersCause, link.Member.Name);
             }
 
             if (!pool.IsStarved && HasBlockedPort(link))
             {
                 yield return new(
                     PortKind,
-                    link.Name,
-                    $"{node.Context.Name} reaches the control port of {link.Name}, but not its data port {link.Member.DataPort}. "
+                    link.Member.Name,
+                    $"{node.Context.Name} reaches the control port of {link.Member.Name}, but not its data port {link.Member.DataPort}. "
                     + StandAsideLog.GetRemedy(ReplicaProblem.PortUnreachable));
             }
         }
     }
 
     /// <summary>A refused certificate has its own alarm.</summary>
-    private bool HasBlockedPort(Link link) => node.Plane.Leases.IsReplica && link.IsReachable && link.UnreachedFor >= PortAfter
-        && node.Plane.Disputes.DurationOf(link.Member.Address.ToString()) is null;
+    private bool HasBlockedPort(IStandAsideLink link) =>
+        isReplica && link.IsReachable && link.UnreachedFor >= PortAfter && !node.IsInDispute(link.Member);
 
     private void LogStarvation(bool isStarved)
     {
@@ -104,7 +102,7 @@ internal sealed class StandAsideAlarms(ManagedNode node)
         }
         else if (cause == ReplicaProblem.None && IsFault(_loggedCause))
         {
-            var hasProblem = node.Plane.StandAside.Status.Problems.HasFlag(_loggedCause);
+            var hasProblem = node.Published.Status.Problems.HasFlag(_loggedCause);
             node.Context.Log.ServesAgain(hasProblem ? "too few other replicas can take them" : "it has recovered");
         }
 

@@ -11,7 +11,6 @@ internal static class ClusterOptionsReader
 {
     public const string Postgres = "mesh.cluster.postgres";
 
-    public const string StandAside = "mesh.cluster.stand-aside";
     public const string Port = "mesh.node.port";
     public const string DataPort = "mesh.node.data-port";
     public const string PbmPort = "petabridge.cmd.port";

@@ -36,13 +36,13 @@ internal sealed partial class KeyOwnershipGuard
     public Func<NodeIdentity, bool>? IsAbsent { get; init; }
 
     /// <summary>Whether this replica stands aside; null with seeds, and for state in memory.</summary>
-    public StandAsideState? StandAside { get; init; }
+    public IStandAside? StandAside { get; init; }
 
     /// <summary>Returns whether another replica may still run work of the key at a position; null with seeds.</summary>
     public Func<ulong, bool>? IsHeldElsewhere { get; init; }
 
     /// <summary>Whether this replica leaves the service's keys to other replicas.</summary>
-    public bool StandsAside => StandAside is { StandsAside: true } aside && aside.Covers(RingService ?? State.Service);
+    public bool StandsAside => StandAside?.Covers(RingService ?? State.Service) == true;
 
     /// <summary>Whether this node may answer for keys that it owns from memory now.</summary>
     public bool MayReadFromMemory => Leases is null || Leases.Own.Reads.EpochAt(_clock.Monotonic()) is not null;
@@ -90,7 +90,7 @@ internal sealed partial class KeyOwnershipGuard
     public bool HasYieldedAt(ulong position) => StandAside switch
     {
         null => false,
-        { Cause: ReplicaProblem.Draining } => OwnershipAt(position) != KeyOwnership.Serve && !HasNoActiveRival(position, IsAbsent!),
+        { IsForDrain: true } => OwnershipAt(position) != KeyOwnership.Serve && !HasNoActiveRival(position, IsAbsent!),
         _ => !MayServeAt(position),
     };
 

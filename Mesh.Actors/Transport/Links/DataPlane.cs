@@ -52,7 +52,7 @@ internal sealed class DataPlane : IRefusingPort
 
     public StatusExchange Statuses { get; }
 
-    public StandAsideState StandAside { get; } = new();
+    public PublishedStandAside StandAside { get; } = new();
 
     public TimeProvider Clock => Node.Clock;
 

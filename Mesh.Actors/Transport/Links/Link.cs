@@ -14,7 +14,7 @@ namespace Mesh.Transport;
 /// tick. An inactive link costs nothing, and the first request activates it: see <c>Link.Activation.cs</c>.
 /// </remarks>
 internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestSender sender)
-    : IPeer, IMonitoredPeer, ILinkEvents, IDisposable
+    : IPeer, IMonitoredPeer, IStandAsideLink, ILinkEvents, IDisposable
 {
     private const string NoMember = "the peer is no longer a cluster member";
 
@@ -60,7 +60,7 @@ internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestS
     /// <inheritdoc/>
     public ReplicaStatus Status => _status;
 
-    /// <summary>How long this node's own connection to the peer has failed; null if it works, or if a new peer may still be starting.</summary>
+    /// <inheritdoc/>
     public TimeSpan? UnreachedFor
     {
         get

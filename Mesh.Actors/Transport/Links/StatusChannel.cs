@@ -19,7 +19,7 @@ internal sealed class StatusChannel(NodeIdentity peer, Outbox outbox, bool isInb
     /// <summary>Sends this replica's status unless the connection has had it. Writes on this thread, because the pool may be starved.</summary>
     /// <param name="own">Has the status. It is read after <paramref name="seen"/>, so its held keys are at least as new.</param>
     /// <param name="seen">See <see cref="StatusEntry.Seen"/>.</param>
-    public void SendIfChanged(StandAsideState own, ulong seen)
+    public void SendIfChanged(PublishedStandAside own, ulong seen)
     {
         lock (_gate)
         {

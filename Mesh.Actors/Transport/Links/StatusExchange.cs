@@ -9,7 +9,7 @@ namespace Mesh.Transport;
 /// <param name="clock">The node's clock.</param>
 /// <param name="own">Has this replica's status.</param>
 /// <param name="isReplica">Whether this node sends its status. With seeds, it does not.</param>
-internal sealed class StatusExchange(TimeProvider clock, StandAsideState own, bool isReplica)
+internal sealed class StatusExchange(TimeProvider clock, PublishedStandAside own, bool isReplica)
 {
     /// <summary>As long as callers wait for a silent owner.</summary>
     private static readonly TimeSpan HoldValidFor = TimeSpan.FromSeconds(1.5);

@@ -18,7 +18,7 @@ public sealed class HandoverLimitTests
         _guard = new("s", Members.Of("new").Identity, _states, _ => true, (_, _) => false, _clock, Safeguards.All)
         {
             IsAbsent = _ => false,
-            StandAside = new(),
+            StandAside = new PublishedStandAside(),
         };
     }
 

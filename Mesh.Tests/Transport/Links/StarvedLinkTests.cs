@@ -44,7 +44,7 @@ public sealed class StarvedLinkTests
 
         if (standsAside)
         {
-            plane.StandAside.GiveUp(ReplicaProblem.ThreadPoolStarved, ["cart"]);
+            plane.StandAside.GiveUp(ReplicaProblem.ThreadPoolStarved, new HashSet<string> { "cart" });
         }
 
         plane.StandAside.HasJustReturned = hasJustReturned;

@@ -1,6 +1,5 @@
 using Mesh.Contracts;
 using Mesh.FailureDetection;
-using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Transport;

@@ -1,4 +1,5 @@
 using Mesh.Configuration;
+using Mesh.FailureDetection;
 using Mesh.Keys;
 using Mesh.Primitives;
 

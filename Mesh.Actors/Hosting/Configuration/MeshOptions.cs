@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using Mesh.Administration;
 using Mesh.Background;
+using Mesh.FailureDetection;
 using Mesh.Hosting;
 using Mesh.Keys;
 using Mesh.Transport;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Configuration;
 using Mesh.Administration;
+using Mesh.FailureDetection;
 using Mesh.Hosting;
 using Mesh.Keys;
 using Mesh.Primitives;

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Mesh.FailureDetection;
-using Mesh.Membership;
 
 namespace Mesh.Routing;
 

@@ -1,3 +1,4 @@
+using Mesh.FailureDetection;
 using Mesh.Identity;
 using Mesh.Membership;
 using Mesh.Primitives;

@@ -1,6 +1,5 @@
 using Mesh.Contracts;
 using Mesh.FailureDetection;
-using Mesh.Membership;
 
 namespace Mesh.Transport;
 

@@ -1,4 +1,4 @@
-using Mesh.Membership;
+using Mesh.FailureDetection;
 using Mesh.Primitives;
 
 namespace Mesh.Transport;

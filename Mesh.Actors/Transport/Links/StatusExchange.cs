@@ -1,5 +1,4 @@
 using Mesh.FailureDetection;
-using Mesh.Membership;
 using Mesh.Primitives;
 
 namespace Mesh.Transport;

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Mesh.Membership;
+using Mesh.FailureDetection;
 using Mesh.Primitives;
 
 namespace Mesh.Transport;

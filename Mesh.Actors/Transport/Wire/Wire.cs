@@ -69,7 +69,7 @@ internal enum EntryKind : byte
     /// <summary>The listener's digest in buckets, because it differs: the dialler then sends the states that differ.</summary>
     StateBuckets = 15,
 
-    /// <summary>The <see cref="Membership.ReplicaStatus"/> of the dialler or the listener.</summary>
+    /// <summary>The <see cref="FailureDetection.ReplicaStatus"/> of the dialler or the listener.</summary>
     Status = 16,
 }
 

@@ -1,3 +1,4 @@
+using Mesh.FailureDetection;
 using Mesh.Membership;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.Time.Testing;

@@ -1,4 +1,4 @@
-using Mesh.Hosting;
+using Mesh.FailureDetection;
 
 namespace Mesh.Tests.Simulation.Takeover;
 

@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using Mesh.FailureDetection;
 using Mesh.Hosting;
 using Mesh.Identity;
 using Mesh.Membership;

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Immutable;
 using System.Diagnostics;
 using Mesh.Contracts;
+using Mesh.FailureDetection;
 using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Routing;

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Mesh.Configuration;
+using Mesh.Hosting;
 using Mesh.Primitives;
 
 namespace Mesh;
@@ -138,9 +139,12 @@ public sealed partial class MeshBuilder
     {
         var settings = new ServiceSettings();
         configure(settings);
-        foreach (var (key, value) in settings.Given())
+        foreach (var setting in ServiceSettingTable.All)
         {
-            HoconTree.Set(_settings, [.. section, key], HoconTree.Text(value, Origin));
+            if (setting.Format(settings) is { } value)
+            {
+                HoconTree.Set(_settings, [.. section, setting.Key], HoconTree.Text(value, Origin));
+            }
         }
 
         return this;

@@ -1,6 +1,4 @@
-using System.Globalization;
 using Mesh.Configuration;
-using Mesh.Primitives;
 
 namespace Mesh;
 
@@ -117,51 +115,4 @@ public sealed class ServiceSettings
 
     /// <summary>How long a key can take to save its state when it is deactivated.</summary>
     public TimeSpan? DeactivateTimeout { get; set; }
-
-    /// <summary>The settings that are given, by the last part of their keys.</summary>
-    internal IEnumerable<(string Key, string Value)> Given() => new (string Key, string? Value)[]
-    {
-        ("policy", Policy),
-        ("keyless-policy", KeylessPolicy),
-        ("load-factor", LoadFactor?.ToString(CultureInfo.InvariantCulture)),
-        ("slow-start", Text(SlowStart)),
-        ("affinity", Affinity?.ToString()),
-        ("idempotent", Text(Idempotent)),
-        ("hedge", Text(Hedge)),
-        ("concurrency", Concurrency?.ToString(CultureInfo.InvariantCulture)),
-        ("queue-limit", QueueLimit?.ToString(CultureInfo.InvariantCulture)),
-        ("mailbox-limit", MailboxLimit?.ToString(CultureInfo.InvariantCulture)),
-        ("max-queue-wait", MaxQueueWait == Timeout.InfiniteTimeSpan ? "off" : Text(MaxQueueWait)),
-        ("key-limit", KeyLimit?.ToString(CultureInfo.InvariantCulture)),
-        ("passivate-after", Text(PassivateAfter)),
-        ("forget-after", Text(ForgetAfter)),
-        ("expire-after", Text(ExpireAfter)),
-        ("background-timeout", Text(BackgroundTimeout)),
-        ("abandon-after", AbandonAfter == Timeout.InfiniteTimeSpan ? "off" : Text(AbandonAfter)),
-        ("background-limit", BackgroundLimit?.ToString(CultureInfo.InvariantCulture)),
-        ("job-records", Text(JobRecords)),
-        ("message-order", MessageOrder?.ToString()),
-        ("message-attempts", FormatAttempts(MessageAttempts)),
-        ("reminder-attempts", FormatAttempts(ReminderAttempts)),
-        ("max-retry-delay", Text(MaxRetryDelay)),
-        ("stale-reads", StaleReads == Configuration.StaleReads.DuringOutage ? "during-outage" : StaleReads?.ToString()),
-        ("max-staleness", Text(MaxStaleness)),
-        ("row-reads", RowReads?.ToString()),
-        ("shared-commits", SharedCommits?.ToString()),
-        ("on-rollback", OnRollback switch
-        {
-            Configuration.OnRollback.RestoreState => "restore-state",
-            Configuration.OnRollback.KeepState => "keep-state",
-            _ => OnRollback?.ToString(),
-        }),
-        ("state", State),
-        ("deactivate-timeout", Text(DeactivateTimeout)),
-    }.Where(setting => setting.Value is not null).Select(setting => (setting.Key, setting.Value!));
-
-    private static string? FormatAttempts(int? attempts) =>
-        attempts == UnlimitedAttempts ? "unlimited" : attempts?.ToString(CultureInfo.InvariantCulture);
-
-    private static string? Text(TimeSpan? duration) => duration is { } some ? Quantity.Show(some) : null;
-
-    private static string? Text(bool? flag) => flag is { } some ? some ? "on" : "off" : null;
 }

@@ -103,15 +103,14 @@ internal sealed class SettingsReader
         orElse) ?? least;
 
     /// <summary>Reads a number within an inclusive range, or null for the given word.</summary>
-    internal double? FractionOr(string word, string path, double least, double most, string orElse)
+    internal double? FractionOr(string word, string path, double least, double most)
     {
         var number = Parse<double?>(
             path,
             string.Create(CultureInfo.InvariantCulture, $"{word}, or a number from {least} to {most}"),
             text => text == word ? double.NaN
                 : double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var value)
-                    && value >= least && value <= most ? value : null,
-            orElse);
+                    && value >= least && value <= most ? value : null);
         return number is { } found && !double.IsNaN(found) ? found : null;
     }
 

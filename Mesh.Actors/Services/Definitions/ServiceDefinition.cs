@@ -27,34 +27,34 @@ public sealed record ServiceDefinition
     public bool IsStrict => IsKeyed && Affinity != Affinity.Preferred;
 
     /// <summary>The routing policy for requests with a key.</summary>
-    public required string Policy { get; init; }
+    public string Policy { get; init; } = string.Empty;
 
     /// <summary>The routing policy for requests without a key.</summary>
-    public required string KeylessPolicy { get; init; }
+    public string KeylessPolicy { get; init; } = string.Empty;
 
     /// <summary>
     /// Under <c>bounded-load</c>, the maximum share of the requests in flight that one node receives, as a multiple of its fair share. The
     /// range is 1.01 to 10. Null means 1.5 for keyed actors and 1.25 for handlers.
     /// </summary>
-    public required double? LoadFactor { get; init; }
+    public double? LoadFactor { get; init; }
 
     /// <summary>How long a new node receives only part of its keys. Zero disables slow start.</summary>
-    public required TimeSpan SlowStart { get; init; }
+    public TimeSpan SlowStart { get; init; }
 
     /// <summary>
     /// The configured affinity, which determines whether another node can serve a key while its owner is suspect. <see cref="IsStrict"/>
     /// has the effective value.
     /// </summary>
-    public required Affinity Affinity { get; init; }
+    public Affinity Affinity { get; init; }
 
     /// <summary>Whether requests can safely run twice. This value applies when the caller does not specify idempotency.</summary>
-    public required bool Idempotent { get; init; }
+    public bool Idempotent { get; init; }
 
     /// <summary>
     /// Whether an idempotent request that is slower than 95% of recent requests is also sent to a second node (hedging). Does not apply to
     /// keyed actors.
     /// </summary>
-    public required bool Hedge { get; init; }
+    public bool Hedge { get; init; }
 
     /// <summary>How many places of the queue background work can take by default. The same limit applies to reads from rows.</summary>
     internal int SideWorkLimit => Math.Clamp(QueueLimit / 4, 1, 1_024);
@@ -65,19 +65,19 @@ public sealed record ServiceDefinition
     /// <summary>
     /// The maximum number of requests that a handler runs concurrently on one node. The minimum is 1. Does not apply to keyed actors.
     /// </summary>
-    public required int Concurrency { get; init; }
+    public int Concurrency { get; init; }
 
     /// <summary>
     /// The maximum number of requests that can wait on one node. The minimum is 0. For keyed actors, the limit counts waiting and running
     /// requests of all keys. With <c>queue-limit = auto</c>, a lower limit applies to a request of over 4 KiB.
     /// </summary>
-    public required int QueueLimit { get; init; }
+    public int QueueLimit { get; init; }
 
     /// <summary>The limit for the largest requests with <c>queue-limit = auto</c>; null with a configured limit.</summary>
     internal int? LargeRequestLimit { get; init; }
 
     /// <summary>The maximum number of requests that can wait for one key. The minimum is 1.</summary>
-    public required int MailboxLimit { get; init; }
+    public int MailboxLimit { get; init; }
 
     /// <summary>
     /// The maximum number of keys that can be active on one node. The minimum is 1. Null means that the limit is derived from the memory
@@ -86,7 +86,7 @@ public sealed record ServiceDefinition
     public int? KeyLimit { get; init; }
 
     /// <summary>How long a keyed actor can be idle before Mesh stops it.</summary>
-    public required TimeSpan PassivateAfter { get; init; }
+    public TimeSpan PassivateAfter { get; init; }
 
     /// <summary>How long a key keeps its in-memory state without a request; zero means forever. Does not apply to stored state.</summary>
     public TimeSpan ForgetAfter { get; init; }
@@ -164,7 +164,7 @@ public sealed record ServiceDefinition
     internal bool ReceivesMessages => IsDurable || Mailboxes is not null;
 
     /// <summary>How long a keyed actor may take to save its state when it is stopped.</summary>
-    public required TimeSpan DeactivateTimeout { get; init; }
+    public TimeSpan DeactivateTimeout { get; init; }
 }
 
 /// <summary>Specifies whether another node can serve a key while the key's owner is suspect.</summary>

@@ -19,7 +19,7 @@ public sealed class IneffectiveSettingsTests
     [InlineData("services.memory.expire-after = 1h", "mesh.services.memory.expire-after")]
     [InlineData("services.memory { expire-after = 1h, forget-after = 1h }", "")]
     [InlineData("services.memory.message-order = strict", "mesh.services.memory.message-order")]
-    [InlineData("services.handler { passivate-after = 1m, forget-after = 1h }", "mesh.services.handler.forget-after mesh.services.handler.passivate-after")]
+    [InlineData("services.handler { passivate-after = 1m, forget-after = 1h }", "mesh.services.handler.passivate-after mesh.services.handler.forget-after")]
     [InlineData("services.stored { message-attempts = unlimited, reminder-attempts = 3, max-retry-delay = 1m }", "")]
     [InlineData("services.memory { message-attempts = 20, reminder-attempts = 3 }", "mesh.services.memory.reminder-attempts")]
     [InlineData("services.handler.message-attempts = 20", "mesh.services.handler.message-attempts")]

@@ -80,16 +80,22 @@ public sealed class ThreadQueueTests : IPoolThreads, IServiceHandler
     public Task Calls_OtherCodeDelaysEachRoundWhileMethodsAwait_AreNotRejected() => Task.Run(() =>
     {
         FallBehind();
-        var payment = new TaskCompletionSource();
-        _rest = () => payment.Task;
+
+        // A shared task would resume all calls but one on the real pool, where a call can occupy a thread while the clock moves.
+        var payments = new List<TaskCompletionSource>();
+        _rest = () =>
+        {
+            payments.Add(new());
+            return payments[^1].Task;
+        };
         for (var round = 0; round < 10; round++)
         {
             Send([.. Enumerable.Range(1 + (20 * round), 20)]);
             _clock.Advance(TimeSpan.FromSeconds(1.5));
-            var ended = payment;
-            payment = new();
+            var ended = payments;
+            payments = [];
             RunRound();
-            ended.SetResult();
+            ended.ForEach(payment => payment.SetResult());
         }
 
         RunPool();

@@ -65,13 +65,19 @@ public sealed class LayerTests
     [Fact]
     public void Level_Uses_OnlyLowerLevels() => Assert.Empty(FindUsesOfHigherLevels(SourceUses.Read("Mesh.Actors")));
 
-    [Theory]
-    [InlineData("Mesh.Actors")]
-    [InlineData("Mesh.Tests")]
-    public void Folder_OfTheRuntimeOrItsTests_IsSmallEnoughToScan(string project) => Assert.Empty(
-        from folder in SourceUses.Read(project).Keys.CountBy(SourceUses.FolderOf)
-        where folder.Value > MaxFilesInFolder
-        select $"{project}/{folder.Key} has {folder.Value} source files, and the maximum is {MaxFilesInFolder}. Give a subject its own subfolder.");
+    [Fact]
+    public void Folder_OfAnyProject_IsSmallEnoughToScan()
+    {
+        var solution = File.ReadAllText(Path.Combine(SourceUses.Repository, "Mesh.sln")).Replace('\\', '/');
+        var projects = Regex.Matches(solution, @"""([^""]+)/[^/""]+\.csproj""").Select(match => match.Groups[1].Value).ToArray();
+
+        Assert.Contains("libraries/Mesh.Storage", projects);
+        Assert.Empty(
+            from project in projects
+            from folder in SourceUses.Read(project).Keys.CountBy(SourceUses.FolderOf)
+            where folder.Value > MaxFilesInFolder
+            select $"{project}/{folder.Key} has {folder.Value} source files, and the maximum is {MaxFilesInFolder}. Give a subject its own subfolder.");
+    }
 
     [Fact]
     public void TestFolder_OfALayer_ExistsInTheRuntime() => Assert.Empty(

@@ -9,6 +9,8 @@ internal abstract class MeshContenderNode(IHost host, ContenderPlace place, bool
 {
     internal const string Service = "echo";
 
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(40);
+
     private readonly IMeshState _state = host.Services.GetRequiredService<IMeshState>();
 
     /// <summary>The services of the node's host.</summary>
@@ -22,6 +24,7 @@ internal abstract class MeshContenderNode(IHost host, ContenderPlace place, bool
     /// </summary>
     public virtual async Task ReadyAsync(CancellationToken cancellation)
     {
+        await using var report = TimeProvider.System.CreateTimer(_ => ReportWait(), null, ReportInterval, ReportInterval);
         await Probes.UntilAsync(() => Task.FromResult(_state.Readiness.IsReady && SeesAll()), cancellation);
         await Probes.AnsweredAsync(this, place, cancellation);
     }
@@ -52,6 +55,11 @@ internal abstract class MeshContenderNode(IHost host, ContenderPlace place, bool
 
     private static bool IsAnswer(RequestResult result) =>
         result.IsReplied && result.Payload.Length == Workload.PayloadBytes;
+
+    /// <summary>The nodes run without a log, so nothing else explains a start that times out.</summary>
+    private void ReportWait() => Console.Error.WriteLine(
+        $"Not ready yet. Members: {string.Join(", ", _state.View.Members.Select(member => $"{member.Name} is {member.Status}"))}. "
+        + (_state.Readiness.IsReady ? "All readiness checks pass." : string.Join(' ', _state.Readiness.Faults)));
 
     private bool SeesAll() =>
         _state.View.Services.TryGetValue(Service, out var service) && service.Members.Length == place.Nodes;

@@ -1,8 +1,8 @@
 # Builds one image that contains the node and pbm. This file works with the classic builder and with BuildKit.
 # Release builds pin the base images by digest. See SECURITY.md.
 
-ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
-ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/aspnet:10.0
+ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:11.0
+ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/aspnet:11.0
 
 FROM ${SDK_IMAGE} AS build
 WORKDIR /source

@@ -141,7 +141,11 @@ internal sealed class NodeGroup : IAsyncDisposable
     {
         var printing = Task.Factory.StartNew(
             () => Array.ForEach([.. lines], writer.WriteLine), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        await Task.WhenAny(printing, Task.Delay(PrintTimeout)).Unwrap().ConfigureAwait(false);
+        await printing.WaitAsync(PrintTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (printing.IsFaulted)
+        {
+            await printing.ConfigureAwait(false);
+        }
     }
 
     private async Task<bool> AreReadyAsync(CancellationToken cancellation)

@@ -62,7 +62,7 @@ internal static class StartupGreeting
     }
 
     /// <summary>Returns the command that runs pbm from any directory. A newcomer with a clone of the repository has not installed pbm.</summary>
-    /// <param name="programDirectory">The directory of this program, which is <c>Mesh.Node/bin/Debug/net10.0</c> in a clone.</param>
+    /// <param name="programDirectory">The directory of this program, which is <c>Mesh.Node/bin/Debug/net11.0</c> in a clone.</param>
     internal static string GetPbmCommand(string programDirectory)
     {
         var project = Path.GetFullPath(Path.Combine(programDirectory, "..", "..", "..", "..", "Mesh.Pbm"));

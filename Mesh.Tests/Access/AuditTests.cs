@@ -113,7 +113,7 @@ public sealed class AuditTests : IDisposable
         Assert.DoesNotContain(token[..20], File.ReadAllText(Path), StringComparison.Ordinal);
     }
 
-    private JsonElement[] Entries() => [.. File.ReadAllLines(Path).Select(line => JsonDocument.Parse(line).RootElement)];
+    private JsonElement[] Entries() => [.. File.ReadAllLines(Path).Select(line => JsonElement.Parse(line))];
 
     /// <summary>Collects log lines before secrets are removed from them.</summary>
     private sealed class Lines : ILoggerProvider, ILogger

@@ -123,7 +123,7 @@ public sealed class JwtTests : IAsyncLifetime
         Assert.True(token is null || !said.Contains(token, StringComparison.Ordinal), said);
         if (why is not null)
         {
-            Assert.Contains(why, JsonDocument.Parse(said).RootElement.GetProperty("detail").GetString(), StringComparison.Ordinal);
+            Assert.Contains(why, JsonElement.Parse(said).GetProperty("detail").GetString(), StringComparison.Ordinal);
         }
     }
 }

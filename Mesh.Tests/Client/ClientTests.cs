@@ -157,7 +157,7 @@ public sealed class ClientTests : IDisposable
     public void ThePackageDependsOnNeitherAkkaAspNetCoreNorADatabase()
     {
         using var file = JsonDocument.Parse(File.ReadAllText(GetPath("libraries/Mesh.Client/packages.lock.json")));
-        var dependencies = file.RootElement.GetProperty("dependencies").GetProperty("net10.0").EnumerateObject()
+        var dependencies = file.RootElement.GetProperty("dependencies").GetProperty("net11.0").EnumerateObject()
             .Select(package => package.Name)
             .Where(name => !name.StartsWith("Microsoft.Extensions.", StringComparison.Ordinal) && !name.EndsWith("Analyzers", StringComparison.Ordinal));
         var assemblies = new[] { typeof(MeshClientBuilder), typeof(IMesh) }.SelectMany(type => type.Assembly.GetReferencedAssemblies());

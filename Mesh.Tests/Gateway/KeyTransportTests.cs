@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using CsCheck;
 using Mesh.Gateway.Dashboard.StoredState;
 using Mesh.Tests.Support;

@@ -110,7 +110,7 @@ public sealed class PathKeyTests
             var (status, body) = await host.GetAsync(path.Replace("KEY", Uri.EscapeDataString(key), StringComparison.Ordinal));
 
             Assert.Equal((key, HttpStatusCode.OK), (key, status));
-            Assert.Equal(key, JsonDocument.Parse(body).RootElement.GetProperty("key").GetString());
+            Assert.Equal(key, JsonElement.Parse(body).GetProperty("key").GetString());
         }
     }
 

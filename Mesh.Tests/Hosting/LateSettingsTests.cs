@@ -15,7 +15,7 @@ public sealed class LateSettingsTests
     [InlineData(true, "mesh:node:zone=east", false)]
     [InlineData(true, "Mesh:Cluster:Name=", false)]
     [InlineData(true, "Logging:LogLevel:Mesh=Debug", false)]
-    public void Startup_SourceAddedAfterMesh_FailsOnlyIfItChangesASetting(bool hasNode, string late, bool fails)
+    public async Task Startup_SourceAddedAfterMesh_FailsOnlyIfItChangesASetting(bool hasNode, string late, bool fails)
     {
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Configuration.AddCommandLine(["Mesh:Node:Zone=east"]);
@@ -23,7 +23,7 @@ public sealed class LateSettingsTests
         builder.Configuration.AddCommandLine([late]);
         using var host = builder.Build();
 
-        var error = Record.Exception(host.Services.GetRequiredService<IStartupValidator>().Validate);
+        var error = await Record.ExceptionAsync(() => host.Services.GetRequiredService<IAsyncStartupValidator>().ValidateAsync());
 
         Assert.Equal(fails, error is not null);
         if (fails)

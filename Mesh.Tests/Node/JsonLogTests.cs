@@ -140,5 +140,5 @@ public sealed class JsonLogTests : ILogger, IDisposable
         _formatter.Write(in entry, null, _text);
     }
 
-    private JsonElement Line() => JsonDocument.Parse(_text.ToString()).RootElement;
+    private JsonElement Line() => JsonElement.Parse(_text.ToString());
 }

@@ -117,7 +117,8 @@ internal sealed class ClusterNodes(NodeFactory factory, ClusterWaits waits, Mesh
     private async Task StopHostsAsync(params MeshTestNode[] nodes)
     {
         // Drain before the cluster clock advances. Otherwise, the shutdown would time out before services have saved their state.
-        await Task.WhenAny(Task.WhenAll(nodes.Select(node => node.DrainAsync())), Task.Delay(DrainTimeout)).ConfigureAwait(false);
+        Task drains = Task.WhenAll(nodes.Select(node => node.DrainAsync()));
+        await drains.WaitAsync(DrainTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var stops = nodes.Select(node => (node.Name, Task: Task.Run(node.StopAsync))).ToArray();
         await waits.AdvanceUntilAsync(DescribeRunningNodes, "the request to stop").ConfigureAwait(false);
         await Task.WhenAll(stops.Select(stop => stop.Task)).ConfigureAwait(false);

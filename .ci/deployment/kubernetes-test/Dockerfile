@@ -1,5 +1,5 @@
 # The image of .ci/deployment/kubernetes: PostgreSQL, curl and the fault suite. The build context is the published fault suite.
-FROM mcr.microsoft.com/dotnet/aspnet:10.0
+FROM mcr.microsoft.com/dotnet/aspnet:11.0
 USER root
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends postgresql curl && rm -rf /var/lib/apt/lists/*
 COPY . /faults

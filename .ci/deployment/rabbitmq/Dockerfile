@@ -1,5 +1,5 @@
 # For machines that reach no registry: what the shop sample needs of the image rabbitmq:4-management, made of Debian's packages.
-FROM mcr.microsoft.com/dotnet/aspnet:10.0
+FROM mcr.microsoft.com/dotnet/aspnet:11.0
 USER root
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends rabbitmq-server \
     && rm -rf /var/lib/apt/lists/* && find /var/lib/rabbitmq -mindepth 1 -delete \

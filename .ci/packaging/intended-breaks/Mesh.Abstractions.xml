@@ -4,22 +4,22 @@
   <Suppression>
     <DiagnosticId>CP0017</DiagnosticId>
     <Target>M:Mesh.IMesh.Listen``1(System.String,Mesh.TopicListenOptions,System.Threading.CancellationToken)$2</Target>
-    <Left>lib/net10.0/Mesh.Abstractions.dll</Left>
-    <Right>lib/net10.0/Mesh.Abstractions.dll</Right>
+    <Left>lib/net11.0/Mesh.Abstractions.dll</Left>
+    <Right>lib/net11.0/Mesh.Abstractions.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0017</DiagnosticId>
     <Target>M:Mesh.IMesh.Listen``1(System.String,System.Threading.CancellationToken)$1</Target>
-    <Left>lib/net10.0/Mesh.Abstractions.dll</Left>
-    <Right>lib/net10.0/Mesh.Abstractions.dll</Right>
+    <Left>lib/net11.0/Mesh.Abstractions.dll</Left>
+    <Right>lib/net11.0/Mesh.Abstractions.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0017</DiagnosticId>
     <Target>M:Mesh.IMesh.ListenAfter``1(System.String,System.Int64,System.Threading.CancellationToken)$2</Target>
-    <Left>lib/net10.0/Mesh.Abstractions.dll</Left>
-    <Right>lib/net10.0/Mesh.Abstractions.dll</Right>
+    <Left>lib/net11.0/Mesh.Abstractions.dll</Left>
+    <Right>lib/net11.0/Mesh.Abstractions.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
 </Suppressions>

@@ -4,526 +4,526 @@
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.AuditOptions</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.DedupOptions</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.DetectionOptions</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.DrainOptions</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.EjectionOptions</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.FormationOptions</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.HttpOptions</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.LeaseOptions</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.LinkOptions</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.LogOptions</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.MeshOptions</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.MeshOptionsReader</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.NodeOptions</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.NodeRoles</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.PbmOptions</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.RepeatedSends</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.RequestLimits</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.RetryOptions</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.RingOptions</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Configuration.TlsOptions</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.ExitCode</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.FailureDetection.PeerMonitor</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.FailureDetection.PhiAccrual</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.FailureDetection.PhiAccrualOptions</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.FailureDetection.SuspicionChanged</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.IMailbox`1</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.IMesh</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.IMessages</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.InspectionServices</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.PaletteRegistry</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.PbmConnectionHandler</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Membership.RingDisagreement</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.MeshDefaults</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.MeshEnd</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.MeshEvent`1</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.MeshException</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.MeshFormatAttribute</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.MeshMethodAttribute</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.MeshServiceAttribute</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.MeshTopicAttribute</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.MissedEvents</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.OnAttribute`1</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Outcome</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.ReadOnlyAttribute</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Reason</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Remoting.MeshTransport</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.RequestKey</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.RequestOptions</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.RequestResult</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Serialization.Canary</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Serialization.ClusterSerializer</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Serialization.GuardedSerializer</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Serialization.MiscSerializer</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Serialization.RefusingSerializer</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.TopicListenOptions</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Upstreams.BucketStore</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>F:Mesh.Configuration.OnRollback.Unspecified</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Mesh.Configuration.AkkaConfig.Build(Mesh.Configuration.MeshOptions,System.Collections.Generic.IEnumerable{System.String},System.Int32,Akka.Configuration.Config)</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Mesh.MeshAuthorizationOptions.get_CheckWorkflowCalls</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Mesh.MeshAuthorizationOptions.get_RequireKnownScheme</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Mesh.MeshAuthorizationOptions.set_CheckWorkflowCalls(System.Boolean)</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Mesh.MeshAuthorizationOptions.set_RequireKnownScheme(System.Boolean)</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Mesh.MeshBuilder.UseDefaults(Mesh.MeshDefaults)</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Mesh.ServiceSettings.get_RepeatedSends</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Mesh.ServiceSettings.get_StrictDeletion</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Mesh.ServiceSettings.set_RepeatedSends(System.Nullable{Mesh.Configuration.RepeatedSends})</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Mesh.ServiceSettings.set_StrictDeletion(System.Nullable{System.Boolean})</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0011</DiagnosticId>
     <Target>F:Mesh.Configuration.OnRollback.KeepState</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0011</DiagnosticId>
     <Target>F:Mesh.Configuration.OnRollback.RestoreState</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0017</DiagnosticId>
     <Target>M:Mesh.IServiceHandler.HandleAsync(Mesh.Request,System.Threading.CancellationToken)$1</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0017</DiagnosticId>
     <Target>M:Mesh.KeyedActor.HandleAsync(Mesh.Request,System.Threading.CancellationToken)$1</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0017</DiagnosticId>
     <Target>M:Mesh.KeyedActor.OnActivate(Mesh.ActivationContext,System.Threading.CancellationToken)$1</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0017</DiagnosticId>
     <Target>M:Mesh.KeyedActor.OnDeactivate(Mesh.DeactivationReason,System.Threading.CancellationToken)$1</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0017</DiagnosticId>
     <Target>M:Mesh.MeshClient.SendAsync(System.String,System.String,System.ReadOnlyMemory{System.Byte},Mesh.RequestOptions,System.Threading.CancellationToken)$4</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0017</DiagnosticId>
     <Target>M:Mesh.MeshReadiness.WaitUntilReadyAsync(Mesh.IMeshState,System.Threading.CancellationToken)$1</Target>
-    <Left>lib/net10.0/Mesh.Actors.dll</Left>
-    <Right>lib/net10.0/Mesh.Actors.dll</Right>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
 </Suppressions>

@@ -4,99 +4,99 @@
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Identity.AccessToken</Target>
-    <Left>lib/net10.0/Mesh.Identity.dll</Left>
-    <Right>lib/net10.0/Mesh.Identity.dll</Right>
+    <Left>lib/net11.0/Mesh.Identity.dll</Left>
+    <Right>lib/net11.0/Mesh.Identity.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Identity.CertificateMaker</Target>
-    <Left>lib/net10.0/Mesh.Identity.dll</Left>
-    <Right>lib/net10.0/Mesh.Identity.dll</Right>
+    <Left>lib/net11.0/Mesh.Identity.dll</Left>
+    <Right>lib/net11.0/Mesh.Identity.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Identity.CertificateRefusedException</Target>
-    <Left>lib/net10.0/Mesh.Identity.dll</Left>
-    <Right>lib/net10.0/Mesh.Identity.dll</Right>
+    <Left>lib/net11.0/Mesh.Identity.dll</Left>
+    <Right>lib/net11.0/Mesh.Identity.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Identity.CertificateSupply</Target>
-    <Left>lib/net10.0/Mesh.Identity.dll</Left>
-    <Right>lib/net10.0/Mesh.Identity.dll</Right>
+    <Left>lib/net11.0/Mesh.Identity.dll</Left>
+    <Right>lib/net11.0/Mesh.Identity.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Identity.NameRules</Target>
-    <Left>lib/net10.0/Mesh.Identity.dll</Left>
-    <Right>lib/net10.0/Mesh.Identity.dll</Right>
+    <Left>lib/net11.0/Mesh.Identity.dll</Left>
+    <Right>lib/net11.0/Mesh.Identity.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Identity.PeerCheck</Target>
-    <Left>lib/net10.0/Mesh.Identity.dll</Left>
-    <Right>lib/net10.0/Mesh.Identity.dll</Right>
+    <Left>lib/net11.0/Mesh.Identity.dll</Left>
+    <Right>lib/net11.0/Mesh.Identity.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Identity.PemFile</Target>
-    <Left>lib/net10.0/Mesh.Identity.dll</Left>
-    <Right>lib/net10.0/Mesh.Identity.dll</Right>
+    <Left>lib/net11.0/Mesh.Identity.dll</Left>
+    <Right>lib/net11.0/Mesh.Identity.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Identity.ValidityPeriod</Target>
-    <Left>lib/net10.0/Mesh.Identity.dll</Left>
-    <Right>lib/net10.0/Mesh.Identity.dll</Right>
+    <Left>lib/net11.0/Mesh.Identity.dll</Left>
+    <Right>lib/net11.0/Mesh.Identity.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>F:Mesh.Identity.TlsIdentity.UserProtocols</Target>
-    <Left>lib/net10.0/Mesh.Identity.dll</Left>
-    <Right>lib/net10.0/Mesh.Identity.dll</Right>
+    <Left>lib/net11.0/Mesh.Identity.dll</Left>
+    <Right>lib/net11.0/Mesh.Identity.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Mesh.Identity.TlsIdentity.AcceptAsync(System.IO.Stream,System.Collections.Generic.IReadOnlyList{System.String},System.Security.Authentication.SslProtocols,System.Threading.CancellationToken)</Target>
-    <Left>lib/net10.0/Mesh.Identity.dll</Left>
-    <Right>lib/net10.0/Mesh.Identity.dll</Right>
+    <Left>lib/net11.0/Mesh.Identity.dll</Left>
+    <Right>lib/net11.0/Mesh.Identity.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Mesh.Identity.TlsIdentity.AcceptAsync(System.IO.Stream,System.Collections.Generic.IReadOnlyList{System.String},System.Threading.CancellationToken)</Target>
-    <Left>lib/net10.0/Mesh.Identity.dll</Left>
-    <Right>lib/net10.0/Mesh.Identity.dll</Right>
+    <Left>lib/net11.0/Mesh.Identity.dll</Left>
+    <Right>lib/net11.0/Mesh.Identity.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Mesh.Identity.TlsIdentity.DialAsync(System.IO.Stream,System.Collections.Generic.IReadOnlyList{System.String},System.String,System.Security.Authentication.SslProtocols,System.Threading.CancellationToken)</Target>
-    <Left>lib/net10.0/Mesh.Identity.dll</Left>
-    <Right>lib/net10.0/Mesh.Identity.dll</Right>
+    <Left>lib/net11.0/Mesh.Identity.dll</Left>
+    <Right>lib/net11.0/Mesh.Identity.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Mesh.Identity.TlsIdentity.DialAsync(System.IO.Stream,System.Collections.Generic.IReadOnlyList{System.String},System.String,System.Threading.CancellationToken)</Target>
-    <Left>lib/net10.0/Mesh.Identity.dll</Left>
-    <Right>lib/net10.0/Mesh.Identity.dll</Right>
+    <Left>lib/net11.0/Mesh.Identity.dll</Left>
+    <Right>lib/net11.0/Mesh.Identity.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Mesh.Identity.TlsIdentity.Take(Mesh.Identity.TlsMaterial)</Target>
-    <Left>lib/net10.0/Mesh.Identity.dll</Left>
-    <Right>lib/net10.0/Mesh.Identity.dll</Right>
+    <Left>lib/net11.0/Mesh.Identity.dll</Left>
+    <Right>lib/net11.0/Mesh.Identity.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
 </Suppressions>

@@ -4,155 +4,155 @@
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.ClientWords</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.PaletteRules</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.PbmRoleWords</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.Protocol.Cancel</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.Protocol.CommandFailed</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.Protocol.CommandRequest</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.Protocol.CommandResponse</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.Protocol.FileText</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.Protocol.Frame</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.Protocol.FrameReader</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.Protocol.FrameWriter</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.Protocol.Hello</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.Protocol.HelloAccepted</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.Protocol.HelloRefused</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.Protocol.InspectionMessage</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.Protocol.Palettes</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.Protocol.PalettesRequest</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.Protocol.ProtocolException</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.Protocol.ProtocolVersion</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.Protocol.Values</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.Protocol.ValuesRequest</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Mesh.Inspection.TerminalText</Target>
-    <Left>lib/net10.0/Mesh.Inspection.dll</Left>
-    <Right>lib/net10.0/Mesh.Inspection.dll</Right>
+    <Left>lib/net11.0/Mesh.Inspection.dll</Left>
+    <Right>lib/net11.0/Mesh.Inspection.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
 </Suppressions>

@@ -4,36 +4,36 @@
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Mesh.FakeState`1.#ctor(`0)</Target>
-    <Left>lib/net10.0/Mesh.TestKit.dll</Left>
-    <Right>lib/net10.0/Mesh.TestKit.dll</Right>
+    <Left>lib/net11.0/Mesh.TestKit.dll</Left>
+    <Right>lib/net11.0/Mesh.TestKit.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Mesh.MeshTestCluster.Join(System.String,System.String)</Target>
-    <Left>lib/net10.0/Mesh.TestKit.dll</Left>
-    <Right>lib/net10.0/Mesh.TestKit.dll</Right>
+    <Left>lib/net11.0/Mesh.TestKit.dll</Left>
+    <Right>lib/net11.0/Mesh.TestKit.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Mesh.MeshTestOptions.get_Patience</Target>
-    <Left>lib/net10.0/Mesh.TestKit.dll</Left>
-    <Right>lib/net10.0/Mesh.TestKit.dll</Right>
+    <Left>lib/net11.0/Mesh.TestKit.dll</Left>
+    <Right>lib/net11.0/Mesh.TestKit.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Mesh.MeshTestOptions.set_Patience(System.TimeSpan)</Target>
-    <Left>lib/net10.0/Mesh.TestKit.dll</Left>
-    <Right>lib/net10.0/Mesh.TestKit.dll</Right>
+    <Left>lib/net11.0/Mesh.TestKit.dll</Left>
+    <Right>lib/net11.0/Mesh.TestKit.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0017</DiagnosticId>
     <Target>M:Mesh.MeshTestCluster.Listen``1(System.String,System.Threading.CancellationToken)$1</Target>
-    <Left>lib/net10.0/Mesh.TestKit.dll</Left>
-    <Right>lib/net10.0/Mesh.TestKit.dll</Right>
+    <Left>lib/net11.0/Mesh.TestKit.dll</Left>
+    <Right>lib/net11.0/Mesh.TestKit.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
 </Suppressions>

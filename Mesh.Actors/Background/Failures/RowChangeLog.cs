@@ -1,4 +1,3 @@
-using Mesh.Keys;
 using Mesh.Storage.Postgres;
 using Mesh.Telemetry;
 

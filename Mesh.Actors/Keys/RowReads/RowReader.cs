@@ -25,7 +25,7 @@ internal sealed class RowReader<TState>(
 
     /// <summary>Why a row could give another answer than the owner's object; null if it cannot, or if the setting accepts that.</summary>
     private readonly string? _difference =
-        definition.RowReads == RowReads.Auto && StateDifferences.Find(support.Settings.Json.TypeOf<TState>()) is { } cause
+        definition.RowReads == RowReads.Auto && StateDifferences.Find(support.Settings.Json.GetTypeInfo<TState>()) is { } cause
             ? $"{cause}. If no read depends on that, set row-reads = on"
             : null;
 

@@ -112,6 +112,6 @@ public sealed class CallAnswerTests : IAsyncLifetime, IDisposable
     {
         var lines = File.ReadAllLines(_audit.Path);
         Assert.DoesNotContain(lines, line => line.Contains("Smith", StringComparison.Ordinal));
-        return JsonDocument.Parse(lines[^1]).RootElement.GetProperty("detail").GetString();
+        return JsonElement.Parse(lines[^1]).GetProperty("detail").GetString();
     }
 }

@@ -234,7 +234,7 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
         return client;
     }
 
-    private JsonElement[] Audited() => [.. File.ReadAllLines(_audit.Path).Select(line => JsonDocument.Parse(line).RootElement)];
+    private JsonElement[] Audited() => [.. File.ReadAllLines(_audit.Path).Select(line => JsonElement.Parse(line))];
 
     private static (string Port, string Token, string Role, string Command, string Outcome) Read(JsonElement line)
     {

@@ -178,7 +178,7 @@ public sealed class MailSweepTests : IAsyncLifetime
     {
         await _rig.Activate("a").Ask("transfer", """{"to":"left","cents":1}""");
         var testEnded = new TaskCompletionSource();
-        _rig.Database.Before = () => Task.WhenAny(Task.Delay(10 * MailRules.SweepInterval, _rig.Clock), testEnded.Task);
+        _rig.Database.Before = () => Task.WhenAny(testEnded.Task.WaitAsync(10 * MailRules.SweepInterval, _rig.Clock));
 
         using var sweep = Start("node1", Member("node1"));
 

@@ -111,8 +111,8 @@ public sealed class StateOptionsTests
         Assert.Equal($"/home/anna/.local/state/mesh/Shop/{name}", StateOf($"mesh.node {{ {node} }}", Machine).GetLocation());
 
     [LinuxTheory(Requires.Paths)]
-    [InlineData("/src/one/Shop/bin/Debug/net10.0/", "/src/one/Shop/obj", "Shop-[0-9a-f]{8}")]
-    [InlineData("/src/one/Shop/bin/Debug/net10.0/", "/src/two/Shop/obj", "Shop")]
+    [InlineData("/src/one/Shop/bin/Debug/net11.0/", "/src/one/Shop/obj", "Shop-[0-9a-f]{8}")]
+    [InlineData("/src/one/Shop/bin/Debug/net11.0/", "/src/two/Shop/obj", "Shop")]
     [InlineData("/opt/shop/2026-12-21/", "/src/one/Shop/obj", "Shop")]
     [InlineData("/usr/local/bin/", "/src/one/Shop/obj", "Shop")]
     public void EachWorkingCopyOfAProgramHasADirectoryAndAllThatWereInstalledShareOne(string folder, string exists, string name) =>
@@ -121,7 +121,7 @@ public sealed class StateOptionsTests
     [Fact]
     public void WorkingCopiesDifferAndTheirBuildsDoNot()
     {
-        string[] folders = ["/src/one/bin/Debug/net10.0", "/src/one/bin/Release/net10.0", "/src/two/bin/Debug/net10.0"];
+        string[] folders = ["/src/one/bin/Debug/net11.0", "/src/one/bin/Release/net11.0", "/src/two/bin/Debug/net11.0"];
 
         var names = folders.Select(folder => new RunningProgram("Shop", folder, IsTest: false).PlaceName(_ => true)).ToArray();
 

@@ -168,7 +168,7 @@ public sealed class UnknownMemberTests
     [Fact]
     public void WhatThisVersionHasWrittenIsKnown()
     {
-        var json = ContractJson.Options.GetTypeInfo(typeof(Cart));
+        var json = ContractJson.Options.GetTypeInfo<Cart>();
 
         Assert.False(MemberRule.Check("""{"Lines":[{"sku":"tea","count":1}],"later":null}"""u8.ToArray(), json));
         Assert.True(MemberRule.Check("""{"lines":[{"sku":"tea","count":1,"x":1}]}"""u8.ToArray(), json));

@@ -18,7 +18,7 @@ public sealed partial class SampleMetricsTests
 
     private static readonly string Recording = Read($"{Sample}/prometheus/rules/recording.yml");
     private static readonly string Alerts = Read($"{Sample}/prometheus/rules/alerts.yml");
-    private static readonly JsonElement Dashboard = JsonDocument.Parse(Read($"{Sample}/grafana/dashboards/mesh.json")).RootElement;
+    private static readonly JsonElement Dashboard = JsonElement.Parse(Read($"{Sample}/grafana/dashboards/mesh.json"));
 
     public static TheoryData<string> Expressions => [.. RulesOf(Recording), .. RulesOf(Alerts), .. Panels()];
 

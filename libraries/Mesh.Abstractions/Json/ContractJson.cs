@@ -30,9 +30,6 @@ internal static class ContractJson
             + "ReferenceHandler null. To break a reference cycle, add [JsonIgnore] to one of the references, or replace that reference "
             + "with an id.";
 
-    /// <summary>Returns the serializer's metadata of a type.</summary>
-    public static JsonTypeInfo<T> TypeOf<T>(this JsonSerializerOptions options) => (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));
-
     /// <summary>
     /// Options for reading JSON without the serializer, with its depth limit and comment handling. Otherwise state that it has written
     /// could not be read.

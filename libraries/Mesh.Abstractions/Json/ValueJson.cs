@@ -10,12 +10,12 @@ namespace Mesh.TypedServices;
 /// <param name="isStored">Whether the values are state or entries, which must come back with their comparers.</param>
 internal sealed class ValueJson<T>(JsonSerializerOptions options, bool isStored = false)
 {
-    private readonly Lazy<ComparerCheck?>? _comparers = isStored ? new(() => ComparerCheck.Create(options.TypeOf<T>())) : null;
+    private readonly Lazy<ComparerCheck?>? _comparers = isStored ? new(() => ComparerCheck.Create(options.GetTypeInfo<T>())) : null;
 
     // Compiled at its first use, so that the start of a node does not wait for it.
-    private readonly Lazy<JsonCodec<T>?> _codec = new(() => (JsonCodec<T>?)JsonCodecs.Of(options.TypeOf<T>()));
+    private readonly Lazy<JsonCodec<T>?> _codec = new(() => (JsonCodec<T>?)JsonCodecs.Of(options.GetTypeInfo<T>()));
 
-    public JsonTypeInfo<T> Type { get; } = options.TypeOf<T>();
+    public JsonTypeInfo<T> Type { get; } = options.GetTypeInfo<T>();
 
     /// <summary>Returns a value as JSON.</summary>
     /// <param name="value">The value.</param>

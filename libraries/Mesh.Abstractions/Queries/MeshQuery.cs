@@ -190,7 +190,7 @@ public sealed class MeshQuery<TState> : IAsyncEnumerable<KeyValuePair<string, TS
     /// <summary>Returns the JSON names of the members of the caller's type if no item has any of them; otherwise null.</summary>
     private string[]? FindMembersIfAllMissing(JsonElement items)
     {
-        var type = _sender.Json.TypeOf<TState>();
+        var type = _sender.Json.GetTypeInfo<TState>();
         if (items.GetArrayLength() == 0 || type.Kind != JsonTypeInfoKind.Object || type.PolymorphismOptions is not null
             || JsonMembers.KeepsOthers(type))
         {
@@ -218,7 +218,7 @@ public sealed class MeshQuery<TState> : IAsyncEnumerable<KeyValuePair<string, TS
         try
         {
             var json = _sender.IsForView ? item.GetProperty("state").GetProperty(QueryView.Member) : item.GetProperty("state");
-            var state = JsonSerializer.Deserialize(JsonMarshal.GetRawUtf8Value(json), _sender.Json.TypeOf<TState>());
+            var state = JsonSerializer.Deserialize(JsonMarshal.GetRawUtf8Value(json), _sender.Json.GetTypeInfo<TState>());
             return new(key, state ?? throw new JsonException("The stored state is null."));
         }
         catch (Exception exception) when (InvalidValue.Caused(exception))

@@ -31,7 +31,7 @@ public sealed class FakeState<T> : IState<T>
             throw new ArgumentException(string.Join(Environment.NewLine, faults));
         }
 
-        (_comparers, _value) = (ComparerCheck.Create(json.GetTypeInfo(typeof(T))), value);
+        (_comparers, _value) = (ComparerCheck.Create(json.GetTypeInfo<T>()), value);
     }
 
     /// <inheritdoc/>

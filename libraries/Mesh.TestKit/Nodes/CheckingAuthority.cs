@@ -34,7 +34,7 @@ internal sealed class CheckingAuthority(DatabaseAuthority inner, StoreHealth hea
         while (!answer.IsCompleted && node.Life.IsAlive && !health.HasSucceededSince(oldestValidCheck))
         {
             await Task.WhenAny(answer, JoinCheckAsync()).ConfigureAwait(false);
-            await Task.WhenAny(answer, Task.Delay(RetryDelay)).ConfigureAwait(false);
+            await ((Task)answer).WaitAsync(RetryDelay).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         return await answer.ConfigureAwait(false);

@@ -7,9 +7,6 @@ namespace Mesh.Workflows;
 /// <summary>Checks that a workflow's own class has the closures and state machines that Mesh reads.</summary>
 internal static class CompilerPatterns
 {
-    /// <summary><c>MethodImplAttributes.Async</c>, which is a preview API in .NET 10.</summary>
-    private const MethodImplAttributes RuntimeAsync = (MethodImplAttributes)0x2000;
-
     private const BindingFlags Declared =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
@@ -34,7 +31,7 @@ internal static class CompilerPatterns
 
     private static string? DescribeMethods(Type type)
     {
-        if (Array.Find(type.GetMethods(Declared), method => method.MethodImplementationFlags.HasFlag(RuntimeAsync)) is { } found)
+        if (Array.Find(type.GetMethods(Declared), method => method.MethodImplementationFlags.HasFlag(MethodImplAttributes.Async)) is { } found)
         {
             return $"'{found.Name}' was compiled with runtime async";
         }

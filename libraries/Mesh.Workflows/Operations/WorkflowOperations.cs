@@ -182,7 +182,7 @@ internal sealed class WorkflowOperations(
     {
         var json = Find(service).Definition.Values.Json;
         var reply = await SendAsync(service, key, method, JsonSerializer.SerializeToUtf8Bytes(arguments), isReadOnly, cancellationToken).ConfigureAwait(false);
-        return JsonSerializer.Deserialize(reply.Span, json.TypeOf<T>())!;
+        return JsonSerializer.Deserialize(reply.Span, json.GetTypeInfo<T>())!;
     }
 
     private async Task<ReadOnlyMemory<byte>> SendAsync(

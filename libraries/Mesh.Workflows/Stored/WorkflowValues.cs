@@ -37,7 +37,7 @@ internal sealed class WorkflowValues(JsonSerializerOptions json)
     public string? Validate(RawJson? value, int maxBytes = MaxBytes) =>
         value is null ? null : WorkflowArguments.Validate(value.Text, maxBytes, json);
 
-    public RawJson? Write<T>(T value) => RawJson.FromText(JsonSerializer.Serialize(value, json.TypeOf<T>()));
+    public RawJson? Write<T>(T value) => RawJson.FromText(JsonSerializer.Serialize(value, json.GetTypeInfo<T>()));
 
     /// <summary>Serializes a value that the workflow's own code has produced.</summary>
     /// <param name="value">The value.</param>
@@ -84,7 +84,7 @@ internal sealed class WorkflowValues(JsonSerializerOptions json)
         return written!;
     }
 
-    public T Read<T>(RawJson? value) => JsonSerializer.Deserialize(value?.Text ?? "null", json.TypeOf<T>())!;
+    public T Read<T>(RawJson? value) => JsonSerializer.Deserialize(value?.Text ?? "null", json.GetTypeInfo<T>())!;
 
     /// <inheritdoc cref="WriteChecked" path="/param[not(@name='maxBytes')]"/>
     /// <summary>Deserializes a recorded value for the workflow's own code.</summary>

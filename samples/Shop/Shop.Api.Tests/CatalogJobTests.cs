@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using Mesh;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;

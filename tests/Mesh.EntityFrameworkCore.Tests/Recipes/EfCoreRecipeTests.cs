@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Net.Http.Json;
 using Mesh.EntityFrameworkCore.Tests.Support;
 using Mesh.Transport;
 using Mesh.Workflows;

@@ -55,7 +55,7 @@ public sealed class GatewayAuditTests
 
     private static (string? Token, string Command, string Outcome) Read(string line)
     {
-        var entry = JsonDocument.Parse(line).RootElement;
+        var entry = JsonElement.Parse(line);
         Assert.Equal("gateway", entry.GetProperty("port").GetString());
         return (
             entry.TryGetProperty("token", out var token) ? token.GetString() : null,

@@ -63,7 +63,7 @@ public sealed class BadRegistrationTests(BadRegistrationTests.TwoNodes nodes) : 
         using var response = await cluster.PutAsync(path, body);
 
         Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
-        var problem = JsonDocument.Parse(await response.Content.ReadAsStringAsync()).RootElement;
+        var problem = JsonElement.Parse(await response.Content.ReadAsStringAsync());
         Assert.Contains(reason, problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
         Assert.Equal("invalid-upstream", problem.GetProperty("reason").GetString());
         Assert.Equal(Ids(before), Ids(await cluster.Gateway.GetStringAsync("/v1/upstreams/orders")));
@@ -79,5 +79,5 @@ public sealed class BadRegistrationTests(BadRegistrationTests.TwoNodes nodes) : 
     }
 
     private static string Ids(string document) => string.Join(
-        ',', JsonDocument.Parse(document).RootElement.GetProperty("instances").EnumerateArray().Select(one => one.GetProperty("address")));
+        ',', JsonElement.Parse(document).GetProperty("instances").EnumerateArray().Select(one => one.GetProperty("address")));
 }

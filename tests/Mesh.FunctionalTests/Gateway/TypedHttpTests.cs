@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Net;
-using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
 using Mesh.FunctionalTests.Hosting;
@@ -89,7 +88,7 @@ public sealed class TypedHttpTests(TypedGateway gateway) : IClassFixture<TypedGa
         var (found, problem) = await PostAsync(method, arguments);
 
         Assert.Equal((status, code), (found, CodeOf(problem)));
-        Assert.Contains(text, JsonDocument.Parse(problem).RootElement.GetProperty("detail").GetString(), StringComparison.Ordinal);
+        Assert.Contains(text, JsonElement.Parse(problem).GetProperty("detail").GetString(), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -162,7 +161,7 @@ public sealed class TypedHttpTests(TypedGateway gateway) : IClassFixture<TypedGa
         Assert.Equal(["key", "skus", "limit", "exact"], find.GetProperty("parameters").EnumerateArray().Select(parameter => parameter.GetProperty("name").GetString()));
     }
 
-    private static string? CodeOf(string problem) => JsonDocument.Parse(problem).RootElement.GetProperty("code").GetString();
+    private static string? CodeOf(string problem) => JsonElement.Parse(problem).GetProperty("code").GetString();
 
     private async Task<(HttpStatusCode Status, string Body)> PostAsync(string method, string arguments)
     {

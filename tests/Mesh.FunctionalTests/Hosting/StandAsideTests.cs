@@ -3,7 +3,6 @@ using Akka.Configuration;
 using Mesh.Background;
 using Mesh.FailureDetection;
 using Mesh.FunctionalTests.Nodes;
-using Mesh.Membership;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -12,7 +12,7 @@ public sealed class WideCommandTests(WideCluster cluster) : IClassFixture<WideCl
         var run = await ClientRun.Of($"{cluster.Pbm} mesh doubt --json");
 
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
-        var doubt = JsonDocument.Parse(run.Output).RootElement;
+        var doubt = JsonElement.Parse(run.Output);
         Assert.Equal(
             ["node1: node2 node3", "node2: node1 node3"],
             doubt.GetProperty("observers").EnumerateArray().Select(observer =>
@@ -27,7 +27,7 @@ public sealed class WideCommandTests(WideCluster cluster) : IClassFixture<WideCl
         var run = await ClientRun.Of($"{cluster.Pbm} mesh verify --json");
 
         Assert.Equal((1, "pbm: node3 did not answer.\n"), (run.ExitCode, run.Error));
-        var found = JsonDocument.Parse(run.Output).RootElement;
+        var found = JsonElement.Parse(run.Output);
         Assert.Equal(100_000, found.GetProperty("keys").GetInt32());
         Assert.Equal(
             ["echo 2 []", "sessions 2 []"],

@@ -74,7 +74,7 @@ public sealed class PbmStrangersTests : IDisposable
             ("begun", "olga", "anna (operator)", Change, []),
             ("done", "olga", "anna (operator)", Change, []),
         ];
-        var lines = (await File.ReadAllLinesAsync(_audit.Path)).Select(line => JsonDocument.Parse(line).RootElement).ToArray();
+        var lines = (await File.ReadAllLinesAsync(_audit.Path)).Select(line => JsonElement.Parse(line)).ToArray();
         Assert.Equal(wanted.Select(one => (one.Item1, one.Item2, one.Item3, one.Item4)).Skip(1), lines.Select(Read).Skip(1));
         Assert.All(
             wanted.Zip(lines).Skip(1).Where(one => one.First.Item5 is not []),

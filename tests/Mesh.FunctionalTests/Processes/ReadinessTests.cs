@@ -35,7 +35,7 @@ public sealed class ReadinessTests(ThreeProcesses three)
     private static async Task<(HttpStatusCode Status, string Checks)> AskAsync(NodeProcesses nodes)
     {
         using var answer = await nodes.Http.GetAsync(new Uri(nodes[2].Gateway, "/health/ready"));
-        var body = JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement;
+        var body = JsonElement.Parse(await answer.Content.ReadAsStringAsync());
         return (answer.StatusCode, string.Join(", ", body.GetProperty("checks").EnumerateArray().Select(Text)));
     }
 

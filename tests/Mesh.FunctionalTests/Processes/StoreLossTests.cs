@@ -44,7 +44,7 @@ public sealed class StoreLossTests(PostgresServer postgres) : IClassFixture<Post
         await StatusAsync(node, 1, "This node", "cannot write to its state store");
         using var ready = await http.GetAsync(new Uri(node.Gateway, "/health/ready"));
         Assert.Equal(HttpStatusCode.OK, ready.StatusCode); // no other node does better
-        var check = JsonDocument.Parse(await ready.Content.ReadAsStringAsync()).RootElement.GetProperty("checks").EnumerateArray().Last();
+        var check = JsonElement.Parse(await ready.Content.ReadAsStringAsync()).GetProperty("checks").EnumerateArray().Last();
         Assert.Equal("warn", check.GetProperty("status").GetString());
         Mentions.All(check.GetProperty("reason").GetString(), "not accepting writes", "PostgreSQL", "cannot execute");
         Assert.Matches("(?m)^mesh_state_store_up(\\{.*\\})? 0", await http.GetStringAsync(new Uri(node.Gateway, "/metrics")));

@@ -169,7 +169,7 @@ public sealed class StrangerNode : IAsyncLifetime, IDisposable
     private (string Outcome, string? Command)[] Audited() =>
     [
         .. File.ReadAllLines(_audit.Path)
-            .Select(line => JsonDocument.Parse(line).RootElement)
+            .Select(line => JsonElement.Parse(line))
             .Where(line => !IsOfHandshake(line))
             .Select(line => (
                 line.GetProperty("outcome").GetString()!, line.TryGetProperty("command", out var command) ? command.GetString() : null)),

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Http.Json;
 using Mesh.Tests.Support;
 using Xunit.Abstractions;
 

@@ -74,7 +74,8 @@ public sealed class RestartedPeerTests : IAsyncLifetime, IDisposable
     private async Task<TcpClient> DialledAsync()
     {
         var dial = _front.AcceptTcpClientAsync();
-        while (await Task.WhenAny(dial, Task.Delay(TimeSpan.FromMilliseconds(20))) != dial)
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
+        while (await Task.WhenAny(dial, timer.WaitForNextTickAsync().AsTask()) != dial)
         {
             Node.ActorSelection($"akka.tcp://outside@127.0.0.1:{Port}/user/anybody").Tell("hello");
         }

@@ -29,11 +29,12 @@ public sealed class SettleTests
 
         clock.Advance(TimeSpan.FromMilliseconds(1));
         var settled = cluster.Settle();
-        var first = await Task.WhenAny(settled, Task.Delay(TimeSpan.FromMilliseconds(300), TimeProvider.System));
+        await settled.WaitAsync(TimeSpan.FromMilliseconds(300)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        var hasSettledEarly = settled.IsCompleted;
         leave.Set();
         await settled;
 
-        Assert.NotSame(settled, first);
+        Assert.False(hasSettledEarly);
         Assert.True(fired.Task.IsCompleted);
         await (await other).DisposeAsync();
 

@@ -65,7 +65,7 @@ public sealed class CollectionTests(ITestOutputHelper output) : ClusterTest(outp
         _pauses.Next = () =>
         {
             changes.Add(room.Say(1).AsTask());
-            return Task.WhenAny(changes[^1], Task.Delay(changes.Count == 1 ? Timeout.Infinite : 200));
+            return Task.WhenAny(changes[^1].WaitAsync(TimeSpan.FromMilliseconds(changes.Count == 1 ? Timeout.Infinite : 200)));
         };
 
         var counts = await room.Counts();

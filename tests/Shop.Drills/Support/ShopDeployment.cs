@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Mesh.Tests.Support;
 using Npgsql;
 using Shop.Orders;

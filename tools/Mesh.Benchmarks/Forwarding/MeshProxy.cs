@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
 using Mesh.Benchmarks.Processes;

@@ -27,7 +27,7 @@ internal static class StartupVerb
             {
                 cancellation.ThrowIfCancellationRequested();
                 samples.Add((one.Name, await one.MeasureAsync()));
-                await Console.Error.WriteLineAsync($"round {round} of {rounds}: {one.Name}: {samples[^1].Seconds:N3} s");
+                await Console.Error.WriteLineAsync($"round {round} of {rounds}: {one.Name}: {samples[^1].Seconds:N3} s", cancellation);
             }
         }
 

@@ -38,7 +38,8 @@ internal static class SoakRun
             samples.Add(new(figures, resident, heap.Used, tables));
             await progress.WriteLineAsync(
                 $"{samples.Count} of {intervals}: {figures.PerSecond:N0}/s, {figures.Failed} failed, resident {resident / 1e6:N0} MB,"
-                + $" live {heap.Used / 1e6:N1} MB, {tables}");
+                + $" live {heap.Used / 1e6:N1} MB, {tables}",
+                cancellationToken);
         }
 
         return samples.ToImmutable();

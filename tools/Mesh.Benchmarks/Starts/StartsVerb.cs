@@ -45,7 +45,7 @@ internal static class StartsVerb
         {
             var samples = await StartProcess.MeasureAsync(contender, folder, starts, cancellationToken);
             processes.Add((name, samples));
-            await Console.Error.WriteLineAsync($"{name}: {string.Join(' ', samples.Select(sample => $"{sample.CpuSeconds:N2}"))} CPU s");
+            await Console.Error.WriteLineAsync($"{name}: {string.Join(' ', samples.Select(sample => $"{sample.CpuSeconds:N2}"))} CPU s", cancellationToken);
         }
     }
 

@@ -15,7 +15,7 @@ internal sealed record NodeProgram(Func<NodeAddress, string[]> ArgumentsOf, stri
     internal static NodeProgram Shop(string project, IEnumerable<NodeAddress> all) => new(
         address =>
         [
-            Path.Combine(project, "bin/Debug/net10.0/Shop.dll"),
+            Path.Combine(project, "bin/Debug/net11.0/Shop.dll"),
             "--contentRoot", project,
             "--environment", "Development",
             "--urls", OriginOf(address),

@@ -8,7 +8,7 @@ namespace Mesh.Faults.Processes;
 /// <param name="folders">The folders that the container has under the same paths as the host, including the folder of the build.</param>
 internal sealed class NodeContainer(int mebibytes, IReadOnlyList<string> folders) : IAsyncDisposable
 {
-    private const string Image = "mcr.microsoft.com/dotnet/aspnet:10.0";
+    private const string Image = "mcr.microsoft.com/dotnet/aspnet:11.0";
 
     private readonly string _name = $"mesh-faults-{Guid.NewGuid():N}";
 

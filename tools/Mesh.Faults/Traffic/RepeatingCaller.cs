@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using System.Net.Http.Json;
 using System.Text.Json;
 using Mesh.Faults.Records;
 
@@ -100,7 +99,8 @@ internal sealed class RepeatingCaller : IDisposable
     private static async Task LeaveIfNotReadyAsync(Gateway gateway, Task sending, CancellationTokenSource leaving)
     {
         var looks = 0;
-        while (await Task.WhenAny(sending, Task.Delay(Look)).ConfigureAwait(false) != sending)
+        using var timer = new PeriodicTimer(Look);
+        while (await Task.WhenAny(sending, timer.WaitForNextTickAsync().AsTask()).ConfigureAwait(false) != sending)
         {
             looks = gateway.IsReady ? 0 : looks + 1;
             if (looks == LooksUntilLeaving)

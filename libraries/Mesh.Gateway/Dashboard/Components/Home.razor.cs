@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using Mesh.Administration;
 using Mesh.Gateway.Dashboard.Access;
 using Mesh.Gateway.Dashboard.Background;
@@ -168,6 +169,7 @@ public sealed partial class Home : ComponentBase, IDisposable
     }
 
     /// <summary>Repeated for each snapshot, because the token may have been revoked since.</summary>
+    [SuppressMessage("Usage", "BL0013", Justification = "The page reads the state again for each snapshot.")]
     private async Task AuthorizeAsync() => Who = Access.Of((await Authentication.GetAuthenticationStateAsync()).User);
 
     private void Compose()

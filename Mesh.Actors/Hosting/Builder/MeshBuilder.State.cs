@@ -41,7 +41,7 @@ public sealed partial class MeshBuilder
 
     /// <summary>Stores the state of typed services in PostgreSQL, through a data source of the application.</summary>
     /// <param name="dataSource">
-    /// Opens the connections, unless the deployment sets <c>mesh.state.postgres</c>. Mesh does not dispose it. It must not use multiplexing or
+    /// Opens the connections, unless the deployment sets <c>mesh.state.postgres</c>. Mesh does not dispose it. It must not use
     /// automatic preparation.
     /// </param>
     /// <exception cref="InvalidOperationException">The node was given its complete configuration, so code cannot change it.</exception>

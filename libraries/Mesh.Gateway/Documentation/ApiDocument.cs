@@ -33,7 +33,7 @@ internal sealed class ApiDocument : IOpenApiDocumentTransformer
         {
             var operation = await OperationAsync(RouteOf(topic), problem, context, cancellationToken);
             operation.OperationId = $"listenTo_{topic.Name}"; // no service's name has a capital letter
-            ((OpenApiResponse)operation.Responses!["200"]).WithContent(EventResponse.ContentType, schemas.Of(topic.Type));
+            ((OpenApiResponse)operation.Responses!["200"]).Content = ApiContent.Create(EventResponse.ContentType, schemas.Of(topic.Type));
             document.Paths[RouteOf(topic).Path] = new OpenApiPathItem { Operations = new() { [HttpMethod.Get] = operation } };
         }
 
@@ -73,8 +73,11 @@ internal sealed class ApiDocument : IOpenApiDocumentTransformer
         };
         if (route.Body is { } body)
         {
-            operation.RequestBody = new OpenApiRequestBody { Description = body.Meaning }
-                .WithContent(body.ContentType, await SchemaAsync(body, context, cancellation));
+            operation.RequestBody = new OpenApiRequestBody
+            {
+                Description = body.Meaning,
+                Content = ApiContent.Create(body.ContentType, await SchemaAsync(body, context, cancellation)),
+            };
         }
 
         foreach (var response in route.Responses)
@@ -85,14 +88,15 @@ internal sealed class ApiDocument : IOpenApiDocumentTransformer
                 Headers = response.Headers.ToDictionary(
                     header => header.Name,
                     IOpenApiHeader (header) => new OpenApiHeader { Description = header.Meaning, Schema = Text() }),
-            }.WithContent(response.Body.ContentType, await SchemaAsync(response.Body, context, cancellation));
+                Content = ApiContent.Create(response.Body.ContentType, await SchemaAsync(response.Body, context, cancellation)),
+            };
         }
 
         (int, string)[] ofAccess = route.Scope is null ? [] : [(401, "The caller is not authenticated."), (403,
             "The caller does not have the required scope.")];
         foreach (var (status, meaning) in route.Problems.AddRange(ofAccess))
         {
-            operation.Responses[$"{status}"] = new OpenApiResponse { Description = meaning }.WithContent(ProblemType, problem);
+            operation.Responses[$"{status}"] = new OpenApiResponse { Description = meaning, Content = ApiContent.Create(ProblemType, problem) };
         }
 
         return operation;

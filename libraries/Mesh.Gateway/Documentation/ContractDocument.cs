@@ -75,15 +75,18 @@ internal static class ContractDocument
             var arguments = ContractSchemas.Object(method.Parameters
                 .Select(parameter => (parameter.Name, schemas.OfArgument(method, parameter, isInQuery: false), parameter.IsRequired))
                 .Concat(method.IsStream ? [(StreamRequest.Next, Text(), false)] : []));
-            operation.RequestBody = new OpenApiRequestBody { Required = method.Parameters.Any(parameter => parameter.IsRequired) }
-                .WithContent(Json, arguments);
+            operation.RequestBody = new OpenApiRequestBody
+            {
+                Required = method.Parameters.Any(parameter => parameter.IsRequired),
+                Content = ApiContent.Create(Json, arguments),
+            };
         }
 
         if (result is not null)
         {
             operation.Responses["200"] = method.IsStream
-                ? new OpenApiResponse { Description = PartOfStream }.WithContent(Json, PageOf(result))
-                : new OpenApiResponse { Description = "The result." }.WithContent(Json, result);
+                ? new OpenApiResponse { Description = PartOfStream, Content = ApiContent.Create(Json, PageOf(result)) }
+                : new OpenApiResponse { Description = "The result.", Content = ApiContent.Create(Json, result) };
         }
         else
         {
@@ -92,7 +95,7 @@ internal static class ContractDocument
 
         foreach (var (status, meaning) in Problems)
         {
-            operation.Responses[status] = new OpenApiResponse { Description = meaning }.WithContent(ProblemType, problem);
+            operation.Responses[status] = new OpenApiResponse { Description = meaning, Content = ApiContent.Create(ProblemType, problem) };
         }
 
         return operation;

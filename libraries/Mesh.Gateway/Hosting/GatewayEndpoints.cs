@@ -39,7 +39,7 @@ internal static class GatewayEndpoints
         services.AddSingleton<IRefusingPort>(provider => provider.GetRequiredService<ConnectionLimits>());
         services.AddMeshAccess(gateway);
 
-        // An open gateway skips the authorization middleware. ASP.NET Core 11 would then fail each route that has a policy.
+        // An open gateway skips the authorization middleware. ASP.NET Core would then fail each route that has a policy.
         services.Configure<RouteOptions>(routes => routes.SuppressCheckForUnhandledSecurityMetadata = true);
         services.TryAddSingleton<EventStreams>();
         services.AddMeshForwarding();
@@ -47,9 +47,9 @@ internal static class GatewayEndpoints
         services.AddMeshDashboard();
         services.AddOpenApi("v1", openApi =>
         {
-            openApi.OpenApiVersion = Microsoft.OpenApi.OpenApiSpecVersion.OpenApi3_1; // the default of ASP.NET Core 11 is 3.2
+            openApi.OpenApiVersion = Microsoft.OpenApi.OpenApiSpecVersion.OpenApi3_1; // the default of ASP.NET Core is 3.2
 
-            // ApiDocument writes all operations. The generated code that adds XML comments to endpoints needs Microsoft.OpenApi 2.
+            // ApiDocument writes all operations.
             openApi.ShouldInclude = _ => false;
             openApi.AddDocumentTransformer<ApiDocument>();
         });

@@ -325,16 +325,8 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
         // The rollback restores the application's search path, which its deferred triggers need.
         var settings = ApplicationStatements.Create(ApplicationStatements.ApplySettingsToPrepare, SearchPath);
         await RunAsync(new("savepoint mesh_prepare"), settings).ConfigureAwait(false);
-        try
-        {
-            await batch.PrepareAsync().ConfigureAwait(false);
-            Prepared.Add(statement);
-        }
-        catch (NotSupportedException) // with multiplexing, Npgsql refuses before it sends anything, and the batch runs unprepared
-        {
-            StopPreparing();
-        }
-
+        await batch.PrepareAsync().ConfigureAwait(false);
+        Prepared.Add(statement);
         await RunAsync(new("rollback to savepoint mesh_prepare"), new("release savepoint mesh_prepare")).ConfigureAwait(false);
     }
 

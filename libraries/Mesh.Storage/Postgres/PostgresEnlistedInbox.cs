@@ -6,13 +6,9 @@ namespace Mesh.Storage.Postgres;
 internal static class PostgresEnlistedInbox
 {
     /// <summary>Returns why the connections of a data source cannot join a scope; null if they can.</summary>
-    public static string? Validate(NpgsqlDataSource source)
-    {
-        var settings = new NpgsqlConnectionStringBuilder(source.ConnectionString);
-        return !settings.Enlist || PostgresConnectionString.UsesMultiplexing(settings)
-            ? "the NpgsqlDataSource has Enlist=false or Multiplexing=true, so its connections do not join the scope. Remove that setting"
-            : null;
-    }
+    public static string? Validate(NpgsqlDataSource source) => new NpgsqlConnectionStringBuilder(source.ConnectionString).Enlist
+        ? null
+        : "the NpgsqlDataSource has Enlist=false, so its connections do not join the scope. Remove that setting";
 
     /// <summary>Stores the messages of each item whose ID is new, and returns those IDs.</summary>
     /// <exception cref="StoreRefusedException">The connection cannot be used for messages.</exception>

@@ -103,19 +103,6 @@ public sealed class ReusedConnectionTests(SharedPostgres postgres) : IClassFixtu
     public Task Commit_AfterUnprepareAll_StopsPreparing() => AssertStopsPreparingAsync(connection => connection.UnprepareAll());
 
     [PostgresFact]
-    public async Task Commit_WithMultiplexing_RunsEachMethodOnce()
-    {
-        await StartAsync("Multiplexing=true");
-        var key = await AddAsync(_ => { });
-
-        await _stock.Get(key).Change();
-        await _stock.Get(key).Change();
-
-        Assert.Equal(2, _stock.Scripts.CountAttempts(key));
-        await _stock.AssertStoredAsync(key, count: 2, rows: 2);
-    }
-
-    [PostgresFact]
     public async Task FinalSave_WithATransactionInterceptor_IsGuardedBeforeTheInterceptorRuns()
     {
         var interceptor = new GuardCounter();

@@ -40,13 +40,13 @@ internal sealed record PostgresAccess
             return configured;
         }
 
-        // Mesh turns both off in its own pools: see PostgresConnectionString.
+        // Mesh turns this off in its own pools: see PostgresConnectionString.
         var settings = new NpgsqlConnectionStringBuilder(DataSource.ConnectionString);
-        if (PostgresConnectionString.UsesMultiplexing(settings) || settings.MaxAutoPrepare > 0)
+        if (settings.MaxAutoPrepare > 0)
         {
             throw new StoreRefusedException(
-                "Mesh cannot use the NpgsqlDataSource, because it has Multiplexing or Max Auto Prepare turned on. "
-                + "Turn both off, or give Mesh a separate data source.");
+                "Mesh cannot use the NpgsqlDataSource, because it has Max Auto Prepare turned on. "
+                + "Turn it off, or give Mesh a separate data source.");
         }
 
         return DataSource.ConnectionString;

@@ -18,12 +18,6 @@ internal static class PostgresConnectionString
     /// </summary>
     private const string TcpDefaults = "Tcp Keepalive Time=15;Tcp Keepalive Interval=5;";
 
-    /// <summary>Npgsql 11 has no such property, so the setting is accessed only by its keyword.</summary>
-    private const string Multiplexing = "Multiplexing";
-
-    public static bool UsesMultiplexing(NpgsqlConnectionStringBuilder settings) =>
-        settings.TryGetValue(Multiplexing, out var value) && value is true;
-
     /// <summary>Whether the user has chosen a size for the pool. <c>ContainsKey</c> would be true for every valid keyword.</summary>
     public static bool SetsPoolSize(string given)
     {
@@ -75,10 +69,6 @@ internal static class PostgresConnectionString
             MaxAutoPrepare = 0, // a statement that fails while Npgsql prepares it by itself stays broken
             Enlist = false, // a commit is no part of a transaction that its caller has open
         };
-        if (UsesMultiplexing(settings))
-        {
-            settings[Multiplexing] = false;
-        }
 
         // Npgsql would reject explicit settings that conflict with the defaults above.
         settings.MaxPoolSize = Math.Max(settings.MaxPoolSize, settings.MinPoolSize);

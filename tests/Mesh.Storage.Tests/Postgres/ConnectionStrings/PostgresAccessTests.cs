@@ -49,13 +49,13 @@ public sealed class PostgresAccessTests(PostgresServer server) : StoreTest(new P
     }
 
     [StoreFact]
-    public async Task Create_DataSourceWithMultiplexing_IsRefused()
+    public async Task Create_DataSourceWithAutomaticPreparation_IsRefused()
     {
-        await using var source = NpgsqlDataSource.Create($"{ConnectionString};Multiplexing=true");
+        await using var source = NpgsqlDataSource.Create($"{ConnectionString};Max Auto Prepare=10");
 
         var exception = Assert.Throws<StoreRefusedException>(() => new PostgresDatabase("", access: new() { DataSource = source }));
 
-        Mentions.All(exception.Message, "Multiplexing");
+        Mentions.All(exception.Message, "Max Auto Prepare");
     }
 
     [StoreFact]

@@ -29,7 +29,6 @@ public sealed class PostgresConnectionStringTests
     [InlineData("Minimum Pool Size=12")]
     [InlineData("Connection Pruning Interval=60")]
     [InlineData("Tcp Keepalive Time=0")]
-    [InlineData("Multiplexing=true")]
     [InlineData("Target Session Attributes=primary")]
     public async Task WhatNpgsqlTakesIsTaken(string setting)
     {

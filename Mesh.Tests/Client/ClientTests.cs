@@ -154,6 +154,16 @@ public sealed class ClientTests : IDisposable
     }
 
     [Fact]
+    public async Task Listen_KeyEndsWithASpace_KeepsTheSpace()
+    {
+        Script(() => Events("event: listening\nid: 4\ndata: {}\n\nid: 5\ndata: {\"count\":1}\n\n"));
+
+        await Mesh.Listen<Added>("é ").FirstAsync();
+
+        Assert.EndsWith("/%C3%A9%20/", Assert.Single(_requests).RequestUri!.AbsolutePath, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void ThePackageDependsOnNeitherAkkaAspNetCoreNorADatabase()
     {
         using var file = JsonDocument.Parse(File.ReadAllText(GetPath("libraries/Mesh.Client/packages.lock.json")));

@@ -78,7 +78,8 @@ internal sealed class GatewayListener<T>(GatewayConnection connection, Topic<T> 
     /// <summary>Returns the open response, and the failure to report when it ends. Without a response, the failure says why.</summary>
     private async Task<(HttpResponseMessage? Response, Attempt Failure)> ConnectAsync(Uri gateway, CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(gateway, $"v1/events/{topic.Name}/{Uri.EscapeDataString(key)}"));
+        // Without the last slash, Uri would drop the escaped spaces at the end of a key such as "é ", and so name another key.
+        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(gateway, $"v1/events/{topic.Name}/{Uri.EscapeDataString(key)}/"));
         if (_after is { } after)
         {
             request.Headers.Add("Last-Event-ID", after.ToString(CultureInfo.InvariantCulture));

@@ -29,6 +29,8 @@ public sealed class JsonTypeCheckTests
     [InlineData(typeof(Captures))]
     [InlineData(typeof(MayForget))]
     [InlineData(typeof(Figure))]
+    [InlineData(typeof(Payment))]
+    [InlineData(typeof(ConvertedUnion))]
     public void WhatComesBackAsItWasIsFine(Type type) => Assert.Empty(Faults(type));
 
     [Theory]
@@ -56,12 +58,39 @@ public sealed class JsonTypeCheckTests
     [InlineData(typeof(int[,]), "cannot be read from JSON")]
     [InlineData(typeof(Type), "cannot be read from JSON")]
     [InlineData(typeof(List<Dictionary<string, GetOnlyList>>), "GetOnlyList.Tags would be lost")]
+    [InlineData(typeof(LineOrPair), "it is the union LineOrPair")] // the pair would come back as (0, 0)
+    [InlineData(typeof(NumberOrText?), "it is the union NumberOrText")] // a text would be stored, and could not be read
+    [InlineData(typeof(List<NumberOrText>), "an element of List<NumberOrText> is the union")]
+    [InlineData(typeof(PaymentOrText), "Use a closed record")]
     public void WhatWouldBeLostIsNamed(Type type, string fault) =>
         Assert.Contains(fault, Assert.Single(Faults(type)), StringComparison.Ordinal);
 
     private static string[] Faults(Type type) => [.. new JsonTypeCheck(ContractJson.Options).FaultsOf(type, "it")];
 
     public sealed record Line(string Sku, int Count);
+
+    public union LineOrPair(Line[], (int, int));
+
+    public union NumberOrText(int, string);
+
+    public union PaymentOrText(Payment, string);
+
+    [JsonConverter(typeof(UnionConverter))]
+    public union ConvertedUnion(int, bool);
+
+    public sealed class UnionConverter : JsonConverter<ConvertedUnion>
+    {
+        public override ConvertedUnion Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            reader.TokenType == JsonTokenType.Number ? new(reader.GetInt32()) : new(reader.GetBoolean());
+
+        public override void Write(Utf8JsonWriter writer, ConvertedUnion value, JsonSerializerOptions options) =>
+            JsonSerializer.Serialize(writer, value.Value, options);
+    }
+
+    [JsonPolymorphic(InferClosedTypePolymorphism = true)]
+    public closed record Payment;
+
+    public sealed record Cash(int Cents) : Payment;
 
     /// <summary>A computed property, one that is left out by choice, and one that a constructor sets.</summary>
     public sealed record Cart(ImmutableList<Line> Lines)

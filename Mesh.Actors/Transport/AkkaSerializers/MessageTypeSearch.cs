@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Collections.ObjectModel;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Util;
 using Newtonsoft.Json;
@@ -113,6 +114,10 @@ internal sealed class MessageTypeSearch
                 Add(key, origin);
                 Add(value, origin);
                 _containers.UnionWith(Dictionaries.Select(dictionary => dictionary.MakeGenericType(key, value)));
+                break;
+            case JsonObjectContract { Converter: null } when type.IsDefined(typeof(UnionAttribute), inherit: false):
+                _faults.Add($"AllowMessages cannot allow {origin}: Newtonsoft.Json would read the union {type} without its value. Use a "
+                    + "closed record with a derived record for each case.");
                 break;
             case JsonObjectContract contract:
                 // A message can also set a constructor parameter that has no property.

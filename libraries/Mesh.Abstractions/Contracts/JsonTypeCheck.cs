@@ -84,7 +84,14 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
         {
             faults.Add($"{what} is a tuple, and JSON does not serialize the members of a tuple. Use a record.");
         }
-        else if (TryDescribe(type, out var json) is { } unreadable)
+        else if (TryDescribe(type, out var json) is var unreadable && json?.Kind == JsonTypeInfoKind.Union)
+        {
+            // The checks of members, comparers and renames do not look into a union, so a classifier of its cases is not enough.
+            faults.Add(
+                $"{what} is the union {name}, and JSON does not store which case a union holds. Use a closed record with [JsonDerivedType] "
+                + $"for each case, or write a converter that stores the case, and{Remedy}");
+        }
+        else if (unreadable is not null)
         {
             faults.Add($"{what} has the type {name}, which cannot be read from JSON: {unreadable}{SuggestRemedy(type, json)}");
         }

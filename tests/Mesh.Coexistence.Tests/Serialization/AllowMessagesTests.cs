@@ -17,6 +17,8 @@ public sealed class AllowMessagesTests
 
     private interface IUnused;
 
+    private union NumberOrText(int, string);
+
     [Theory]
     [InlineData(typeof(object), "base type of .NET or Akka.NET")]
     [InlineData(typeof(IComparable), "base type of .NET or Akka.NET")]
@@ -34,6 +36,7 @@ public sealed class AllowMessagesTests
     [InlineData(typeof(WithParameter), "WithParameter.kind: the type System.Type")]
     [InlineData(typeof(LocalOnly), "LocalOnly.Callback: the type System.Action")]
     [InlineData(typeof(Endless<int>), "nested too deeply")]
+    [InlineData(typeof(Envelope<NumberOrText>), "NumberOrText without its value")]
     public void AddMesh_UnsafeOrUselessEntry_FailsWithTheReason(Type entry, string reason)
     {
         var error = Assert.Throws<MeshConfigurationException>(

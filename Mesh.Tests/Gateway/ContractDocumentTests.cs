@@ -53,6 +53,7 @@ public sealed class ContractDocumentTests
     [InlineData("Tree", """{"type":"object","additionalProperties":{"$ref":"#/components/schemas/Tree"}}""")] // without a name it would have no end
     [InlineData("Circle", """{"required":["$type","radius"],"type":"object","properties":{"$type":{"enum":[1],"type":"integer"},"radius":{"type":"integer","format":"int32"}}}""")]
     [InlineData("Shape", """{"oneOf":[{"type":"object","not":{"required":["$type"]}},{"$ref":"#/components/schemas/Circle"}]}""")] // a shape that is no circle has no $type
+    [InlineData("Tally", """{"required":["label"],"type":"object","properties":{"count":{"type":"integer","format":"int32"},"label":{}}}""")] // a count of 0 is omitted
     public async Task OddTypesAreDescribedAsTheyAreWritten(string name, string schema) =>
         Equal(schema, (await Shapes)["components"]!["schemas"]![name]);
 
@@ -130,6 +131,8 @@ public sealed class ContractDocumentTests
 
         ValueTask<List<Tree>> Grow();
 
+        ValueTask<Tally> Sum();
+
         ValueTask Paint(Brush brush);
 
         ValueTask Wash(Brush brush);
@@ -145,6 +148,14 @@ public sealed class ContractDocumentTests
     }
 
     private sealed record Brush(string Color, int Width = 1);
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    private sealed record Tally(int Count)
+    {
+        public NumberOrText Label => Count > 9 ? new("many") : new(Count);
+    }
+
+    private union NumberOrText(int, string);
 
     private static class Page<T>
     {

@@ -24,6 +24,26 @@ public sealed class InitialValueTests
     }
 
     [Fact]
+    public void ConditionOnTheType_MembersWithInitialValues_SurviveARoundTrip()
+    {
+        var cleared = new Sparse { IsInherited = false, Mail = false, Name = null };
+
+        Assert.Equal(cleared, Back(cleared));
+        Assert.Equal("""{"mail":false,"name":null,"isInherited":false}""", JsonSerializer.Serialize(cleared, ContractJson.Options));
+    }
+
+    [Fact]
+    public void ConditionOnTheType_MemberThatIsAlwaysWrittenIsRenamed_IsRefused() => Assert.Throws<JsonException>(
+        () => new ValueJson<Sparse>(ContractJson.Options).ReadChecked("""{"post":false,"name":null,"isInherited":false}"""u8.ToArray()));
+
+    [Fact]
+    public void ConditionOnTheType_NeverWritten_CountsAsIgnored()
+    {
+        Assert.Equal(nameof(Unwritten.Cache), HiddenFields.FindIgnored(typeof(Unwritten)));
+        Assert.Null(HiddenFields.FindIgnored(typeof(Sparse)));
+    }
+
+    [Fact]
     public void IncludedField_ReadOnly_SurvivesARoundTrip()
     {
         var basket = new HasReadOnlyField();
@@ -54,6 +74,24 @@ public sealed class InitialValueTests
         Assert.Empty(new JsonTypeCheck(ContractJson.Options).FaultsOf(typeof(T), "it"));
         return JsonSerializer.Deserialize<T>(JsonSerializer.Serialize(value, ContractJson.Options), ContractJson.Options)!;
     }
+
+    public abstract record SparseBase
+    {
+        public bool IsInherited { get; init; } = true;
+    }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public sealed record Sparse : SparseBase
+    {
+        public bool Mail { get; init; } = true;
+
+        public string? Name { get; init; } = "anna";
+
+        public int Count { get; init; }
+    }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWriting)]
+    public sealed record Unwritten([property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] int Count, int Cache);
 
     public sealed record OnAtFirst
     {

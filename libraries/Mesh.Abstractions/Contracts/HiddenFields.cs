@@ -50,7 +50,7 @@ internal static class HiddenFields
         for (var owner = type; owner is not null && !JsonMembers.IsOfFramework(owner); owner = owner.BaseType)
         {
             var members = owner.GetFields(Declared).Select(field => PropertyOf(field) ?? (MemberInfo)field);
-            if (members.FirstOrDefault(IsIgnored) is { } ignored)
+            if (members.FirstOrDefault(member => IsIgnored(member.IsDefined(typeof(JsonIgnoreAttribute)) ? member : type)) is { } ignored)
             {
                 return ignored.Name;
             }

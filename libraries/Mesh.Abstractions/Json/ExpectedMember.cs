@@ -25,7 +25,7 @@ internal enum MemberNeed
 /// <param name="Need">Whether JSON is expected to have the member.</param>
 internal sealed record ExpectedMember(string Name, JsonTypeInfo? Type, MemberNeed Need)
 {
-    public static ExpectedMember From(JsonPropertyInfo property)
+    public static ExpectedMember From(JsonTypeInfo owner, JsonPropertyInfo property)
     {
         // Computed and ignored properties are not read. Properties without a getter, such as former names, are not written.
         if (!JsonMembers.IsRead(property) || property.IsExtensionData)
@@ -34,7 +34,7 @@ internal sealed record ExpectedMember(string Name, JsonTypeInfo? Type, MemberNee
         }
 
         var type = property.CustomConverter is null ? JsonMembers.TypeOf(property.Options, property.PropertyType) : null;
-        return new(property.Name, type, property.Get is null ? MemberNeed.None : GetNeed(property));
+        return new(property.Name, type, property.Get is null ? MemberNeed.None : GetNeed(owner, property));
     }
 
     /// <summary>Whether this member, or a member inside it, can read the value, or a member inside the value.</summary>
@@ -42,14 +42,14 @@ internal sealed record ExpectedMember(string Name, JsonTypeInfo? Type, MemberNee
         && (CouldHold(value, visited: [])
             || (value.ValueKind == JsonValueKind.Object && value.EnumerateObject().Any(part => !part.Name.StartsWith('$') && CouldHold(part.Value))));
 
-    private static MemberNeed GetNeed(JsonPropertyInfo property)
+    private static MemberNeed GetNeed(JsonTypeInfo owner, JsonPropertyInfo property)
     {
         if (property.IsRequired)
         {
             return MemberNeed.Required;
         }
 
-        if (InitialValues.CanBeOmitted(property))
+        if (InitialValues.CanBeOmitted(owner, property))
         {
             return MemberNeed.MayBeOmitted;
         }
@@ -93,7 +93,7 @@ internal sealed record ExpectedMember(string Name, JsonTypeInfo? Type, MemberNee
         }
 
         var derived = Type.PolymorphismOptions?.DerivedTypes.Select(type => Type.Options.GetTypeInfo(type.DerivedType)) ?? [];
-        return derived.Prepend(Type).SelectMany(type => type.Properties).Select(From)
+        return derived.Prepend(Type).SelectMany(type => type.Properties, From)
             .Any(part => part.Need != MemberNeed.None && part.CouldHold(value, visited));
     }
 }

@@ -17,7 +17,7 @@ internal static class InitialValues
     /// <param name="type">The serializer's metadata of a type; not in use yet.</param>
     public static void Keep(JsonTypeInfo type)
     {
-        var conditional = type.Kind == JsonTypeInfoKind.Object ? type.Properties.Where(IsConditional).ToArray() : [];
+        var conditional = type.Kind == JsonTypeInfoKind.Object ? type.Properties.Where(member => IsConditional(type, member)).ToArray() : [];
         if (conditional.Length == 0)
         {
             return;
@@ -31,18 +31,19 @@ internal static class InitialValues
     }
 
     /// <summary>Whether JSON leaves a member out if it has the default of its type.</summary>
-    public static bool MayBeLeftOut(JsonPropertyInfo member) => IsConditional(member) && member.ShouldSerialize != Always;
+    public static bool MayBeLeftOut(JsonTypeInfo owner, JsonPropertyInfo member) =>
+        IsConditional(owner, member) && member.ShouldSerialize != Always;
 
     /// <summary>Whether this build itself can write JSON without a member, because of a condition or of a resolver's predicate.</summary>
-    public static bool CanBeOmitted(JsonPropertyInfo member)
+    public static bool CanBeOmitted(JsonTypeInfo owner, JsonPropertyInfo member)
     {
-        if (!IsConditional(member))
+        if (!IsConditional(owner, member))
         {
-            return member.ShouldSerialize is not null && ConditionOf(member) is null;
+            return member.ShouldSerialize is not null && ConditionOf(owner, member) is null;
         }
 
-        var omitsOnlyNull = (ConditionOf(member) ?? member.Options.DefaultIgnoreCondition) == JsonIgnoreCondition.WhenWritingNull;
-        return MayBeLeftOut(member) && (!omitsOnlyNull || DefaultOf(member.PropertyType) is null);
+        var omitsOnlyNull = (ConditionOf(owner, member) ?? member.Options.DefaultIgnoreCondition) == JsonIgnoreCondition.WhenWritingNull;
+        return MayBeLeftOut(owner, member) && (!omitsOnlyNull || DefaultOf(member.PropertyType) is null);
     }
 
     /// <summary>Creates an object as deserializing empty JSON would; null if its constructor rejects default arguments.</summary>
@@ -78,7 +79,7 @@ internal static class InitialValues
             JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary when !IsFixed(value) && ((IEnumerable)value).Cast<object?>().Any() =>
                 "has initial elements, which would be added again each time the member is deserialized",
             JsonTypeInfoKind.Object
-                when type.Properties.FirstOrDefault(part => IsConditional(part) && !IsDefault(part, value)) is { } part =>
+                when type.Properties.FirstOrDefault(part => IsConditional(type, part) && !IsDefault(part, value)) is { } part =>
                 $"has an initial value in {part.Name}, which would return whenever the JSON omits that value",
             _ => null,
         };
@@ -88,14 +89,15 @@ internal static class InitialValues
     private static bool IsFixed(object collection) =>
         collection is IList { IsFixedSize: true } or IList { IsReadOnly: true } or IDictionary { IsReadOnly: true };
 
-    private static bool IsConditional(JsonPropertyInfo member) =>
-        member.Get is not null && (ConditionOf(member) ?? member.Options.DefaultIgnoreCondition)
+    private static bool IsConditional(JsonTypeInfo owner, JsonPropertyInfo member) =>
+        member.Get is not null && (ConditionOf(owner, member) ?? member.Options.DefaultIgnoreCondition)
             is JsonIgnoreCondition.WhenWritingDefault or JsonIgnoreCondition.WhenWritingNull;
 
-    private static JsonIgnoreCondition? ConditionOf(JsonPropertyInfo member) =>
+    /// <summary>The attribute of a type also applies to its inherited members, but not to its derived types.</summary>
+    private static JsonIgnoreCondition? ConditionOf(JsonTypeInfo owner, JsonPropertyInfo member) =>
         member.AttributeProvider?.GetCustomAttributes(typeof(JsonIgnoreAttribute), inherit: true) is [JsonIgnoreAttribute ignore, ..]
             ? ignore.Condition
-            : null;
+            : owner.Type.GetCustomAttribute<JsonIgnoreAttribute>(inherit: false)?.Condition;
 
     private static bool IsDefault(JsonPropertyInfo member, object owner)
     {

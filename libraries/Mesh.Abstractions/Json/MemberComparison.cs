@@ -110,7 +110,7 @@ internal sealed class MemberComparison
             var keepsUnknownMembers = JsonMembers.KeepsOthers(type);
             CompareObject(
                 json,
-                [.. type.Properties.Select(ExpectedMember.From)],
+                [.. type.Properties.Select(property => ExpectedMember.From(type, property))],
                 path,
                 member => keepsUnknownMembers || JsonMembers.NamesType(member, declared),
                 (type.UnmappedMemberHandling ?? type.Options.UnmappedMemberHandling) == JsonUnmappedMemberHandling.Disallow);

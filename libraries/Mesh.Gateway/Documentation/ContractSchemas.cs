@@ -63,6 +63,7 @@ internal sealed class ContractSchemas(OpenApiDocument document, JsonSerializerOp
         {
             JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary when !HasItself(json) => OfCollection(json, place),
             JsonTypeInfoKind.None => ValueSchema.Of(json, place.Numbers ?? options.NumberHandling),
+            JsonTypeInfoKind.Union => new OpenApiSchema(), // only a computed member can be a union
             _ => Named(json, place.IsInput && Differs(type, [])),
         };
     }
@@ -130,7 +131,7 @@ internal sealed class ContractSchemas(OpenApiDocument document, JsonSerializerOp
 
     private IEnumerable<(string Name, IOpenApiSchema Schema, bool IsRequired)> MembersOf(JsonTypeInfo json, bool isInput) => json.Properties
         .Where(member => !member.IsExtensionData && Has(member, isInput))
-        .Select(member => (member.Name, OfMember(json, member, isInput), IsRequired(member, isInput)));
+        .Select(member => (member.Name, OfMember(json, member, isInput), IsRequired(json, member, isInput)));
 
     private IOpenApiSchema OfMember(JsonTypeInfo owner, JsonPropertyInfo member, bool isInput)
     {
@@ -145,7 +146,8 @@ internal sealed class ContractSchemas(OpenApiDocument document, JsonSerializerOp
     private static bool Has(JsonPropertyInfo member, bool isInput) => isInput ? JsonMembers.IsRead(member) : member.Get is not null;
 
     /// <summary>Results have all members, except those that an attribute omits. Callers may omit members that have a default.</summary>
-    private static bool IsRequired(JsonPropertyInfo member, bool isInput) => !isInput ? !InitialValues.MayBeLeftOut(member)
+    private static bool IsRequired(JsonTypeInfo owner, JsonPropertyInfo member, bool isInput) => !isInput
+        ? !InitialValues.MayBeLeftOut(owner, member)
         : member.IsRequired || member.AssociatedParameter is { HasDefaultValue: false, IsNullable: false };
 
     /// <summary>Whether a schema needs another name than that of its type, because results have the type as well.</summary>
@@ -162,7 +164,7 @@ internal sealed class ContractSchemas(OpenApiDocument document, JsonSerializerOp
 
         return (json.ElementType is { } element && Differs(element, known))
             || json.Properties.Any(
-                member => Has(member, true) != Has(member, false) || IsRequired(member, true) != IsRequired(member, false)
+                member => Has(member, true) != Has(member, false) || IsRequired(json, member, true) != IsRequired(json, member, false)
                 || member.IsSetNullable != member.IsGetNullable || Differs(member.PropertyType, known))
             || (json.PolymorphismOptions?.DerivedTypes.Any(derived => Differs(derived.DerivedType, known)) ?? false);
     }

@@ -120,6 +120,8 @@ public sealed class ReplayWarningTests
     [InlineData("new System.Net.Http.HttpResponseMessage()", "", "Use a record")]
     [InlineData("new Stack<int>()", "", "Use a list")]
     [InlineData("default(Shape)", "abstract record Shape;", "[JsonDerivedType]")]
+    [InlineData("default(Shape)", "closed record Shape;", "[JsonDerivedType]")]
+    [InlineData("new Reply(1)", "union Reply(int, string);", "Use a closed record")]
     [InlineData("new Reply()", "class Reply { public int Count; }", "Make it a property")]
     [InlineData("new Reply()", "class Reply { public int Count { get; private set; } }", "init accessor")]
     public Task StepResult_CannotBeStored_Warns(string result, string members, string remedy) =>
@@ -141,6 +143,10 @@ public sealed class ReplayWarningTests
     [InlineData("await context.StepAsync(\"a\", _ => input.Split().ToList().ForEach(async item => await carrier.Ship()));", "")]
     public Task Step_DropsATask_Warns(string statement, string members) =>
         AssertWarningAsync(statement, members, "MESH230", "Await or return");
+
+    [Fact]
+    public async Task CollectionArgument_ReadsTheClock_IsAnError() => Assert.Contains(
+        "error MESH201", Assert.Single(await AnalyzeAsync("List<int> ids = [with(DateTime.UtcNow.Day)];", "")), StringComparison.Ordinal);
 
     [Fact]
     public Task LoopState_CannotBeStored_Warns() => AssertWarningAsync(
@@ -198,6 +204,8 @@ public sealed class ReplayWarningTests
     [InlineData("var reply = await context.StepAsync(\"a\", _ => new Reply(new(StringComparer.OrdinalIgnoreCase))); _ = reply.Headers[\"a\"];", "record Reply(Dictionary<string, string> Headers);")]
     [InlineData("await context.StepAsync(\"a\", _ => new SortedSet<int>(Comparer<int>.Create((x, y) => y - x)));", "")]
     [InlineData("await context.LoopAsync(\"a\", new HashSet<string>(StringComparer.OrdinalIgnoreCase), _ => true, async (_, seen) => seen);", "")]
+    [InlineData("var names = await context.StepAsync(\"a\", _ => Load()); _ = names.Contains(\"a\");", "static HashSet<string> Load() => [with(StringComparer.OrdinalIgnoreCase), \"A\"];")]
+    [InlineData("var names = await context.StepAsync(\"a\", _ => Load()); _ = names.Contains(\"a\");", "static ImmutableHashSet<string> Load() => [with(StringComparer.OrdinalIgnoreCase), \"A\"];")]
     public Task Comparer_OfAStoredCollection_Warns(string statement, string members) =>
         AssertWarningAsync(statement, members, "MESH225", "Store the items");
 
@@ -299,6 +307,10 @@ public sealed class ReplayWarningTests
     [InlineData("await context.StepAsync(\"a\", step => { _ = carrier.Ship(); });", "")]
     [InlineData("await context.StepAsync(\"a\", _ => { carrier.Ship().Wait(); });", "")]
     [InlineData("await context.StepAsync(\"a\", _ => { var tasks = new Queue<Task>(); tasks.Enqueue(carrier.Ship()); var first = tasks.Peek(); tasks.Dequeue(); return first; });", "")]
+    // Values that can be stored
+    [InlineData("await context.StepAsync(\"a\", _ => default(Shape));", "[JsonPolymorphic(InferClosedTypePolymorphism = true)] closed record Shape; record Dot : Shape;")]
+    [InlineData("await context.StepAsync(\"a\", _ => default(Shape));", "closed record Shape; static void Configure(System.Text.Json.JsonSerializerOptions json) => json.InferClosedTypePolymorphism = true;")]
+    [InlineData("var names = await context.StepAsync(\"a\", _ => Load()); _ = names.Contains(\"a\");", "static HashSet<string> Load() => [with(capacity: 4), \"A\"];")]
     // Recursion
     [InlineData("_ = Even(3); _ = new Chain(); Func<int> again = null; again = again.Invoke; again();", "static bool Even(int n) => n == 0 || Odd(n - 1); static bool Odd(int n) => Even(n - 1); class Chain { Func<Chain> _next = () => new Chain(); }")]
     public async Task CorrectCode_HasNoFinding(string statement, string members) => Assert.Empty(await AnalyzeAsync(statement, members));

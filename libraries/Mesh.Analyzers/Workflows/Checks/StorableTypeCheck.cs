@@ -52,6 +52,10 @@ internal sealed class StorableTypeCheck(ProjectFacts project)
         symbol.GetAttributes()
             .Any(data => data.AttributeClass?.GetSelfAndBaseTypes().Any(type => type.Is(Serialization, attribute)) == true);
 
+    private static bool NamesDerivedTypes(INamedTypeSymbol type) => Has(type, "JsonDerivedTypeAttribute")
+        || type.GetAttributes().SelectMany(data => data.NamedArguments)
+            .Any(argument => argument is { Key: "InferClosedTypePolymorphism", Value.Value: true });
+
     private static bool IsLiveObject(INamedTypeSymbol type) => type.GetSelfAndBaseTypes().Any(part => part.GetFullName()
         is "System.IO.Stream" or "System.Exception" or "System.Delegate" or "System.Type" or "System.Threading.Tasks.Task"
         or "System.Net.Http.HttpResponseMessage" or "System.Net.Http.HttpContent" or "System.Collections.Generic.IAsyncEnumerable");
@@ -86,7 +90,14 @@ internal sealed class StorableTypeCheck(ProjectFacts project)
             return null;
         }
 
-        if (isOwn && type.IsAbstract && !Has(type, "JsonDerivedTypeAttribute") && !project.ChangesJsonContracts)
+        if (type.IsUnion)
+        {
+            return project.ChangesJsonContracts
+                ? null
+                : $"{what} is the union {type.Name}, and JSON does not store its case. Use a closed record with [JsonDerivedType] for each case";
+        }
+
+        if (isOwn && type.IsAbstract && !NamesDerivedTypes(type) && !project.ChangesJsonContracts)
         {
             return $"{what} has the abstract type {type.Name}. Add [JsonDerivedType] for each derived type, or use the concrete type";
         }

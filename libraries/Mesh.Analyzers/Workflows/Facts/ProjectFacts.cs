@@ -92,7 +92,7 @@ internal sealed class ProjectFacts
             AddsConverters = true;
         }
         else if (property.Name is "IncludeFields" or "PreferredObjectCreationHandling" or "PolymorphismOptions" or "Modifiers"
-            or "Properties")
+            or "Properties" or "InferClosedTypePolymorphism")
         {
             ChangesJsonContracts = true;
         }

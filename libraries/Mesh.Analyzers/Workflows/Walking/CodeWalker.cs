@@ -177,6 +177,12 @@ internal sealed class CodeWalker
     private Value Collect(ICollectionExpressionOperation collection, Frame frame)
     {
         var result = new Value(Region) { LoopDepth = _walk.Enumerated.Count };
+        if (collection.ConstructMethod is { } method && !collection.ConstructArguments.IsEmpty) // as in [with(comparer), …]
+        {
+            var arguments = EvaluateArguments(collection.ConstructArguments.OfType<IArgumentOperation>(), frame);
+            _walk.Comparers.Check(new(collection, method, receiver: null, arguments, result));
+        }
+
         foreach (var element in collection.Elements)
         {
             var value = Evaluate((element as ISpreadOperation)?.Operand ?? element, frame);

@@ -13,7 +13,7 @@ namespace Mesh.Tests.Abstractions;
 public sealed class DerivedTypeTests
 {
     [Theory]
-    [InlineData(typeof(Result<int>), "Success<Int32>", "be deserialized as Result<Int32>", "[JsonDerivedType(")]
+    [InlineData(typeof(Result<int>), "Success<Int32>", "be deserialized as Result<Int32>", "[JsonDerivedType(typeof(Success<>), ")]
     [InlineData(typeof(List<Result<string>>), "Success<String>", "be deserialized as Result<String>")]
     [InlineData(typeof(Note), "Boxed", "be deserialized as Note")]
     public void GenericOnesAreFoundBeforeThereIsData(Type type, params string[] fault) =>
@@ -22,6 +22,7 @@ public sealed class DerivedTypeTests
     [Theory]
     [InlineData(typeof(Pair<int>))] // derived types have other arguments, or constraints that these don't meet
     [InlineData(typeof(Known))]
+    [InlineData(typeof(Reply<int>))]
     public void TypeCheck_UnaffectedTypes_ReportsNoFault(Type type) =>
         Assert.Empty(new JsonTypeCheck(ContractJson.Options).FaultsOf(type, "it"));
 
@@ -87,6 +88,11 @@ public sealed class DerivedTypeTests
     public record Result<T>(bool Ok);
 
     public sealed record Success<T>(T Value) : Result<T>(true);
+
+    [JsonDerivedType(typeof(Answer<>), "answer")]
+    public closed record Reply<T>;
+
+    public sealed record Answer<T>(T Value) : Reply<T>;
 
     public record Note;
 

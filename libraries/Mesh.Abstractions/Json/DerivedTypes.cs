@@ -52,10 +52,12 @@ internal static class DerivedTypes
     public static string FaultOf(Type derived, Type declared)
     {
         var (name, known) = (TypeNames.Of(derived), TypeNames.Of(declared));
-        return $"{name} would be deserialized as {known}, and would lose its own members. Add [JsonDerivedType(typeof({name}), \"name\")] "
+        var sharesArguments = derived.GenericTypeArguments is [_, ..] own && own.SequenceEqual(declared.GenericTypeArguments);
+        var listed = sharesArguments ? $"{name.Split('<')[0]}<{new string(',', derived.GenericTypeArguments.Length - 1)}>" : name;
+        return $"{name} would be deserialized as {known}, and would lose its own members. Add [JsonDerivedType(typeof({listed}), \"name\")] "
             + $"to {known}, or "
             + (declared.IsGenericType || derived.IsGenericType
-                ? "use one sealed type with all members, because the attribute cannot list a generic type for every T."
+                ? "use one sealed type with all members."
                 : $"seal {known} and remove its derived types.");
     }
 

@@ -174,7 +174,7 @@ public sealed partial class PrintedCommandTests
     [GeneratedRegex(@"\\\|\S+|[\[\]…]|\.\.\.|\b(?:OPTIONS|FILTER)\b")]
     private static partial Regex UsageSyntax();
 
-    [GeneratedRegex(" is missing: |^Required argument missing")]
+    [GeneratedRegex(" is missing: |^Required argument .*missing")]
     private static partial Regex MissingArgument();
 
     /// <param name="File">The file that prints the line.</param>

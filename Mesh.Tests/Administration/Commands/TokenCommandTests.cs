@@ -56,7 +56,7 @@ public sealed class TokenCommandTests : IDisposable
     [InlineData("token anna", 1, "anna has no scopes", "--scope")]
     [InlineData("token anna --finish", 1, "anna.conf does not exist", "pbm token anna --scope SCOPE")]
     [InlineData("token anna --finish --scope mesh.read", 2, "--scope cannot be used with --finish")]
-    [InlineData("token", 2, "Required argument missing")]
+    [InlineData("token", 2, "Required argument 'NAME' missing")]
     public async Task WhatHasNoMeaningMakesNothing(string line, int exitCode, params string[] why)
     {
         var run = await ClientRun.Of($"{line} -d {_folder}");

@@ -14,6 +14,7 @@ public sealed class HostileRequestTests(HostileRequestTests.OneNode node) : ICla
 
     public static TheoryData<string, string> Refused => new()
     {
+        { "a length with a plus sign", $"POST /http/orders/ HTTP/1.1\r\n{Host}Content-Length: +1\r\n\r\nx" },
         { "two lengths", $"POST /http/orders/ HTTP/1.1\r\n{Host}Content-Length: 1\r\nContent-Length: 2\r\n\r\nxy" },
         { "a length that is none", $"POST /http/orders/ HTTP/1.1\r\n{Host}Content-Length: 1a\r\n\r\nx" },
         { "a negative length", $"POST /http/orders/ HTTP/1.1\r\n{Host}Content-Length: -1\r\n\r\n" },
@@ -51,7 +52,6 @@ public sealed class HostileRequestTests(HostileRequestTests.OneNode node) : ICla
 
     [Theory]
     [InlineData("GET /http/orders//evil.example/x HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", "GET //evil.example/x")]
-    [InlineData("POST /http/orders/ HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: +1\r\n\r\nx", "POST /")]
     [InlineData("GET /http/orders/a%252Fb%41 HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", "GET /a%252Fb%41")]
     [InlineData("GET /http/orders/a/../b HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", "GET /a/../b")]
     [InlineData("GET /http/orders/a%2Fb HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", "GET /a%2Fb")]

@@ -12,8 +12,8 @@ internal sealed class PatientQueries(INodeQueryClient client) : INodeQueryClient
     /// <summary>Puts it around the client that a node has added.</summary>
     public static void AddTo(IServiceCollection services)
     {
-        var create = services.Single(service => service.ServiceType == typeof(INodeQueryClient)).ImplementationFactory!;
-        services.AddSingleton<INodeQueryClient>(provider => new PatientQueries((INodeQueryClient)create(provider)));
+        services.AddSingleton<NodeQueryClient>();
+        services.AddSingleton<INodeQueryClient>(provider => new PatientQueries(provider.GetRequiredService<NodeQueryClient>()));
     }
 
     public Task<NodeAnswer> AskAsync(string node, NodeQuery query, CancellationToken cancellation) =>

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using System.Runtime.Serialization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using CsCheck;
@@ -318,8 +319,9 @@ public sealed class MessagePackTests
 
     internal sealed record Hidden(int Count);
 
-    [MessagePackObject]
-    public sealed record HalfNumbered([property: Key(0)] string Name, int Count);
+    // With MessagePack's own attributes, its source generator would already reject this type.
+    [DataContract]
+    public sealed record HalfNumbered([property: DataMember(Order = 0)] string Name, int Count);
 
     [MeshService("zoo")]
     [MeshMessagePack]

@@ -122,12 +122,12 @@ public sealed class KnownMessagesTests : SerializerTest
             .Select(binding => Type.GetType(binding.Key, throwOnError: true)!)
             .ToArray();
 
-        Type[] types = [.. typeof(MeshClient).Assembly.GetTypes(), .. typeof(Mesh.Gateway.Http.PathKey).Assembly.GetTypes()];
+        var gatewayTypes = typeof(Mesh.Gateway.Http.PathKey).Assembly.GetTypes();
 
         Assert.Equal(5, bound.Length);
         foreach (var type in bound)
         {
-            var family = types.Where(type.IsAssignableFrom).Where(one => one != type || type.IsSealed).ToArray();
+            var family = type.Assembly.GetTypes().Union(gatewayTypes).Where(type.IsAssignableFrom).Where(one => one != type || type.IsSealed).ToArray();
             Assert.NotEmpty(family);
             Assert.All(family, one => Assert.True(one.IsSealed, $"{one} can be derived from"));
             Assert.True(type.IsSealed || !type.IsPublic, $"{type} can be derived from elsewhere");

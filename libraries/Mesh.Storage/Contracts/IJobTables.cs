@@ -1,18 +1,17 @@
 namespace Mesh.Storage;
 
-/// <summary>Leases the rows of jobs to workers, and keeps the records of jobs that have ended. Each method is one attempt.</summary>
-/// <remarks>A job is <em>free</em> if it is ready or due, is not marked as started, and is the only message of its key.</remarks>
+/// <summary>Admits new rows, leases jobs to workers, and keeps the records of jobs that have ended. Each method is one attempt.</summary>
+/// <remarks>A job is <em>free</em> if it is queued, or scheduled or retrying and due, if it has no lease, and if its key has no new row.</remarks>
 /// <exception cref="DatabaseException">Every method reports each failure with this exception.</exception>
 internal interface IJobTables
 {
     const int RemovalBatch = 1_000;
-    const int CheckedRows = 16;
 
-    /// <summary>Whether the index of the ready jobs exists. Without it, only keys run jobs.</summary>
-    bool HasQueue => true;
+    /// <summary>The maximum number of keys that a search returns.</summary>
+    const int PageSize = 1_000;
 
-    /// <summary>Whether the table of the records can be used. Without it, jobs end without records.</summary>
-    bool HasRecords => true;
+    /// <summary>An admission leaves at most this many new rows of a job's ID to wait for a running attempt.</summary>
+    const int MaxWaitingRows = 4;
 
     /// <summary>Whether the database has a clock of its own, which all nodes share.</summary>
     bool HasClock => false;
@@ -23,26 +22,54 @@ internal interface IJobTables
     /// <summary>Returns where the free jobs of each service begin, in the order of the list.</summary>
     Task<IReadOnlyList<JobCursor>> FindFreeAsync(IReadOnlyList<string> services, DateTimeOffset now);
 
-    /// <summary>Marks free jobs as started, and postpones them until their lease ends. Returns the rows as they were before.</summary>
+    /// <summary>Leases free jobs, and removes their due times. Returns the rows as they were before.</summary>
+    /// <remarks>A job becomes running, unless it has crashed. Such a job becomes queued, and its worker records the start itself.</remarks>
     Task<IReadOnlyList<MessageItem>> TakeAsync(JobTake take);
 
-    /// <summary>Applies each move whose row has the expected due time, or was already moved. Returns whether each move holds.</summary>
+    /// <summary>
+    /// Applies each move whose row has the expected lease. Returns whether each move holds, which includes a move that is repeated: its row
+    /// already has the new state, due time and lease.
+    /// </summary>
     Task<IReadOnlyList<bool>> MoveAsync(IReadOnlyList<JobMove> moves);
 
     /// <summary>Deletes jobs of different keys, and stores the records of those that existed. Returns whether each was deleted.</summary>
     Task<IReadOnlyList<bool>> EndAsync(IReadOnlyList<JobEnd> ends);
 
-    /// <summary>Returns the keys that their owners must leave to workers, because they have a free job or a lease.</summary>
+    /// <summary>
+    /// Removes up to <see cref="PageSize"/> leases that have ended by a time, and returns the keys of their rows. A running row becomes
+    /// queued, and gets one more crash.
+    /// </summary>
     /// <param name="service">The service.</param>
-    /// <param name="keys">The keys to check.</param>
-    /// <param name="leasesAfter">A lease counts if it ends after this time.</param>
-    Task<IReadOnlyList<string>> FindWorkerKeysAsync(string service, IReadOnlyList<string> keys, DateTimeOffset leasesAfter);
+    /// <param name="endedBy">The time.</param>
+    /// <param name="alive">The numbers of the rows whose leases stay.</param>
+    Task<IReadOnlyList<string>> RescueAsync(string service, DateTimeOffset endedBy, long[] alive);
 
-    /// <summary>Returns the keys that have a ready or due job or cancellation among their first <see cref="CheckedRows"/> rows.</summary>
-    Task<IReadOnlyList<string>> FindKeysWithDueJobsAsync(string service, IReadOnlyList<string> keys, DateTimeOffset now);
+    /// <summary>
+    /// If another job of the service has the same name and is held, makes a job scheduled, removes its lease, and returns true. Calls for
+    /// one name run one at a time, so of several jobs that were taken together, exactly one keeps running.
+    /// </summary>
+    Task<bool> YieldAsync(DurableKey key, MessageName job, string label, DateTimeOffset due);
 
-    /// <summary>Lists the jobs and the cancellations of a key by number, without their arguments.</summary>
-    Task<IReadOnlyList<MessageItem>> ListAsync(DurableKey key);
+    /// <summary>Returns those of the keys that have a wake time or a message. The other keys need only workers.</summary>
+    Task<IReadOnlyList<string>> FindOwnerKeysAsync(string service, IReadOnlyList<string> keys);
+
+    /// <summary>
+    /// Returns up to <see cref="PageSize"/> keys that have new rows, in order, starting at a key. May leave out a key whose job is held, if
+    /// its new rows are at most <see cref="MaxWaitingRows"/> jobs and cancellations of jobs.
+    /// </summary>
+    Task<IReadOnlyList<string>> FindNewAsync(string service, string from);
+
+    /// <summary>Lists rows of different keys from one snapshot, by number. Each row has <c>{}</c> in place of its arguments.</summary>
+    /// <remarks>
+    /// The list of a key has its first <see cref="RowListing.MaxNew"/> new rows by commit order, or else by number. Of the rows that are not
+    /// new, it has the jobs, the messages that have the name of a listed new row, and the first <see cref="RowListing.MaxDue"/> messages that
+    /// <see cref="RowListing.DueBy"/> selects, by due time and number. If a listed cancellation has no name, and its method is not
+    /// <see cref="CancellationMethods.Job"/>, the list also has all messages with a <see cref="StoredMessage.ScheduledFor"/>.
+    /// </remarks>
+    Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> ListAsync(IReadOnlyList<RowListing> keys);
+
+    /// <summary>Stores admissions of different keys. Returns whether each was stored. It does not wait for a locked row, but fails that admission.</summary>
+    Task<IReadOnlyList<bool>> AdmitAsync(IReadOnlyList<Admission> admissions);
 
     /// <summary>Returns the last record of a key, even if that record has expired; null if there is none.</summary>
     Task<JobRecord?> FindRecordAsync(DurableKey key);
@@ -59,7 +86,7 @@ internal interface IJobTables
 }
 
 /// <summary>The positions from which the free jobs of a service are taken.</summary>
-/// <param name="Ready">The lowest number of a ready job; null to take no ready job.</param>
+/// <param name="Ready">The lowest number of a job without a due time; null to take no such job.</param>
 /// <param name="Due">The earliest time of a postponed job; null to take no postponed job.</param>
 internal readonly record struct JobCursor(long? Ready, DateTimeOffset? Due);
 
@@ -70,14 +97,12 @@ internal sealed record JobTake(string Service, JobCursor From, int Limit, DateTi
     public long[] Skipped { get; init; } = [];
 }
 
-/// <summary>A change of a postponed row that applies only while the row is due at <paramref name="From"/>.</summary>
+/// <summary>A change of a leased row that applies only while its lease ends at <paramref name="Lease"/>.</summary>
 /// <param name="Key">The job's key.</param>
 /// <param name="Message">The row.</param>
-/// <param name="From">The due time that the row must have.</param>
-/// <param name="Tries">The attempts to store.</param>
-/// <param name="Due">The new due time, in whole milliseconds; null parks the row.</param>
-/// <param name="Body">The new arguments; null keeps them.</param>
-internal sealed record JobMove(DurableKey Key, MessageName Message, DateTimeOffset From, int Tries, DateTimeOffset? Due, byte[]? Body = null);
+/// <param name="Lease">The lease that the row must have.</param>
+/// <param name="Update">The new columns. Its times are whole milliseconds.</param>
+internal sealed record JobMove(DurableKey Key, MessageName Message, DateTimeOffset Lease, RowUpdate Update);
 
 /// <summary>What happens together with the deletion of a job's row.</summary>
 /// <param name="Key">The job's key.</param>
@@ -85,27 +110,13 @@ internal sealed record JobMove(DurableKey Key, MessageName Message, DateTimeOffs
 /// <param name="Record">Replaces the key's record; null to store none.</param>
 internal sealed record JobEnd(DurableKey Key, MessageName Message, JobRecord? Record)
 {
-    /// <summary>Whether the jobs that were enqueued with the same ID are deleted too, up to the next cancellation.</summary>
-    public bool DropsDuplicates { get; init; }
-
-    /// <summary>Whether a row that is marked as started stays. A key's commit ignores this value.</summary>
+    /// <summary>Whether a row that <see cref="StoredMessage.IsHeld"/> stays. A key's commit ignores this value.</summary>
     public bool KeepsStarted { get; init; }
-
-    /// <summary>
-    /// The lowest number of a duplicate; null to delete none. A duplicate whose transaction has committed late precedes the job that has
-    /// run. A row that has not started may itself be the duplicate.
-    /// </summary>
-    public long? DuplicatesFrom => (DropsDuplicates, KeepsStarted) switch
-    {
-        (false, _) => null,
-        (_, true) => Message.Seq,
-        _ => 0,
-    };
 }
 
 /// <summary>A row of <c>mesh_job_end</c>. A stored format.</summary>
 /// <param name="Method">The job's method.</param>
-/// <param name="State"><c>succeeded</c>, <c>canceled</c> or <c>discarded</c>.</param>
+/// <param name="State"><c>succeeded</c>, <c>canceled</c>, <c>replaced</c> or <c>discarded</c>.</param>
 /// <param name="Attempts">The number of attempts that have counted.</param>
 /// <param name="Enqueued">When the job was enqueued; null if that is unknown.</param>
 /// <param name="Started">When the attempt began that has ended the job; null if no attempt has ended it.</param>

@@ -144,21 +144,18 @@ internal interface IStateDatabase : IAsyncDisposable
     Task<EmptyKeyPage> FindEmptyKeysAsync(string service, string from);
 
     /// <summary>
-    /// Returns the messages that are ready in each mailbox, by number, up to that mailbox's limit and
-    /// <see cref="MailboxBatch.FullBytes"/>. A postponed message is ready when it is due. A parked message is never ready.
+    /// Returns the rows that are ready in each mailbox as they were before this call, by number, up to that mailbox's limit and
+    /// <see cref="MailboxBatch.FullBytes"/>. A row is ready if it is neither new nor failed, has no lease, and is not due later.
     /// </summary>
     /// <remarks>
-    /// Records an attempt with an unknown outcome for each message that has none yet, because the message may crash the process. For any
-    /// other message, the node records that attempt when it starts the message. See <see cref="MessageTries"/>.
+    /// Sets each row to <see cref="WorkState.Running"/>, because it may crash the process, and leaves its due time alone. Two kinds of rows
+    /// keep their state: a row that has crashed, whose start the node records itself, and a scheduled message, which must first join the
+    /// end of its mailbox. A row that was to be marked, and that somebody else has changed meanwhile, is not returned.
     /// </remarks>
-    Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
-        IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits);
+    Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(IReadOnlyList<MailboxRead> mailboxes, DateTimeOffset now);
 
-    /// <summary>
-    /// Stores the attempts of a message and the time of its next attempt. Without a time, the message is parked until an operator retries
-    /// or drops it. A body replaces the stored body. Does nothing if the message does not exist.
-    /// </summary>
-    Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body = null);
+    /// <summary>Changes a row. Does nothing if the row does not exist.</summary>
+    Task UpdateAsync(DurableKey key, MessageName message, RowUpdate update);
 
     /// <summary>
     /// Records the key of a reminder, before the reminder makes calls. The replies to those calls are kept for as long as the reminder
@@ -169,16 +166,19 @@ internal interface IStateDatabase : IAsyncDisposable
     /// <param name="mark">Text that the key's stored reminders contain for as long as this reminder exists.</param>
     Task NoteReminderAsync(Guid id, DurableKey key, string mark);
 
-    /// <summary>Returns the number of a message to a key that is parked, or postponed beyond a time; null if there is none.</summary>
-    /// <remarks>Ignores messages that are <see cref="MessageTries.Forbidden"/> or <see cref="JobRows.IsOutsideOrder"/>.</remarks>
+    /// <summary>Returns the number of a message to a key that has failed, or is retrying beyond a time; null if there is none.</summary>
+    /// <remarks>Ignores jobs, cancellations and refused messages.</remarks>
     Task<long?> FindPostponedAsync(DurableKey key, DateTimeOffset now);
 
-    /// <summary>Counts the messages to a key, including postponed and parked ones, up to a limit.</summary>
+    /// <summary>Counts the messages to a key, including scheduled and failed ones, up to a limit. Ignores jobs and new rows.</summary>
     Task<int> CountMailAsync(DurableKey key, int limit);
 
-    /// <summary>Returns a key's oldest messages that call one of the given methods, including postponed and parked messages.</summary>
-    /// <remarks>Only messages whose numbers are below <paramref name="before"/> are read.</remarks>
-    Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, long before);
+    /// <summary>Returns a key's oldest messages and jobs that call one of the given methods, in any state and without their arguments.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="methods">The methods.</param>
+    /// <param name="limit">The maximum number of rows.</param>
+    /// <param name="areDelayed">Selects either the rows that have a <see cref="StoredMessage.ScheduledFor"/>, or the other rows.</param>
+    Task<IReadOnlyList<StoredMessage>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, bool areDelayed);
 
     /// <summary>
     /// Finds the keys of a service that have messages that are neither postponed nor parked. Returns at most 1,000 keys in order, starting
@@ -207,8 +207,8 @@ internal interface IStateDatabase : IAsyncDisposable
     Task<IReadOnlyList<string>> FindServicesWithMailAsync(IReadOnlyList<string> services) => Task.FromResult(services);
 
     /// <summary>
-    /// Returns those of the given services for which <see cref="FindDueAsync"/> may find keys between two times, both included. A database
-    /// that cannot check all services in one statement returns all of them.
+    /// Returns those of the given services for which <see cref="FindDueAsync"/> may find keys between two times, both included, and
+    /// those that have a new row or a lease. A database that cannot check all services in one statement returns all of them.
     /// </summary>
     Task<IReadOnlyList<string>> FindServicesWithDueWorkAsync(IReadOnlyList<string> services, DateTimeOffset from, DateTimeOffset until) =>
         Task.FromResult(services);

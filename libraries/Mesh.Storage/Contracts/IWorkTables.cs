@@ -10,7 +10,7 @@ internal interface IWorkTables
     /// <summary>Counts messages. Each count stops at the limit. The running messages are counted, but none of them is the oldest.</summary>
     Task<MessageCounts> CountAsync(string service, DateTimeOffset now, int limit, params long[] running);
 
-    /// <summary>Finds the messages that are neither postponed nor parked, by key and number, after a key and a number.</summary>
+    /// <summary>Finds the rows that have not failed, and have neither a due time nor a lease, by key and number, after a key and a number.</summary>
     Task<IReadOnlyList<MessagePlace>> FindReadyAsync(string service, string key, long number, int limit);
 
     /// <summary>Finds the parked messages by key, starting at a key. The messages of one key are in no order.</summary>
@@ -19,14 +19,14 @@ internal interface IWorkTables
     /// <summary>Finds the postponed messages by time and key, including both bounds. Messages with equal places are in no order.</summary>
     Task<IReadOnlyList<MessagePlace>> FindPostponedAsync(string service, DuePlace from, DateTimeOffset until, int limit);
 
-    /// <summary>Finds all postponed and parked messages of one key, in no order.</summary>
+    /// <summary>Finds the rows that have a lease, by number, after a number.</summary>
+    Task<IReadOnlyList<MessagePlace>> FindLeasedAsync(string service, long after, int limit);
+
+    /// <summary>Finds the rows of one key that have a due time or have failed, in no order.</summary>
     Task<IReadOnlyList<MessagePlace>> FindSetAsideAsync(DurableKey key);
 
-    /// <summary>Returns the lowest number among all messages of a key, from one snapshot; null if the key has no message.</summary>
-    Task<long?> FindFirstAsync(DurableKey key);
-
-    /// <summary>Finds the keys that have a ready or postponed message whose method has a prefix, in no order. The prefix has no wildcard of SQL.</summary>
-    Task<IReadOnlyList<string>> FindKeysAsync(string service, string methodPrefix);
+    /// <summary>Finds the keys that have a routed message that has not failed, in no order.</summary>
+    Task<IReadOnlyList<string>> FindRoutedKeysAsync(string service);
 
     /// <summary>Reads messages, ordered by number. The result ends at 1 MiB, unless its first message is larger.</summary>
     Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers);
@@ -47,22 +47,21 @@ internal interface IWorkTables
 /// <param name="Due">The time of a postponed message; otherwise null.</param>
 internal sealed record MessagePlace(string Key, long Number, DateTimeOffset? Due);
 
-/// <summary>The messages of a service.</summary>
-/// <param name="Ready">The messages that are neither postponed nor parked.</param>
-/// <param name="Due">The postponed messages whose time has come.</param>
-/// <param name="Postponed">The other postponed messages, including scheduled and leased jobs.</param>
-/// <param name="Parked">The parked messages.</param>
-/// <param name="OldestId">The ID of the oldest message that was counted as ready or due, and is not running.</param>
-internal sealed record MessageCounts(long Ready, long Due, long Postponed, long Parked, Guid? OldestId)
+/// <summary>The rows of a service. Each row is in one count.</summary>
+/// <param name="Queued">The rows that are in no other count. That includes the rows that a key has taken, and those whose time has come.</param>
+/// <param name="Scheduled">The rows that are due later, and are not retrying.</param>
+/// <param name="Leased">The rows that have a lease.</param>
+/// <param name="Retrying">The retrying rows that are due later.</param>
+/// <param name="Failed">The parked rows.</param>
+internal sealed record MessageCounts(long Queued, long Scheduled, long Leased, long Retrying, long Failed)
 {
-    public long Scheduled { get; init; }
+    /// <summary>The ID of the oldest queued row that was not delayed, and is not running.</summary>
+    public Guid? OldestId { get; init; }
 
-    public long Leased { get; init; }
+    /// <summary>The earliest due time of a queued row that was delayed, and is not running.</summary>
+    public DateTimeOffset? OldestDelayedDue { get; init; }
 
-    /// <summary>The earliest time of a delayed job that is due, and is not running. <see cref="OldestId"/> ignores such jobs.</summary>
-    public DateTimeOffset? OldestJobDue { get; init; }
-
-    /// <summary>The due time at which the count of the postponed messages has stopped; null if that count is complete.</summary>
+    /// <summary>The due time at which the count of the rows that are due later has stopped; null if that count is complete.</summary>
     public DateTimeOffset? CountedUntil { get; init; }
 }
 
@@ -70,10 +69,13 @@ internal sealed record MessageCounts(long Ready, long Due, long Postponed, long 
 internal sealed record ReminderRow(DuePlace Place, byte[]? Reminders);
 
 /// <summary>A change of messages, together with the messages that qualify for it.</summary>
-/// <remarks>A message that a key's owner has taken may be running, so only <see cref="DeleteBlocked"/> changes it.</remarks>
+/// <remarks>No change applies to a row with a lease. A row that its key has taken may be running, so only <see cref="DeleteBlocked"/> changes it.</remarks>
 internal enum MessageChange
 {
-    /// <summary>Gives parked messages all their attempts again.</summary>
+    /// <summary>
+    /// Makes failed rows queued, with all their attempts, and with their errors. A cancellation becomes new instead. So does a refused job, or
+    /// a refused message that has a name, and it is due at its <see cref="StoredMessage.ScheduledFor"/> again.
+    /// </summary>
     RetryParked,
 
     /// <summary>Makes postponed messages due.</summary>

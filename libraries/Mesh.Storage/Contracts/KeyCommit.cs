@@ -77,7 +77,7 @@ internal sealed record KeyCommit
     }
 
     /// <summary>The total size of the data to store.</summary>
-    public int Bytes => StateBytes + (Reply?.Answer.Length ?? 0) + Sent.Sum(message => message.Body.Length) + (Collections?.Bytes ?? 0)
+    public int Bytes => StateBytes + (Reply?.Answer.Length ?? 0) + Sent.Sum(message => message.Bytes) + (Collections?.Bytes ?? 0)
         + (MoreReplies.Count == 0 ? 0 : MoreReplies.Sum(reply => reply.Answer.Length))
         + (AddedRows.Count == 0 ? 0 : AddedRows.Sum(row => row.Bytes));
 
@@ -107,27 +107,39 @@ internal sealed record OutgoingMessage(DurableKey To, string Method, byte[] Body
     /// <summary>The time that the store puts into a new <see cref="Id"/>; null for the time of the commit.</summary>
     public DateTimeOffset? SentAt { get; init; }
 
-    /// <summary>The attempts that were made before the call became a message, in the form of <see cref="MessageTries"/>.</summary>
-    public int Tries { get; init; }
+    public WorkKind Kind { get; init; }
 
-    /// <summary>The time until which the row of a delayed job is postponed; null for a ready row. The view of the outbox ignores it.</summary>
+    /// <summary>Whether the row can replace or cancel other rows, and is therefore stored as <see cref="WorkState.New"/>.</summary>
+    public bool NeedsAdmission { get; init; }
+
+    /// <inheritdoc cref="StoredMessage.Label"/>
+    public string? Label { get; init; }
+
+    /// <summary>The end of the row's delay, which is stored in <c>due</c> and in <c>scheduled_for</c>; null for no delay.</summary>
     public DateTimeOffset? Due { get; init; }
 
-    /// <summary>Who must be notified of the message. This value is not stored.</summary>
-    public MessageAudience Audience { get; init; }
+    /// <inheritdoc cref="StoredMessage.Envelope"/>
+    public byte[]? Envelope { get; init; }
+
+    /// <summary>See <see cref="StoredMessage.IsRouted"/>. The view of the outbox does not store it.</summary>
+    public bool IsRouted { get; init; }
+
+    /// <summary>What a reminder had gone through before it became this message; null for other rows. Only a key's commit stores it.</summary>
+    public EarlierAttempts? Earlier { get; init; }
+
+    /// <summary>The state in which the row is stored.</summary>
+    public WorkState State => (NeedsAdmission, Due) switch
+    {
+        (true, _) => WorkState.New,
+        (_, null) => WorkState.Queued,
+        _ => WorkState.Scheduled,
+    };
+
+    public int Bytes => Body.Length + (Envelope?.Length ?? 0);
 }
 
-/// <summary>Who runs a new message.</summary>
-internal enum MessageAudience
-{
-    Key,
-
-    /// <summary>Any worker of the service, if it has workers. The message is a job under a new key.</summary>
-    Workers,
-
-    /// <summary>Any worker, unless the key has further messages. The message is a job with a chosen ID.</summary>
-    WorkersIfAlone,
-}
+/// <summary>The columns <c>failures</c>, <c>crashes</c> and <c>error</c> of a new row.</summary>
+internal sealed record EarlierAttempts(int Failures, int Crashes, byte[]? Error);
 
 /// <summary>The reply to a request that can be repeated. The reply is kept for at least five minutes.</summary>
 /// <param name="Id">A hash of service, key and request id.</param>

@@ -46,12 +46,10 @@ internal sealed record EntryItem(DurableKey Key, string Collection, StoredEntry 
 /// <summary>A message that has not been processed successfully yet.</summary>
 /// <param name="Key">The key that receives the message.</param>
 /// <param name="Message">The message.</param>
-/// <param name="Due">The time of the next retry; null if the message is ready to run, or is parked.</param>
-/// <param name="IsParked">Whether the message is parked (a dead letter), and waits for an operator.</param>
-internal sealed record MessageItem(DurableKey Key, StoredMessage Message, DateTimeOffset? Due, bool IsParked) : StoredItem(Key)
+internal sealed record MessageItem(DurableKey Key, StoredMessage Message) : StoredItem(Key)
 {
     /// <inheritdoc/>
-    public override int Bytes => Message.Body.Length;
+    public override int Bytes => Message.Body.Length + (Message.Envelope?.Length ?? 0) + (Message.Error?.Length ?? 0);
 
     /// <summary>Returns the query of an export, for both databases.</summary>
     /// <param name="columns">The columns to select from <c>mesh_message m</c>.</param>

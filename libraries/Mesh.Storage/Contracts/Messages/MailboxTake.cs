@@ -12,7 +12,16 @@ internal sealed record MailboxTake(DurableKey Key, long Claim, int Limit, Action
 {
     /// <summary>Whether a batch with messages starts a mailbox turn, so that the key needs no notification.</summary>
     public bool WakesKey { get; init; }
+
+    /// <inheritdoc cref="MailboxRead.SkipsJobs"/>
+    public bool SkipsJobs { get; init; }
 }
+
+/// <summary>A read of a mailbox.</summary>
+/// <param name="Key">The key.</param>
+/// <param name="Limit">The maximum number of messages.</param>
+/// <param name="SkipsJobs">Whether the read ignores the key's job, because workers run the jobs of its service.</param>
+internal readonly record struct MailboxRead(DurableKey Key, int Limit, bool SkipsJobs = false);
 
 /// <summary>Called just before a key's claim or commit is sent. Returns the take of the key's own mailbox, or null.</summary>
 internal delegate MailboxTake? TakeOffer(long claim);

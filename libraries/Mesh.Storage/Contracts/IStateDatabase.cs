@@ -170,7 +170,7 @@ internal interface IStateDatabase : IAsyncDisposable
     /// <remarks>Ignores jobs, cancellations and refused messages.</remarks>
     Task<long?> FindPostponedAsync(DurableKey key, DateTimeOffset now);
 
-    /// <summary>Counts the messages to a key, including scheduled and failed ones, up to a limit. Ignores jobs and new rows.</summary>
+    /// <summary>Counts the rows of a key in any state, up to a limit.</summary>
     Task<int> CountMailAsync(DurableKey key, int limit);
 
     /// <summary>Returns a key's oldest messages and jobs that call one of the given methods, in any state and without their arguments.</summary>

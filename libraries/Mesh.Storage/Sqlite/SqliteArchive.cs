@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
 using Mesh.Storage.Queries;
 using Microsoft.Data.Sqlite;
 
@@ -28,9 +27,6 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
                     'reminder', hex(o.id), 'mark', o.mark, 'id', hex(a.id), 'digest', cast(a.digest as text), 'answer', hex(a.answer))), '[]')
              from mesh_origin o join mesh_answer a on a.origin = o.id and a.message is null where o.service = s.service and o.key = s.key) end
         """;
-
-    /// <summary>UUIDs have dashes in PostgreSQL's.</summary>
-    private const string ReadAnswers = "select unhex(value ->> 'id', '-'), cast(value ->> 'digest' as integer), unhex(value ->> 'answer')";
 
     /// <inheritdoc/>
     public IParkedMessages Parked => new SqliteParkedMessages(file, writer, reader);
@@ -61,72 +57,7 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<DurableKey>> ImportAsync(IEnumerable<StoredItem> items, ImportMode mode) =>
-        writer.WriteOnceAsync<IReadOnlyList<DurableKey>>(
-        isDurable: true,
-        session =>
-        {
-            if (mode == ImportMode.IntoEmpty && session.First(
-                "select service, key from mesh_state union all select service, key from mesh_message "
-                    + "union all select service, key from mesh_collection limit 1",
-                ReadName) is { Service: not null } there)
-            {
-                throw new StoreRefusedException(ImportFaults.NotEmpty(there));
-            }
-
-            var known = new List<DurableKey>();
-            DurableKey? owner = null; // of the previous entry
-            var waiting = new Dictionary<DurableKey, HashSet<Guid?>>(); // the ids of the messages that were there before
-            foreach (var item in items)
-            {
-                if (item is KeyItem row && Import(session, row, mode))
-                {
-                    known.Add(row.Key);
-                }
-                else if (item is EntryItem entry)
-                {
-                    if (entry.Key != owner && TakeFromOwner(session, entry.Key))
-                    {
-                        known.Add(entry.Key);
-                    }
-
-                    owner = entry.Key;
-                    Import(session, entry, mode);
-                }
-                else if (item is InboxIdItem inbox)
-                {
-                    session.Execute(
-                        "insert into mesh_inbox (id, expires, repeats, methods) values ($0, $1, $2, $3) on conflict do nothing",
-                        SqliteReplies.Bytes(inbox.Id), inbox.Row.Expires.ToUnixTimeMilliseconds(), inbox.Row.Repeats, inbox.Row.Methods);
-                }
-                else if (item is MessageItem message)
-                {
-                    if (mode == ImportMode.Add && message.Message.Id is not null
-                        && (waiting.TryGetValue(message.Key, out var ids) ? ids : waiting[message.Key] = IdsOf(session, message.Key))
-                            .Contains(message.Message.Id))
-                    {
-                        throw new StoreRefusedException(ImportFaults.MessageIsThere(message.Key));
-                    }
-
-                    session.Execute(
-                        "insert into mesh_message (service, key, method, body, tries, due, parked, id) "
-                        + "values ($0, $1, $2, cast($3 as text), $4, $5, $6, $7)",
-                        message.Key.Service, message.Key.Key, message.Message.Method, message.Message.Body, message.Message.Tries,
-                        message.Due?.ToUnixTimeMilliseconds(),
-                        message.IsParked || message.Due is not null, SqliteReplies.Bytes(message.Message.Id));
-                    if (message is { Answers: { } answers, Message.Id: { } id })
-                    {
-                        session.Execute(
-                            $"""
-                            insert into mesh_answer (id, digest, answer, message, origin) {ReadAnswers}, $1, $2 from json_each(cast($0 as text)) where true
-                                on conflict do update set message = excluded.message
-                            """,
-                            answers, session.First("select last_insert_rowid()", row => row.GetInt64(0)), SqliteReplies.Bytes(id));
-                    }
-                }
-            }
-
-            return [.. known.Distinct()];
-        });
+        writer.WriteOnceAsync(isDurable: true, session => SqliteImport.Run(session, items, mode));
 
     /// <inheritdoc/>
     public Task<bool> ClearAsync(DurableKey key) => writer.WriteOnceAsync(isDurable: true, session =>
@@ -195,75 +126,9 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
         (EntryItem.Query(filter), row => new EntryItem(ReadName(row), row.GetString(2), new(row.GetString(3), SqliteStatements.Bytes(row, 4)!))),
     ];
 
-    private static HashSet<Guid?> IdsOf(SqliteSession session, DurableKey key) => [.. session.All<Guid?>(
-        """
-        select id from mesh_message where service = $0 and key = $1 and not parked
-        union all select id from mesh_message where service = $0 and key = $1 and parked
-        """,
-        row => SqliteStatements.Bytes(row, 0) is { } id ? new Guid(id, bigEndian: true) : null,
-        key.Service, key.Key)];
-
     /// <summary>Makes the owner of a key load it again. Returns whether the key has a row.</summary>
-    private static bool TakeFromOwner(SqliteSession session, DurableKey key) => session.Execute(
+    internal static bool TakeFromOwner(SqliteSession session, DurableKey key) => session.Execute(
         "update mesh_state set claim = random(), version = version + 1 where service = $0 and key = $1", key.Service, key.Key) > 0;
-
-    private static void Import(SqliteSession session, EntryItem item, ImportMode mode)
-    {
-        var growth = SqliteCollections.Write(session, item.Key, item.Collection, [new(item.Entry.Key, item.Entry.Value)]);
-        if (growth == 0 && mode != ImportMode.Replace)
-        {
-            throw new StoreRefusedException(ImportFaults.EntryIsThere(item.Key));
-        }
-    }
-
-    /// <summary>Stores a key, and returns whether it had a row.</summary>
-    private static bool Import(SqliteSession session, KeyItem item, ImportMode mode)
-    {
-        var key = item.Key;
-        var there = session.First(
-            "select 1 + (state is not null or reminders is not null) from mesh_state where service = $0 and key = $1",
-            row => row.GetInt64(0), key.Service, key.Key);
-        var hadCollections = SqliteCollections.Clear(session, key, name: null); // a refusal rolls this back
-        if (mode != ImportMode.Replace && (there == 2 || hadCollections))
-        {
-            throw new StoreRefusedException(ImportFaults.IsThere(key));
-        }
-
-        if (mode == ImportMode.Replace)
-        {
-            // Two statements, so that each uses its index.
-            session.Execute("delete from mesh_message where service = $0 and key = $1 and not parked", key.Service, key.Key);
-            session.Execute("delete from mesh_message where service = $0 and key = $1 and parked", key.Service, key.Key);
-        }
-
-        session.Execute(
-            """
-            insert into mesh_state (service, key, claim, version, shape, state, reminders, wake)
-            values ($0, $1, $2, $3, $4, cast($5 as text), cast($6 as text), $7)
-            on conflict do update set claim = excluded.claim, version = version + 1, shape = excluded.shape, state = excluded.state,
-              reminders = excluded.reminders, wake = excluded.wake
-            """,
-            key.Service, key.Key, BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))), item.Stored.Version,
-            item.Stored.Shape,
-            item.Stored.State, item.Stored.Reminders, item.Stored.Wake?.ToUnixTimeMilliseconds());
-        if (item.Answers is { } answers)
-        {
-            session.Execute(
-                """
-                insert into mesh_origin (id, service, key, mark)
-                select distinct unhex(value ->> 'reminder', '-'), $1, $2, value ->> 'mark' from json_each(cast($0 as text)) where true on conflict do nothing
-                """,
-                answers, key.Service, key.Key);
-            session.Execute(
-                $"""
-                insert into mesh_answer (id, digest, answer, origin)
-                {ReadAnswers}, unhex(value ->> 'reminder', '-') from json_each(cast($0 as text)) where true on conflict do nothing
-                """,
-                answers);
-        }
-
-        return there > 0;
-    }
 
     internal static Task<T> RunAsync<T>(Func<T> read, CancellationToken cancellation) => Task.Run(
         () =>
@@ -292,7 +157,7 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
         return page;
     }
 
-    private static DurableKey ReadName(SqliteDataReader row) => new(row.GetString(0), row.GetString(1));
+    internal static DurableKey ReadName(SqliteDataReader row) => new(row.GetString(0), row.GetString(1));
 
     private static KeyItem ReadKey(SqliteDataReader row) => new(
         ReadName(row),

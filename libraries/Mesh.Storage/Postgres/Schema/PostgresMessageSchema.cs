@@ -1,0 +1,92 @@
+using Mesh.Storage.Queries;
+
+namespace Mesh.Storage.Postgres;
+
+/// <summary>The tables <c>mesh_message</c> and <c>mesh_job_end</c> of schema version 5.</summary>
+internal static class PostgresMessageSchema
+{
+    /// <summary>The order in which new rows have committed. A row has no commit order if it was inserted without the trigger.</summary>
+    public const string NewOrder = "coalesce(commit_order, seq)";
+
+    /// <summary>The name of both the trigger and its function.</summary>
+    public const string CommitOrder = "mesh_set_commit_order";
+
+    /// <summary>The columns of <c>mesh_message</c>, for <c>create table</c>.</summary>
+    public const string Columns = $"""
+          seq           bigint generated always as identity primary key,
+          id            uuid,                           -- random, because seq can repeat after a failover
+          service       text collate "C" not null,      -- the receiver
+          key           text collate "C" not null,
+          kind          text collate "C" not null default 'message', -- message, job or cancellation
+          state         text collate "C" not null default 'queued',  -- new, scheduled, queued, running, retrying or failed
+          method        text not null,
+          args          json not null,
+          name          text collate "C",               -- of a delayed message, or of jobs that must not overlap
+          scheduled_for timestamptz,                    -- the time for which the sender has delayed the row
+          due           timestamptz,                    -- the row is not taken before this time
+          lease_until   timestamptz,                    -- a node holds the row until this time
+          failures      integer not null default 0,     -- the attempts that have failed
+          crashes       integer not null default 0,     -- the attempts that have ended without an outcome
+          refused       boolean not null default false, -- the row has failed, and blocks no mailbox and no job ID
+          routed        boolean not null default false, -- a stopping node has stored the message for a route
+          error         json,                           -- the last failure
+          envelope      json,                           -- what Mesh stores beside the call, such as the request context
+          commit_order  bigint,                         -- the order in which new rows have committed
+          lane          text collate "C" generated always as ( -- selects the indexes that have the row
+            {RowSql.Lane}) stored
+        """;
+
+    /// <summary>The storage parameters of <c>mesh_message</c>.</summary>
+    public const string Options = "autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 20000";
+
+    /// <summary>The indexes of <c>mesh_message</c>, apart from its primary key.</summary>
+    public static IReadOnlyList<SchemaIndex> Indexes { get; } =
+        [.. RowSql.GetIndexes($"({NewOrder})").Select(index => new SchemaIndex(index.Name, "mesh_message", index.Definition))];
+
+    /// <summary>PL/pgSQL that creates or replaces the trigger that numbers new rows when their transaction commits.</summary>
+    /// <remarks>
+    /// The function has the rights of its owner, because a sender may have only the privilege to insert into <c>mesh_outbox</c>. It takes
+    /// its search path from the trigger, so it survives a renamed schema, and it therefore refuses a table of another schema. It finds
+    /// the row by <c>ctid</c>, because a search in an index would make serializable senders conflict with each other.
+    /// </remarks>
+    public static string CreateCommitOrder { get; } = $"""
+        create or replace function {CommitOrder}() returns trigger language plpgsql security definer
+          set search_path = pg_catalog, pg_temp set enable_seqscan = off set enable_tidscan = on set jit = off as $order$
+        begin
+          perform set_config('search_path', 'pg_catalog, ' || p.pronamespace::regnamespace::text || ', pg_temp', true)
+             from pg_trigger t join pg_proc p on p.oid = t.tgfoid
+            where t.tgrelid = tg_relid and t.tgname = tg_name and p.pronamespace = quote_ident(tg_table_schema)::regnamespace;
+          if not found then
+            raise 'The function {CommitOrder} must be in the schema of its table. Run Mesh''s schema script.';
+          end if;
+          update mesh_message set commit_order = nextval(pg_get_serial_sequence('mesh_message', 'seq')) where ctid = new.ctid;
+          return null;
+        end $order$;
+        {PostgresPrivileges.CopyOwner("function", CommitOrder)}
+        {PostgresPrivileges.RevokeWider(CommitOrder)}
+        drop trigger if exists {CommitOrder} on mesh_message;
+        create constraint trigger {CommitOrder} after insert on mesh_message deferrable initially deferred
+          for each row when (new.state = 'new') execute function {CommitOrder}();
+        """;
+
+    /// <summary>PL/pgSQL that creates <c>mesh_job_end</c>, unless Mesh 1.x has created it.</summary>
+    public static string CreateJobEnd { get; } = $"""
+        if not exists (select from pg_class where relname = 'mesh_job_end' and relnamespace = {PostgresNodes.Schema}) then
+        create table mesh_job_end (               -- the last end of each job
+          service  text collate "C" not null,
+          key      text collate "C" not null,     -- the job's ID
+          method   text not null,
+          state    text not null,                 -- succeeded, canceled, replaced or discarded
+          attempts integer not null,
+          enqueued timestamptz,
+          started  timestamptz,                   -- the start of the attempt that has ended the job
+          ended    timestamptz not null,
+          expires  timestamptz not null,
+          primary key (service, key)
+        ) with (autovacuum_vacuum_scale_factor = 0.02);
+        create index mesh_job_end_expires on mesh_job_end (expires);
+        {PostgresPrivileges.CopyOwner("table", "mesh_job_end")}
+        {PostgresPrivileges.CopyToTables("mesh_job_end")}
+        end if;
+        """;
+}

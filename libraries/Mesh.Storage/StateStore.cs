@@ -337,36 +337,27 @@ internal sealed class StateStore : IAsyncDisposable
 
     /// <summary>
     /// Returns the messages that are ready in a key's mailbox, in order, as a <see cref="MailboxBatch"/>. Only for keys that the caller has
-    /// claimed. Each counts as begun from now on.
+    /// claimed. See <see cref="IStateDatabase.TakeAsync"/> for the rows that become running.
     /// </summary>
-    /// <param name="key">The key.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <param name="limit">The maximum number of messages.</param>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task<IReadOnlyList<StoredMessage>> TakeAsync(
-        DurableKey key, CancellationToken cancellationToken, int limit = MailboxBatch.FirstLimit)
+    public Task<IReadOnlyList<StoredMessage>> TakeAsync(MailboxRead read, CancellationToken cancellationToken)
     {
-        var entry = new TakeEntry(key, limit, _options.Resumption, cancellationToken);
+        var entry = new TakeEntry(read, _options.Resumption, cancellationToken);
         return RunAsync(_takes, entry, entry.Result);
     }
 
-    /// <inheritdoc cref="IStateDatabase.PostponeAsync"/>
+    /// <inheritdoc cref="IStateDatabase.UpdateAsync"/>
+    /// <remarks>An urgent call does not wait behind reads. A node has one urgent call at a time.</remarks>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, CancellationToken cancellationToken) =>
-        PostponeAsync(key, message, tries, due, body: null, isUrgent: false, cancellationToken);
-
-    /// <summary>Postpones a message; an urgent call does not wait behind reads. A node has one urgent call at a time.</summary>
-    /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task PostponeAsync(
-        DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body, bool isUrgent,
-        CancellationToken cancellationToken) => _reads.RunAsync(
-        async () =>
-        {
-            await _database.PostponeAsync(key, message, tries, due, body).ConfigureAwait(false);
-            return true;
-        },
-        isUrgent,
-        cancellationToken);
+    public Task UpdateAsync(DurableKey key, MessageName message, RowUpdate update, bool isUrgent, CancellationToken cancellationToken) =>
+        _reads.RunAsync(
+            async () =>
+            {
+                await _database.UpdateAsync(key, message, update).ConfigureAwait(false);
+                return true;
+            },
+            isUrgent,
+            cancellationToken);
 
     /// <inheritdoc cref="IStateDatabase.NoteReminderAsync"/>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
@@ -391,15 +382,9 @@ internal sealed class StateStore : IAsyncDisposable
 
     /// <inheritdoc cref="IStateDatabase.ListMailAsync"/>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task<IReadOnlyList<MessageName>> ListMailAsync(
-        DurableKey key, IReadOnlyList<string> methods, int limit, CancellationToken cancellationToken) =>
-        ListMailAsync(key, methods, limit, before: long.MaxValue, cancellationToken);
-
-    /// <inheritdoc cref="IStateDatabase.ListMailAsync"/>
-    /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task<IReadOnlyList<MessageName>> ListMailAsync(
-        DurableKey key, IReadOnlyList<string> methods, int limit, long before, CancellationToken cancellationToken) =>
-        _reads.RunAsync(() => _database.ListMailAsync(key, methods, limit, before), cancellationToken);
+    public Task<IReadOnlyList<StoredMessage>> ListMailAsync(
+        DurableKey key, IReadOnlyList<string> methods, int limit, bool areDelayed, CancellationToken cancellationToken) =>
+        _reads.RunAsync(() => _database.ListMailAsync(key, methods, limit, areDelayed), cancellationToken);
 
     /// <inheritdoc cref="IStateDatabase.FindMailAsync"/>
     /// <param name="service">The service.</param>

@@ -88,17 +88,16 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
 
     public Task<EmptyKeyPage> FindEmptyKeysAsync(string service, string from) => database.FindEmptyKeysAsync(service, from);
 
-    public async Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
-        IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits)
+    public async Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(IReadOnlyList<MailboxRead> mailboxes, DateTimeOffset now)
     {
         await Before();
-        return await database.TakeAsync(mailboxes, now, limits);
+        return await database.TakeAsync(mailboxes, now);
     }
 
-    public async Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body = null)
+    public async Task UpdateAsync(DurableKey key, MessageName message, RowUpdate update)
     {
         await Before();
-        await database.PostponeAsync(key, message, tries, due, body);
+        await database.UpdateAsync(key, message, update);
     }
 
     public async Task NoteReminderAsync(Guid id, DurableKey key, string mark)
@@ -120,10 +119,10 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
         return WaitingMail ?? await database.CountMailAsync(key, limit);
     }
 
-    public async Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, long before)
+    public async Task<IReadOnlyList<StoredMessage>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, bool areDelayed)
     {
         await Before();
-        return await database.ListMailAsync(key, methods, limit, before);
+        return await database.ListMailAsync(key, methods, limit, areDelayed);
     }
 
     public async Task<MailFound> FindMailAsync(string service, string from)

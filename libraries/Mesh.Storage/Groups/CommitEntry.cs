@@ -112,7 +112,10 @@ internal sealed class CommitEntry(KeyCommit commit, TaskCreationOptions resumpti
 
         for (var index = 0; index < Commit.Sent.Count && takes.HasRoom; index++)
         {
-            takes.Add(Commit.Sent[index].Audience == MessageAudience.Key ? Commit.ReserveReceiver?.Invoke(Commit.Sent[index].To) : null);
+            if (Commit.Sent[index] is { Kind: WorkKind.Message, State: WorkState.Queued } message)
+            {
+                takes.Add(Commit.ReserveReceiver?.Invoke(message.To));
+            }
         }
     }
 

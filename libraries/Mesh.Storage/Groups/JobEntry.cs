@@ -1,28 +1,29 @@
 namespace Mesh.Storage.Groups;
 
-/// <summary>A <see cref="JobMove"/> or a <see cref="JobEnd"/> that waits for its transaction. Both are safe to repeat.</summary>
-internal sealed class JobEntry<T>(DurableKey key, T change, int bytes, TaskCreationOptions resumption, CancellationToken cancellationToken)
+/// <summary>A call of the <see cref="IJobTables"/> for one key that waits for its statement. Each such call is safe to repeat.</summary>
+internal sealed class JobEntry<TRequest, TResult>(
+    DurableKey key, TRequest request, int bytes, TaskCreationOptions resumption, CancellationToken cancellationToken)
     : GroupEntry(key, bytes, cancellationToken)
 {
-    private readonly TaskCompletionSource<bool> _result = new(resumption);
-    private readonly T _change = change;
+    private readonly TaskCompletionSource<TResult> _result = new(resumption);
+    private readonly TRequest _request = request;
 
-    public Task<bool> Result => _result.Task;
+    public Task<TResult> Result => _result.Task;
 
     public override bool IsDone => _result.Task.IsCompleted;
 
-    public static async Task RunAsync(IReadOnlyList<GroupEntry> group, Func<IReadOnlyList<T>, Task<IReadOnlyList<bool>>> apply)
+    public static async Task RunAsync(IReadOnlyList<GroupEntry> group, Func<IReadOnlyList<TRequest>, Task<IReadOnlyList<TResult>>> run)
     {
-        var entries = group.Cast<JobEntry<T>>().ToList();
-        foreach (var (entry, isApplied) in entries.Zip(await apply(entries.ConvertAll(entry => entry._change)).ConfigureAwait(false)))
+        var entries = group.Cast<JobEntry<TRequest, TResult>>().ToList();
+        foreach (var (entry, result) in entries.Zip(await run(entries.ConvertAll(entry => entry._request)).ConfigureAwait(false)))
         {
-            entry._result.TrySetResult(isApplied);
+            entry._result.TrySetResult(result);
         }
     }
 
-    public override void Abandon(string why) => Fail(new StoreUnavailableException($"Failed to store the job {Key}: {why}."));
+    public override void Abandon(string why) => Fail(new StoreUnavailableException($"Failed to access the background work of {Key}: {why}."));
 
-    public override void Refuse(string why) => Fail(new StoreRefusedException($"Failed to store the job {Key}: {why}."));
+    public override void Refuse(string why) => Fail(new StoreRefusedException($"Failed to access the background work of {Key}: {why}."));
 
     public override void Fail(Exception mistake) => _result.TrySetException(mistake);
 }

@@ -3,7 +3,7 @@ namespace Mesh.Storage.Groups;
 /// <summary>A send through the inbox that waits for its transaction.</summary>
 /// <remarks>The entry's key is its first ID and not a receiver, so that sends to one busy receiver can share a transaction.</remarks>
 internal sealed class SendEntry(IReadOnlyList<InboxItem> items, TaskCreationOptions resumption, CancellationToken cancellationToken)
-    : GroupEntry(new("", $"{items[0].Id:N}"), items.Sum(item => item.Messages.Sum(message => message.Body.Length)), cancellationToken)
+    : GroupEntry(new("", $"{items[0].Id:N}"), items.Sum(item => item.Messages.Sum(message => message.Bytes)), cancellationToken)
 {
     private readonly TaskCompletionSource<SendResult> _result = new(resumption);
     private volatile bool _isInDoubt;

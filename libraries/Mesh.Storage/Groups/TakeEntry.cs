@@ -1,11 +1,11 @@
 namespace Mesh.Storage.Groups;
 
 /// <summary>A mailbox that is to be read.</summary>
-internal sealed class TakeEntry(DurableKey mailbox, int limit, TaskCreationOptions resumption, CancellationToken giveUp)
-    : GroupEntry(mailbox, 0, giveUp)
+internal sealed class TakeEntry(MailboxRead read, TaskCreationOptions resumption, CancellationToken giveUp)
+    : GroupEntry(read.Key, 0, giveUp)
 {
     private readonly TaskCompletionSource<IReadOnlyList<StoredMessage>> _result = new(resumption);
-    private readonly int _limit = limit;
+    private readonly MailboxRead _read = read;
 
     /// <summary>What the caller waits for.</summary>
     public Task<IReadOnlyList<StoredMessage>> Result => _result.Task;
@@ -17,8 +17,7 @@ internal sealed class TakeEntry(DurableKey mailbox, int limit, TaskCreationOptio
     public static async Task RunAsync(IStateDatabase database, IReadOnlyList<GroupEntry> group, TimeProvider clock)
     {
         var entries = group.Cast<TakeEntry>().ToList();
-        var limits = entries.ConvertAll(entry => entry._limit);
-        var messages = await database.TakeAsync(entries.ConvertAll(entry => entry.Key), clock.GetUtcNow(), limits).ConfigureAwait(false);
+        var messages = await database.TakeAsync(entries.ConvertAll(entry => entry._read), clock.GetUtcNow()).ConfigureAwait(false);
         for (var index = 0; index < entries.Count; index++)
         {
             entries[index]._result.TrySetResult(messages[index]);

@@ -2,7 +2,7 @@ namespace Mesh.Storage;
 
 /// <summary>Keeps Mesh 1.x and Mesh 2 from serving one store together. Each kind of store has its own way to find the 1.x nodes.</summary>
 /// <remarks>
-/// Mesh 2 uses a store only after it has raised the schema version above <see cref="LastVersionOf1X"/>, which Mesh 1.x refuses to open.
+/// Mesh 2 uses a store only after it has raised the schema version to <see cref="FirstVersionOf2"/>, which Mesh 1.x refuses to open.
 /// The guard delays that one upgrade while 1.x nodes run. Later schema versions are not guarded, so 2.x releases can run side by side.
 /// </remarks>
 internal static class UpgradeGuard
@@ -10,10 +10,13 @@ internal static class UpgradeGuard
     /// <summary>The last schema version that Mesh 1.x can use, in PostgreSQL and in SQLite.</summary>
     public const int LastVersionOf1X = 3;
 
+    /// <summary>The first schema version that Mesh 2 can use. No release has used the versions in between.</summary>
+    public const int FirstVersionOf2 = 5;
+
     private const string Guide = "See docs/releases/2.0.0.md";
 
     /// <summary>Whether 1.x nodes may be using a store. Version 0 is a store without tables.</summary>
-    public static bool Applies(long version) => version is > 0 and <= LastVersionOf1X;
+    public static bool Applies(long version) => version is > 0 and < FirstVersionOf2;
 
     /// <summary>Returns the reason for the delay, with its remedy. The text contains no apostrophe, so SQL can quote it.</summary>
     /// <param name="nodes">The 1.x nodes.</param>

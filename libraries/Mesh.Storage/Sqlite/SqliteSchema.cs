@@ -1,3 +1,5 @@
+using Mesh.Storage.Migration;
+
 namespace Mesh.Storage.Sqlite;
 
 /// <summary>The tables in SQLite. What is stored must open in every later version: change them only by a further step.</summary>
@@ -41,7 +43,6 @@ internal static class SqliteSchema
           due     integer,                                      -- it failed: not before this
           parked  integer not null default 0                    -- given up: only people move it on
         );
-        create index mesh_message_key on mesh_message (service, key, seq) where not parked;
 
         create table mesh_reply_0 (id blob not null, digest integer not null, answer blob not null); -- three tables of five minutes,
         create table mesh_reply_1 (id blob not null, digest integer not null, answer blob not null); -- emptied in turn
@@ -52,8 +53,6 @@ internal static class SqliteSchema
         """,
         """
         -- A message that was set aside has parked = 1: until due, or without due until people move it on.
-        create index mesh_message_parked on mesh_message (service, key, due) where parked;
-        create index mesh_message_due on mesh_message (service, due, key) where due is not null;
         create index mesh_state_due on mesh_state (service, wake, key) where wake is not null;
         """,
         """
@@ -98,6 +97,22 @@ internal static class SqliteSchema
         create table if not exists mesh_inbox (                 -- as the releases since 1.5 have created it
           id blob primary key, expires integer not null, repeats integer not null default 0) without rowid;
         alter table mesh_inbox add column methods text;         -- null for the IDs of Mesh 1.x
+        """,
+        $"""
+        alter table mesh_schema add column conversion text;     -- how far nodes have converted the rows of earlier versions. Null when done
+        update mesh_schema set oldest = 5, conversion = {StoreConversion.FirstPosition};
+
+        pragma legacy_alter_table = on;                         -- an operator's views keep naming mesh_message
+        alter table mesh_message rename to mesh_message_4;
+        pragma legacy_alter_table = off;
+        {SqliteMessageSchema.CreateTable}
+        update sqlite_sequence set name = 'mesh_message' where name = 'mesh_message_4'; -- no number is used twice
+        insert into mesh_message (seq, id, service, key, state, method, args, failures, due, refused)
+        select seq, id, service, key, '{StoreConversion.Unconverted}', method, body, tries, due, parked from mesh_message_4;
+        drop table mesh_message_4;
+        {SqliteMessageSchema.CreateIndexes}
+
+        {SqliteMessageSchema.CreateJobEnd}
         """,
     ];
 }

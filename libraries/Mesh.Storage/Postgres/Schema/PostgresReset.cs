@@ -10,7 +10,7 @@ internal sealed class PostgresReset(PostgresConnections connections, DatabaseId?
 {
     /// <summary>Puts the row of an emptied <c>mesh_schema</c> back. It fails for tables before version 3, which have no ID.</summary>
     public static readonly string RestoreSchemaRow =
-        $"insert into mesh_schema (version, oldest, id) select {PostgresSchema.Version}, {UpgradeGuard.LastVersionOf1X + 1}, "
+        $"insert into mesh_schema (version, oldest, id) select {PostgresSchema.Version}, {PostgresSchema.Version}, "
         + "md5(random()::text)::uuid where not exists (select from mesh_schema)";
 
     private readonly Lock _lock = new();

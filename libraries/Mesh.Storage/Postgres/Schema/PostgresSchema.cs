@@ -1,3 +1,4 @@
+using Mesh.Storage.Migration;
 using Mesh.Storage.Queries;
 
 namespace Mesh.Storage.Postgres;
@@ -5,8 +6,6 @@ namespace Mesh.Storage.Postgres;
 /// <summary>The tables in PostgreSQL. What is stored must open in every later version: change them only by a further step.</summary>
 internal static class PostgresSchema
 {
-    private static SchemaIndex FailedIndex => new(PostponedRows.FailedIndex, "mesh_message", PostponedRows.FailedColumns);
-
     /// <summary>The tables that version 3 has added.</summary>
     public const string TablesOfVersion3 = "mesh_reply_3, mesh_reply_4, mesh_reply_5, mesh_answer, mesh_origin";
 
@@ -64,12 +63,7 @@ internal static class PostgresSchema
         """),
         new("-- A message with parked = true is retried at its due time. Without a due time, it waits for an operator.")
         {
-            Indexes =
-            [
-                new("mesh_message_parked", "mesh_message", "(service, key, due) where parked"),
-                new("mesh_message_due", "mesh_message", "(service, due, key) where due is not null"),
-                new("mesh_state_due", "mesh_state", "(service, wake, key) where wake is not null"),
-            ],
+            Indexes = [new("mesh_state_due", "mesh_state", "(service, wake, key) where wake is not null")],
         },
         new($"""
         alter table mesh_message add column id uuid; -- random, because seq can repeat after a failover. Null from version 2 nodes
@@ -120,12 +114,59 @@ internal static class PostgresSchema
         end if;
         end $inbox$;
         """),
+        new($"do $rows$ begin\n{PostgresAdditions.InOwnSchema(AddRowColumns)}\nend $rows$;"),
     ];
+
+    /// <summary>
+    /// Changes <c>mesh_message</c> and <c>mesh_outbox</c> in place, so they keep their owner, privileges and publications. No column remains
+    /// to be dropped afterward, so <see cref="StoreConversion"/> needs only the privileges of a node.
+    /// </summary>
+    private static string AddRowColumns => $"""
+        alter table mesh_schema add column conversion text; -- how far nodes have converted the rows of earlier versions. Null when done
+        update mesh_schema set oldest = 5, conversion = {StoreConversion.FirstPosition};
+
+        drop index if exists mesh_message_key, mesh_message_parked, mesh_message_due, mesh_message_job, mesh_message_failed;
+        if to_regclass('mesh_outbox') is not null then -- a process of Mesh 1.x gets an error, because the column body is gone
+          drop rule if exists mesh_outbox_insert on mesh_outbox;
+          alter table mesh_outbox rename column body to args;
+          create or replace view mesh_outbox as
+            select null::uuid as id, null::uuid as database_id, null::text as service, null::text as key, null::text as method,
+                   null::json as args, null::text as kind, null::text as state, null::text as name, null::timestamptz as due,
+                   null::json as envelope
+             where false;
+        end if;
+
+        alter table mesh_message rename column body to args;
+        alter table mesh_message rename column tries to failures;  -- the attempts that have failed
+        alter table mesh_message rename column parked to refused;  -- the row has failed, and blocks no mailbox and no job ID
+        alter table mesh_message
+          add column kind          text collate "C" not null default 'message', -- message, job or cancellation
+          add column state         text collate "C" not null default '{StoreConversion.Unconverted}',
+          add column name          text collate "C",               -- of a delayed message, or of jobs that must not overlap
+          add column scheduled_for timestamptz,                    -- the time for which the sender has delayed the row
+          add column lease_until   timestamptz,                    -- a node holds the row until this time
+          add column crashes       integer not null default 0,     -- the attempts that have ended without an outcome
+          add column routed        boolean not null default false, -- a stopping node has stored the message for a route
+          add column error         json,                           -- the last failure
+          add column envelope      json,                           -- what Mesh stores beside the call, such as the request context
+          add column commit_order  bigint;                         -- the order in which new rows have committed
+        alter table mesh_message
+          alter column state set default 'queued',                 -- new, scheduled, queued, running, retrying or failed
+          alter column failures type integer,
+          add column lane text collate "C" generated always as (   -- selects the indexes that have the row
+            {RowSql.Lane}) stored;
+        {string.Join('\n', PostgresMessageSchema.Indexes.Select(index => $"{index.Create(concurrently: false)};"))}
+
+        {PostgresMessageSchema.CreateCommitOrder}
+
+        {PostgresMessageSchema.CreateJobEnd}
+        """;
 
     /// <summary>The SQL for operators whose nodes may not create tables. It upgrades and repairs tables of any version.</summary>
     public static string Script() => $"""
         -- Mesh's tables for stored state, version {Version}. This script creates, upgrades or repairs them in one transaction.
         -- While nodes of Mesh 1.x use the tables, the script fails and changes nothing. Afterward, Mesh 1.x cannot use them.
+        -- The first node that starts after an upgrade converts the stored messages and jobs.
         -- The database role of the nodes needs these privileges:
         -- grant select, insert, update, delete, truncate
         --   on mesh_schema, mesh_state, mesh_message, mesh_reply, mesh_reply_3, mesh_reply_4, mesh_reply_5,
@@ -135,9 +176,9 @@ internal static class PostgresSchema
         -- A role that sends messages from its own transactions needs usage on the schema, and this privilege:
         -- grant insert on mesh_outbox to ROLE;
         --
-        -- To upgrade large tables, first run each of the following statements separately, outside a transaction.
-        -- Otherwise this script blocks all writes while it builds the indexes.
-        {string.Join("\n", IndexesSince(1).Append(PostgresJobSchema.Index).Append(FailedIndex).Select(index => $"-- {index.Create(concurrently: true)};"))}
+        -- To upgrade large tables of version 1, first run the following statement separately, outside a transaction.
+        -- Otherwise this script blocks all writes while it builds the index.
+        {string.Join("\n", IndexesSince(1).Select(index => $"-- {index.Create(concurrently: true)};"))}
         do $mesh$ begin
         set local lock_timeout = '2s'; -- waiting for a lock blocks all requests. If the script times out, run it again
         if to_regclass('mesh_schema') is null then

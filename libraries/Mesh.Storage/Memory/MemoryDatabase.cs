@@ -99,14 +99,13 @@ internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateData
     public Task<EmptyKeyPage> FindEmptyKeysAsync(string service, string from) => ReadAsync(tables => tables.FindEmptyKeys(service, from));
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
-        IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits) =>
+    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(IReadOnlyList<MailboxRead> mailboxes, DateTimeOffset now) =>
         RunAsync<IReadOnlyList<IReadOnlyList<StoredMessage>>>(tables =>
         {
             var taken = new IReadOnlyList<StoredMessage>[mailboxes.Count];
             for (var index = 0; index < taken.Length; index++)
             {
-                (tables, var messages) = tables.Take(mailboxes[index], now, limits[index]);
+                (tables, var messages) = tables.Take(mailboxes[index], now);
                 taken[index] = _safeguards.IsOn(Safeguard.MessageOrder) ? messages : [.. messages.Reverse()];
             }
 
@@ -114,8 +113,8 @@ internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateData
         });
 
     /// <inheritdoc/>
-    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body = null) =>
-        RunAsync(tables => (tables.Postpone(key, message, tries, due, _safeguards, body), true));
+    public Task UpdateAsync(DurableKey key, MessageName message, RowUpdate update) =>
+        RunAsync(tables => (tables.Update(key, message, update, _safeguards), true));
 
     /// <inheritdoc/>
     public Task NoteReminderAsync(Guid id, DurableKey key, string mark) => RunAsync(tables => (tables.NoteReminder(id, key, mark), true));
@@ -124,11 +123,11 @@ internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateData
     public Task<long?> FindPostponedAsync(DurableKey key, DateTimeOffset now) => RunAsync(tables => (tables, tables.FindPostponed(key, now)));
 
     /// <inheritdoc/>
-    public Task<int> CountMailAsync(DurableKey key, int limit) => RunAsync(tables => (tables, tables.CountMail(key, limit)));
+    public Task<int> CountMailAsync(DurableKey key, int limit) => ReadAsync(tables => Math.Min(tables.Messages.Count(key), limit));
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, long before) =>
-        RunAsync(tables => (tables, tables.ListMail(key, methods, limit, before)));
+    public Task<IReadOnlyList<StoredMessage>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, bool areDelayed) =>
+        RunAsync(tables => (tables, tables.ListMail(key, methods, limit, areDelayed)));
 
     /// <inheritdoc/>
     public Task<MailFound> FindMailAsync(string service, string from) => RunAsync(tables => (tables, tables.FindMail(service, from)));
@@ -148,7 +147,12 @@ internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateData
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> FindServicesWithDueWorkAsync(
         IReadOnlyList<string> services, DateTimeOffset from, DateTimeOffset until) => ReadAsync<IReadOnlyList<string>>(
-        tables => [.. services.Where(service => tables.FindDue(service, new(from, ""), until).Keys.Count > 0)]);
+        tables =>
+        [
+            .. services.Where(service => tables.Messages.New(service).Any()
+                || tables.Messages.Leased(service).Any()
+                || tables.FindDue(service, new(from, ""), until).Keys.Count > 0),
+        ]);
 
     /// <inheritdoc/>
     public Task<long> RemoveOldRepliesAsync(long? passed) => RunAsync(tables =>
@@ -174,7 +178,9 @@ internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateData
     public Task<T> ReadAsync<T>(Func<MemoryTables, T> read) => RunAsync(tables => (tables, read(tables)));
 
     private static bool HasInvalidJson(KeyCommit commit) =>
-        !(IsJson(commit.State) && IsJson(commit.Reminders) && commit.Sent.All(message => IsJson(message.Body)));
+        !(IsJson(commit.State) && IsJson(commit.Reminders) && commit.Sent.All(IsJson));
+
+    private static bool IsJson(OutgoingMessage message) => IsJson(message.Body) && IsJson(message.Envelope) && IsJson(message.Earlier?.Error);
 
     private static bool IsJson(byte[]? text)
     {

@@ -1,71 +1,92 @@
-using Mail = Mesh.Storage.Memory.MemoryTables.Mail;
-
 namespace Mesh.Storage.Memory;
 
 /// <summary>The jobs of a <see cref="MemoryDatabase"/>.</summary>
 internal sealed class MemoryJobs(MemoryDatabase database) : IJobTables
 {
-    /// <summary>Applies the end of a job whose row has been deleted.</summary>
-    public static MemoryTables Finish(MemoryTables tables, JobEnd end)
-    {
-        foreach (var duplicate in end.DuplicatesFrom is { } first ? JobRows.FindDuplicates(List(tables, end.Key), end.Message.Seq, first) : [])
-        {
-            tables = tables.Replace(end.Key, Find(tables, end.Key, duplicate.Message.Name)!, after: null);
-        }
-
-        return end.Record is null ? tables : tables with { JobRecords = tables.JobRecords.SetItem(end.Key, end.Record) };
-    }
-
     public Task<IReadOnlyList<JobCursor>> FindFreeAsync(IReadOnlyList<string> services, DateTimeOffset now) =>
         database.ReadAsync<IReadOnlyList<JobCursor>>(tables =>
         [
             .. services.Select(service => new JobCursor(
-                FindFree(tables, service, new(Ready: 0, Due: null), now).FirstOrDefault()?.Message.Seq,
-                FindFree(tables, service, new(Ready: null, DateTimeOffset.MinValue), now).FirstOrDefault()?.Due)),
+                tables.Messages.FreeJobs(service, new(Ready: 0, Due: null), now).FirstOrDefault()?.Message.Seq,
+                tables.Messages.FreeJobs(service, new(Ready: null, DateTimeOffset.MinValue), now).FirstOrDefault()?.Message.Due)),
         ]);
 
     public Task<IReadOnlyList<MessageItem>> TakeAsync(JobTake take) => database.RunAsync<IReadOnlyList<MessageItem>>(tables =>
     {
-        var free = FindFree(tables, take.Service, take.From, take.Now);
-        MessageItem[] rows = [.. free.ExceptBy(take.Skipped, row => row.Message.Seq).Take(take.Limit)];
-        foreach (var row in rows)
+        var free = tables.Messages.FreeJobs(take.Service, take.From, take.Now);
+        MessageItem[] items = [.. free.ExceptBy(take.Skipped, item => item.Message.Seq).Take(take.Limit)];
+        foreach (var item in items)
         {
-            tables = tables.Postpone(row.Key, row.Message.Name, row.Message.Tries - MessageTries.PerEnd, take.LeaseEnd, Safeguards.All);
+            var state = item.Message.Crashes == 0 ? WorkState.Running : WorkState.Queued;
+            tables = Replace(tables, item, item.Message with { State = state, Due = null, LeaseUntil = take.LeaseEnd });
         }
 
-        return (tables, rows);
+        return (tables, items);
     });
 
     public Task<IReadOnlyList<bool>> MoveAsync(IReadOnlyList<JobMove> moves) => ApplyAsync(moves, (tables, move) =>
-        Find(tables, move.Key, move.Message) is { IsParked: true } mail
-        && (mail.Due == move.From || (mail.Due == move.Due && mail.Message.Tries == move.Tries))
-            ? tables.Postpone(move.Key, move.Message, move.Tries, move.Due, Safeguards.All, move.Body)
-            : null);
+    {
+        if (tables.Messages.Find(move.Key, move.Message) is not { Message: var row } item)
+        {
+            return null;
+        }
+
+        if (row.LeaseUntil == move.Lease)
+        {
+            return Replace(tables, item, row.With(move.Update));
+        }
+
+        var isRepeated = (row.State, row.Due, row.LeaseUntil) == (move.Update.State, move.Update.Due, move.Update.LeaseUntil);
+        return isRepeated ? tables : null;
+    });
 
     public Task<IReadOnlyList<bool>> EndAsync(IReadOnlyList<JobEnd> ends) => ApplyAsync(ends, (tables, end) =>
-        Find(tables, end.Key, end.Message) is { } mail && (mail.Message.Tries >= 0 || !end.KeepsStarted)
-            ? Finish(tables.Replace(end.Key, mail, after: null), end)
+        tables.Messages.Find(end.Key, end.Message) is { } item && !(item.Message.IsHeld && end.KeepsStarted)
+            ? tables.Record(end.Key, end.Record) with { Messages = tables.Messages.Remove(item) }
             : null);
 
-    public Task<IReadOnlyList<string>> FindWorkerKeysAsync(string service, IReadOnlyList<string> keys, DateTimeOffset leasesAfter) =>
+    public Task<IReadOnlyList<string>> RescueAsync(string service, DateTimeOffset endedBy, long[] alive) =>
+        database.RunAsync<IReadOnlyList<string>>(tables =>
+        {
+            var ended = tables.Messages.Leased(service).Where(item => item.Message.LeaseUntil <= endedBy);
+            MessageItem[] items = [.. ended.ExceptBy(alive, item => item.Message.Seq).Take(IJobTables.PageSize)];
+            foreach (var item in items)
+            {
+                var row = item.Message with { LeaseUntil = null };
+                tables = Replace(tables, item, row.State == WorkState.Running ? row with { State = WorkState.Queued, Crashes = row.Crashes + 1 } : row);
+            }
+
+            return (tables, [.. items.Select(item => item.Key.Key)]);
+        });
+
+    public Task<bool> YieldAsync(DurableKey key, MessageName job, string label, DateTimeOffset due) => database.RunAsync(tables =>
+        tables.Messages.Find(key, job) is { } item && tables.Messages.HeldJobs(key.Service, label).Any(other => other.Message.Seq != job.Seq)
+            ? (Replace(tables, item, item.Message with { State = WorkState.Scheduled, Due = due, LeaseUntil = null }), true)
+            : (tables, false));
+
+    public Task<IReadOnlyList<string>> FindOwnerKeysAsync(string service, IReadOnlyList<string> keys) =>
         database.ReadAsync<IReadOnlyList<string>>(tables =>
         [
             .. from name in keys
                let key = new DurableKey(service, name)
-               where (MemoryJobQueue.FindPlace(key, tables.GetMailbox(key)) is not null && tables.Read(key)?.Stored.Wake is null)
-                   || List(tables, key).Any(row => JobRows.IsLeased(row, leasesAfter))
+               where tables.Read(key)?.Stored.Wake is not null || tables.Messages.HasMessage(key)
                select name,
         ]);
 
-    public Task<IReadOnlyList<string>> FindKeysWithDueJobsAsync(string service, IReadOnlyList<string> keys, DateTimeOffset now) =>
-        database.ReadAsync<IReadOnlyList<string>>(tables =>
-        [
-            .. keys.Where(key => tables.GetMailbox(new(service, key)).Take(IJobTables.CheckedRows).Any(mail =>
-                (!mail.IsParked || mail.Due <= now) && (JobRows.IsForWorkers(key, mail.Message.Method) || mail.Message.Method == JobRows.CancelMethod))),
-        ]);
+    public Task<IReadOnlyList<string>> FindNewAsync(string service, string from) => database.ReadAsync<IReadOnlyList<string>>(tables =>
+    [
+        .. tables.Messages.New(service)
+            .Select(item => item.Key.Key)
+            .Where(key => TextOrder.Instance.Compare(key, from) >= 0)
+            .Distinct()
+            .Order(TextOrder.Instance)
+            .Take(IJobTables.PageSize),
+    ]);
 
-    public Task<IReadOnlyList<MessageItem>> ListAsync(DurableKey key) => database.ReadAsync<IReadOnlyList<MessageItem>>(
-        tables => [.. List(tables, key).Select(row => row with { Message = row.Message with { Body = [.. "{}"u8] } })]);
+    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> ListAsync(IReadOnlyList<RowListing> keys) =>
+        database.ReadAsync<IReadOnlyList<IReadOnlyList<StoredMessage>>>(tables => [.. keys.Select(listing => List(tables.Messages, listing))]);
+
+    public Task<IReadOnlyList<bool>> AdmitAsync(IReadOnlyList<Admission> admissions) => ApplyAsync(admissions, TryAdmit);
 
     public Task<JobRecord?> FindRecordAsync(DurableKey key) =>
         database.ReadAsync(tables => tables.JobRecords.TryGetValue(key, out var record) ? record : null);
@@ -95,19 +116,49 @@ internal sealed class MemoryJobs(MemoryDatabase database) : IJobTables
         return (after, expired.Length == IJobTables.RemovalBatch);
     });
 
-    private static IEnumerable<MessageItem> FindFree(MemoryTables tables, string service, JobCursor from, DateTimeOffset now) =>
-        tables.JobQueue.Find(service, from, now).Select(key => ToItem(key, tables.GetMailbox(key)[0]));
+    private static MemoryTables Replace(MemoryTables tables, MessageItem item, StoredMessage changed) =>
+        tables with { Messages = tables.Messages.Replace(item, changed) };
 
-    private static Mail? Find(MemoryTables tables, DurableKey key, MessageName name) => tables.GetMailbox(key).Find(mail => mail.Message.Name == name);
+    private static StoredMessage[] List(MemoryMessages messages, RowListing listing)
+    {
+        var key = listing.Key;
+        var items = messages.New(key).Take(RowListing.MaxNew).ToList();
+        var labels = items.Select(item => item.Message.Label).OfType<string>().ToHashSet();
+        if (items.Exists(item => item.Message is { Kind: WorkKind.Cancellation, Label: null, Method: not CancellationMethods.Job }))
+        {
+            items.AddRange(messages.Delayed(key));
+        }
 
-    private static MessageItem ToItem(DurableKey key, Mail mail) => new(key, mail.Message, mail.Due, mail is { IsParked: true, Due: null });
+        if (listing.DueBy is { } now)
+        {
+            items.AddRange(messages.Scheduled(key, now).Where(item => item.Message.Kind == WorkKind.Message).Take(RowListing.MaxDue));
+        }
 
-    private static MessageItem[] List(MemoryTables tables, DurableKey key) =>
-    [
-        .. tables.GetMailbox(key)
-            .Where(mail => JobRows.IsForWorkers(key.Key, mail.Message.Method) || mail.Message.Method == JobRows.CancelMethod)
-            .Select(mail => ToItem(key, mail)),
-    ];
+        items.AddRange(messages.Jobs(key));
+        items.AddRange(labels.SelectMany(label => messages.Named(key, label)));
+        return [.. items.Select(item => item.Message).DistinctBy(row => row.Seq).OrderBy(row => row.Seq).Select(MemoryMessages.WithoutArguments)];
+    }
+
+    private static MemoryTables? TryAdmit(MemoryTables tables, Admission admission)
+    {
+        var messages = tables.Messages;
+        foreach (var change in admission.Changes)
+        {
+            if (messages.Find(admission.Key, change.Row) is not { Message.LeaseUntil: null } item || item.Message.State != change.Expected)
+            {
+                return null;
+            }
+
+            messages = change.Update switch
+            {
+                null => messages.Remove(item),
+                { } update when change.MovesToEnd => messages.Remove(item).Append(item.Key, item.Message.With(update)),
+                { } update => messages.Update(item, update),
+            };
+        }
+
+        return tables.Record(admission.Key, admission.Record) with { Messages = messages };
+    }
 
     private Task<IReadOnlyList<bool>> ApplyAsync<T>(IReadOnlyList<T> changes, Func<MemoryTables, T, MemoryTables?> tryApply) =>
         database.RunAsync<IReadOnlyList<bool>>(tables =>

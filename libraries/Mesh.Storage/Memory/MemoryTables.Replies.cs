@@ -49,7 +49,7 @@ internal sealed partial record MemoryTables
     };
 
     private bool IsThere(CallOrigin origin) => origin.Message is { } seq
-        ? AllMail.Any(one => one.Mail.Message.Name == new MessageName(seq, origin.Id))
+        ? Messages.Find(seq)?.Message.Name == new MessageName(seq, origin.Id)
         : Reminders.ContainsKey(origin.Id!.Value);
 
     private bool IsThere((DurableKey Key, string Mark) reminder) =>
@@ -57,7 +57,7 @@ internal sealed partial record MemoryTables
         && System.Text.Encoding.UTF8.GetString(json).Contains(reminder.Mark, StringComparison.Ordinal);
 
     /// <summary>Whether a reminder became a message.</summary>
-    private bool IsMessage(DurableKey key, Guid id) => GetMailbox(key).Exists(mail => mail.Message.Id == id);
+    private bool IsMessage(DurableKey key, Guid id) => Messages.OfKey(key).Any(item => item.Message.Id == id);
 
     private sealed record KeptReply(StoredReply Reply, long Period);
 }

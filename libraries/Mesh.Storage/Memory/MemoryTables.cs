@@ -9,12 +9,7 @@ internal sealed partial record MemoryTables
 {
     private ImmutableDictionary<DurableKey, StoredRow> Rows { get; init; } = ImmutableDictionary<DurableKey, StoredRow>.Empty;
 
-    /// <summary>The messages of each key that has any, by number.</summary>
-    private ImmutableDictionary<DurableKey, ImmutableList<Mail>> Mailboxes { get; init; } =
-        ImmutableDictionary<DurableKey, ImmutableList<Mail>>.Empty;
-
-    /// <summary>The number of the last message.</summary>
-    private long LastSeq { get; init; }
+    public MemoryMessages Messages { get; init; } = MemoryMessages.Empty;
 
     public MemoryCollections Collections { get; private init; } = MemoryCollections.Empty;
 
@@ -26,23 +21,19 @@ internal sealed partial record MemoryTables
 
     public ImmutableDictionary<DurableKey, JobRecord> JobRecords { get; init; } = ImmutableDictionary<DurableKey, JobRecord>.Empty;
 
-    public MemoryJobQueue JobQueue { get; private init; } = MemoryJobQueue.Empty;
-
     /// <summary>All rows, with their keys.</summary>
     public IEnumerable<KeyValuePair<DurableKey, StoredRow>> AllRows => Rows;
 
-    /// <summary>Every message, including postponed and parked ones, with the key of its receiver.</summary>
-    public IEnumerable<(DurableKey Key, Mail Mail)> AllMail => Mailboxes.SelectMany(box => box.Value.Select(mail => (box.Key, mail)));
+    /// <summary>Every message, job and cancellation in any state, by number.</summary>
+    public IEnumerable<MessageItem> AllMail => Messages.All;
 
     /// <inheritdoc cref="IStateDatabase.ReadAsync"/>
     public StoredRow? Read(DurableKey key) => Rows.GetValueOrDefault(key);
 
-    public ImmutableList<Mail> GetMailbox(DurableKey key) => Mailboxes.GetValueOrDefault(key) ?? [];
-
     /// <summary>Returns empty tables that continue the numbering, and have the same indexes.</summary>
     public MemoryTables WithoutData() => new()
     {
-        LastSeq = LastSeq,
+        Messages = Messages.WithoutRows(),
         LastIndexId = LastIndexId,
         Period = Period,
         Indexes = Indexes.ConvertAll(index => new MemoryIndex(index.Id, index.Service, index.Definition, index.UsedAt)),
@@ -60,7 +51,7 @@ internal sealed partial record MemoryTables
 
     /// <summary>Deletes a key, or returns null if the key must stay. See <see cref="IBulkDeletion.DeleteAsync"/>.</summary>
     public MemoryTables? TryDelete(KeyVersion key) =>
-        Read(key.Key) is { } row && row.Claim == key.Claim && row.Stored.Version == key.Version && !Mailboxes.ContainsKey(key.Key)
+        Read(key.Key) is { } row && row.Claim == key.Claim && row.Stored.Version == key.Version && Messages.Count(key.Key) == 0
             ? CommitRows(new() { Before = key, Collections = new(ClearsAll: true, []) }, Safeguards.All) with { Rows = Rows.Remove(key.Key) }
             : null;
 
@@ -87,7 +78,7 @@ internal sealed partial record MemoryTables
                 {
                     Rows = Rows.SetItem(key, row with
                     {
-                        Stored = new(row.Stored.Version + 1, commit.Shape, commit.State, commit.Reminders, ToMilliseconds(commit.Wake)),
+                        Stored = new(row.Stored.Version + 1, commit.Shape, commit.State, commit.Reminders, MemoryMessages.ToMilliseconds(commit.Wake)),
                     }),
                 }
                 : null;
@@ -97,22 +88,34 @@ internal sealed partial record MemoryTables
     public MemoryTables CommitRest(KeyCommit commit, Safeguards safeguards)
     {
         var tables = commit.Consumed.Aggregate(this, (before, message) => before.Find(commit.Before.Key, message, safeguards) is { } found
-            ? before.WithMail(found.Key, before.GetMailbox(found.Key).Remove(found.Mail))
+            ? before with { Messages = before.Messages.Remove(found) }
             : before);
-        tables = commit.JobEnd is { } end ? MemoryJobs.Finish(tables, end) : tables;
+        tables = commit.JobEnd is { } end ? tables.Record(end.Key, end.Record) : tables;
         tables = commit.Sent.Aggregate(tables, (before, message) => before.Send(message));
         return commit.AllReplies.Aggregate(tables, (before, reply) => before.Keep(reply, safeguards));
     }
 
     /// <summary>Adds a message to the mailbox of its receiver.</summary>
-    public MemoryTables Send(OutgoingMessage message)
+    public MemoryTables Send(OutgoingMessage message) => this with
     {
-        var mail = new Mail(
-            new StoredMessage(LastSeq + 1, message.Method, message.Body, message.Tries) { Id = message.Id },
-            ToMilliseconds(message.Due),
-            IsParked: message.Due is not null);
-        return WithMail(message.To, GetMailbox(message.To).Add(mail)) with { LastSeq = LastSeq + 1 };
-    }
+        Messages = Messages.Append(message.To, new(Seq: 0, message.Method, message.Body)
+        {
+            Id = message.Id,
+            Kind = message.Kind,
+            State = message.State,
+            Label = message.Label,
+            ScheduledFor = message.Due,
+            Due = message.Due,
+            Failures = message.Earlier?.Failures ?? 0,
+            Crashes = message.Earlier?.Crashes ?? 0,
+            IsRouted = message.IsRouted,
+            Error = message.Earlier?.Error,
+            Envelope = message.Envelope,
+        }),
+    };
+
+    /// <summary>Replaces the record of a key's job. Does nothing without a record.</summary>
+    public MemoryTables Record(DurableKey key, JobRecord? record) => record is null ? this : this with { JobRecords = JobRecords.SetItem(key, record) };
 
     /// <summary>Stores the entries and the index values of a commit whose state is stored.</summary>
     public MemoryTables CommitRows(KeyCommit commit, Safeguards safeguards) => this with
@@ -124,80 +127,77 @@ internal sealed partial record MemoryTables
     };
 
     /// <summary>Returns the messages that are ready in a mailbox; see <see cref="IStateDatabase.TakeAsync"/>.</summary>
-    public (MemoryTables Tables, IReadOnlyList<StoredMessage> Messages) Take(DurableKey key, DateTimeOffset now, int limit)
+    public (MemoryTables Tables, IReadOnlyList<StoredMessage> Messages) Take(MailboxRead read, DateTimeOffset now)
     {
-        var mailbox = GetMailbox(key);
-        var (messages, bytes) = (new List<StoredMessage>(), 0L);
-        foreach (var mail in mailbox.Where(mail => !mail.IsParked || mail.Due <= now).Take(limit))
+        var ready = Messages.Ready(read.Key).Where(IsWanted).Take(read.Limit);
+        var scheduled = Messages.Scheduled(read.Key, now).Where(IsWanted).Take(2 * MailboxBatch.MaxLimit);
+        var retrying = Messages.Retrying(read.Key, now).Where(IsWanted).Take(2 * MailboxBatch.MaxLimit);
+        var (after, taken, bytes) = (Messages, new List<StoredMessage>(), 0L);
+        foreach (var item in ready.Concat(scheduled).Concat(retrying).OrderBy(item => item.Message.Seq).Take(read.Limit))
         {
-            messages.Add(mail.Message);
-            bytes += mail.Message.Body.Length;
+            var row = item.Message;
+            if (MailboxBatch.BecomesRunning(row))
+            {
+                after = after.Replace(item, row with { State = WorkState.Running });
+            }
+
+            taken.Add(row);
+            bytes += row.Body.Length;
             if (bytes >= MailboxBatch.FullBytes)
             {
                 break;
             }
         }
 
-        var counted = messages.Where(message => message.Tries >= 0).Aggregate(this, (tables, message) => tables.Change(
-            key, message.Seq, mail => mail with { Message = message with { Tries = message.Tries - MessageTries.PerEnd } }));
-        return (counted, messages);
+        return (ReferenceEquals(after, Messages) ? this : this with { Messages = after }, taken);
+
+        bool IsWanted(MessageItem item) => !(item.Message.Due > now) && !(read.SkipsJobs && item.Message.Kind == WorkKind.Job);
     }
 
-    /// <inheritdoc cref="IStateDatabase.PostponeAsync"/>
-    public MemoryTables Postpone(
-        DurableKey key, MessageName message, int tries, DateTimeOffset? due, Safeguards safeguards, byte[]? body = null) =>
-        Find(key, message, safeguards) is { } found
-            ? Change(found.Key, message.Seq, mail => new(
-                mail.Message with { Tries = tries, Body = body ?? mail.Message.Body }, ToMilliseconds(due), IsParked: true))
-            : this;
-
-    /// <summary>Replaces a message of a mailbox. Without a replacement, deletes the message.</summary>
-    public MemoryTables Replace(DurableKey key, Mail before, Mail? after) => after is null
-        ? WithMail(key, GetMailbox(key).Remove(before))
-        : Change(key, before.Message.Seq, _ => after with { Due = ToMilliseconds(after.Due) });
+    /// <inheritdoc cref="IStateDatabase.UpdateAsync"/>
+    public MemoryTables Update(DurableKey key, MessageName message, RowUpdate update, Safeguards safeguards) =>
+        Find(key, message, safeguards) is { } found ? this with { Messages = Messages.Update(found, update) } : this;
 
     /// <inheritdoc cref="IStateDatabase.FindPostponedAsync"/>
     public long? FindPostponed(DurableKey key, DateTimeOffset now) =>
-        GetMailbox(key).Find(mail => mail.IsParked && (mail.Due is null || mail.Due > now) && !mail.Message.Tried.IsForbidden
-            && !JobRows.IsOutsideOrder(key.Key, mail.Message))?.Message.Seq;
-
-    /// <inheritdoc cref="IStateDatabase.CountMailAsync"/>
-    public int CountMail(DurableKey key, int max) => Math.Min(GetMailbox(key).Count, max);
+        Messages.Failures(key).FirstOrDefault(item => item.Message.State == WorkState.Failed || item.Message.Due > now)?.Message.Seq;
 
     /// <inheritdoc cref="IStateDatabase.ListMailAsync"/>
-    public IReadOnlyList<MessageName> ListMail(DurableKey key, IReadOnlyList<string> methods, int limit, long before) =>
+    public IReadOnlyList<StoredMessage> ListMail(DurableKey key, IReadOnlyList<string> methods, int limit, bool areDelayed) =>
     [
-        .. GetMailbox(key).Where(mail => mail.Message.Seq < before && methods.Contains(mail.Message.Method))
-            .Select(mail => mail.Message.Name).Take(limit),
+        .. Messages.OfKey(key)
+            .Select(item => item.Message)
+            .Where(row => row.Kind != WorkKind.Cancellation && row.ScheduledFor.HasValue == areDelayed && methods.Contains(row.Method))
+            .Take(limit)
+            .Select(MemoryMessages.WithoutArguments),
     ];
 
     /// <inheritdoc cref="IStateDatabase.FindMailAsync"/>
     public MailFound FindMail(string service, string from) => MailFound.Of(
     [
-        .. Mailboxes
-            .Where(box => box.Key.Service == service && string.CompareOrdinal(box.Key.Key, from) >= 0)
-            .Select(box => (box.Key, First: box.Value.Find(mail => !mail.IsParked)))
-            .Where(box => box.First is not null)
-            .OrderBy(box => box.Key)
-            .Select(box => new WaitingMail(box.Key, box.First!.Message.Seq)),
+        .. AllMail
+            .Where(item => item.Key.Service == service && IsWaiting(item.Message) && string.CompareOrdinal(item.Key.Key, from) >= 0)
+            .DistinctBy(item => item.Key)
+            .OrderBy(item => item.Key)
+            .Select(item => new WaitingMail(item.Key, item.Message.Seq)),
     ]);
 
     /// <inheritdoc cref="IStateDatabase.FindNewestMailAsync"/>
     public IReadOnlyList<WaitingMail> FindNewestMail(string service, long after) =>
     [
         .. AllMail
-            .Where(entry => entry.Mail.Message.Seq > after)
-            .OrderByDescending(entry => entry.Mail.Message.Seq)
-            .Take(MailFound.PageSize)
-            .Where(entry => entry.Key.Service == service && !entry.Mail.IsParked)
-            .Select(entry => new WaitingMail(entry.Key, entry.Mail.Message.Seq)),
+            .Where(item => item.Message.Seq > after)
+            .TakeLast(MailFound.PageSize)
+            .Reverse()
+            .Where(item => item.Key.Service == service && IsWaiting(item.Message))
+            .Select(item => new WaitingMail(item.Key, item.Message.Seq)),
     ];
 
     /// <inheritdoc cref="IStateDatabase.FindDueAsync"/>
     public DueFound FindDue(string service, DuePlace from, DateTimeOffset until)
     {
         var wakes = Rows.Select(row => (row.Key, Due: row.Value.Stored.Wake));
-        var postponed = AllMail.Select(entry => (entry.Key, entry.Mail.Due));
+        var postponed = AllMail.Select(entry => (entry.Key, entry.Message.Due));
         var places = wakes.Concat(postponed)
             .Where(entry => entry.Due <= until && entry.Key.Service == service)
             .Select(entry => new DuePlace(entry.Due!.Value, entry.Key.Key))
@@ -206,37 +206,9 @@ internal sealed partial record MemoryTables
         return DueFound.Of(service, [.. places.Take(DueFound.PageSize + 1)]);
     }
 
-    /// <summary>Truncates a time to milliseconds, which is the precision of the SQLite store.</summary>
-    private static DateTimeOffset? ToMilliseconds(DateTimeOffset? time) =>
-        time is { } exact ? DateTimeOffset.FromUnixTimeMilliseconds(exact.ToUnixTimeMilliseconds()) : null;
+    private static bool IsWaiting(StoredMessage row) => MemoryMessages.IsReady(row) && row.Due is null;
 
     /// <summary>Finds a message by its identity. If the safeguard is off, finds the message by its number alone, in any mailbox.</summary>
-    private (DurableKey Key, Mail Mail)? Find(DurableKey key, MessageName name, Safeguards safeguards)
-    {
-        if (!safeguards.IsOn(Safeguard.MessageIds))
-        {
-            return AllMail.FirstOrDefault(entry => entry.Mail.Message.Seq == name.Seq) is { Mail: not null } found ? found : null;
-        }
-
-        return GetMailbox(key).Find(mail => mail.Message.Name == name) is { } own ? (key, own) : null;
-    }
-
-    private MemoryTables WithMail(DurableKey key, ImmutableList<Mail> mailbox) => this with
-    {
-        Mailboxes = mailbox.IsEmpty ? Mailboxes.Remove(key) : Mailboxes.SetItem(key, mailbox),
-        JobQueue = JobQueue.Update(key, GetMailbox(key), mailbox),
-    };
-
-    private MemoryTables Change(DurableKey key, long seq, Func<Mail, Mail> change)
-    {
-        var mailbox = GetMailbox(key);
-        var index = mailbox.FindIndex(mail => mail.Message.Seq == seq);
-        return WithMail(key, mailbox.SetItem(index, change(mailbox[index])));
-    }
-
-    /// <summary>A message in its mailbox.</summary>
-    /// <param name="Message">The message.</param>
-    /// <param name="Due">The time of the retry; null if the message is not postponed, or waits for an operator.</param>
-    /// <param name="IsParked">Whether the message is postponed or parked.</param>
-    internal sealed record Mail(StoredMessage Message, DateTimeOffset? Due, bool IsParked);
+    private MessageItem? Find(DurableKey key, MessageName name, Safeguards safeguards) =>
+        safeguards.IsOn(Safeguard.MessageIds) ? Messages.Find(key, name) : Messages.Find(name.Seq);
 }

@@ -1,6 +1,3 @@
-using Mesh.Storage.Queries;
-using Mail = Mesh.Storage.Memory.MemoryTables.Mail;
-
 namespace Mesh.Storage.Memory;
 
 /// <summary>The messages and reminders in memory, for operators.</summary>
@@ -12,75 +9,61 @@ internal sealed class MemoryWorkTables(MemoryDatabase database) : IWorkTables
     public Task<MessageCounts> CountAsync(
         string service, DateTimeOffset now, int limit, params long[] running) => database.ReadAsync(tables =>
     {
-        var all = tables.AllMail.Where(entry => entry.Key.Service == service).Select(entry => entry.Mail).ToList();
-        var waiting = all.Where(mail => !mail.IsParked || mail.Due <= now)
-            .ExceptBy(running, mail => mail.Message.Seq)
-            .ToLookup(mail => mail is { IsParked: true, Message.Method: JobRows.DeferredMethod });
-        var (dueJobs, oldest) = (waiting[true], waiting[false].MinBy(mail => mail.Message.Seq));
-        var later = tables.AllMail.Where(entry => entry.Key.Service == service && entry.Mail.Due > now)
-            .Select(entry => new MessageItem(entry.Key, entry.Mail.Message, entry.Mail.Due, IsParked: false))
-            .OrderBy(row => row.Due)
-            .Take(limit)
-            .ToList();
-        return new MessageCounts(Count(mail => !mail.IsParked), Count(mail => mail.Due <= now), later.Count, Count(IsParked), oldest?.Message.Id)
+        var all = tables.AllMail.Where(item => item.Key.Service == service).Select(item => item.Message).ToList();
+        var queued = all.FindAll(row => IsQueued(row, now));
+        var waiting = queued.ExceptBy(running, row => row.Seq).ToList();
+        var later = all.Where(row => row.Due > now && row.LeaseUntil is null).OrderBy(row => row.Due).Take(limit).ToList();
+        var retrying = later.Count(row => row.State == WorkState.Retrying);
+        return new MessageCounts(
+            Math.Min(queued.Count, limit),
+            later.Count - retrying,
+            Math.Min(all.Count(row => row.LeaseUntil is not null), limit),
+            retrying,
+            Math.Min(all.Count(IsParked), limit))
         {
-            Scheduled = later.Count(row => PostponedRows.IsScheduled(row.Message)),
-            Leased = later.Count(row => JobRows.IsLeased(row, now)),
-            OldestJobDue = dueJobs.Min(mail => mail.Due),
+            OldestId = waiting.Find(row => row.ScheduledFor is null)?.Id,
+            OldestDelayedDue = waiting.Where(row => row.ScheduledFor is not null).Min(row => row.Due),
             CountedUntil = later.Count == limit ? later[^1].Due : null,
         };
-
-        long Count(Func<Mail, bool> matches) => Math.Min(all.Count(matches), limit);
     });
 
     public Task<IReadOnlyList<MessagePlace>> FindReadyAsync(string service, string key, long number, int limit) => FindAsync(
-        service, limit, (own, mail) => !mail.IsParked && (own == key ? mail.Message.Seq > number : IsFrom(own, key)));
+        service,
+        limit,
+        (own, row) => row is { State: not WorkState.Failed, Due: null, LeaseUntil: null } && (own == key ? row.Seq > number : IsFrom(own, key)));
 
     public Task<IReadOnlyList<MessagePlace>> FindParkedAsync(string service, string from, int limit) =>
-        FindAsync(service, limit, (key, mail) => IsParked(mail) && IsFrom(key, from));
+        FindAsync(service, limit, (key, row) => IsParked(row) && IsFrom(key, from));
 
     public Task<IReadOnlyList<MessagePlace>> FindPostponedAsync(string service, DuePlace from, DateTimeOffset until, int limit) =>
-        FindAsync(service, limit, (key, mail) => mail.Due is { } due && due <= until && IsFrom(new(due, key), from));
+        FindAsync(service, limit, (key, row) => row.Due is { } due && due <= until && IsFrom(new(due, key), from));
 
-    public Task<IReadOnlyList<MessagePlace>> FindSetAsideAsync(DurableKey key) =>
-        FindAsync(key.Service, int.MaxValue, (own, mail) => own == key.Key && mail.IsParked);
+    public Task<IReadOnlyList<MessagePlace>> FindLeasedAsync(string service, long after, int limit) => database.ReadAsync<IReadOnlyList<MessagePlace>>(
+        tables => [.. tables.Messages.Leased(service).Where(item => item.Message.Seq > after).Take(limit).Select(ToPlace)]);
 
-    public Task<long?> FindFirstAsync(DurableKey key) => database.ReadAsync(tables => tables.GetMailbox(key).Min(mail => (long?)mail.Message.Seq));
+    public Task<IReadOnlyList<MessagePlace>> FindSetAsideAsync(DurableKey key) => database.ReadAsync<IReadOnlyList<MessagePlace>>(
+        tables => [.. tables.Messages.OfKey(key).Where(item => item.Message.Due is not null || IsParked(item.Message)).Select(ToPlace)]);
 
-    public Task<IReadOnlyList<string>> FindKeysAsync(string service, string methodPrefix) => database.ReadAsync<IReadOnlyList<string>>(tables =>
+    public Task<IReadOnlyList<string>> FindRoutedKeysAsync(string service) => database.ReadAsync<IReadOnlyList<string>>(tables =>
     [
         .. tables.AllMail
-            .Where(entry => entry.Key.Service == service && !IsParked(entry.Mail))
-            .Where(entry => entry.Mail.Message.Method.StartsWith(methodPrefix, StringComparison.Ordinal))
-            .Select(entry => entry.Key.Key)
+            .Where(item => item.Key.Service == service && item.Message.IsRouted && !IsParked(item.Message))
+            .Select(item => item.Key.Key)
             .Distinct(),
     ]);
 
-    public Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers) => database.ReadAsync<IReadOnlyList<MessageItem>>(tables =>
-    [
-        .. tables.AllMail
-            .IntersectBy(numbers, entry => entry.Mail.Message.Seq)
-            .OrderBy(entry => entry.Mail.Message.Seq)
-            .Select(entry => new MessageItem(entry.Key, entry.Mail.Message, entry.Mail.Due, IsParked(entry.Mail))),
-    ]);
+    public Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers) => database.ReadAsync<IReadOnlyList<MessageItem>>(tables => [.. Find(tables, numbers)]);
 
     public Task<int> ChangeAsync(string service, MessageChange change, long[] numbers, DateTimeOffset now) => database.RunAsync(tables =>
     {
-        var selected = tables.AllMail
-            .IntersectBy(numbers, entry => entry.Mail.Message.Seq)
-            .Where(entry => entry.Key.Service == service && Qualifies(entry.Mail, change, now))
-            .ToList();
-        foreach (var (key, mail) in selected)
+        var selected = Find(tables, numbers).Where(item => item.Key.Service == service && Qualifies(item.Message, change, now)).ToList();
+        var messages = selected.Aggregate(tables.Messages, (before, item) => change switch
         {
-            tables = tables.Replace(key, mail, change switch
-            {
-                MessageChange.RetryParked => new(mail.Message with { Tries = 0 }, Due: null, IsParked: false),
-                MessageChange.RunPostponed => mail with { Due = now },
-                _ => null,
-            });
-        }
-
-        return (tables, selected.Count);
+            MessageChange.RetryParked => before.Update(item, Retry(item.Message)),
+            MessageChange.RunPostponed => before.Replace(item, item.Message with { Due = now }),
+            _ => before.Remove(item),
+        });
+        return (tables with { Messages = messages }, selected.Count);
     });
 
     public Task<IReadOnlyList<ReminderRow>> ReadRemindersAsync(string service, DuePlace from, int limit) =>
@@ -98,25 +81,39 @@ internal sealed class MemoryWorkTables(MemoryDatabase database) : IWorkTables
     public async Task<long> CountWakesAsync(string service, DuePlace from, DateTimeOffset until, int limit) =>
         (await ReadRemindersAsync(service, from, limit).ConfigureAwait(false)).Count(row => row.Place.Due <= until);
 
-    private static bool IsParked(Mail mail) => mail is { IsParked: true, Due: null };
+    private static bool IsParked(StoredMessage row) => row.State == WorkState.Failed;
+
+    private static bool IsQueued(StoredMessage row, DateTimeOffset now) => !IsParked(row) && row.LeaseUntil is null && !(row.Due > now);
 
     private static bool IsFrom(string key, string from) => TextOrder.Instance.Compare(key, from) >= 0;
 
     private static bool IsFrom(DuePlace place, DuePlace from) => place.Due == from.Due ? IsFrom(place.Key, from.Key) : place.Due > from.Due;
 
-    private static bool Qualifies(Mail mail, MessageChange change, DateTimeOffset now) => change switch
+    private static MessagePlace ToPlace(MessageItem item) => new(item.Key.Key, item.Message.Seq, item.Message.Due);
+
+    private static IEnumerable<MessageItem> Find(MemoryTables tables, long[] numbers) =>
+        numbers.Distinct().Order().Select(tables.Messages.Find).OfType<MessageItem>();
+
+    private static bool Qualifies(StoredMessage row, MessageChange change, DateTimeOffset now) => change switch
     {
-        MessageChange.RetryParked or MessageChange.DeleteParked => IsParked(mail),
-        MessageChange.RunPostponed or MessageChange.DeletePostponed => mail.Due > now && mail.Message.Tries >= 0,
-        _ => (!mail.IsParked || mail.Due <= now) && (change == MessageChange.DeleteBlocked || mail.Message.Tries >= 0),
+        MessageChange.DeleteBlocked => IsQueued(row, now),
+        _ when row.IsHeld => false,
+        MessageChange.RetryParked or MessageChange.DeleteParked => IsParked(row),
+        MessageChange.RunPostponed or MessageChange.DeletePostponed => row.Due > now,
+        _ => IsQueued(row, now),
     };
 
-    private Task<IReadOnlyList<MessagePlace>> FindAsync(string service, int limit, Func<string, Mail, bool> matches) =>
+    private static RowUpdate Retry(StoredMessage row) =>
+        row is { Kind: WorkKind.Cancellation } or { IsRefused: true, Kind: WorkKind.Job } or { IsRefused: true, Label: not null }
+            ? new(WorkState.New, Failures: 0, Crashes: 0, row.ScheduledFor)
+            : new(WorkState.Queued, Failures: 0, Crashes: 0, Due: null);
+
+    private Task<IReadOnlyList<MessagePlace>> FindAsync(string service, int limit, Func<string, StoredMessage, bool> matches) =>
         database.ReadAsync<IReadOnlyList<MessagePlace>>(tables =>
         [
             .. tables.AllMail
-                .Where(entry => entry.Key.Service == service && matches(entry.Key.Key, entry.Mail))
-                .Select(entry => new MessagePlace(entry.Key.Key, entry.Mail.Message.Seq, entry.Mail.Due))
+                .Where(item => item.Key.Service == service && matches(item.Key.Key, item.Message))
+                .Select(ToPlace)
                 .OrderBy(place => place.Due)
                 .ThenBy(place => place.Key, TextOrder.Instance)
                 .ThenBy(place => place.Number)

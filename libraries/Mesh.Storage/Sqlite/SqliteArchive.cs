@@ -13,8 +13,6 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
     private const int PageSize = 256;
     private const int MaxPageBytes = 1024 * 1024;
 
-    internal const string Columns = "seq, method, body, tries, id, service, key, due, parked";
-
     /// <summary>See <see cref="StoredItem.Answers"/>. Those of a message that was a reminder have no number.</summary>
     private const string AnswersOfMessage = """
         (select nullif(json_group_array(json_object('id', hex(a.id), 'digest', cast(a.digest as text), 'answer', hex(a.answer))), '[]')
@@ -121,8 +119,8 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
           where not exists (select 1 from mesh_state s where s.service = m.service and s.key = m.key) order by service, key
           """,
             ReadKey),
-        (MessageItem.Query($"{Columns}, {AnswersOfMessage}", filter, mostMessages),
-            row => ReadMessage(row) with { Answers = SqliteStatements.Bytes(row, 9) }),
+        (MessageItem.Query($"{RowSql.Columns}, {AnswersOfMessage}", filter, mostMessages),
+            row => SqliteMailboxes.ReadItem(row) with { Answers = SqliteStatements.Bytes(row, row.FieldCount - 1) }),
         (EntryItem.Query(filter), row => new EntryItem(ReadName(row), row.GetString(2), new(row.GetString(3), SqliteStatements.Bytes(row, 4)!))),
     ];
 
@@ -169,12 +167,6 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
     private static InboxIdItem ReadInboxId(SqliteDataReader row) => new(
         new Guid(SqliteStatements.Bytes(row, 0), bigEndian: true),
         new(DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(1)), row.GetInt64(2), row.IsDBNull(3) ? null : row.GetString(3)));
-
-    internal static MessageItem ReadMessage(SqliteDataReader row) => new(
-        new DurableKey(row.GetString(5), row.GetString(6)),
-        SqliteMailboxes.ReadMessage(row, 0),
-        TimeOf(row, 7),
-        IsParked: row.GetBoolean(8) && row.IsDBNull(7));
 
     internal static DateTimeOffset? TimeOf(SqliteDataReader row, int column) =>
         row.IsDBNull(column) ? null : DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(column));

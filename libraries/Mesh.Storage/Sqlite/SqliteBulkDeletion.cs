@@ -1,12 +1,13 @@
+using Mesh.Storage.Queries;
+
 namespace Mesh.Storage.Sqlite;
 
 /// <summary>Deletes many keys in an SQLite file. The trigger of <c>mesh_state</c> deletes their index values.</summary>
 internal sealed class SqliteBulkDeletion(SqliteSession writer, SqliteSession reader) : IBulkDeletion
 {
-    private const string Delete = """
+    private static readonly string Delete = $"""
         delete from mesh_state where service = $0 and key = $1 and claim = $2 and version = $3
-           and not exists (select 1 from mesh_message where service = $0 and key = $1 and not parked)
-           and not exists (select 1 from mesh_message where service = $0 and key = $1 and parked)
+           and not exists ({RowSql.SelectAll("1", "service = $0 and key = $1")})
         """;
 
     /// <inheritdoc/>

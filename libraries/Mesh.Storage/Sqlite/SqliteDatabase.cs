@@ -87,15 +87,14 @@ internal sealed class SqliteDatabase : IStateDatabase
         _queries!.RunAsync(session => SqliteStatements.FindEmptyKeys(session, service, from));
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
-        IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits) =>
+    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(IReadOnlyList<MailboxRead> mailboxes, DateTimeOffset now) =>
         _writer!.WriteAsync<IReadOnlyList<IReadOnlyList<StoredMessage>>>(
             isDurable: false,
-            session => [.. mailboxes.Select((mailbox, index) => SqliteMailboxes.Take(session, mailbox, now, limits[index]))]);
+            session => [.. mailboxes.Select(mailbox => SqliteMailboxes.Take(session, mailbox, now))]);
 
     /// <inheritdoc/>
-    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body = null) =>
-        _writer!.WriteAsync(isDurable: false, session => SqliteMailboxes.Postpone(session, key, message, tries, due, body));
+    public Task UpdateAsync(DurableKey key, MessageName message, RowUpdate update) =>
+        _writer!.WriteAsync(isDurable: false, session => SqliteMailboxes.Update(session, key, message, update));
 
     /// <inheritdoc/>
     public Task NoteReminderAsync(Guid id, DurableKey key, string mark) =>
@@ -109,8 +108,8 @@ internal sealed class SqliteDatabase : IStateDatabase
     public Task<int> CountMailAsync(DurableKey key, int limit) => _reader!.RunAsync(session => SqliteMailboxes.Count(session, key, limit));
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, long before) =>
-        _reader!.RunAsync(session => SqliteMailboxes.List(session, key, methods, limit, before));
+    public Task<IReadOnlyList<StoredMessage>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, bool areDelayed) =>
+        _reader!.RunAsync(session => SqliteMailboxes.List(session, key, methods, limit, areDelayed));
 
     /// <inheritdoc/>
     public Task<MailFound> FindMailAsync(string service, string from) =>

@@ -9,36 +9,19 @@ namespace Mesh.Storage.Sqlite;
 /// <param name="waitsForDisk">Decides whether the end of a job waits for the disk, by the same rule as a commit.</param>
 internal sealed class SqliteJobs(SqliteSession writer, SqliteSession reader, Func<bool> waitsForDisk) : IJobTables
 {
-    /// <summary>Does not change the schema version. Times are in milliseconds since 1970.</summary>
-    public const string CreateIfMissing = $"""
-        create table if not exists mesh_job_end (
-          service text not null, key text not null, method text not null, state text not null, attempts integer not null,
-          enqueued integer, started integer, ended integer not null, expires integer not null, primary key (service, key));
-        create index if not exists mesh_job_end_expires on mesh_job_end (expires);
-        create index if not exists {JobRows.QueueIndex} on mesh_message {JobRows.QueueColumns};
-        create index if not exists {PostponedRows.FailedIndex} on mesh_message {PostponedRows.FailedColumns};
-        """;
+    private const string SelectFree =
+        $"select {RowSql.Columns} from mesh_message m where service = $0 and seq not in (select value from json_each($1)) and {JobSql.IsFree}";
 
-    private const string Select =
-        $"select {SqliteArchive.Columns} from mesh_message m where service = $0 and seq not in (select value from json_each($1)) and {JobSql.IsFree}";
+    private static readonly string IsOwnerKey = $"select {JobSql.IsOwnerKey("$0", "$1")}";
 
-    private static readonly string ListRows = JobSql.List("$0", "$1", emptyBody: "'{}'");
-    private static readonly string IsWorkerKey = $"select {JobSql.IsWorkerKey("$0", "$1", "$2")}";
-    private static readonly string HasDueJob = $"select {JobSql.HasDueJob("$0", "$1", "$2")}";
-
-    /// <summary>Applies the end of a job whose row has been deleted.</summary>
-    public static void Finish(SqliteSession session, JobEnd end)
+    /// <summary>Replaces the record of a key's job. Does nothing without a record.</summary>
+    public static void Record(SqliteSession session, DurableKey key, JobRecord? record)
     {
-        foreach (var duplicate in end.DuplicatesFrom is { } first ? JobRows.FindDuplicates(List(session, end.Key), end.Message.Seq, first) : [])
-        {
-            session.Execute("delete from mesh_message where seq = $0", duplicate.Message.Seq);
-        }
-
-        if (end.Record is { } record)
+        if (record is not null)
         {
             session.Execute(
                 $"insert into mesh_job_end (service, key, {JobSql.RecordColumns}) values ($0, $1, $2, $3, $4, $5, $6, $7, $8) {JobSql.ReplaceRecord}",
-                end.Key.Service, end.Key.Key, record.Method, record.State, record.Attempts, record.Enqueued?.ToUnixTimeMilliseconds(),
+                key.Service, key.Key, record.Method, record.State, record.Attempts, record.Enqueued?.ToUnixTimeMilliseconds(),
                 record.Started?.ToUnixTimeMilliseconds(), record.Ended.ToUnixTimeMilliseconds(), record.Expires.ToUnixTimeMilliseconds());
         }
     }
@@ -48,7 +31,7 @@ internal sealed class SqliteJobs(SqliteSession writer, SqliteSession reader, Fun
         [
             .. services.Select(service => new JobCursor(
                 FindReady(session, service, from: 0, limit: 1, skipped: []).FirstOrDefault()?.Message.Seq,
-                FindDue(session, service, DateTimeOffset.MinValue, now, limit: 1, skipped: []).FirstOrDefault()?.Due)),
+                FindDue(session, service, DateTimeOffset.MinValue, now, limit: 1, skipped: []).FirstOrDefault()?.Message.Due)),
         ]);
 
     public Task<IReadOnlyList<MessageItem>> TakeAsync(JobTake take) => writer.WriteAsync<IReadOnlyList<MessageItem>>(isDurable: false, session =>
@@ -58,7 +41,9 @@ internal sealed class SqliteJobs(SqliteSession writer, SqliteSession reader, Fun
             : FindReady(session, take.Service, take.From.Ready!.Value, take.Limit, take.Skipped);
         foreach (var row in rows)
         {
-            SqliteMailboxes.Postpone(session, row.Key, row.Message.Name, row.Message.Tries - MessageTries.PerEnd, take.LeaseEnd, body: null);
+            session.Execute(
+                "update mesh_message set state = iif(crashes = 0, 'running', 'queued'), due = null, lease_until = $1 where seq = $0",
+                row.Message.Seq, take.LeaseEnd.ToUnixTimeMilliseconds());
         }
 
         return rows;
@@ -70,15 +55,42 @@ internal sealed class SqliteJobs(SqliteSession writer, SqliteSession reader, Fun
     public Task<IReadOnlyList<bool>> EndAsync(IReadOnlyList<JobEnd> ends) =>
         writer.WriteAsync<IReadOnlyList<bool>>(waitsForDisk(), session => [.. ends.Select(end => TryEnd(session, end))]);
 
-    public Task<IReadOnlyList<string>> FindWorkerKeysAsync(string service, IReadOnlyList<string> keys, DateTimeOffset leasesAfter) =>
-        reader.RunAsync<IReadOnlyList<string>>(session =>
-            [.. keys.Where(key => session.First(IsWorkerKey, row => row.GetBoolean(0), service, key, leasesAfter.ToUnixTimeMilliseconds()))]);
+    public Task<IReadOnlyList<string>> RescueAsync(string service, DateTimeOffset endedBy, long[] alive) =>
+        writer.WriteAsync<IReadOnlyList<string>>(isDurable: false, session => session.All(
+            $"""
+            update mesh_message set lease_until = null, state = iif(state = 'running', 'queued', state), crashes = crashes + (state = 'running')
+             where seq in (select seq from mesh_message
+                            where service = $0 and {RowSql.IsLeased} and lease_until <= $1 and seq not in (select value from json_each($2))
+                            order by seq limit $3)
+            returning key
+            """,
+            row => row.GetString(0),
+            service, endedBy.ToUnixTimeMilliseconds(), ToJson(alive), IJobTables.PageSize));
 
-    public Task<IReadOnlyList<string>> FindKeysWithDueJobsAsync(string service, IReadOnlyList<string> keys, DateTimeOffset now) =>
-        reader.RunAsync<IReadOnlyList<string>>(session =>
-            [.. keys.Where(key => session.First(HasDueJob, row => row.GetBoolean(0), service, key, now.ToUnixTimeMilliseconds()))]);
+    public Task<bool> YieldAsync(DurableKey key, MessageName job, string label, DateTimeOffset due) =>
+        writer.WriteAsync(isDurable: false, session => session.Execute(
+            $"""
+            update mesh_message set state = 'scheduled', due = $5, lease_until = null
+             where {SqliteStatements.MessageCondition}
+               and exists (select 1 from mesh_message where service = $2 and name = $4 and {RowSql.IsNamed}
+                              and {RowSql.MessageKey} is null and kind = 'job' and seq <> $0 and {RowSql.IsHeld})
+            """,
+            job.Seq, SqliteReplies.Bytes(job.Id), key.Service, key.Key, label, due.ToUnixTimeMilliseconds()) > 0);
 
-    public Task<IReadOnlyList<MessageItem>> ListAsync(DurableKey key) => reader.RunAsync<IReadOnlyList<MessageItem>>(session => List(session, key));
+    public Task<IReadOnlyList<string>> FindOwnerKeysAsync(string service, IReadOnlyList<string> keys) =>
+        reader.RunAsync<IReadOnlyList<string>>(session => [.. keys.Where(key => session.First(IsOwnerKey, row => row.GetBoolean(0), service, key))]);
+
+    public Task<IReadOnlyList<string>> FindNewAsync(string service, string from) => reader.RunAsync<IReadOnlyList<string>>(session => session.All(
+        $"select distinct key from mesh_message where service = $0 and key >= $1 and {RowSql.IsNew} order by key limit $2",
+        row => row.GetString(0),
+        service, from, IJobTables.PageSize));
+
+    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> ListAsync(IReadOnlyList<RowListing> keys) =>
+        reader.ReadAsync<IReadOnlyList<IReadOnlyList<StoredMessage>>>(session => [.. keys.Select(listing => SqliteAdmissions.List(session, listing))]);
+
+    /// <remarks>An admission need not wait for the disk, because the new rows of a lost admission are admitted again.</remarks>
+    public Task<IReadOnlyList<bool>> AdmitAsync(IReadOnlyList<Admission> admissions) => writer.WriteAsync<IReadOnlyList<bool>>(
+        isDurable: false, session => [.. admissions.Select(admission => SqliteAdmissions.TryAdmit(session, admission))]);
 
     public Task<JobRecord?> FindRecordAsync(DurableKey key) => reader.RunAsync(session =>
         session.First($"select {JobSql.RecordColumns} from mesh_job_end where service = $0 and key = $1", ReadRecord, key.Service, key.Key));
@@ -94,7 +106,7 @@ internal sealed class SqliteJobs(SqliteSession writer, SqliteSession reader, Fun
     {
         const string Suffix = "substr(key, length($1) + 1)";
         var isRunKey = $"{Suffix} glob '{RunKeyRange.OccurrencePattern}' or {Suffix} glob '{RunKeyRange.ManualPattern}'";
-        var sql = JobSql.ListRunKeys("$0", "$1", "$2", isRunKey, hasRecords: true);
+        var sql = JobSql.ListRunKeys("$0", "$1", "$2", isRunKey);
         return reader.RunAsync(session => range.Merge(session.All(sql, row => row.GetString(0), range.Service, range.Prefix, range.Limit)));
     }
 
@@ -102,35 +114,37 @@ internal sealed class SqliteJobs(SqliteSession writer, SqliteSession reader, Fun
         "delete from mesh_job_end where rowid in (select rowid from mesh_job_end where expires <= $0 order by expires limit $1)",
         now.ToUnixTimeMilliseconds(), IJobTables.RemovalBatch) == IJobTables.RemovalBatch);
 
-    private static List<MessageItem> List(SqliteSession session, DurableKey key) =>
-        session.All(ListRows, SqliteArchive.ReadMessage, key.Service, key.Key);
-
-    private static List<MessageItem> FindReady(SqliteSession session, string service, long from, int limit, long[] skipped) =>
-        session.All($"{Select} and not parked and seq >= $2 order by seq limit $3", SqliteArchive.ReadMessage, service, ToJson(skipped), from, limit);
+    private static List<MessageItem> FindReady(SqliteSession session, string service, long from, int limit, long[] skipped) => session.All(
+        $"{SelectFree} and {RowSql.IsReadyJob} and seq >= $2 order by seq limit $3",
+        SqliteMailboxes.ReadItem,
+        service, ToJson(skipped), from, limit);
 
     private static List<MessageItem> FindDue(
         SqliteSession session, string service, DateTimeOffset from, DateTimeOffset until, int limit, long[] skipped) =>
         session.All(
-            $"{Select} and due >= $2 and due <= $3 order by due, key limit $4",
-            SqliteArchive.ReadMessage,
+            $"{SelectFree} and due >= $2 and due <= $3 order by due, key limit $4",
+            SqliteMailboxes.ReadItem,
             service, ToJson(skipped), from.ToUnixTimeMilliseconds(), until.ToUnixTimeMilliseconds(), limit);
 
     private static string ToJson(long[] numbers) => $"[{string.Join(',', numbers)}]";
 
-    private static bool TryMove(SqliteSession session, JobMove move) => session.Execute(
-        "update mesh_message set tries = $3, due = $4, body = coalesce(cast($5 as text), body) "
-        + "where seq = $0 and id is $1 and parked and (due = $2 or (due is $4 and tries = $3))",
-        move.Message.Seq, SqliteReplies.Bytes(move.Message.Id), move.From.ToUnixTimeMilliseconds(), move.Tries,
-        move.Due?.ToUnixTimeMilliseconds(), move.Body) > 0;
+    private static bool TryMove(SqliteSession session, JobMove move) =>
+        SqliteMailboxes.Update(session, move.Key, move.Message, move.Update, move.Lease) || IsRepeated(session, move);
+
+    private static bool IsRepeated(SqliteSession session, JobMove move) => session.First(
+        "select state = $2 and due is $3 and lease_until is $4 from mesh_message where seq = $0 and id is $1",
+        row => row.GetBoolean(0),
+        move.Message.Seq, SqliteReplies.Bytes(move.Message.Id), RowSql.ToText(move.Update.State), move.Update.Due?.ToUnixTimeMilliseconds(),
+        move.Update.LeaseUntil?.ToUnixTimeMilliseconds());
 
     private static bool TryEnd(SqliteSession session, JobEnd end)
     {
         var count = session.Execute(
-            "delete from mesh_message where seq = $0 and id is $1 and (tries >= 0 or not $2)",
+            $"delete from mesh_message where seq = $0 and id is $1 and not ($2 and {RowSql.IsHeld})",
             end.Message.Seq, SqliteReplies.Bytes(end.Message.Id), end.KeepsStarted);
         if (count > 0)
         {
-            Finish(session, end);
+            Record(session, end.Key, end.Record);
         }
 
         return count > 0;

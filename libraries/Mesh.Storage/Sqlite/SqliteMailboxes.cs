@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Mesh.Storage.Queries;
 using Microsoft.Data.Sqlite;
 
 namespace Mesh.Storage.Sqlite;
@@ -6,91 +7,119 @@ namespace Mesh.Storage.Sqlite;
 /// <summary>Messages in SQLite, and the search for keys that have something to do.</summary>
 internal static class SqliteMailboxes
 {
+    private const string IsWaiting = $"{RowSql.IsReady} and due is null";
+    private const string IsWanted = "service = $0 and key = $1 and not ($4 and kind = 'job')";
+
+    /// <summary>The columns for <see cref="ReadItem"/>, with <c>{}</c> in place of the arguments.</summary>
+    public static string ColumnsWithoutArguments { get; } = RowSql.Columns.Replace(" args,", " '{}',", StringComparison.Ordinal);
+
+    private static readonly string SelectBatch = $"""
+        select {RowSql.Columns} from mesh_message where seq in (
+          select seq from (select seq from mesh_message where {IsWanted} and {RowSql.IsReady} and coalesce(due <= $2, true) order by seq limit $3)
+          union all {SelectDue(WorkState.Scheduled)}
+          union all {SelectDue(WorkState.Retrying)}
+          order by seq limit $3)
+         order by seq
+        """;
+
+    private static readonly string CountOfKey = $"select count(*) from ({RowSql.SelectAll("1", "service = $0 and key = $1")} limit $2)";
+
+    private static readonly string ListOfKey = RowSql.SelectAll(
+        ColumnsWithoutArguments,
+        "service = $0 and key = $1 and kind <> 'cancellation' and (scheduled_for is not null) = $4 and method in (select value from json_each($2))")
+        + " order by seq limit $3";
+
     /// <summary>Adds messages to the mailboxes of their receivers, in their order.</summary>
     public static void Add(SqliteSession session, IReadOnlyList<OutgoingMessage> messages)
     {
         foreach (var message in messages)
         {
             session.Execute(
-                "insert into mesh_message (service, key, method, body, id, tries, due, parked) "
-                + "values ($0, $1, $2, cast($3 as text), $4, $5, $6, $6 is not null)",
-                message.To.Service, message.To.Key, message.Method, message.Body, SqliteReplies.Bytes(message.Id), message.Tries,
-                message.Due?.ToUnixTimeMilliseconds());
+                """
+                insert into mesh_message (id, service, key, kind, state, method, args, name, scheduled_for, due, failures, crashes, routed, error, envelope)
+                values ($0, $1, $2, $3, $4, $5, cast($6 as text), $7, $8, $8, $9, $10, $11, cast($12 as text), cast($13 as text))
+                """,
+                SqliteReplies.Bytes(message.Id), message.To.Service, message.To.Key, RowSql.ToText(message.Kind), RowSql.ToText(message.State),
+                message.Method, message.Body, message.Label, message.Due?.ToUnixTimeMilliseconds(), message.Earlier?.Failures ?? 0,
+                message.Earlier?.Crashes ?? 0, message.IsRouted, message.Earlier?.Error, message.Envelope);
         }
     }
 
-    /// <summary>Returns the messages that are ready in a mailbox, and counts each message as begun.</summary>
-    public static List<StoredMessage> Take(SqliteSession session, DurableKey mailbox, DateTimeOffset now, int limit)
+    /// <inheritdoc cref="IStateDatabase.TakeAsync"/>
+    public static List<StoredMessage> Take(SqliteSession session, MailboxRead read, DateTimeOffset now)
     {
-        var messages = session.All(
-            """
-            select seq, method, body, tries, id from (
-              select *, row_number() over (order by seq) as place, sum(length(cast(body as blob))) over (order by seq) as bytes from (
-                select * from (select seq, method, body, tries, id from mesh_message
-                  where service = $0 and key = $1 and not parked order by seq limit $3)
-                union all
-                select seq, method, body, tries, id from mesh_message where seq in (
-                  select seq from (select seq from mesh_message
-                    where service = $0 and key = $1 and parked and due <= $2 order by due limit 256) order by seq limit $3)))
-             where place <= $3 and bytes - length(cast(body as blob)) < 262144 order by seq
-            """,
-            row => ReadMessage(row, 0),
-            mailbox.Service, mailbox.Key, now.ToUnixTimeMilliseconds(), limit);
-        foreach (var message in messages.Where(message => message.Tries >= 0))
+        var (rows, bytes) = (new List<StoredMessage>(), 0L);
+        foreach (var row in session.Enumerate(
+            SelectBatch, ReadMessage, read.Key.Service, read.Key.Key, now.ToUnixTimeMilliseconds(), read.Limit, read.SkipsJobs))
         {
-            session.Execute("update mesh_message set tries = tries - $1 where seq = $0", message.Seq, MessageTries.PerEnd);
+            rows.Add(row);
+            bytes += row.Body.Length;
+            if (bytes >= MailboxBatch.FullBytes)
+            {
+                break;
+            }
         }
 
-        return messages;
+        foreach (var row in rows.Where(MailboxBatch.BecomesRunning))
+        {
+            session.Execute("update mesh_message set state = 'running' where seq = $0", row.Seq);
+        }
+
+        return rows;
     }
 
-    /// <summary>Postpones or parks a message.</summary>
-    public static int Postpone(SqliteSession session, DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body) =>
-        session.Execute(
-            "update mesh_message set tries = $4, due = $5, parked = 1, body = coalesce(cast($6 as text), body) "
-            + $"where {SqliteStatements.MessageCondition}",
-            message.Seq, SqliteReplies.Bytes(message.Id), key.Service, key.Key, tries, due?.ToUnixTimeMilliseconds(), body);
+    /// <summary>Changes a row, and returns whether the row exists. If a lease is given, the row must have that lease.</summary>
+    public static bool Update(SqliteSession session, DurableKey key, MessageName message, RowUpdate update, DateTimeOffset? lease = null) => session.Execute(
+        $"""
+        update mesh_message
+           set state = $4, failures = $5, crashes = $6, due = $7, lease_until = $8, refused = $9,
+               error = coalesce(cast($10 as text), error), envelope = coalesce(cast($11 as text), envelope)
+         where {SqliteStatements.MessageCondition} and ($12 is null or lease_until = $12)
+        """,
+        message.Seq, SqliteReplies.Bytes(message.Id), key.Service, key.Key, RowSql.ToText(update.State), update.Failures, update.Crashes,
+        update.Due?.ToUnixTimeMilliseconds(), update.LeaseUntil?.ToUnixTimeMilliseconds(), update.IsRefused, update.Error, update.Envelope,
+        lease?.ToUnixTimeMilliseconds()) > 0;
 
-    /// <summary>Reads the columns <c>seq</c>, <c>method</c>, <c>body</c>, <c>tries</c> and <c>id</c>.</summary>
-    public static StoredMessage ReadMessage(SqliteDataReader row, int column) =>
-        new(row.GetInt64(column), row.GetString(column + 1), row.GetFieldValue<byte[]>(column + 2), row.GetInt32(column + 3))
-        {
-            Id = SqliteStatements.Bytes(row, column + 4) is { } id ? new Guid(id, bigEndian: true) : null,
-        };
+    /// <summary>Reads <see cref="RowSql.Columns"/>.</summary>
+    public static MessageItem ReadItem(SqliteDataReader row) => new(new(row.GetString(2), row.GetString(3)), ReadMessage(row));
+
+    /// <summary>Reads <see cref="RowSql.Columns"/>, and skips the receiver.</summary>
+    public static StoredMessage ReadMessage(SqliteDataReader row) => new(row.GetInt64(0), row.GetString(6), row.GetFieldValue<byte[]>(7))
+    {
+        Id = SqliteStatements.Bytes(row, 1) is { } id ? new Guid(id, bigEndian: true) : null,
+        Kind = RowSql.ParseKind(row.GetString(4)),
+        State = RowSql.ParseState(row.GetString(5)),
+        Label = row.IsDBNull(8) ? null : row.GetString(8),
+        ScheduledFor = SqliteArchive.TimeOf(row, 9),
+        Due = SqliteArchive.TimeOf(row, 10),
+        LeaseUntil = SqliteArchive.TimeOf(row, 11),
+        Failures = row.GetInt32(12),
+        Crashes = row.GetInt32(13),
+        IsRefused = row.GetBoolean(14),
+        IsRouted = row.GetBoolean(15),
+        Error = SqliteStatements.Bytes(row, 16),
+        Envelope = SqliteStatements.Bytes(row, 17),
+    };
 
     /// <inheritdoc cref="IStateDatabase.FindPostponedAsync"/>
     public static long? FindPostponed(SqliteSession session, DurableKey key, DateTimeOffset now) => session.First<long?>(
-        "select seq from mesh_message where service = $0 and key = $1 and parked and (due is null or due > $2) and tries <> $3 "
-        + $"and not {JobRows.IsOutsideOrderSql} limit 1",
-        row => row.GetInt64(0),
-        key.Service, key.Key, now.ToUnixTimeMilliseconds(), MessageTries.StoredIfForbidden);
-
-    /// <summary>Counts the messages to a key, up to a limit.</summary>
-    public static int Count(SqliteSession session, DurableKey key, int limit) => (int)session.First(
-        """
-        select count(*) from (
-          select 1 from mesh_message where service = $0 and key = $1 and not parked
-          union all
-          select 1 from mesh_message where service = $0 and key = $1 and parked
-          limit $2)
+        $"""
+        select seq from mesh_message where service = $0 and key = $1 and {RowSql.IsFailed} and kind = 'message' and not refused
+        union all
+        select seq from mesh_message
+         where service = $0 and key = $1 and {RowSql.IsSetAside} and lane = 'retrying' and due > $2 and kind = 'message' and not refused
+        limit 1
         """,
         row => row.GetInt64(0),
-        key.Service, key.Key, limit);
+        key.Service, key.Key, now.ToUnixTimeMilliseconds());
+
+    /// <inheritdoc cref="IStateDatabase.CountMailAsync"/>
+    public static int Count(SqliteSession session, DurableKey key, int limit) =>
+        session.First(CountOfKey, row => row.GetInt32(0), key.Service, key.Key, limit);
 
     /// <inheritdoc cref="IStateDatabase.ListMailAsync"/>
-    public static IReadOnlyList<MessageName> List(
-        SqliteSession session, DurableKey key, IReadOnlyList<string> methods, int limit, long before) =>
-        session.All(
-            """
-            select seq, id from mesh_message where service = $0 and key = $1 and not parked and seq < $4
-               and method in (select value from json_each($2))
-            union all
-            select seq, id from mesh_message where service = $0 and key = $1 and parked and seq < $4
-               and method in (select value from json_each($2))
-            order by seq limit $3
-            """,
-            row => new MessageName(row.GetInt64(0), SqliteStatements.Bytes(row, 1) is { } id ? new Guid(id, bigEndian: true) : null),
-            key.Service, key.Key, JsonSerializer.Serialize(methods), limit, before);
+    public static IReadOnlyList<StoredMessage> List(SqliteSession session, DurableKey key, IReadOnlyList<string> methods, int limit, bool areDelayed) =>
+        session.All(ListOfKey, ReadMessage, key.Service, key.Key, JsonSerializer.Serialize(methods), limit, areDelayed);
 
     /// <summary>Goes from key to key in the index, however many messages each of them has.</summary>
     public static MailFound FindMail(SqliteSession session, string service, string from)
@@ -104,16 +133,16 @@ internal static class SqliteMailboxes
         return MailFound.Of(keys);
 
         WaitingMail? Find(string after, string key) => session.First<WaitingMail?>(
-            $"select key, seq from mesh_message where service = $0 and key {after} $1 and not parked order by key, seq limit 1",
+            $"select key, seq from mesh_message where service = $0 and key {after} $1 and {IsWaiting} order by key, seq limit 1",
             row => new WaitingMail(new DurableKey(service, row.GetString(0)), row.GetInt64(1)),
             service, key);
     }
 
     /// <inheritdoc cref="IStateDatabase.FindNewestMailAsync"/>
     public static IReadOnlyList<WaitingMail> FindNewestMail(SqliteSession session, string service, long after) => session.All(
-        """
-        select key, seq from (select service, key, seq, parked from mesh_message where seq > $1 order by seq desc limit 1000)
-         where service = $0 and not parked order by seq desc
+        $"""
+        select key, seq from (select service, key, seq, lane, due from mesh_message where seq > $1 order by seq desc limit 1000)
+         where service = $0 and {IsWaiting} order by seq desc
         """,
         row => new WaitingMail(new DurableKey(service, row.GetString(0)), row.GetInt64(1)),
         service,
@@ -121,17 +150,19 @@ internal static class SqliteMailboxes
 
     /// <inheritdoc cref="IStateDatabase.FindServicesWithMailAsync"/>
     public static IReadOnlyList<string> FindServicesWithMail(SqliteSession session, IReadOnlyList<string> services) => session.All(
-        "select s.value from json_each($0) as s where exists (select 1 from mesh_message where service = s.value and not parked)",
+        $"select s.value from json_each($0) as s where exists (select 1 from mesh_message where service = s.value and {IsWaiting})",
         row => row.GetString(0),
         JsonSerializer.Serialize(services));
 
     /// <inheritdoc cref="IStateDatabase.FindServicesWithDueWorkAsync"/>
     public static IReadOnlyList<string> FindServicesWithDueWork(
         SqliteSession session, IReadOnlyList<string> services, DateTimeOffset from, DateTimeOffset until) => session.All(
-        """
+        $"""
         select s.value from json_each($0) as s
          where exists (select 1 from mesh_state where service = s.value and wake >= $1 and wake <= $2)
             or exists (select 1 from mesh_message where service = s.value and due >= $1 and due <= $2)
+            or exists (select 1 from mesh_message where service = s.value and {RowSql.IsNew})
+            or exists (select 1 from mesh_message where service = s.value and {RowSql.IsLeased})
         """,
         row => row.GetString(0),
         JsonSerializer.Serialize(services), from.ToUnixTimeMilliseconds(), until.ToUnixTimeMilliseconds());
@@ -151,4 +182,9 @@ internal static class SqliteMailboxes
             """,
             row => new DuePlace(DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(0)), row.GetString(1)),
             service, from.Due.ToUnixTimeMilliseconds(), from.Key, until.ToUnixTimeMilliseconds()));
+
+    private static string SelectDue(WorkState state) => $"""
+        select seq from (select seq from mesh_message where {IsWanted} and {RowSql.IsSetAside} and lane = '{RowSql.ToText(state)}' and due <= $2
+          order by due, seq limit {2 * MailboxBatch.MaxLimit})
+        """;
 }

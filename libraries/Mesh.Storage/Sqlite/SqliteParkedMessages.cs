@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Mesh.Storage.Queries;
 using Microsoft.Data.Sqlite;
 
 namespace Mesh.Storage.Sqlite;
@@ -10,8 +11,8 @@ namespace Mesh.Storage.Sqlite;
 internal sealed class SqliteParkedMessages(string file, SqliteSession writer, SqliteSession reader) : IParkedMessages
 {
     public const string ReadWhere = $"""
-        select {SqliteArchive.Columns} from (
-          select *, row_number() over (order by seq) as place, sum(length(cast(body as blob))) over (order by seq) as bytes
+        select {RowSql.Columns} from (
+          select *, row_number() over (order by seq) as place, sum(length(cast(args as blob))) over (order by seq) as bytes
             from mesh_message where
         """;
 
@@ -19,7 +20,7 @@ internal sealed class SqliteParkedMessages(string file, SqliteSession writer, Sq
 
     public const string Read = $"{ReadWhere} {IsSelected} {WithinSize}";
 
-    public const string Retry = $"update mesh_message set parked = 0, tries = 0 where {IsSelected}";
+    public const string Retry = $"{SqlWorkTables.Retry} where {IsSelected}";
 
     public const string Drop = $"delete from mesh_message where {IsSelected}";
 
@@ -52,7 +53,7 @@ internal sealed class SqliteParkedMessages(string file, SqliteSession writer, Sq
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers) =>
-        reader.RunAsync<IReadOnlyList<MessageItem>>(session => session.All(Read, SqliteArchive.ReadMessage, ToJson(numbers)));
+        reader.RunAsync<IReadOnlyList<MessageItem>>(session => session.All(Read, SqliteMailboxes.ReadItem, ToJson(numbers)));
 
     /// <inheritdoc/>
     public Task<int> RetryAsync(long[] numbers) => ChangeAsync(Retry, numbers);

@@ -1,3 +1,5 @@
+using Mesh.Storage.Queries;
+
 namespace Mesh.Storage.Sqlite;
 
 /// <summary>Stored replies in SQLite, and how long they are kept.</summary>
@@ -52,13 +54,11 @@ internal static class SqliteReplies
               then not exists (select 1 from mesh_origin o where o.id = origin)
               else not exists (select 1 from mesh_message m where m.seq = message and m.id is mesh_answer.origin) end
             """);
-        session.Execute("""
+        session.Execute($"""
             delete from mesh_origin where not exists (
               select 1 from mesh_state s where s.service = mesh_origin.service and s.key = mesh_origin.key and instr(s.reminders, mark) > 0)
-            and not exists ( -- it became a message; there is an index for each
-              select 1 from mesh_message m where m.service = mesh_origin.service and m.key = mesh_origin.key and m.id = mesh_origin.id and not m.parked)
-            and not exists (
-              select 1 from mesh_message m where m.service = mesh_origin.service and m.key = mesh_origin.key and m.id = mesh_origin.id and m.parked)
+            and not exists ( -- the reminder has become a message
+              {RowSql.SelectAll("1", "service = mesh_origin.service and key = mesh_origin.key and id = mesh_origin.id")})
             """);
         return period;
     }

@@ -69,7 +69,7 @@ internal static class SqliteStatements
 
         if (commit.JobEnd is { } end)
         {
-            SqliteJobs.Finish(session, end);
+            SqliteJobs.Record(session, end.Key, end.Record);
         }
 
         SqliteMailboxes.Add(session, commit.Sent);

@@ -13,7 +13,7 @@ internal sealed class SqliteWorkTables(SqliteSession writer, SqliteSession reade
     public override Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers) => reader.RunAsync<IReadOnlyList<MessageItem>>(
         session => session.All(
             $"{SqliteParkedMessages.ReadWhere} {IsAmongNumbers} {SqliteParkedMessages.WithinSize}",
-            SqliteArchive.ReadMessage,
+            SqliteMailboxes.ReadItem,
             ToParameters([numbers])));
 
     protected override Task<IReadOnlyList<T>> QueryAsync<T>(string sql, object[] values, Func<DbDataReader, T> read) =>

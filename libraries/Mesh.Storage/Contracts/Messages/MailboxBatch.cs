@@ -20,6 +20,10 @@ internal static class MailboxBatch
     /// <remarks>The size has a margin, because a database counts bytes in its own encoding.</remarks>
     public static bool IsComplete(int count, long bytes, int limit) => count < limit && bytes < FullBytes / 2;
 
+    /// <summary>Returns whether <see cref="IStateDatabase.TakeAsync"/> changes the state of a row that it returns.</summary>
+    public static bool BecomesRunning(StoredMessage row) =>
+        row is { Crashes: 0, State: not WorkState.Running } and not { Kind: WorkKind.Message, State: WorkState.Scheduled };
+
     /// <summary>Returns the limit of the next read, after a commit has consumed messages of a batch.</summary>
     /// <remarks>
     /// A large batch has a cost if it is not finished: each of its messages is read again, released when the key moves, or treated as a

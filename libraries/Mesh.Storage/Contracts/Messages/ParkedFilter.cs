@@ -4,11 +4,8 @@ namespace Mesh.Storage;
 /// <param name="Service">The receiving service; null for all services.</param>
 internal sealed record ParkedFilter(string? Service)
 {
-    /// <summary>
-    /// An SQL condition for statements that select messages by number. The <c>case</c> hides the index of parked messages from the planner,
-    /// which would read all of that index if the statistics say that it is empty.
-    /// </summary>
-    public const string IsParked = "case when parked then due is null end";
+    /// <summary>An SQL condition for statements that select messages by number. It selects no index.</summary>
+    public const string IsParked = "state = 'failed'";
 
     /// <summary>The receiving keys.</summary>
     public TextRange Keys { get; init; } = TextRange.All;
@@ -23,7 +20,7 @@ internal sealed record ParkedFilter(string? Service)
     public (string Sql, IReadOnlyList<string> Values) ToQuery(long limit)
     {
         var values = new List<string>();
-        var conditions = new List<string> { "parked and due is null" }; // with a due time, a message only waits for its next attempt
+        var conditions = new List<string> { Queries.RowSql.IsFailed };
         if (Service is not null)
         {
             conditions.Add($"service = {Bind(Service)}");
@@ -50,7 +47,7 @@ internal sealed record ParkedFilter(string? Service)
             conditions.Add($"({string.Join(" or ", matches)})");
         }
 
-        return ($"select seq from mesh_message where {string.Join(" and ", conditions)} order by service, key limit {limit}", values);
+        return ($"select seq from mesh_message where {string.Join(" and ", conditions)} order by service, key, seq limit {limit}", values);
 
         string Bind(string value)
         {

@@ -30,9 +30,6 @@ internal sealed class ApplicationConnection
     /// <summary>The count of outages when the connection's latest transaction began, if that transaction was committed.</summary>
     public long? TrustedAt { get; set; }
 
-    /// <inheritdoc cref="PostgresApplicationTransaction.MayRecordJobs"/>
-    public bool MayRecordJobs { get; set; }
-
     /// <summary>Whether the connection reaches the server without a pooler.</summary>
     public bool IsDirect { get; set; }
 

@@ -48,8 +48,7 @@ internal static class ApplicationStatements
     /// </summary>
     public static string Identify(string schema) =>
         $"select (select id from {schema}.mesh_schema), pg_backend_pid(), current_setting('transaction_read_only')::bool, "
-        + PostgresJobSchema.CanUse($"to_regclass('{schema.Replace("'", "''", StringComparison.Ordinal)}.{PostgresJobSchema.Table}')")
-        + ", set_config('idle_in_transaction_session_timeout', $1, true)";
+        + "set_config('idle_in_transaction_session_timeout', $1, true)";
 
     /// <summary>Appends the idle timeout and <see cref="ForbidCommit"/> to the first statements of a transaction.</summary>
     /// <remarks>

@@ -82,7 +82,7 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
         }
         else
         {
-            (var process, isReadOnly, physical.MayRecordJobs) = await OpenAsync(npgsql, location, options, cancellationToken)
+            (var process, isReadOnly) = await OpenAsync(npgsql, location, options, cancellationToken)
                 .ConfigureAwait(false);
 
             // A pooler invents the process ID that a client gets when it connects.
@@ -96,7 +96,6 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
         {
             SearchPath = location.SearchPath,
             BeganReadOnly = isReadOnly,
-            MayRecordJobs = physical.MayRecordJobs,
 
             // Preparing costs round trips, so it waits until a connection is used again.
             Prepared = isTrusted && physical.IsDirect && _physical.MayPrepare ? physical.Prepared : null,
@@ -160,8 +159,8 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
     }
 
     /// <summary>Runs the opening statements, and checks the database, which an application can choose for each request.</summary>
-    /// <returns>The ID of the server's process, whether the transaction is read-only, and whether it can record jobs.</returns>
-    private async Task<(int Process, bool IsReadOnly, bool MayRecordJobs)> OpenAsync(
+    /// <returns>The ID of the server's process, and whether the transaction is read-only.</returns>
+    private async Task<(int Process, bool IsReadOnly)> OpenAsync(
         NpgsqlConnection connection, Location location, ApplicationTransactionOptions options, CancellationToken cancellationToken)
     {
         var timeout = ApplicationStatements.FormatTimeout(options.TimeLeft);
@@ -169,13 +168,12 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
         batch.BatchCommands.Add(ApplicationStatements.Create(ApplicationStatements.Identify(location.Schema), timeout));
         batch.BatchCommands.Add(new NpgsqlBatchCommand(ApplicationStatements.ForbidCommit));
         Guid? id;
-        var (process, isReadOnly, mayRecordJobs) = (0, false, false);
+        var (process, isReadOnly) = (0, false);
         try
         {
             await using var rows = await batch.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
             await rows.ReadAsync(cancellationToken).ConfigureAwait(false);
             (id, process, isReadOnly) = (rows.GetValue(0) as Guid?, rows.GetInt32(1), rows.GetBoolean(2));
-            mayRecordJobs = rows.GetBoolean(3);
             await rows.NextResultAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (PostgresException error) when (error.SqlState is PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.InvalidSchemaName)
@@ -195,7 +193,7 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
                 + (id is null ? $" {PostgresFaults.ResetAdvice}." : ""));
         }
 
-        return (process, isReadOnly, mayRecordJobs);
+        return (process, isReadOnly);
     }
 
     private sealed record Location(string Schema, string SearchPath);

@@ -48,9 +48,6 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
     /// <inheritdoc/>
     public required bool BeganReadOnly { get; init; }
 
-    /// <summary>Whether the role of the connection can use <c>mesh_job_end</c>.</summary>
-    public bool MayRecordJobs { private get; init; }
-
     /// <inheritdoc/>
     public ApplicationTransactionState State => _connectionState == ApplicationTransactionState.Open && IsCompleted()
         ? ApplicationTransactionState.EndedByApplication
@@ -346,7 +343,7 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
         commands.Add(new NpgsqlBatchCommand(ApplicationStatements.AllowCommit));
         commands.Add(new NpgsqlBatchCommand(ApplicationStatements.CheckConstraints));
         commands.Add(ApplicationStatements.Create(ApplicationStatements.ApplySettings, SearchPath));
-        commands.Add(_database.CreateCommand(commit, _options.HasGuard ? ApplicationStatements.Guard : "n", MayRecordJobs));
+        commands.Add(_database.CreateCommand(commit, _options.HasGuard ? ApplicationStatements.Guard : "n"));
         commands.Add(new NpgsqlBatchCommand("commit"));
         return batch;
     }

@@ -12,8 +12,6 @@ namespace Mesh.Storage.Postgres;
 /// <param name="hasSeenCollectionTables">Whether the tables of collections existed when this node last checked.</param>
 internal sealed class PostgresArchive(PostgresConnections connections, bool hasSeenCollectionTables) : IStateArchive
 {
-    internal const string Columns = "seq, method, body, tries::integer, id, service, key, due, parked";
-
     /// <summary>See <see cref="StoredItem.Answers"/>. Those of a message that was a reminder have no number.</summary>
     private const string AnswersOfMessage = """
         (select json_agg(json_build_object('id', a.id, 'digest', a.digest::text, 'answer', encode(a.answer, 'hex')))::text
@@ -187,8 +185,8 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
           where not exists (select from mesh_state s where s.service = m.service and s.key = m.key) order by service, key
           """,
             ReadKey),
-        (MessageItem.Query($"{Columns}, {AnswersOfMessage}", filter, mostMessages),
-            row => ReadMessage(row) with { Answers = PostgresDatabase.Bytes(row, 9) }),
+        (MessageItem.Query($"{PostgresRows.ItemColumns}, {AnswersOfMessage}", filter, mostMessages),
+            row => PostgresRows.ReadItem(row) with { Answers = PostgresDatabase.Bytes(row, PostgresRows.ItemColumnCount) }),
         (EntryItem.Query(filter),
             row => new EntryItem(new(row.GetString(0), row.GetString(1)), row.GetString(2), new(row.GetString(3), PostgresDatabase.Bytes(row, 4)!))),
     ];
@@ -208,16 +206,6 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
 
     private static InboxIdItem ReadInboxId(NpgsqlDataReader row) =>
         new(row.GetGuid(0), new(row.GetTimeOrNull(1)!.Value, row.GetInt64(2), row.IsDBNull(3) ? null : row.GetString(3)));
-
-    internal static MessageItem ReadMessage(NpgsqlDataReader row)
-    {
-        var due = row.GetTimeOrNull(7);
-        return new(
-            new DurableKey(row.GetString(5), row.GetString(6)),
-            PostgresMailboxes.ReadMessage(row, 0),
-            due,
-            IsParked: row.GetBoolean(8) && due is null);
-    }
 
     private static NpgsqlParameter Nullable(object? value, NpgsqlDbType type) =>
         new() { Value = value ?? DBNull.Value, NpgsqlDbType = type };

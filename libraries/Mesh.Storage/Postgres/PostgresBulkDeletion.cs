@@ -1,3 +1,4 @@
+using Mesh.Storage.Queries;
 using NpgsqlTypes;
 
 namespace Mesh.Storage.Postgres;
@@ -16,16 +17,14 @@ internal sealed class PostgresBulkDeletion(PostgresConnections connections) : IB
     /// The statement skips locked rows, so it cannot deadlock with commits. The version excludes a concurrent commit that changes a
     /// collection. A message that the snapshot does not show arrives after the deletion. Large collections are left to the cleanup.
     /// </remarks>
-    private const string Delete = """
+    private static readonly string Delete = $"""
         with gone as (
           delete from mesh_state where ctid = any (array(
             select unchanged.ctid from unnest($1, $2, $3, $4) as k(service, key, claim, version), lateral (
               select ctid from mesh_state s
                where s.service = k.service and s.key = k.key and s.claim = k.claim and s.version = k.version
                  for update skip locked) as unchanged
-             where (select seq from mesh_message
-                     where service = k.service and key between k.key and k.key and not parked order by key, seq limit 1) is null
-               and (select seq from mesh_message where service = k.service and key = k.key and parked order by due limit 1) is null))
+             where ({RowSql.SelectAll("1", "service = k.service and key = k.key")} limit 1) is null))
           returning service, key
         ), collections as (
           delete from mesh_collection c using gone g where c.service = any (array[g.service]) and c.key = g.key returning c.id, c.size

@@ -107,7 +107,6 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
             await _applicationTables.ReadLimitAsync().ConfigureAwait(false);
         }
 
-        await _jobs.InspectAsync().ConfigureAwait(false);
         await _inbox.OpenAsync(Id).ConfigureAwait(false);
         await FindCollectionTablesAsync().ConfigureAwait(false);
     }
@@ -152,11 +151,10 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     /// <summary>Returns the statement for one commit, as part of a batch.</summary>
     /// <param name="commit">The commit.</param>
     /// <param name="result">See <see cref="PostgresStatements.Commit"/>.</param>
-    /// <param name="mayRecordJobs">Whether the role of the connection can use the table of the records.</param>
-    public NpgsqlBatchCommand CreateCommand(KeyCommit commit, string result, bool mayRecordJobs)
+    public NpgsqlBatchCommand CreateCommand(KeyCommit commit, string result)
     {
         KeyCommit[] commits = [commit];
-        var group = CommitArrays.Of(commits, mayRecordJobs && _jobs.HasRecords);
+        var group = CommitArrays.Of(commits);
         var command = new NpgsqlBatchCommand(GetCommitSql(commits, group, result));
         CommitArrays.Add(command.Parameters, commits, group);
         return command;
@@ -195,13 +193,11 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
         _hasCollectionTables && !_canUseCollectionTables ? Task.FromResult(new EmptyKeyPage([], null)) : EmptyKeys.FindAsync(service, from);
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
-        IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits) =>
-        _mailboxes.TakeAsync(mailboxes, now, limits);
+    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(IReadOnlyList<MailboxRead> mailboxes, DateTimeOffset now) =>
+        _mailboxes.TakeAsync(mailboxes, now);
 
     /// <inheritdoc/>
-    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body = null) =>
-        _mailboxes.PostponeAsync(key, message, tries, due, body);
+    public Task UpdateAsync(DurableKey key, MessageName message, RowUpdate update) => _mailboxes.UpdateAsync(key, message, update);
 
     /// <inheritdoc/>
     public Task NoteReminderAsync(Guid id, DurableKey key, string mark) => _replies.NoteReminderAsync(id, key, mark);
@@ -213,8 +209,8 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     public Task<int> CountMailAsync(DurableKey key, int limit) => _mailboxes.CountMailAsync(key, limit);
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, long before) =>
-        _mailboxes.ListMailAsync(key, methods, limit, before);
+    public Task<IReadOnlyList<StoredMessage>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, bool areDelayed) =>
+        _mailboxes.ListMailAsync(key, methods, limit, areDelayed);
 
     /// <inheritdoc/>
     public Task<MailFound> FindMailAsync(string service, string from) => _mailboxes.FindMailAsync(service, from);
@@ -240,7 +236,6 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     public async Task<long> RemoveOldRepliesAsync(long? passed)
     {
         await _inspector.InspectAsync().ConfigureAwait(false);
-        await _jobs.InspectAsync().ConfigureAwait(false);
         await _applicationTables.ReadLimitAsync().ConfigureAwait(false);
         await FindCollectionTablesAsync().ConfigureAwait(false);
         return await _replies.RemoveOldAsync(passed).ConfigureAwait(false);
@@ -338,7 +333,7 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
 
     private SqlStatement<IReadOnlyList<bool>> CreateCommit(IReadOnlyList<KeyCommit> commits)
     {
-        var group = CommitArrays.Of(commits, _jobs.HasRecords);
+        var group = CommitArrays.Of(commits);
         return new(
             GetCommitSql(commits, group), parameters => CommitArrays.Add(parameters, commits, group), rows => ReadPlacesAsync(rows, commits.Count));
     }

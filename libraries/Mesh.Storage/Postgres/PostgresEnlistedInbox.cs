@@ -25,8 +25,8 @@ internal static class PostgresEnlistedInbox
             // this lock anyway, but LOCK fails outside a transaction block.
             await using var batch = new NpgsqlBatch(connection);
             batch.BatchCommands.Add(new($"lock table {outbox.Schema}.{PostgresInboxSchema.Table} in row exclusive mode"));
-            batch.BatchCommands.Add(new(PostgresInbox.CreateSend($"{outbox.Schema}.", isShared: false)));
-            PostgresInbox.AddParameters(batch.BatchCommands[1].Parameters, items, now);
+            batch.BatchCommands.Add(new(PostgresInbox.CreateSend($"{outbox.Schema}.", isShared: false, arePlain: false)));
+            PostgresInbox.AddParameters(batch.BatchCommands[1].Parameters, items, now, arePlain: false);
             await using var rows = await batch.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
             return await PostgresInbox.ReadIdsAsync(rows).ConfigureAwait(false);
         }

@@ -35,7 +35,8 @@ internal sealed class PostgresInbox(PostgresConnections connections) : IInboxTab
     private const string Summarize =
         "select (select count(*) from (select from mesh_inbox order by expires limit $1) few), (select min(expires) from mesh_inbox)";
 
-    private static readonly string Send = CreateSend(prefix: "", isShared: true);
+    private static readonly string SendPlain = CreateSend(prefix: "", isShared: true, arePlain: true);
+    private static readonly string SendAny = CreateSend(prefix: "", isShared: true, arePlain: false);
 
     private volatile bool _isUsable;
 
@@ -48,23 +49,23 @@ internal sealed class PostgresInbox(PostgresConnections connections) : IInboxTab
     /// </summary>
     /// <param name="prefix">The schema and a dot; empty to use the search path.</param>
     /// <param name="isShared">Whether Mesh's own connection runs the statement. An application's transaction keeps its own lock timeout.</param>
-    public static string CreateSend(string prefix, bool isShared) => $"""
+    /// <param name="arePlain">See <see cref="ArePlain"/>.</param>
+    public static string CreateSend(string prefix, bool isShared, bool arePlain) => $"""
         with noted as (
           insert into {prefix}mesh_inbox as i (id, expires, methods)
           select r.id, greatest($3, clock_timestamp()) + make_interval(secs => r.seconds), r.methods
-            from {(isShared ? ShortLockTimeout : "")}unnest($1, $2, $11) as r(id, seconds, methods) order by r.id
+            from {(isShared ? ShortLockTimeout : "")}unnest($1, $2, $4) as r(id, seconds, methods) order by r.id
               on conflict (id) do update set repeats = i.repeats + 1, expires = case
                 when {InboxMethods.HasOtherMethodSql("excluded.methods", "i.methods")} then null
                 else greatest(i.expires, excluded.expires) end
           returning i.id, i.repeats
-        ), sent as (
-          insert into {prefix}mesh_message (service, key, method, body, id, due, parked)
-          select o.service, o.key, o.method, o.body, o.id, o.due, o.due is not null
-            from unnest($4, $5, $6, $7, $8, $9, $10) with ordinality as o(item, service, key, method, body, id, due, nth)
-           where (o.item in (select id from noted where repeats = 0)) is true order by o.nth
         )
+        {SentRows.GetSql($"{prefix}mesh_message", first: 5, arePlain, "(o.sender in (select id from noted where repeats = 0)) is true")}
         select id from noted where repeats = 0
         """;
+
+    /// <summary>Whether <see cref="SentRows.IsPlain"/> holds for every message.</summary>
+    public static bool ArePlain(IReadOnlyList<InboxItem> items) => items.All(item => item.Messages.All(SentRows.IsPlain));
 
     /// <summary>Whether the statement of <see cref="CreateSend"/> has failed because an ID is known with other methods.</summary>
     public static bool IsReusedId(Exception? error) =>
@@ -84,7 +85,10 @@ internal sealed class PostgresInbox(PostgresConnections connections) : IInboxTab
         await ThrowIfUnusableAsync().ConfigureAwait(false);
         try
         {
-            return await connections.RunAsync(Send, parameters => AddParameters(parameters, items, now), ReadIdsAsync).ConfigureAwait(false);
+            var arePlain = ArePlain(items);
+            return await connections
+                .RunAsync(arePlain ? SendPlain : SendAny, parameters => AddParameters(parameters, items, now, arePlain), ReadIdsAsync)
+                .ConfigureAwait(false);
         }
         catch (DatabaseException failure) when (IsReusedId(failure.InnerException))
         {
@@ -139,21 +143,16 @@ internal sealed class PostgresInbox(PostgresConnections connections) : IInboxTab
         return rows[0];
     }
 
-    public static void AddParameters(NpgsqlParameterCollection parameters, IReadOnlyList<InboxItem> items, DateTimeOffset now)
+    public static void AddParameters(NpgsqlParameterCollection parameters, IReadOnlyList<InboxItem> items, DateTimeOffset now, bool arePlain)
     {
         CommitArrays.Add(parameters, NpgsqlDbType.Uuid, items, item => item.Id);
         CommitArrays.Add(parameters, NpgsqlDbType.Double, items, item => item.Retention.TotalSeconds);
         parameters.Add(new NpgsqlParameter<DateTime> { TypedValue = now.UtcDateTime, NpgsqlDbType = NpgsqlDbType.TimestampTz });
+        CommitArrays.Add(parameters, NpgsqlDbType.Text, items, item => item.Methods);
 
         var sent = CommitArrays.Flatten(items, item => item.Messages);
         CommitArrays.Add(parameters, NpgsqlDbType.Uuid, sent, one => items[(int)one.Place - 1].Id);
-        CommitArrays.Add(parameters, NpgsqlDbType.Text, sent, one => one.Item.To.Service);
-        CommitArrays.Add(parameters, NpgsqlDbType.Text, sent, one => one.Item.To.Key);
-        CommitArrays.Add(parameters, NpgsqlDbType.Text, sent, one => one.Item.Method);
-        CommitArrays.Add(parameters, NpgsqlDbType.Json, sent, one => one.Item.Body);
-        CommitArrays.Add(parameters, NpgsqlDbType.Uuid, sent, one => one.Item.Id);
-        CommitArrays.Add(parameters, NpgsqlDbType.TimestampTz, sent, one => one.Item.Due?.UtcDateTime);
-        CommitArrays.Add(parameters, NpgsqlDbType.Text, items, item => item.Methods);
+        SentRows.AddParameters(parameters, sent, arePlain);
     }
 
     public static async Task<IReadOnlySet<Guid>> ReadIdsAsync(NpgsqlDataReader rows)

@@ -7,13 +7,47 @@ namespace Mesh.Storage.Postgres;
 /// <summary>The jobs in PostgreSQL. Thread-safe.</summary>
 internal sealed class PostgresJobs(PostgresConnections connections) : IJobTables
 {
-    private const string Move = $"""
+    /// <summary>A move that is repeated finds its row, and leaves the values of the row as they are.</summary>
+    public const string Move = $"""
         {PostgresStatements.Unsynced}
-        update mesh_message m set tries = i.tries, due = i.due, body = coalesce(i.body, m.body)
-          from unsynced, unnest($1, $2, $3, $4, $5, $6) with ordinality as i(seq, id, expected, tries, due, body, n)
+        update mesh_message m
+           set state = i.state, due = i.due, lease_until = i.lease_until,
+               failures = case m.lease_until when i.lease then i.failures else m.failures end,
+               crashes = case m.lease_until when i.lease then i.crashes else m.crashes end,
+               refused = case m.lease_until when i.lease then i.refused else m.refused end,
+               error = coalesce(case m.lease_until when i.lease then i.error end, m.error),
+               envelope = coalesce(case m.lease_until when i.lease then i.envelope end, m.envelope)
+          from unsynced, unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11) with ordinality as i(seq, id, lease, {PostgresRows.UpdateColumns}, n)
          where m.seq = any (array[i.seq]) and m.id is not distinct from i.id
-           and case when m.parked then m.due = i.expected or (m.due is not distinct from i.due and m.tries = i.tries) end
+           and (m.lease_until = i.lease or (m.state, m.due, m.lease_until) is not distinct from (i.state, i.due, i.lease_until))
         returning i.n
+        """;
+
+    /// <summary>
+    /// Locks the held jobs of the name by key, as a group does. A statement that has waited for a lock checks that row again, and so
+    /// sees that its job has yielded.
+    /// </summary>
+    public const string Yield = $"""
+        {PostgresStatements.Unsynced}, held as materialized (
+          select seq from mesh_message
+           where service = $1 and name = $2 and {RowSql.MessageKey} is null and {RowSql.IsNamed} and kind = 'job' and {RowSql.IsHeld}
+           order by key for update
+        )
+        update mesh_message set state = 'scheduled', due = $6, lease_until = null from unsynced
+         where seq = $4 and id is not distinct from $5 and service = $1 and key = $3 and (select count(*) from held where seq <> $4) > 0
+        returning 1
+        """;
+
+    /// <summary>With <c>service = $1</c>, the primary key would also have this order.</summary>
+    public const string Rescue = $"""
+        {PostgresStatements.Unsynced}
+        update mesh_message
+           set lease_until = null, state = case state when 'running' then 'queued' else state end, crashes = crashes + (state = 'running')::integer
+          from unsynced where seq = any (array(
+            select seq from mesh_message
+             where service between $1 and $1 and {RowSql.IsLeased} and lease_until <= $2 and seq not in (select unnest($3))
+             order by service, seq limit $4 for update skip locked))
+        returning key
         """;
 
     private const string RemoveExpired = $"""
@@ -28,38 +62,29 @@ internal sealed class PostgresJobs(PostgresConnections connections) : IJobTables
     /// <summary>The planner turns the subquery into a hash table, so a long list costs no more for each row than a short list.</summary>
     private const string NotSkipped = "and seq not in (select unnest($4))";
 
-    private static readonly string FindFree = $"""
+    public static readonly string FindFree = $"""
         select (select seq {FromReady("s.name", "0")} limit 1), (select due {FromDue("s.name", "'-infinity'", "$2")} limit 1)
           from unnest($1) with ordinality as s(name, n) order by s.n
         """;
 
-    private static readonly string TakeReady = CreateTake(FromReady("$1", "$5", NotSkipped));
-    private static readonly string TakeDue = CreateTake(FromDue("$1", "$5", "$6", NotSkipped));
-    private static readonly string EndWithRecords = CreateEnd(hasRecords: true);
-    private static readonly string EndWithoutRecords = CreateEnd(hasRecords: false);
-    private static readonly string List = JobSql.List("$1", "$2", emptyBody: "'{}'::json");
-    private static readonly string FindWorkerKeys = $"select k.name from unnest($2) as k(name) where {JobSql.IsWorkerKey("$1", "k.name", "$3")}";
-    private static readonly string FindKeysWithDueJobs = $"select k.name from unnest($2) as k(name) where {JobSql.HasDueJob("$1", "k.name", "$3")}";
+    public static readonly string TakeReady = CreateTake(FromReady("$1", "$5", NotSkipped));
+    public static readonly string TakeDue = CreateTake(FromDue("$1", "$5", "$6", NotSkipped));
+    public static readonly string FindOwnerKeys = $"select k.name from unnest($2) as k(name) where {JobSql.IsOwnerKey("$1", "k.name")}";
 
-    private volatile bool _hasQueue;
-    private volatile bool _hasRecords;
-
-    public bool HasQueue => _hasQueue;
-
-    public bool HasRecords => _hasRecords;
+    private static readonly string End = $"""
+        with done as (
+          delete from mesh_message m using unnest($1, $2, $3) with ordinality as i(seq, id, keeps_started, n)
+           where m.seq = any (array[i.seq]) and m.id is not distinct from i.id and not (i.keeps_started and {RowSql.IsHeld})
+          returning i.n
+        )
+        {JobRecordCommit.GetSql(first: 4, "e.n = any (array(select n from done))")}
+        select n from done
+        """;
 
     public bool HasClock => true;
 
     public async Task<DateTimeOffset> ReadClockAsync() =>
         (await connections.QueryAsync("select clock_timestamp()", [], row => row.GetTime(0)).ConfigureAwait(false))[0];
-
-    /// <summary>Finds out which of the optional objects can be used.</summary>
-    public async Task InspectAsync()
-    {
-        var rows = await connections.QueryAsync(PostgresJobSchema.ReadAccess, [], row => (row.GetBoolean(0), row.GetBoolean(1)))
-            .ConfigureAwait(false);
-        (_hasQueue, _hasRecords) = rows[0];
-    }
 
     public async Task<IReadOnlyList<JobCursor>> FindFreeAsync(IReadOnlyList<string> services, DateTimeOffset now) => await connections
         .QueryAsync(FindFree, [services.ToArray(), now.UtcDateTime], row => new JobCursor(row.GetFieldValue<long?>(0), row.GetTimeOrNull(1)))
@@ -71,7 +96,7 @@ internal sealed class PostgresJobs(PostgresConnections connections) : IJobTables
         return await connections.QueryAsync(
             take.From.Due is null ? TakeReady : TakeDue,
             [take.Service, (long)take.Limit, take.LeaseEnd.UtcDateTime, take.Skipped, .. range],
-            PostgresArchive.ReadMessage).ConfigureAwait(false);
+            PostgresRows.ReadItem).ConfigureAwait(false);
     }
 
     public Task<IReadOnlyList<bool>> MoveAsync(IReadOnlyList<JobMove> moves) => connections.RunAsync(
@@ -80,42 +105,50 @@ internal sealed class PostgresJobs(PostgresConnections connections) : IJobTables
         {
             CommitArrays.Add(parameters, NpgsqlDbType.Bigint, moves, move => move.Message.Seq);
             CommitArrays.Add(parameters, NpgsqlDbType.Uuid, moves, move => move.Message.Id);
-            CommitArrays.Add(parameters, NpgsqlDbType.TimestampTz, moves, move => move.From.UtcDateTime);
-            CommitArrays.Add(parameters, NpgsqlDbType.Smallint, moves, move => (short)move.Tries);
-            CommitArrays.Add(parameters, NpgsqlDbType.TimestampTz, moves, move => move.Due?.UtcDateTime);
-            CommitArrays.Add(parameters, NpgsqlDbType.Json, moves, move => move.Body);
+            CommitArrays.Add(parameters, NpgsqlDbType.TimestampTz, moves, move => move.Lease.UtcDateTime);
+            PostgresRows.AddUpdates(parameters, [.. moves.Select(move => move.Update)]);
         },
         rows => PostgresDatabase.ReadPlacesAsync(rows, moves.Count));
 
     public Task<IReadOnlyList<bool>> EndAsync(IReadOnlyList<JobEnd> ends) => connections.RunAsync(
-        _hasRecords ? EndWithRecords : EndWithoutRecords,
+        End,
         parameters =>
         {
             CommitArrays.Add(parameters, NpgsqlDbType.Bigint, ends, end => end.Message.Seq);
             CommitArrays.Add(parameters, NpgsqlDbType.Uuid, ends, end => end.Message.Id);
             CommitArrays.Add(parameters, NpgsqlDbType.Boolean, ends, end => end.KeepsStarted);
-            JobEndCommit.AddParameters(parameters, ends);
+            JobRecordCommit.AddParameters(parameters, [.. ends.Select(end => (end.Key, end.Record))]);
         },
         rows => PostgresDatabase.ReadPlacesAsync(rows, ends.Count));
 
-    public async Task<IReadOnlyList<string>> FindWorkerKeysAsync(string service, IReadOnlyList<string> keys, DateTimeOffset leasesAfter) =>
-        await connections.QueryAsync(FindWorkerKeys, [service, keys.ToArray(), leasesAfter.UtcDateTime], row => row.GetString(0))
-            .ConfigureAwait(false);
+    public async Task<IReadOnlyList<string>> RescueAsync(string service, DateTimeOffset endedBy, long[] alive) =>
+        await connections.QueryAsync(Rescue, [service, endedBy, alive, (long)IJobTables.PageSize], row => row.GetString(0)).ConfigureAwait(false);
 
-    public async Task<IReadOnlyList<string>> FindKeysWithDueJobsAsync(string service, IReadOnlyList<string> keys, DateTimeOffset now) =>
-        await connections.QueryAsync(FindKeysWithDueJobs, [service, keys.ToArray(), now.UtcDateTime], row => row.GetString(0))
-            .ConfigureAwait(false);
+    public async Task<bool> YieldAsync(DurableKey key, MessageName job, string label, DateTimeOffset due)
+    {
+        var id = new NpgsqlParameter { Value = (object?)job.Id ?? DBNull.Value, NpgsqlDbType = NpgsqlDbType.Uuid };
+        return await connections.QueryAsync(Yield, [key.Service, label, key.Key, job.Seq, id, due], _ => true).ConfigureAwait(false) is [_];
+    }
 
-    public async Task<IReadOnlyList<MessageItem>> ListAsync(DurableKey key) =>
-        await connections.QueryAsync(List, [key.Service, key.Key], PostgresArchive.ReadMessage).ConfigureAwait(false);
+    public async Task<IReadOnlyList<string>> FindOwnerKeysAsync(string service, IReadOnlyList<string> keys) =>
+        await connections.QueryAsync(FindOwnerKeys, [service, keys.ToArray()], row => row.GetString(0)).ConfigureAwait(false);
+
+    public async Task<IReadOnlyList<string>> FindNewAsync(string service, string from) =>
+        await connections.QueryAsync(PostgresAdmissions.FindNew, [service, from], row => row.GetString(0)).ConfigureAwait(false);
+
+    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> ListAsync(IReadOnlyList<RowListing> keys) =>
+        connections.RunAsync(PostgresAdmissions.CreateList(keys));
+
+    public Task<IReadOnlyList<bool>> AdmitAsync(IReadOnlyList<Admission> admissions) =>
+        connections.RunAsync(PostgresAdmissions.CreateAdmit(admissions));
 
     public async Task<JobRecord?> FindRecordAsync(DurableKey key)
     {
         const string Find = $"select {JobSql.RecordColumns} from mesh_job_end where service = $1 and key = $2";
-        return _hasRecords ? (await connections.QueryAsync(Find, [key.Service, key.Key], ReadRecord).ConfigureAwait(false)).FirstOrDefault() : null;
+        return (await connections.QueryAsync(Find, [key.Service, key.Key], ReadRecord).ConfigureAwait(false)).FirstOrDefault();
     }
 
-    public async Task<IReadOnlyList<ScannedRecord>> SearchRecordsAsync(JobRecordSearch search) => !_hasRecords ? [] : await connections.QueryAsync(
+    public async Task<IReadOnlyList<ScannedRecord>> SearchRecordsAsync(JobRecordSearch search) => await connections.QueryAsync(
         JobRecordSql.Search(first: 1),
         [
             search.ExpiresAfter.UtcDateTime, search.ExpiresBefore.UtcDateTime, search.KeyBefore.Service, search.KeyBefore.Key,
@@ -125,38 +158,29 @@ internal sealed class PostgresJobs(PostgresConnections connections) : IJobTables
 
     public async Task<IReadOnlyList<string>> ListRunKeysAsync(RunKeyRange range)
     {
-        var sql = JobSql.ListRunKeys("$1", "$2", "$3", $"substr(key, length($2) + 1) ~ '{RunKeyRange.Pattern}'", _hasRecords);
+        var sql = JobSql.ListRunKeys("$1", "$2", "$3", $"substr(key, length($2) + 1) ~ '{RunKeyRange.Pattern}'");
         return range.Merge(
             await connections.QueryAsync(sql, [range.Service, range.Prefix, (long)range.Limit], row => row.GetString(0)).ConfigureAwait(false));
     }
 
-    public async Task<bool> RemoveExpiredAsync(DateTimeOffset now) => _hasRecords
-        && await connections.QueryAsync(RemoveExpired, [now.UtcDateTime, (long)IJobTables.RemovalBatch], row => row.GetInt64(0))
+    public async Task<bool> RemoveExpiredAsync(DateTimeOffset now) =>
+        await connections.QueryAsync(RemoveExpired, [now.UtcDateTime, (long)IJobTables.RemovalBatch], row => row.GetInt64(0))
             .ConfigureAwait(false) is [IJobTables.RemovalBatch];
 
     /// <summary>With <c>service = …</c>, the primary key would also have this order.</summary>
     private static string FromReady(string service, string from, string filter = "") =>
-        $"from mesh_message m where (service, seq) >= ({service}, {from}) and service <= {service} and not parked and {JobSql.IsFree} "
-        + $"{filter} order by service, seq";
+        $"from mesh_message m where (service, seq) >= ({service}, {from}) and service <= {service} and {RowSql.IsReadyJob} "
+        + $"and {JobSql.IsFree} {filter} order by service, seq";
 
     private static string FromDue(string service, string from, string until, string filter = "") =>
         $"from mesh_message m where service = {service} and due between {from} and {until} and {JobSql.IsFree} {filter} order by due, key";
 
     /// <summary>The selection is materialized. If the planner ran it again for each row, the take could exceed its limit.</summary>
     private static string CreateTake(string source) => $"""
-        {PostgresStatements.Unsynced}, free as materialized (select seq, tries, due, parked {source} limit $2 for update skip locked)
-        update mesh_message m set tries = free.tries - 100, due = $3, parked = true from unsynced, free where m.seq = any (array[free.seq])
-        returning m.seq, m.method, m.body, free.tries::integer, m.id, m.service, m.key, free.due, free.parked
-        """;
-
-    private static string CreateEnd(bool hasRecords) => $"""
-        with done as (
-          delete from mesh_message m using unnest($1, $2, $3) with ordinality as i(seq, id, keeps_started, n)
-           where m.seq = any (array[i.seq]) and m.id is not distinct from i.id and (m.tries >= 0 or not i.keeps_started)
-          returning i.n
-        )
-        {JobEndCommit.GetSql(first: 4, hasRecords, "e.n = any (array(select n from done))")}
-        select n from done
+        {PostgresStatements.Unsynced}, free(number, state, due) as materialized (select seq, state, due {source} limit $2 for update skip locked)
+        update mesh_message m set state = case crashes when 0 then 'running' else 'queued' end, due = null, lease_until = $3
+          from unsynced, free where m.seq = any (array[free.number])
+        returning args, free.state, free.due, null::timestamptz, {PostgresRows.OtherColumns}, service, key
         """;
 
     private static JobRecord ReadRecord(NpgsqlDataReader row) => new(

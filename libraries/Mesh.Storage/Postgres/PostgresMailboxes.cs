@@ -1,3 +1,4 @@
+using Mesh.Storage.Queries;
 using Npgsql;
 using NpgsqlTypes;
 
@@ -10,60 +11,53 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
     /// <remarks>
     /// Each search can use only one index. With <c>key = k.key</c>, the primary key would also have the order of the ready messages.
     /// With <c>due &lt;= $3</c>, the index of the whole service's due messages would apply; the planner cannot infer that from a pair.
+    /// Retries and scheduled rows have separate searches, so that many due messages cannot hide an earlier message's retry.
     /// </remarks>
-    public const string Take = $"{TakeFrom} unnest($1, $2, $4) with ordinality as k(service, key, most, n) {TakeBatches}";
+    public const string Take = $"{TakeFrom} unnest($1, $2, $4, $5) with ordinality as k(service, key, most, skips_jobs, n) {TakeBatches}";
 
     /// <summary>The take of <see cref="IPipelinedTakes"/>. The scalar subquery can use only the primary key.</summary>
     public const string TakeIfClaimed = $"""
         {TakeFrom} (
-          select * from unnest($1, $2, $4, $5) with ordinality as i(service, key, most, claim, n)
+          select * from unnest($1, $2, $4, $5, $6) with ordinality as i(service, key, most, skips_jobs, claim, n)
            where (select s.claim = i.claim and (s.wake is null or s.wake > $3)
                     from mesh_state s where s.service = i.service and s.key = i.key)
         ) as k {TakeBatches}
         """;
 
-    public const string Postpone = """
-        with unsynced as (select set_config('synchronous_commit', 'off', true))
-        update mesh_message set tries = $2, due = $3, parked = true, body = coalesce($7, body) from unsynced
-         where seq = $1 and id is not distinct from $4 and service = $5 and key = $6
+    public const string Update = $"""
+        {PostgresStatements.Unsynced}
+        update mesh_message m set {PostgresRows.SetColumns}
+          from unsynced, unnest($5, $6, $7, $8, $9, $10, $11, $12) as i({PostgresRows.UpdateColumns})
+         where seq = $1 and id is not distinct from $2 and service = $3 and key = $4
         """;
 
-    // 100 is MessageTries.StoredIfForbidden. Two searches skip the due messages; see Take for the pair.
+    /// <summary>See <see cref="Take"/> for the pair.</summary>
     public const string FindPostponed = $"""
-        select seq from mesh_message where service = $1 and key = $2 and parked and (due, 0) > ($3, 0) and tries <> 100
-           and not {JobRows.IsOutsideOrderSql}
+        select seq from mesh_message where service = $1 and key = $2 and lane = 'retrying' and (due, 0) > ($3, 0) and kind = 'message' and not refused
         union all
-        select seq from mesh_message where service = $1 and key = $2 and parked and due is null and tries <> 100
-           and not {JobRows.IsOutsideOrderSql}
+        select seq from mesh_message where service = $1 and key = $2 and {RowSql.IsFailed} and kind = 'message' and not refused
         limit 1
         """;
 
-    public const string Count = """
-        select count(*) from (
-          select 1 from ((select 1 from mesh_message where service = $1 and key = $2 and not parked)
-                       union all
-                       (select 1 from mesh_message where service = $1 and key = $2 and parked)) as mailbox
-           limit $3
-        ) as few
-        """;
+    public static readonly string Count = $"select count(*) from ({RowSql.SelectAll("1", "service = $1 and key = $2")} limit $3) as few";
 
     /// <summary>Goes from key to key in the index, however many messages each of them has.</summary>
-    public const string FindMail = """
+    public const string FindMail = $"""
         with recursive found as (
-          (select key, seq, 1 as n from mesh_message where service = $1 and key >= $2 and not parked order by key, seq limit 1)
+          (select key, seq, 1 as n from mesh_message where service = $1 and key >= $2 and {IsWaiting} order by key, seq limit 1)
           union all
           select next.key, next.seq, found.n + 1
             from found cross join lateral (
-              select key, seq from mesh_message where service = $1 and key > found.key and not parked order by key, seq limit 1) as next
+              select key, seq from mesh_message where service = $1 and key > found.key and {IsWaiting} order by key, seq limit 1) as next
            where found.n <= 1000
         )
         select key, seq from found
         """;
 
     /// <summary>Filters after the limit, so that the cost does not depend on the messages of other services.</summary>
-    public const string FindNewestMail = """
-        select key, seq from (select service, key, seq, parked from mesh_message where seq > $2 order by seq desc limit 1000) as newest
-         where service = $1 and not parked order by seq desc
+    public const string FindNewestMail = $"""
+        select key, seq from (select service, key, seq, lane, due from mesh_message where seq > $2 order by seq desc limit 1000) as newest
+         where service = $1 and {IsWaiting} order by seq desc
         """;
 
     public const string FindDue = """
@@ -77,71 +71,77 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
         """;
 
     /// <summary>Reads at most one index entry for each service. With <c>exists</c>, the planner could read a whole index instead.</summary>
-    public const string FindServicesWithMail = """
+    public const string FindServicesWithMail = $"""
         select s.name from unnest($1) as s(name)
-         where (select seq from mesh_message where service = s.name and not parked order by key, seq limit 1) is not null
+         where (select seq from mesh_message where service = s.name and {RowSql.IsReady} order by key, seq limit 1) is not null
         """;
 
     /// <inheritdoc cref="FindServicesWithMail"/>
-    public const string FindServicesWithDueWork = """
+    public const string FindServicesWithDueWork = $"""
         select s.name from unnest($1) as s(name)
          where (select wake from mesh_state where service = s.name and wake between $2 and $3 order by wake, key limit 1) is not null
             or (select due from mesh_message where service = s.name and due between $2 and $3 order by due, key limit 1) is not null
+            or (select key from mesh_message where service = s.name and {RowSql.IsNew} order by key limit 1) is not null
+            or (select seq from mesh_message where service between s.name and s.name and {RowSql.IsLeased} order by service, seq limit 1) is not null
         """;
 
-    private const string ListMail = """
-        select seq, id from mesh_message where service = $1 and key = $2 and not parked and seq < $5 and method = any ($3)
-        union all
-        select seq, id from mesh_message where service = $1 and key = $2 and parked and seq < $5 and method = any ($3)
-        order by seq limit $4
+    /// <summary>Only the ready rows are in the order of their numbers. The other rows of the key are sorted.</summary>
+    public const string ListMail = $"""
+        select {PostgresRows.ColumnsWithoutArgs} from mesh_message where seq = any (array(
+          (select seq from mesh_message
+            where service = $1 and key between $2 and $2 and {RowSql.IsReady} and {IsListed} order by key, seq limit $4)
+          union all select seq from mesh_message where service = $1 and key = $2 and {RowSql.IsNew} and {IsListed}
+          union all select seq from mesh_message where service = $1 and key = $2 and {RowSql.IsSetAside} and {IsListed}))
+         order by seq limit $4
         """;
+
+    private const string IsListed = "kind <> 'cancellation' and method = any ($3) and (scheduled_for is not null) = $5";
+
+    /// <summary>A ready row that has a due time is found by that time.</summary>
+    private const string IsWaiting = $"{RowSql.IsReady} and due is null";
 
     private const string TakeFrom = $"""
         {PostgresStatements.Unsynced}, found as materialized (
-          select k.n, k.key, m.seq, m.method, m.body, m.tries, m.id, m.due from unsynced,
+          select m.*, k.n, m.state <> 'running' and m.crashes = 0 and (m.state <> 'scheduled' or m.kind = 'job') as starts from unsynced,
         """;
 
-    // A worker may lease a job after this statement's snapshot. The update then skips that row, and so does the result.
+    private const string RowsOfMailbox =
+        $"select {PostgresRows.Columns} from mesh_message where service = k.service and (kind <> 'job' or not k.skips_jobs)";
+
+    // Somebody may change a row after this statement's snapshot. The update then skips that row, and so does the result.
     private const string TakeBatches = $"""
             cross join lateral (
-              select *, row_number() over (order by seq) as place, sum(octet_length(body::text)) over (order by seq) as bytes
-                from ((select seq, method, body, tries, id, due from mesh_message
-                        where service = k.service and key between k.key and k.key and not parked order by key, seq limit k.most)
+              select *, row_number() over (order by seq) as place, sum(octet_length(args::text)) over (order by seq) as bytes
+                from (({RowsOfMailbox} and key between k.key and k.key and {RowSql.IsReady} and (due is null or due <= $3)
+                        order by key, seq limit k.most)
                       union all
-                      (select * from (select seq, method, body, tries, id, due from mesh_message
-                        where service = k.service and key = k.key and parked and (due, 0) <= ($3, 0) order by due limit 256) as postponed
-                        order by seq limit k.most)) as waiting
+                      ({RowsOfMailbox} and key = k.key and lane = 'retrying' and (due, 0) <= ($3, 0) order by due, seq limit 256)
+                      union all
+                      ({RowsOfMailbox} and key = k.key and lane = 'scheduled' and (due, 0) <= ($3, 0) order by due, seq limit 256)) as waiting
             ) m
-           where m.place <= k.most and m.bytes - octet_length(m.body::text) < 262144
-        ), counted as (
-          update mesh_message m set tries = m.tries - 100 from found
-           where found.tries >= 0 and m.tries >= 0 and m.seq = any (array[found.seq]) and m.due is not distinct from found.due
+           where m.place <= k.most and m.bytes - octet_length(m.args::text) < 262144
+        ), started as (
+          update mesh_message m set state = 'running' from found
+           where found.starts and m.seq = any (array[found.seq])
+             and m.state = found.state and m.crashes = 0 and m.lease_until is null and m.due is not distinct from found.due
           returning m.seq
         )
-        select n, seq, method, body, tries::integer, id from found
-         where tries < 0 or not {JobRows.IsForWorkersSql} or seq = any (array(select seq from counted)) order by n, seq
+        select {PostgresRows.Columns}, n from found where not starts or seq in (select seq from started) order by n, seq
         """;
 
-    /// <summary>Reads the columns <c>seq</c>, <c>method</c>, <c>body</c>, <c>tries</c> and <c>id</c>.</summary>
-    public static StoredMessage ReadMessage(NpgsqlDataReader row, int column) =>
-        new(row.GetInt64(column), row.GetString(column + 1), row.GetFieldValue<byte[]>(column + 2), row.GetInt32(column + 3))
-        {
-            Id = row.IsDBNull(column + 4) ? null : row.GetGuid(column + 4),
-        };
-
     /// <inheritdoc cref="IStateDatabase.TakeAsync"/>
-    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
-        IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits) =>
+    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(IReadOnlyList<MailboxRead> mailboxes, DateTimeOffset now) =>
         connections.RunAsync(
             Take,
             parameters =>
             {
-                CommitArrays.Add(parameters, NpgsqlDbType.Text, mailboxes, mailbox => mailbox.Service);
-                CommitArrays.Add(parameters, NpgsqlDbType.Text, mailboxes, mailbox => mailbox.Key);
+                CommitArrays.Add(parameters, NpgsqlDbType.Text, mailboxes, mailbox => mailbox.Key.Service);
+                CommitArrays.Add(parameters, NpgsqlDbType.Text, mailboxes, mailbox => mailbox.Key.Key);
                 Add(parameters, now);
-                CommitArrays.Add(parameters, NpgsqlDbType.Bigint, limits, limit => (long)limit);
+                CommitArrays.Add(parameters, NpgsqlDbType.Bigint, mailboxes, mailbox => (long)mailbox.Limit);
+                CommitArrays.Add(parameters, NpgsqlDbType.Boolean, mailboxes, mailbox => mailbox.SkipsJobs);
             },
-            rows => ReadBatchesAsync(rows, mailboxes.Count));
+            rows => PostgresRows.ReadListsAsync(rows, mailboxes.Count));
 
     /// <summary>Returns <see cref="TakeIfClaimed"/> with its parameters.</summary>
     public static SqlStatement<IReadOnlyList<IReadOnlyList<StoredMessage>>> CreateTake(
@@ -153,23 +153,21 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
             CommitArrays.Add(parameters, NpgsqlDbType.Text, takes, take => take.Key.Key);
             Add(parameters, now);
             CommitArrays.Add(parameters, NpgsqlDbType.Bigint, takes, take => (long)take.Limit);
+            CommitArrays.Add(parameters, NpgsqlDbType.Boolean, takes, take => take.SkipsJobs);
             CommitArrays.Add(parameters, NpgsqlDbType.Bigint, takes, take => take.Claim);
         },
-        rows => ReadBatchesAsync(rows, takes.Count));
+        rows => PostgresRows.ReadListsAsync(rows, takes.Count));
 
-    /// <inheritdoc cref="IStateDatabase.PostponeAsync"/>
-    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body) => connections.RunAsync(
-        Postpone,
+    /// <inheritdoc cref="IStateDatabase.UpdateAsync"/>
+    public Task UpdateAsync(DurableKey key, MessageName message, RowUpdate update) => connections.RunAsync(
+        Update,
         parameters =>
         {
             parameters.Add(new NpgsqlParameter<long> { TypedValue = message.Seq });
-            parameters.Add(new NpgsqlParameter<short> { TypedValue = (short)Math.Min(tries, short.MaxValue) });
-            parameters.Add(
-                new NpgsqlParameter { Value = (object?)due?.UtcDateTime ?? DBNull.Value, NpgsqlDbType = NpgsqlDbType.TimestampTz });
             parameters.Add(new NpgsqlParameter { Value = (object?)message.Id ?? DBNull.Value, NpgsqlDbType = NpgsqlDbType.Uuid });
             Add(parameters, key.Service);
             Add(parameters, key.Key);
-            parameters.Add(new NpgsqlParameter { Value = (object?)body ?? DBNull.Value, NpgsqlDbType = NpgsqlDbType.Json });
+            PostgresRows.AddUpdates(parameters, [update]);
         },
         _ => Task.FromResult(true));
 
@@ -196,27 +194,9 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
         async rows => await rows.ReadAsync().ConfigureAwait(false) ? (int)rows.GetInt64(0) : 0);
 
     /// <inheritdoc cref="IStateDatabase.ListMailAsync"/>
-    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, long before) =>
-        connections.RunAsync<IReadOnlyList<MessageName>>(
-            ListMail,
-            parameters =>
-            {
-                Add(parameters, key.Service);
-                Add(parameters, key.Key);
-                CommitArrays.Add(parameters, NpgsqlDbType.Text, methods, method => method);
-                parameters.Add(new NpgsqlParameter<long> { TypedValue = limit });
-                parameters.Add(new NpgsqlParameter<long> { TypedValue = before });
-            },
-            async rows =>
-            {
-                var names = new List<MessageName>();
-                while (await rows.ReadAsync().ConfigureAwait(false))
-                {
-                    names.Add(new(rows.GetInt64(0), rows.IsDBNull(1) ? null : rows.GetGuid(1)));
-                }
-
-                return names;
-            });
+    public async Task<IReadOnlyList<StoredMessage>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, bool areDelayed) =>
+        await connections.QueryAsync(ListMail, [key.Service, key.Key, methods.ToArray(), (long)limit, areDelayed], PostgresRows.ReadMessage)
+            .ConfigureAwait(false);
 
     /// <inheritdoc cref="IStateDatabase.FindMailAsync"/>
     public Task<MailFound> FindMailAsync(string service, string from) => connections.RunAsync(
@@ -277,17 +257,6 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
             Add(parameters, until);
         },
         ReadServicesAsync);
-
-    private static async Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> ReadBatchesAsync(NpgsqlDataReader rows, int count)
-    {
-        var batches = Enumerable.Range(0, count).Select(_ => new List<StoredMessage>()).ToList();
-        while (await rows.ReadAsync().ConfigureAwait(false))
-        {
-            batches[(int)rows.GetInt64(0) - 1].Add(ReadMessage(rows, 1));
-        }
-
-        return batches;
-    }
 
     private static async Task<IReadOnlyList<WaitingMail>> ReadWaitingAsync(NpgsqlDataReader rows, string service)
     {

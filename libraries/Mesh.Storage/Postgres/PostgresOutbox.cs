@@ -1,3 +1,4 @@
+using Mesh.Storage.Queries;
 using Npgsql;
 using NpgsqlTypes;
 
@@ -10,10 +11,10 @@ internal static class PostgresOutbox
     public static async Task InsertAsync(
         NpgsqlTransaction transaction, OutboxAddress outbox, IReadOnlyList<OutgoingMessage> messages, CancellationToken cancellationToken)
     {
+        const string Columns = "id, service, key, method, args, kind, state, name, due, envelope";
         var sql = $"""
-            insert into {outbox.Schema}.{PostgresInboxSchema.View} (database_id, id, service, key, method, body)
-            select $1, o.id, o.service, o.key, o.method, o.body
-              from unnest($2, $3, $4, $5, $6) with ordinality as o(id, service, key, method, body, nth) order by o.nth
+            insert into {outbox.Schema}.{PostgresInboxSchema.View} (database_id, {Columns})
+            select $1, {Columns} from unnest($2, $3, $4, $5, $6, $7, $8, $9, $10, $11) with ordinality as o({Columns}, nth) order by o.nth
             """;
         await using var command = new NpgsqlCommand(sql, transaction.Connection, transaction);
         command.Parameters.Add(new NpgsqlParameter<Guid> { TypedValue = outbox.DatabaseId });
@@ -22,6 +23,11 @@ internal static class PostgresOutbox
         CommitArrays.Add(command.Parameters, NpgsqlDbType.Text, messages, message => message.To.Key);
         CommitArrays.Add(command.Parameters, NpgsqlDbType.Text, messages, message => message.Method);
         CommitArrays.Add(command.Parameters, NpgsqlDbType.Json, messages, message => message.Body);
+        CommitArrays.Add(command.Parameters, NpgsqlDbType.Text, messages, message => RowSql.ToText(message.Kind));
+        CommitArrays.Add(command.Parameters, NpgsqlDbType.Text, messages, message => RowSql.ToText(message.State));
+        CommitArrays.Add(command.Parameters, NpgsqlDbType.Text, messages, message => message.Label);
+        CommitArrays.Add(command.Parameters, NpgsqlDbType.TimestampTz, messages, message => message.Due?.UtcDateTime);
+        CommitArrays.Add(command.Parameters, NpgsqlDbType.Json, messages, message => message.Envelope);
         await command.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
     }
 

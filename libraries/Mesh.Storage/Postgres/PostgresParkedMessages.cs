@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Mesh.Storage.Queries;
 using Npgsql;
 
 namespace Mesh.Storage.Postgres;
@@ -7,8 +8,8 @@ namespace Mesh.Storage.Postgres;
 internal sealed class PostgresParkedMessages(PostgresConnections connections) : IParkedMessages
 {
     public const string ReadWhere = $"""
-        select {PostgresArchive.Columns} from (
-          select *, row_number() over (order by seq) as place, sum(octet_length(body::text)) over (order by seq) as bytes
+        select {PostgresRows.ItemColumns} from (
+          select *, row_number() over (order by seq) as place, sum(octet_length(args::text)) over (order by seq) as bytes
             from mesh_message where
         """;
 
@@ -16,7 +17,7 @@ internal sealed class PostgresParkedMessages(PostgresConnections connections) : 
 
     public const string Read = $"{ReadWhere} {IsSelected} {WithinSize}";
 
-    public const string Retry = $"update mesh_message set parked = false, tries = 0 where {IsSelected} returning 1";
+    public const string Retry = $"{SqlWorkTables.Retry} where {IsSelected} returning 1";
 
     public const string Drop = $"delete from mesh_message where {IsSelected} returning 1";
 
@@ -50,7 +51,7 @@ internal sealed class PostgresParkedMessages(PostgresConnections connections) : 
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers) =>
-        await connections.QueryAsync(Read, [numbers], PostgresArchive.ReadMessage).ConfigureAwait(false);
+        await connections.QueryAsync(Read, [numbers], PostgresRows.ReadItem).ConfigureAwait(false);
 
     /// <inheritdoc/>
     public Task<int> RetryAsync(long[] numbers) => ChangeAsync(Retry, numbers);

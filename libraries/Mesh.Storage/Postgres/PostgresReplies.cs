@@ -1,3 +1,4 @@
+using Mesh.Storage.Queries;
 using Npgsql;
 using NpgsqlTypes;
 
@@ -32,7 +33,7 @@ internal sealed class PostgresReplies(PostgresConnections connections)
     /// No index has the IDs of messages. So a reminder stays while more than 100 ready messages wait for its key, and each key's
     /// postponed and parked messages are read at most once for a page. <c>is not true</c> makes the planner hash their IDs.
     /// </remarks>
-    public const string RemoveReminders = """
+    public const string RemoveReminders = $"""
         with page as materialized (
           select id, service, key, mark from mesh_origin where id > $1 order by id limit 1000
         ), ended as materialized (
@@ -41,9 +42,10 @@ internal sealed class PostgresReplies(PostgresConnections connections)
              when exists (select from mesh_state s
                            where s.service = any (array[p.service]) and s.key = p.key and position(p.mark in s.reminders::text) > 0) then false
              else (select count(*) <= 100 and bool_or(ready.id = p.id) is not true from (
-                     select id from mesh_message where service = p.service and key = p.key and not parked limit 101) as ready) end
+                     select id from mesh_message where service = p.service and key = p.key and {RowSql.IsReady} limit 101) as ready) end
         ), parked as materialized (
-          select unnest(array(select id from mesh_message where service = k.service and key = k.key and parked and id is not null)) as id
+          select unnest(array(
+                   select id from mesh_message where service = k.service and key = k.key and {RowSql.IsSetAside} and id is not null)) as id
             from (select distinct service, key from ended) as k
         ), gone as (
           delete from mesh_origin where id = any (array(select id from ended where (id in (select id from parked)) is not true))

@@ -11,7 +11,7 @@ internal sealed class PostgresWorkTables(PostgresConnections connections) : SqlW
     protected override string RunningNumbers => "select unnest($4)";
 
     public override async Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers) => await connections.QueryAsync(
-        $"{PostgresParkedMessages.ReadWhere} {IsAmongNumbers} {PostgresParkedMessages.WithinSize}", [numbers], PostgresArchive.ReadMessage)
+        $"{PostgresParkedMessages.ReadWhere} {IsAmongNumbers} {PostgresParkedMessages.WithinSize}", [numbers], PostgresRows.ReadItem)
         .ConfigureAwait(false);
 
     protected override async Task<IReadOnlyList<T>> QueryAsync<T>(string sql, object[] values, Func<DbDataReader, T> read) =>

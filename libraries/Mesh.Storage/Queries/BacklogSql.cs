@@ -17,27 +17,29 @@ internal static class BacklogSql
     public static string Create(string late, string earliest, string now, int limit = Backlog.MaxCount)
     {
         // These stay separate, because SQLite would evaluate their union only for the first service.
-        var ready = $"from ({Rows("seq", "mesh_message", "not parked", "key, seq", limit)}) as few";
-        var postponed = $"from ({Rows("seq, key, method, tries, due", "mesh_message", "due is not null", "due, key", limit)}) as few "
-            + $"where (due <= {now} or not ({PostponedRows.IsUntriedSql} or {PostponedRows.IsLeasedSql}))";
-        var retryLater = PostponedRows.CountRetryLater("s.service", now, $"{Math.Min(limit, PostponedRows.MaxInspected)}");
+        var ready = $"from ({Rows("seq, due", "mesh_message", RowSql.IsReady, "key, seq", limit)}) as few where due is null";
+        var arrived = $"from ({Rows("due", "mesh_message", RowSql.IsNew, "key", limit)}) as few where due is null";
+        var postponed = $"from ({Rows("seq, state, scheduled_for, due", "mesh_message", "due is not null", "due, key", limit)}) as few "
+            + $"where (due <= {now} or state = 'retrying')";
         var isLate = $"wake between {earliest} and {late}";
         return $"""
             with recursive
-              {Services("waiting", "mesh_message", "not parked", "key")},
-              {Services("aside", "mesh_message", "parked", "key")},
+              {Services("waiting", "mesh_message", RowSql.IsReady, "key")},
+              {Services("arrived", "mesh_message", RowSql.IsNew, "key")},
+              {Services("aside", "mesh_message", RowSql.IsSetAside, "key")},
               {Services("reminded", "mesh_state", "wake is not null", "wake")}
             select service,
-              (select count(*) {ready}) + (select count(*) {postponed}) + {retryLater},
-              (select count(*) from ({Rows("1", "mesh_message", "parked and due is null", "key", limit)}) as few),
+              (select count(*) {ready}) + (select count(*) {postponed}) + (select count(*) {arrived}),
+              (select count(*) from ({Rows("1", "mesh_message", RowSql.IsFailed, "key, seq", limit)}) as few),
               (select count(*) from ({Rows("1", "mesh_state", isLate, "wake, key", limit)}) as few),
               (select id from mesh_message
-                where seq in ((select min(seq) {ready}), (select min(seq) {postponed} and not {PostponedRows.IsDeferredSql}))
+                where seq in ((select min(seq) {ready}), (select min(seq) {postponed} and scheduled_for is null))
                 order by seq limit 1),
               ({Rows("wake", "mesh_state", isLate, "wake, key", 1)}),
-              (select min(due) from ({Rows("method, due", "mesh_message", $"due <= {now}", "due, key", limit)}) as few
-                where {PostponedRows.IsDeferredSql})
-              from (select service from waiting union select service from aside union select service from reminded) as s
+              (select min(due) from ({Rows("scheduled_for, due", "mesh_message", $"due <= {now}", "due, key", limit)}) as few
+                where scheduled_for is not null)
+              from (select service from waiting union select service from arrived
+                    union select service from aside union select service from reminded) as s
              where service is not null order by service
             """;
     }

@@ -31,6 +31,12 @@ internal static class RowSql
 
     public const string IsNamed = "name is not null and lane <> 'new'";
 
+    /// <summary>The key of a message, and null for a job. The name and the key of a job can together exceed the size of an index entry.</summary>
+    public const string MessageKey = "(case when kind = 'message' then key end)";
+
+    /// <inheritdoc cref="StoredMessage.IsHeld"/>
+    public const string IsHeld = "(state = 'running' or lease_until is not null)";
+
     /// <summary>Returns the name of each index, and its columns with its condition.</summary>
     /// <remarks>The column <c>kind</c> at the end of an index lets a search for a key's job skip the key's messages without reading them.</remarks>
     /// <param name="newOrder">The column, or the expression in parentheses, that orders the new rows of a key.</param>
@@ -43,8 +49,15 @@ internal static class RowSql
         ("mesh_message_leased", $"(service, seq) where {IsLeased}"),
         ("mesh_message_due", "(service, due, key) where due is not null"),
         ("mesh_message_failed", $"(service, key, seq) where {IsFailed}"),
-        ("mesh_message_name", $"(service, name, key) where {IsNamed}"),
+        ("mesh_message_name", $"(service, name, {MessageKey}) where {IsNamed}"),
     ];
+
+    /// <summary>Returns a query that searches the three indexes that begin with the service and the key. Together they have every row.</summary>
+    public static string SelectAll(string columns, string condition, string table = "mesh_message") => $"""
+        select {columns} from {table} where {condition} and {IsReady}
+        union all select {columns} from {table} where {condition} and {IsNew}
+        union all select {columns} from {table} where {condition} and {IsSetAside}
+        """;
 
     public static string ToText(WorkKind kind) => kind switch
     {

@@ -6,24 +6,38 @@ namespace Mesh.Storage.Queries;
 internal abstract class SqlWorkTables : IWorkTables
 {
     private const string Places = "select key, seq, due from mesh_message where service = $1";
-    private const string Rows = "select seq, key, method, tries, due from mesh_message where service = $1";
 
-    private string IsWaiting => $"seq not in ({RunningNumbers})";
+    /// <summary>Whether a failed row must be admitted again before it runs.</summary>
+    private const string NeedsAdmission = "kind = 'cancellation' or (refused and (kind = 'job' or name is not null))";
 
+    /// <summary>The statement of <see cref="MessageChange.RetryParked"/>, without its condition.</summary>
+    public const string Retry = $"""
+        update mesh_message
+           set state = case when {NeedsAdmission} then 'new' else 'queued' end, due = case when {NeedsAdmission} then scheduled_for end,
+               failures = 0, crashes = 0, refused = false
+        """;
+
+    /// <summary>The index of the new rows orders only their keys, so the subquery limits the rows to sort.</summary>
+    private const string FindReady = $"""
+        select * from ({Places} and {RowSql.IsReady} and due is null and (key, seq) > ($2, $3) order by key, seq limit $4) as ready
+        union all
+        {Places} and {RowSql.IsNew} and due is null and (key > $2 or seq > $3) and key between $2 and coalesce(
+          (select max(key) from ({Places} and {RowSql.IsNew} and due is null and key > $2 order by key limit $4) as few), $2)
+        """;
+
+    /// <summary>Each search has its limit before its filter, so that rows of another count cannot make the search long.</summary>
     private string Count => $"""
-        select r.n, d.n, l.n,
-          (select count(*) from (select 1 from mesh_message where service = $1 and parked and due is null order by key limit $3) as few),
-          (select id from mesh_message where seq = case when d.oldest is null or r.oldest < d.oldest then r.oldest else d.oldest end),
-          l.untried - {PostponedRows.CountRetryLater("$1", "$2", "$5")},
-          l.leased, d.earliest, case when l.n = $3 then l.latest end
-          from (select count(*) as n, min(case when {IsWaiting} then seq end) as oldest
-                  from (select seq from mesh_message where service = $1 and not parked order by key, seq limit $3) as few) as r,
-               (select count(*) as n, min(case when {IsWaiting} and not {PostponedRows.IsDeferredSql} then seq end) as oldest,
-                       min(case when {IsWaiting} and {PostponedRows.IsDeferredSql} then due end) as earliest
-                  from ({Rows} and due <= $2 order by due, key limit $3) as few) as d,
-               (select count(*) as n, count(case when {PostponedRows.IsUntriedSql} then 1 end) as untried,
-                       count(case when {PostponedRows.IsLeasedSql} then 1 end) as leased, max(due) as latest
-                  from ({Rows} and due > $2 order by due, key limit $3) as few) as l
+        select q.n, l.scheduled, (select count(*) from ({SelectLeased("0")}) as few), l.retrying,
+               (select count(*) from {Rows(RowSql.IsFailed, "key, seq")}),
+               (select id from mesh_message where seq = q.oldest), q.earliest, case when l.n = $3 then l.latest end
+          from (select count(*) as n, min(case when scheduled_for is null and seq not in ({RunningNumbers}) then seq end) as oldest,
+                       min(case when scheduled_for is not null and seq not in ({RunningNumbers}) then due end) as earliest
+                  from (select * from {Rows(RowSql.IsReady, "key, seq")} where due is null
+                        union all select * from {Rows(RowSql.IsNew, "key")} where due is null
+                        union all select * from {Rows("due <= $2", "due, key")} where lane <> 'leased') as queued) as q,
+               (select count(*) as n, count(case when lane not in ('leased', 'retrying') then 1 end) as scheduled,
+                       count(case when lane = 'retrying' then 1 end) as retrying, max(due) as latest
+                  from {Rows("due > $2", "due, key")}) as l
         """;
 
     /// <summary>The condition that <c>seq</c> is among the numbers in <c>$1</c>.</summary>
@@ -35,9 +49,11 @@ internal abstract class SqlWorkTables : IWorkTables
     public Task<IReadOnlyList<string>> ListServicesAsync() => QueryAsync(
         $"""
         with recursive
-          {BacklogSql.Services("waiting", "mesh_message", "not parked", "key")},
-          {BacklogSql.Services("aside", "mesh_message", "parked", "key")}
-        select service from (select service from waiting union select service from aside) as s where service is not null
+          {BacklogSql.Services("waiting", "mesh_message", RowSql.IsReady, "key")},
+          {BacklogSql.Services("arrived", "mesh_message", RowSql.IsNew, "key")},
+          {BacklogSql.Services("aside", "mesh_message", RowSql.IsSetAside, "key")}
+        select service from (select service from waiting union select service from arrived union select service from aside) as s
+         where service is not null
         """,
         [],
         row => row.GetString(0));
@@ -46,22 +62,21 @@ internal abstract class SqlWorkTables : IWorkTables
     {
         var rows = await QueryAsync(
             Count,
-            [service, now, (long)limit, running, (long)Math.Min(limit, PostponedRows.MaxInspected)],
-            row => new MessageCounts(row.GetInt64(0), row.GetInt64(1), row.GetInt64(2), row.GetInt64(3), ReadId(row, 4))
+            [service, now, (long)limit, running],
+            row => new MessageCounts(Math.Min(row.GetInt64(0), limit), row.GetInt64(1), row.GetInt64(2), row.GetInt64(3), row.GetInt64(4))
             {
-                Scheduled = row.GetInt64(5),
-                Leased = row.GetInt64(6),
-                OldestJobDue = row.IsDBNull(7) ? null : ReadTime(row, 7),
-                CountedUntil = row.IsDBNull(8) ? null : ReadTime(row, 8),
+                OldestId = ReadId(row, 5),
+                OldestDelayedDue = row.IsDBNull(6) ? null : ReadTime(row, 6),
+                CountedUntil = row.IsDBNull(7) ? null : ReadTime(row, 7),
             }).ConfigureAwait(false);
         return rows[0];
     }
 
     public Task<IReadOnlyList<MessagePlace>> FindReadyAsync(string service, string key, long number, int limit) => QueryAsync(
-        $"{Places} and not parked and (key, seq) > ($2, $3) order by key, seq limit $4", [service, key, number, (long)limit], ReadPlace);
+        $"select * from ({FindReady} limit {int.MaxValue}) as places order by key, seq limit $4", [service, key, number, (long)limit], ReadPlace);
 
     public Task<IReadOnlyList<MessagePlace>> FindParkedAsync(string service, string from, int limit) =>
-        QueryAsync($"{Places} and parked and due is null and key >= $2 order by key limit $3", [service, from, (long)limit], ReadPlace);
+        QueryAsync($"{Places} and {RowSql.IsFailed} and key >= $2 order by key, seq limit $3", [service, from, (long)limit], ReadPlace);
 
     public Task<IReadOnlyList<MessagePlace>> FindPostponedAsync(string service, DuePlace from, DateTimeOffset until, int limit) =>
         QueryAsync(
@@ -69,43 +84,38 @@ internal abstract class SqlWorkTables : IWorkTables
             [service, from.Due, from.Key, until, (long)limit],
             ReadPlace);
 
-    public Task<IReadOnlyList<MessagePlace>> FindSetAsideAsync(DurableKey key) =>
-        QueryAsync($"{Places} and key = $2 and parked", [key.Service, key.Key], ReadPlace);
+    public Task<IReadOnlyList<MessagePlace>> FindLeasedAsync(string service, long after, int limit) =>
+        QueryAsync(SelectLeased("$2"), [service, after, (long)limit], ReadPlace);
 
-    public async Task<long?> FindFirstAsync(DurableKey key)
-    {
-        var rows = await QueryAsync<long?>(
-            $"select min(seq) from {JobSql.RowsOfKey("$1", "$2")} as m", [key.Service, key.Key], row => row.IsDBNull(0) ? null : row.GetInt64(0))
-            .ConfigureAwait(false);
-        return rows[0];
-    }
+    public Task<IReadOnlyList<MessagePlace>> FindSetAsideAsync(DurableKey key) => QueryAsync(
+        RowSql.SelectAll("key, seq, due", "service = $1 and key = $2 and case when due is null then state = 'failed' else true end"),
+        [key.Service, key.Key],
+        ReadPlace);
 
-    public Task<IReadOnlyList<string>> FindKeysAsync(string service, string methodPrefix) => QueryAsync(
-        """
-        select key from mesh_message where service = $1 and not parked and method like $2
-        union
-        select key from mesh_message where service = $1 and due is not null and method like $2
-        """,
-        [service, methodPrefix + "%"],
+    public Task<IReadOnlyList<string>> FindRoutedKeysAsync(string service) => QueryAsync(
+        $"select distinct key from ({RowSql.SelectAll("key", "service = $1 and routed and state <> 'failed'")}) as routed_rows",
+        [service],
         row => row.GetString(0));
 
     public abstract Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers);
 
-    /// <remarks>The <c>case</c> leaves the planner only the primary key. A negative <c>tries</c> marks a message that is taken.</remarks>
+    /// <remarks>The <c>case</c> leaves the planner only the primary key.</remarks>
     public Task<int> ChangeAsync(string service, MessageChange change, long[] numbers, DateTimeOffset now)
     {
-        const string Delete = "delete from mesh_message", IsParked = "parked and due is null", IsPostponed = "due > $3 and tries >= 0";
+        const string Delete = "delete from mesh_message", IsParked = "state = 'failed'", IsPostponed = "due > $3 and state <> 'running'";
+        const string IsDue = "state <> 'failed' and (due is null or due <= $3)";
         var (statement, condition) = change switch
         {
-            MessageChange.RetryParked => ("update mesh_message set parked = false, tries = 0", IsParked),
+            MessageChange.RetryParked => (Retry, IsParked),
             MessageChange.RunPostponed => ("update mesh_message set due = $3", IsPostponed),
             MessageChange.DeleteParked => (Delete, IsParked),
             MessageChange.DeletePostponed => (Delete, IsPostponed),
-            MessageChange.DeleteQueued => (Delete, "(not parked or due <= $3) and tries >= 0"),
-            MessageChange.DeleteBlocked => (Delete, "not parked or due <= $3"),
+            MessageChange.DeleteQueued => (Delete, $"{IsDue} and state <> 'running'"),
+            MessageChange.DeleteBlocked => (Delete, IsDue),
             _ => throw new ArgumentOutOfRangeException(nameof(change)),
         };
-        return ExecuteAsync($"{statement} where {IsAmongNumbers} and case when service = $2 then {condition} end", [numbers, service, now]);
+        return ExecuteAsync(
+            $"{statement} where {IsAmongNumbers} and case when service = $2 and lease_until is null then {condition} end", [numbers, service, now]);
     }
 
     public Task<IReadOnlyList<ReminderRow>> ReadRemindersAsync(string service, DuePlace from, int limit) => QueryAsync(
@@ -137,6 +147,14 @@ internal abstract class SqlWorkTables : IWorkTables
     protected abstract DateTimeOffset ReadTime(DbDataReader row, int column);
 
     protected abstract Guid? ReadId(DbDataReader row, int column);
+
+    /// <remarks>With <c>service = $1</c>, the primary key would also have this order.</remarks>
+    private static string SelectLeased(string after) =>
+        $"select key, seq, due from mesh_message where (service, seq) > ($1, {after}) and service <= $1 and {RowSql.IsLeased} "
+        + "order by service, seq limit $3";
+
+    private static string Rows(string condition, string order) =>
+        $"(select seq, lane, due, scheduled_for from mesh_message where service = $1 and {condition} order by {order} limit $3) as few";
 
     private MessagePlace ReadPlace(DbDataReader row) => new(row.GetString(0), row.GetInt64(1), row.IsDBNull(2) ? null : ReadTime(row, 2));
 }

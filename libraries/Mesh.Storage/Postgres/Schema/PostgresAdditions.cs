@@ -38,11 +38,9 @@ internal static class PostgresAdditions
         },
         .. PostgresIndexFunctions.Additions,
         .. PostgresInboxSchema.Additions,
-        .. PostgresJobSchema.Additions,
-        Index(PostponedRows.FailedIndex, "mesh_message", PostponedRows.FailedColumns) with
+        new($"not {PostgresMessageSchema.HasCommitOrder}", SchemaAddition.MayCreateAsOwner, PostgresMessageSchema.CreateCommitOrder)
         {
-            IsAllowed = $"{SchemaAddition.MayCreateAsOwner} and {PostgresJobSchema.IsSmall}",
-            Name = null, // it only saves time
+            Name = $"trigger {PostgresMessageSchema.CommitOrder}",
         },
         View("mesh_state_view", SelectStates, isCurrent: "true"),
         View(
@@ -66,8 +64,8 @@ internal static class PostgresAdditions
         PrimaryKey("mesh_index", "id"),
         PrimaryKey("mesh_index_entry", "key, index_id"),
         PrimaryKey("mesh_index_backlog", "index_id, key"),
-        .. PostgresSchema.IndexesSince(0).Select(index => Index(index.Name, index.Table, index.Columns)),
-        Index("mesh_message_key", "mesh_message", "(service, key, seq) where not parked"),
+        .. PostgresMessageSchema.Indexes.Select(index => Index(index.Name, index.Table, index.Columns)),
+        Index("mesh_state_due", "mesh_state", "(service, wake, key) where wake is not null"),
         Index("mesh_reply_id_idx", "mesh_reply", "(id)"),
         Index("mesh_answer_origin", "mesh_answer", "(origin, message)"),
         Index("mesh_origin_key", "mesh_origin", "(service, key)"),

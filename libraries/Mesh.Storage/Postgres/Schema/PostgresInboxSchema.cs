@@ -15,6 +15,9 @@ internal static class PostgresInboxSchema
 
     private const string FromView = $"from pg_class where relname = '{View}' and relnamespace = {PostgresNodes.Schema}";
 
+    /// <summary>An SQL condition: whether the view has the columns of Mesh 1.x.</summary>
+    private const string HasBody = $"exists (select from pg_attribute where attname = 'body' and attrelid = (select oid {FromView}))";
+
     private static readonly string CreateTable = $"""
         create table {Table} (                  -- the IDs of messages that were sent from outside a key's commit
           id      uuid primary key,
@@ -30,31 +33,38 @@ internal static class PostgresInboxSchema
     /// <summary>
     /// The first insert fails if the row is meant for another database (a null ID), or if its transaction was already committed once (a
     /// duplicate ID). Unlike a trigger's function, a rule needs no search path, and survives a renamed schema and a dump of single tables.
-    /// It runs with the privileges of the view's owner.
+    /// It runs with the privileges of the view's owner. An existing view is changed in place, so that it keeps its privileges.
     /// </summary>
     private static readonly string CreateView = $"""
-        if not exists (select {FromView}) then
-          create view {View} as                 -- applications insert messages here, in their own transactions
-            select null::uuid as id, null::uuid as database_id, null::text as service, null::text as key, null::text as method,
-                   null::json as body
-             where false;
+        declare is_new boolean := not exists (select {FromView}); begin
+        if {HasBody} then
+          alter table {View} rename column body to args; -- a process of Mesh 1.x that still sends gets an error
+        end if;
+        create or replace view {View} as        -- applications insert messages here, in their own transactions
+          select null::uuid as id, null::uuid as database_id, null::text as service, null::text as key, null::text as method,
+                 null::json as args, null::text as kind, null::text as state, null::text as name, null::timestamptz as due,
+                 null::json as envelope
+           where false;
+        if is_new then
         {PostgresPrivileges.CopyOwner("view", View)}
         {PostgresPrivileges.RevokeWider(View)}
         {PostgresPrivileges.GrantToHolders("insert", View, "INSERT")}
         end if;
-        create rule mesh_outbox_insert as on insert to {View} do instead (
+        create or replace rule mesh_outbox_insert as on insert to {View} do instead (
           insert into {Table} (id, expires)
           values ((select new.id from mesh_schema s where s.id = new.database_id), clock_timestamp() + interval '1 hour');
-          insert into mesh_message (service, key, method, body, id) values (new.service, new.key, new.method, new.body, new.id)
+          insert into mesh_message (id, service, key, method, args, kind, state, name, due, scheduled_for, envelope)
+          values (new.id, new.service, new.key, new.method, new.args, new.kind, new.state, new.name, new.due, new.due, new.envelope)
         );
+        end;
         """;
 
     public static IReadOnlyList<SchemaAddition> Additions { get; } =
     [
         new($"not exists (select {FromTable})", SchemaAddition.MayCreateAsOwner, CreateTable) { IsNeededAtStartup = true },
         new(
-            $"exists (select {FromTable}) and not exists ("
-            + $"select from pg_rewrite where rulename = 'mesh_outbox_insert' and ev_class = (select oid {FromView}))",
+            $"exists (select {FromTable}) and ({HasBody} or not exists ("
+            + $"select from pg_rewrite where rulename = 'mesh_outbox_insert' and ev_class = (select oid {FromView})))",
             SchemaAddition.MayCreateAsOwner,
             CreateView)
         {

@@ -39,6 +39,13 @@ internal static class PostgresMessageSchema
     /// <summary>The storage parameters of <c>mesh_message</c>.</summary>
     public const string Options = "autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 20000";
 
+    /// <summary>An SQL condition: whether the trigger is enabled, and has its function in Mesh's schema.</summary>
+    public const string HasCommitOrder = $"""
+        exists (select from pg_trigger t join pg_proc p on p.oid = t.tgfoid
+                 where t.tgrelid = 'mesh_message'::regclass and t.tgname = '{CommitOrder}' and t.tgenabled in ('O', 'A')
+                   and p.pronamespace = {PostgresNodes.Schema})
+        """;
+
     /// <summary>The indexes of <c>mesh_message</c>, apart from its primary key.</summary>
     public static IReadOnlyList<SchemaIndex> Indexes { get; } =
         [.. RowSql.GetIndexes($"({NewOrder})").Select(index => new SchemaIndex(index.Name, "mesh_message", index.Definition))];

@@ -12,7 +12,7 @@ internal static class PostgresPrivileges
     /// <summary>The objects that were added to existing databases by releases that left the default privileges in place.</summary>
     private const string AddedObjects =
         $"{PostgresSchema.TablesOfVersion3}, mesh_node, {PostgresCollectionSchema.Tables}, mesh_state_view, mesh_entry_view, "
-        + "mesh_track_indexes, mesh_register_index, mesh_inbox, mesh_job_end";
+        + $"mesh_track_indexes, mesh_register_index, {PostgresMessageSchema.CommitOrder}, mesh_inbox, mesh_job_end";
 
     /// <summary>Returns each role that has wider privileges than on <c>mesh_state</c>, and the statements that revoke them.</summary>
     /// <remarks>

@@ -7,7 +7,7 @@ namespace Mesh.Storage.Postgres;
 internal static class CommitArrays
 {
     /// <summary>Classifies a group by its contents.</summary>
-    public static CommitGroup Of(IReadOnlyList<KeyCommit> commits, bool hasJobRecords = false)
+    public static CommitGroup Of(IReadOnlyList<KeyCommit> commits)
     {
         var group = commits.Count == 1 ? CommitGroup.One : CommitGroup.States;
         var repliesOrSends = false;
@@ -21,8 +21,8 @@ internal static class CommitArrays
             group |= commit.IndexValues.Count == 0 ? 0 : CommitGroup.WithIndexes;
             group |= commit.MoreReplies.Count == 0 ? 0 : CommitGroup.WithMoreReplies;
             group |= commit.AddedRows.Count == 0 ? 0 : CommitGroup.WithAddedRows;
-            jobs |= commit.JobEnd is null ? 0 : CommitGroup.States | CommitGroup.WithJobEnds;
-            jobs |= hasJobRecords && commit.JobEnd?.Record is not null ? CommitGroup.WithJobRecords : 0;
+            group |= commit.Sent.Count == 0 || commit.Sent.All(SentRows.IsPlain) ? 0 : CommitGroup.WithRowDetails;
+            jobs |= commit.JobEnd?.Record is null ? 0 : CommitGroup.States | CommitGroup.WithJobRecords;
         }
 
         if (!repliesOrSends && (group & ~CommitGroup.States) == CommitGroup.WithMessages)
@@ -54,7 +54,7 @@ internal static class CommitArrays
         if (group.HasFlag(CommitGroup.OnlyConsumes))
         {
             ConsumeCommit.AddArrays(parameters, commits);
-            AddJobEnds(parameters, commits, group);
+            AddJobRecords(parameters, commits, group);
             return;
         }
 
@@ -63,8 +63,8 @@ internal static class CommitArrays
         Add(NpgsqlDbType.Bytea, commit => commit.Reply?.Answer);
         if (group.HasFlag(CommitGroup.WithMessages))
         {
-            AddMessages(parameters, commits);
-            AddJobEnds(parameters, commits, group);
+            AddMessages(parameters, commits, group);
+            AddJobRecords(parameters, commits, group);
         }
 
         if (group.HasFlag(CommitGroup.WithMoreReplies))
@@ -124,32 +124,25 @@ internal static class CommitArrays
         return all;
     }
 
-    private static void AddMessages(NpgsqlParameterCollection parameters, IReadOnlyList<KeyCommit> commits)
+    private static void AddMessages(NpgsqlParameterCollection parameters, IReadOnlyList<KeyCommit> commits, CommitGroup group)
     {
         ConsumeCommit.AddArrays(parameters, commits);
-
-        var sent = Flatten(commits, commit => commit.Sent);
-        Add(parameters, NpgsqlDbType.Bigint, sent, one => one.Place);
-        Add(parameters, NpgsqlDbType.Text, sent, one => one.Item.To.Service);
-        Add(parameters, NpgsqlDbType.Text, sent, one => one.Item.To.Key);
-        Add(parameters, NpgsqlDbType.Text, sent, one => one.Item.Method);
-        Add(parameters, NpgsqlDbType.Json, sent, one => one.Item.Body);
-        Add(parameters, NpgsqlDbType.Uuid, sent, one => one.Item.Id);
 
         var answers = Flatten<KeyCommit, CallOrigin>(commits, commit => commit.Reply?.Origin is { } origin ? [origin] : []);
         Add(parameters, NpgsqlDbType.Bigint, answers, one => one.Place);
         Add(parameters, NpgsqlDbType.Bigint, answers, one => one.Item.Message);
         Add(parameters, NpgsqlDbType.Uuid, answers, one => one.Item.Id);
 
-        Add(parameters, NpgsqlDbType.Smallint, sent, one => (short)one.Item.Tries);
-        Add(parameters, NpgsqlDbType.TimestampTz, sent, one => one.Item.Due?.UtcDateTime);
+        var sent = Flatten(commits, commit => commit.Sent);
+        Add(parameters, NpgsqlDbType.Bigint, sent, one => one.Place);
+        SentRows.AddParameters(parameters, sent, arePlain: !group.HasFlag(CommitGroup.WithRowDetails));
     }
 
-    private static void AddJobEnds(NpgsqlParameterCollection parameters, IReadOnlyList<KeyCommit> commits, CommitGroup group)
+    private static void AddJobRecords(NpgsqlParameterCollection parameters, IReadOnlyList<KeyCommit> commits, CommitGroup group)
     {
-        if (group.HasFlag(CommitGroup.WithJobEnds))
+        if (group.HasFlag(CommitGroup.WithJobRecords))
         {
-            JobEndCommit.AddParameters(parameters, [.. commits.Select(commit => commit.JobEnd)]);
+            JobRecordCommit.AddParameters(parameters, [.. commits.Select(commit => (commit.JobEnd?.Key ?? commit.Before.Key, commit.JobEnd?.Record))]);
         }
     }
 }

@@ -13,8 +13,8 @@ internal static class ConsumeCommit
     /// <summary>Returns the statement. Its first eight parameters are those of every commit.</summary>
     /// <param name="hasArrays">False for one key with one message, whose parameters are values.</param>
     /// <param name="result">See <see cref="PostgresStatements.Commit"/>.</param>
-    /// <param name="jobEnds">The result of <see cref="JobEndCommit.GetSql"/>, which needs arrays; empty for none.</param>
-    public static string GetSql(bool hasArrays, string result, string jobEnds) => hasArrays
+    /// <param name="jobRecords">The result of <see cref="JobRecordCommit.GetSql"/>, which needs arrays; empty for none.</param>
+    public static string GetSql(bool hasArrays, string result, string jobRecords) => hasArrays
         ? $"""
           with won as (
             update mesh_state s
@@ -26,7 +26,7 @@ internal static class ConsumeCommit
             returning i.n
           )
           {GetDelete(first: 9)}
-          {jobEnds}
+          {jobRecords}
           select {result} from won
           """
         : $"""

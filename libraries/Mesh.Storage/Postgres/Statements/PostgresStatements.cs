@@ -132,7 +132,7 @@ internal static class PostgresStatements
         , answered as (
           insert into mesh_answer (id, digest, answer, message, origin)
           select w.id, w.digest, w.answer, a.message, a.origin
-            from unnest($21, $22, $23) as a(n, message, origin) join won w on w.n = a.n
+            from unnest($15, $16, $17) as a(n, message, origin) join won w on w.n = a.n
               on conflict do nothing
         )
         """;
@@ -165,15 +165,23 @@ internal static class PostgresStatements
     {
         if (group.HasFlag(CommitGroup.OnlyConsumes))
         {
-            return ConsumeCommit.GetSql(hasArrays: group.HasFlag(CommitGroup.States), result, GetJobEnds(group, first: 12));
+            return ConsumeCommit.GetSql(hasArrays: group.HasFlag(CommitGroup.States), result, GetJobRecords(group, first: 12));
         }
 
         var hasMessages = group.HasFlag(CommitGroup.WithMessages);
-        var (rest, nextParameter) = hasMessages ? (Replies + ConsumeCommit.GetDelete(first: 12) + Sent + Answers, 26) : (Replies, 12);
-        if (group.HasFlag(CommitGroup.WithJobEnds))
+        var (rest, nextParameter) = (Replies, 12);
+        if (hasMessages)
         {
-            rest += GetJobEnds(group, nextParameter);
-            nextParameter += JobEndCommit.ParameterCount;
+            var arePlain = !group.HasFlag(CommitGroup.WithRowDetails);
+            rest += ConsumeCommit.GetDelete(first: 12) + Answers
+                + SentRows.GetSql("mesh_message", first: 18, arePlain, "o.sender = any (array(select n from won))");
+            nextParameter = 18 + SentRows.CountParameters(arePlain);
+        }
+
+        if (group.HasFlag(CommitGroup.WithJobRecords))
+        {
+            rest += GetJobRecords(group, nextParameter);
+            nextParameter += JobRecordCommit.ParameterCount;
         }
 
         var moreAreNew = "";
@@ -225,20 +233,9 @@ internal static class PostgresStatements
     }
 
     /// <summary>Counting <c>done</c> first locks a job's row before its record, as every other statement does.</summary>
-    private static string GetJobEnds(CommitGroup group, int first) => group.HasFlag(CommitGroup.WithJobEnds)
-        ? JobEndCommit.GetSql(
-            first, group.HasFlag(CommitGroup.WithJobRecords), "(select count(*) from done) >= 0 and e.n = any (array(select n from won))")
+    private static string GetJobRecords(CommitGroup group, int first) => group.HasFlag(CommitGroup.WithJobRecords)
+        ? JobRecordCommit.GetSql(first, "(select count(*) from done) >= 0 and e.n = any (array(select n from won))")
         : "";
-
-    /// <summary>Stores the messages that the successful commits have sent.</summary>
-    private const string Sent = """
-        , sent as (
-          insert into mesh_message (service, key, method, body, id, tries, due, parked)
-          select o.service, o.key, o.method, o.body, o.id, o.tries, o.due, o.due is not null
-            from unnest($15, $16, $17, $18, $19, $20, $24, $25) with ordinality as o(n, service, key, method, body, id, tries, due, nth)
-           where o.n = any (array(select n from won)) order by o.nth
-        )
-        """;
 }
 
 /// <summary>The contents of a group of commits.</summary>
@@ -264,7 +261,8 @@ internal enum CommitGroup
     /// <summary>Only states and consumed messages. Without <see cref="States"/>, the group has one key and one message.</summary>
     OnlyConsumes = 32,
 
-    WithJobEnds = 64,
+    /// <summary>A sent row is not plain. See <see cref="SentRows"/>.</summary>
+    WithRowDetails = 64,
 
     /// <summary>The ends of jobs are recorded.</summary>
     WithJobRecords = 128,

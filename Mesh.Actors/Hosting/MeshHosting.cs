@@ -184,7 +184,7 @@ public static class MeshHosting
         services.AddJobs();
         services.AddEvents(builder.Typed, options.TransientTopics);
         services.AddNodeOutbox(builder.Typed);
-        services.AddDelays();
+        services.AddAdmission();
         services.AddMessages();
         services.AddJobWorkers();
         services.AddSweeps(options.Services);

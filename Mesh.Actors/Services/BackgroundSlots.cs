@@ -59,15 +59,6 @@ internal sealed class BackgroundSlots(int limit, Action<IThreadPoolWorkItem> sch
         }
     }
 
-    /// <summary>Returns a part of the keys that wait, in order of arrival.</summary>
-    public string[] ListWaitingKeys(int skip, int take)
-    {
-        lock (_lock)
-        {
-            return [.. _waiting.Skip(skip).Take(take).Select(entry => entry.Work).OfType<IKeyWork>().Select(work => work.Key)];
-        }
-    }
-
     /// <summary>Takes a slot, or queues the work until a slot is free. <see cref="Release"/> must follow unless the queue is full.</summary>
     /// <param name="work">Scheduled later if the result is <see cref="Entry.Waits"/>; otherwise not used.</param>
     public Entry Acquire(IThreadPoolWorkItem work)
@@ -143,10 +134,4 @@ internal sealed class BackgroundSlots(int limit, Action<IThreadPoolWorkItem> sch
             return true;
         }
     }
-}
-
-/// <summary>Work that waits in <see cref="BackgroundSlots"/> for one key.</summary>
-internal interface IKeyWork : IThreadPoolWorkItem
-{
-    string Key { get; }
 }

@@ -60,7 +60,7 @@ public sealed class MaintenanceAlarmsTests : IAsyncLifetime, IAsyncDisposable
         await BuildAsync("order", Task.FromResult(true));
         Assert.Empty(GetAlarmsAfter(minutes: 1));
 
-        Task<bool> BuildAsync(string service, Task<bool> outcome) => _store.Jobs.RunAsync(StoreJobs.IndexBuild, () => outcome, service);
+        Task<bool> BuildAsync(string service, Task<bool> outcome) => _store.Maintenance.RunAsync(MaintenanceTasks.IndexBuild, () => outcome, service);
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class MaintenanceAlarmsTests : IAsyncLifetime, IAsyncDisposable
             _clock.Advance(TimeSpan.FromMinutes(1));
         }
 
-        MaintenanceAlarms.Update(_node, _store.Jobs);
+        MaintenanceAlarms.Update(_node, _store.Maintenance);
         return [.. _node.Alarms.All];
     }
 }

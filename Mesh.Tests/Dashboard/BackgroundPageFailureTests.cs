@@ -1,52 +1,17 @@
 using System.Net;
 using System.Reflection;
-using Mesh.Gateway.Dashboard.Background;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.Dashboard;
 
-/// <summary>What the counts cost, and the pages for background work when the store or the audit log cannot be used.</summary>
+/// <summary>The pages for background work when the store or the audit log cannot be used.</summary>
 public sealed class BackgroundPageFailureTests
 {
     [Fact]
-    public async Task Counts_ForManyPages_AreSharedUntilTheyAreOldOrChanged()
-    {
-        var (clock, background) = (new FakeTimeProvider(), CountedBackground.Create(() => Task.FromResult(new BackgroundOverview { Summaries = [] })));
-        var recent = new RecentWork(() => (IMeshBackground)background, clock);
-
-        await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => recent.GetAsync(default))).WaitAsync(Patience);
-        clock.Advance(TimeSpan.FromSeconds(9));
-        await recent.GetAsync(default).WaitAsync(Patience);
-        Assert.Equal(1, background.Calls);
-
-        clock.Advance(TimeSpan.FromSeconds(1));
-        await recent.GetAsync(default).WaitAsync(Patience);
-        recent.Invalidate();
-        await recent.GetAsync(default).WaitAsync(Patience);
-        Assert.Equal(3, background.Calls);
-    }
-
-    [Fact]
-    public async Task Counts_WhenTheStoreHangs_HoldNoPageAndEndWithAnError()
-    {
-        var (clock, background) = (new FakeTimeProvider(), CountedBackground.Create(() => new TaskCompletionSource<BackgroundOverview>().Task));
-        var recent = new RecentWork(() => (IMeshBackground)background, clock);
-
-        var waiting = recent.GetAsync(default);
-        await Eventually.Async(() => background.Calls == 1, () => "no count has begun", Patience);
-        clock.Advance(TimeSpan.FromSeconds(2));
-        Assert.Null(await waiting.WaitAsync(Patience));
-
-        clock.Advance(TimeSpan.FromSeconds(13));
-        Assert.Equal(("timeout", 1), ((await recent.GetAsync(default).WaitAsync(Patience))?.Error?.Code, background.Calls));
-    }
-
-    [Fact]
     public async Task FirstPage_WhenTheStoreIsDown_StillWorksAndSaysSo()
     {
-        var background = CountedBackground.Create(() => throw Mesh.Administration.WorkErrors.CreateUnavailable("connection refused"));
+        var background = OverviewBackground.Create(() => throw Mesh.Administration.WorkErrors.CreateUnavailable("connection refused"));
         await using var host = await StoredStateHost.StartAsync(configure: services => services.AddSingleton((IMeshBackground)background));
         var browser = host.CreateBrowser();
 
@@ -94,25 +59,18 @@ public sealed class BackgroundPageFailureTests
         Assert.Empty(await work.Background.ListPausesAsync());
     }
 
-    /// <summary>An <see cref="IMeshBackground"/> that has only an overview, and counts its calls.</summary>
-    public class CountedBackground : DispatchProxy
+    /// <summary>An <see cref="IMeshBackground"/> that has only an overview.</summary>
+    public class OverviewBackground : DispatchProxy
     {
         private Func<Task<BackgroundOverview>> _getOverview = null!;
-        private int _calls;
 
-        internal int Calls => Volatile.Read(ref _calls);
-
-        internal static CountedBackground Create(Func<Task<BackgroundOverview>> getOverview)
+        internal static OverviewBackground Create(Func<Task<BackgroundOverview>> getOverview)
         {
-            var proxy = (CountedBackground)Create<IMeshBackground, CountedBackground>();
+            var proxy = (OverviewBackground)Create<IMeshBackground, OverviewBackground>();
             proxy._getOverview = getOverview;
             return proxy;
         }
 
-        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
-        {
-            Interlocked.Increment(ref _calls);
-            return _getOverview();
-        }
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => _getOverview();
     }
 }

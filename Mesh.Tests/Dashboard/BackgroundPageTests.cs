@@ -97,14 +97,14 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
     {
         const string Url = $"background/action?{Jobs}&state=failed&prefix=delete/";
         await Work.StartJobsAsync(Failed, "delete/a b%20", "delete/b", "delete/c", "delete/d", "kept");
-        var one = ("do", $"delete item {Uri.EscapeDataString("job:delete/a b%20")}");
+        var one = ("do", $"delete item {Uri.EscapeDataString("workflow:delete/a b%20")}");
 
         AssertContains((await PostAsync(Url, one)).Text, "Delete 1 failed item of ship-order?", "cannot undo");
         AssertContains((await PostAsync(Url, ("do", "delete all"))).Text, "Delete 4 failed items of ship-order?");
         Assert.Equal(4, (await Work.ListKeysAsync("ship-order", Failed, "delete/")).Length);
 
         AssertContains((await ConfirmAsync(Url, one)).Text, "Deleted 1 failed item");
-        await ConfirmAsync(Url, ("do", "delete selected"), ("id", "job:delete/b"), ("id", "job:delete/d"));
+        await ConfirmAsync(Url, ("do", "delete selected"), ("id", "workflow:delete/b"), ("id", "workflow:delete/d"));
         Assert.Equal(["delete/c"], await Work.ListKeysAsync("ship-order", Failed, "delete/"));
         await ConfirmAsync(Url, ("do", "delete all"));
 

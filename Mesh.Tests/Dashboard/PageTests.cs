@@ -31,7 +31,7 @@ public sealed class PageTests : BunitContext
         var clock = new FakeTimeProvider(SampleSnapshots.Noon);
         var tokens = new TokenStore([]);
         Services.AddSingleton<TimeProvider>(clock);
-        Services.AddSingleton(new RecentWork(() => null, clock));
+        Services.AddSingleton(new WorkServices(new ServiceCollection().BuildServiceProvider()));
         Services.AddSingleton<IClusterSnapshotSource>(_source);
         Services.AddSingleton<IMeshState>(new SampleState(() => _source.Latest));
         Services.AddSingleton(new DashboardAccess(new GatewayAccess(TestGateway.Options(), tokens), tokens, clock));

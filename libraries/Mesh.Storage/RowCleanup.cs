@@ -1,11 +1,11 @@
 namespace Mesh.Storage;
 
 /// <summary>Deletes rows that are no longer needed, in short transactions that let commits run between them.</summary>
-/// <param name="job">One of <see cref="StoreJobs"/>.</param>
+/// <param name="task">One of <see cref="MaintenanceTasks"/>.</param>
 /// <param name="removeSome">Deletes a batch of rows, and returns whether more may remain.</param>
-/// <param name="jobs">Records the failures.</param>
+/// <param name="monitor">Records the failures.</param>
 /// <param name="clock">Times the pauses.</param>
-internal sealed class RowCleanup(string job, Func<Task<bool>> removeSome, JobMonitor jobs, TimeProvider clock) : IAsyncDisposable
+internal sealed class RowCleanup(string task, Func<Task<bool>> removeSome, MaintenanceMonitor monitor, TimeProvider clock) : IAsyncDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
@@ -31,7 +31,7 @@ internal sealed class RowCleanup(string job, Func<Task<bool>> removeSome, JobMon
     {
         try
         {
-            while (!_closing.IsCancellationRequested && await jobs.RunAsync(job, removeSome).ConfigureAwait(false))
+            while (!_closing.IsCancellationRequested && await monitor.RunAsync(task, removeSome).ConfigureAwait(false))
             {
                 await Task.Delay(Pause, clock, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }

@@ -39,14 +39,14 @@ internal sealed class StateStore : IAsyncDisposable
     private StateStore(IStateDatabase database, StoreOptions options)
     {
         (_database, _options) = (database, options);
-        Jobs = new JobMonitor(options.Clock);
+        Maintenance = new MaintenanceMonitor(options.Clock);
         Collections = new(database, options);
         Indexes = new(database, options);
         _reads = new(Readers, options);
-        _rowCleanup = new(StoreJobs.RowCleanup, RemoveUnusedRowsAsync, Jobs, options.Clock);
-        _inboxCleanup = new(StoreJobs.InboxCleanup, () => Inbox.RemoveExpiredAsync(DueClock.GetUtcNow()), Jobs, options.Clock);
+        _rowCleanup = new(MaintenanceTasks.RowCleanup, RemoveUnusedRowsAsync, Maintenance, options.Clock);
+        _inboxCleanup = new(MaintenanceTasks.InboxCleanup, () => Inbox.RemoveExpiredAsync(DueClock.GetUtcNow()), Maintenance, options.Clock);
         BackgroundJobs = new(database.Jobs, database.Writers, options, _reads);
-        _recordCleanup = new(StoreJobs.JobRecordCleanup, () => database.Jobs.RemoveExpiredAsync(DueClock.GetUtcNow()), Jobs, options.Clock);
+        _recordCleanup = new(MaintenanceTasks.JobRecordCleanup, () => database.Jobs.RemoveExpiredAsync(DueClock.GetUtcNow()), Maintenance, options.Clock);
         _sends = new GroupRunner(
             group => SendEntry.RunAsync(Inbox, group, DueClock), Math.Min(Senders, database.Writers), options.MaxWaiting, options.Clock);
         _blockedSends = new GroupRunner(group => SendEntry.RunAsync(Inbox, group, DueClock), maxGroups: 1, options.MaxWaiting, options.Clock);
@@ -91,7 +91,7 @@ internal sealed class StateStore : IAsyncDisposable
     public bool IsResetting => _isResetting;
 
     /// <summary>The failures of the store's own maintenance.</summary>
-    public JobMonitor Jobs { get; }
+    public MaintenanceMonitor Maintenance { get; }
 
     public CollectionStore Collections { get; }
 
@@ -320,8 +320,8 @@ internal sealed class StateStore : IAsyncDisposable
     /// keeps its row. A wrong answer loses no data, but the next commit of the key's owner fails.
     /// </param>
     /// <exception cref="DatabaseException">The store failed. The method does not retry.</exception>
-    public Task<string?> RemoveEmptyKeysAsync(string service, string from, Func<string, bool> isUnused) => Jobs.RunAsync(
-        StoreJobs.EmptyKeyCleanup,
+    public Task<string?> RemoveEmptyKeysAsync(string service, string from, Func<string, bool> isUnused) => Maintenance.RunAsync(
+        MaintenanceTasks.EmptyKeyCleanup,
         async () =>
         {
             var page = await _database.FindEmptyKeysAsync(service, from).ConfigureAwait(false);
@@ -393,7 +393,7 @@ internal sealed class StateStore : IAsyncDisposable
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task<MailFound> FindMailAsync(string service, string? from, CancellationToken cancellationToken) =>
         _reads.RunAsync(
-            () => Jobs.RunAsync(StoreJobs.MessageSearch, () => _database.FindMailAsync(service, from ?? ""), service), cancellationToken);
+            () => Maintenance.RunAsync(MaintenanceTasks.MessageSearch, () => _database.FindMailAsync(service, from ?? ""), service), cancellationToken);
 
     /// <inheritdoc cref="IStateDatabase.FindNewestMailAsync"/>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
@@ -410,8 +410,8 @@ internal sealed class StateStore : IAsyncDisposable
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task<DueFound> FindDueAsync(
         string service, DuePlace? from, TimeSpan late, CancellationToken cancellationToken) => _reads.RunAsync(
-        () => Jobs.RunAsync(
-            StoreJobs.ReminderSearch,
+        () => Maintenance.RunAsync(
+            MaintenanceTasks.ReminderSearch,
             () => _database.FindDueAsync(service, from ?? new(KeyWake.Earliest, ""), DueClock.GetUtcNow() - late),
             service),
         cancellationToken);
@@ -427,20 +427,20 @@ internal sealed class StateStore : IAsyncDisposable
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task<DueFound> FindKeptActiveAsync(string service, DuePlace? from, CancellationToken cancellationToken) => _reads.RunAsync(
-        () => Jobs.RunAsync(
-            StoreJobs.ReminderSearch, () => _database.FindDueAsync(service, from ?? DuePlace.First, KeyWake.BeforeEarliest), service),
+        () => Maintenance.RunAsync(
+            MaintenanceTasks.ReminderSearch, () => _database.FindDueAsync(service, from ?? DuePlace.First, KeyWake.BeforeEarliest), service),
         cancellationToken);
 
     /// <summary>Returns those of the given services for which <see cref="FindMailAsync"/> may find keys.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task<IReadOnlyList<string>> FindServicesWithMailAsync(IReadOnlyList<string> services, CancellationToken cancellationToken) =>
-        FindServicesAsync(StoreJobs.MessageSearch, () => _database.FindServicesWithMailAsync(services), cancellationToken);
+        FindServicesAsync(MaintenanceTasks.MessageSearch, () => _database.FindServicesWithMailAsync(services), cancellationToken);
 
     /// <summary>Returns those of the given services for which <see cref="FindDueAsync"/> may find keys.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task<IReadOnlyList<string>> FindServicesWithDueWorkAsync(IReadOnlyList<string> services, CancellationToken cancellationToken) =>
         FindServicesAsync(
-            StoreJobs.ReminderSearch,
+            MaintenanceTasks.ReminderSearch,
             () => _database.FindServicesWithDueWorkAsync(services, KeyWake.Earliest, DueClock.GetUtcNow()),
             cancellationToken);
 
@@ -448,7 +448,7 @@ internal sealed class StateStore : IAsyncDisposable
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task<IReadOnlyList<string>> FindServicesWithKeptKeysAsync(IReadOnlyList<string> services, CancellationToken cancellationToken) =>
         FindServicesAsync(
-            StoreJobs.ReminderSearch,
+            MaintenanceTasks.ReminderSearch,
             () => _database.FindServicesWithDueWorkAsync(services, DuePlace.First.Due, KeyWake.BeforeEarliest),
             cancellationToken);
 
@@ -504,8 +504,8 @@ internal sealed class StateStore : IAsyncDisposable
         key.Validate() is null ? _reads.RunAsync(() => read(key), cancellationToken) : Task.FromResult<StoredRow?>(null);
 
     private Task<IReadOnlyList<string>> FindServicesAsync(
-        string job, Func<Task<IReadOnlyList<string>>> find, CancellationToken cancellationToken) =>
-        _reads.RunAsync(() => Jobs.RunAsync(job, find), cancellationToken);
+        string task, Func<Task<IReadOnlyList<string>>> find, CancellationToken cancellationToken) =>
+        _reads.RunAsync(() => Maintenance.RunAsync(task, find), cancellationToken);
 
     private void StartRemoval()
     {
@@ -538,12 +538,12 @@ internal sealed class StateStore : IAsyncDisposable
         try
         {
             var passed = _period is { } seen && seen.HasPassed(clock) ? seen.Number : (long?)null;
-            var now = await Jobs.RunAsync(StoreJobs.ReplyCleanup, () => _database.RemoveOldRepliesAsync(passed)).ConfigureAwait(false);
+            var now = await Maintenance.RunAsync(MaintenanceTasks.ReplyCleanup, () => _database.RemoveOldRepliesAsync(passed)).ConfigureAwait(false);
             _period = ReplyPeriod.See(_period, now, clock);
         }
         catch (DatabaseException)
         {
-            // The next run tries again. Jobs reports a cleanup that keeps failing.
+            // The next run tries again. Maintenance reports a cleanup that keeps failing.
         }
     }
 }

@@ -125,8 +125,7 @@ internal sealed class WorkflowDriver(MeshTestCluster cluster, TimeProvider clock
             plan.Add(resume);
         }
 
-        var waiting = tables.AllMail.Where(message => message.Mail.Message.Tried.UnknownEnds == 0); // the end of a lease is no reason to move the clock
-        if (reminders.Concat(waiting.Select(message => message.Mail.Due)).Where(due => due > plan.Now).Min() is { } earliest)
+        if (reminders.Concat(tables.AllMail.Select(row => row.Message.Due)).Where(due => due > plan.Now).Min() is { } earliest)
         {
             plan.Add(earliest);
         }
@@ -272,8 +271,8 @@ internal sealed class WorkflowDriver(MeshTestCluster cluster, TimeProvider clock
     private void ExamineMessage(WorkflowOperation open, Plan plan)
     {
         var retries = cluster.Database.Tables.AllMail.Where(
-            message => $"{message.Key.Service}/{message.Key.Key}" == open.Target && message.Mail.IsParked);
-        if (retries.Min(message => message.Mail.Due) is { } retry)
+            message => $"{message.Key.Service}/{message.Key.Key}" == open.Target);
+        if (retries.Min(message => message.Message.Due) is { } retry)
         {
             plan.Add(retry);
         }

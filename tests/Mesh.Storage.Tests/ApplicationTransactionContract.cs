@@ -49,7 +49,7 @@ public abstract class ApplicationTransactionContract : StoreTest, IAsyncLifetime
     public async Task Commit_ConsumesTheSameMessageTwice_StoresOneRow()
     {
         await Store.CommitAsync(new() { Before = await ClaimAsync("ben"), Sent = [new(Key("anna"), "deposit", Json("{}"))] }, default);
-        var message = Assert.Single(await Store.TakeAsync(Key("anna"), default));
+        var message = Assert.Single(await TakeBatchAsync(Key("anna")));
 
         foreach (var expected in new[] { CommitOutcome.Committed, CommitOutcome.ClaimLost })
         {

@@ -1,3 +1,5 @@
+using Mesh.Storage.Queries;
+using Mesh.Storage.Tests.Migration;
 using Mesh.Storage.Tests.Support;
 
 namespace Mesh.Storage.Tests;
@@ -28,13 +30,13 @@ public abstract class ArchiveContract : StoreTest
                 Sent = [To("ben", 1), To("Ben", 2), To("ben", 3)],
             },
             default);
-        await Store.PostponeAsync(Key("ben"), (await WaitingAsync("ben"))[0].Name, 10, null, default);
-        await Store.PostponeAsync(Key("Ben"), (await WaitingAsync("Ben"))[0].Name, 3, Noon, default);
+        await FailAsync(Key("ben"), (await WaitingAsync("ben"))[0].Name, due: null);
+        await FailAsync(Key("Ben"), (await WaitingAsync("Ben"))[0].Name, due: Noon);
         var exported = await ExportAsync();
 
         Assert.Equal(["anna 1 7 {\"expiry\":{}}", "Ben -", "ben -"], exported.OfType<KeyItem>().Select(Shown)); // two have only messages
         Assert.Equal(
-            ["ben {\"n\":1} 10 parked", "Ben {\"n\":2} 3 postponed", "ben {\"n\":3} 0 waiting"], exported.OfType<MessageItem>().Select(Shown));
+            ["ben {\"n\":1} 1 parked", "Ben {\"n\":2} 1 postponed", "ben {\"n\":3} 0 waiting"], exported.OfType<MessageItem>().Select(Shown));
         await Assert.ThrowsAsync<StoreRefusedException>(() => Archive.ImportAsync(exported, ImportMode.IntoEmpty));
 
         await Beside.QueryAsync("delete from mesh_state");
@@ -44,6 +46,31 @@ public abstract class ArchiveContract : StoreTest
         var imported = await ExportAsync();
         Assert.Equal(exported.OfType<KeyItem>().OrderBy(item => item.Key).Select(Whole), imported.OfType<KeyItem>().Select(Whole));
         Assert.Equal(exported.OfType<MessageItem>().Select(Shown), imported.OfType<MessageItem>().Select(Shown));
+    }
+
+    [StoreFact]
+    public async Task Import_RowWithEveryColumn_KeepsThem()
+    {
+        var row = new StoredMessage(0, "sync", Json("""{"a":"\u0000"}"""))
+        {
+            Id = Guid.NewGuid(),
+            Kind = WorkKind.Job,
+            State = WorkState.Retrying,
+            Label = "nightly",
+            ScheduledFor = Noon.AddYears(-1),
+            Due = Noon,
+            Failures = 40_000,
+            Crashes = 2,
+            IsRefused = true,
+            IsRouted = true,
+            Error = Json("""{"summary":"x"}"""),
+            Envelope = Json("""{"own":true}"""),
+        };
+
+        await Archive.ImportAsync([new MessageItem(Key("ben"), row)], ImportMode.Add);
+
+        var imported = Assert.IsType<MessageItem>(Assert.Single(await ExportAsync())).Message;
+        Assert.Equal((row.Id, LegacySamples.Describe(row)), (imported.Id, LegacySamples.Describe(imported)));
     }
 
     [StoreFact]
@@ -198,51 +225,6 @@ public abstract class ArchiveContract : StoreTest
     }
 
     [StoreFact]
-    public async Task ParkedMessagesAreListedTriedAgainAndDropped()
-    {
-        await SendAsync("anna", "ben", "ben", "carl", "carl");
-        var (ben, carl) = (await WaitingAsync("ben"), await WaitingAsync("carl"));
-        await Store.PostponeAsync(Key("ben"), ben[0].Name, 10, null, default);
-        await Store.PostponeAsync(Key("ben"), ben[1].Name, 10, null, default);
-        await Store.PostponeAsync(Key("carl"), carl[0].Name, 10, null, default);
-
-        Assert.Equal([ben[0].Seq, ben[1].Seq, carl[0].Seq], (await Archive.ListParkedAsync(null, 0, 10)).Select(one => one.Message.Seq));
-        Assert.Equal([ben[1].Seq], (await Archive.ListParkedAsync("account", ben[0].Seq, 1)).Select(one => one.Message.Seq));
-        Assert.Empty(await Archive.ListParkedAsync("cart", 0, 10));
-
-        Assert.False(await Archive.DropAsync(carl[1].Seq)); // waits for its turn
-        Assert.True(await Archive.DropAsync(carl[0].Seq));
-        Assert.Equal(1, await Archive.RetryAsync(null, ben[0].Seq));
-        Assert.Equal(0, await Archive.RetryAsync("cart", null));
-        Assert.Equal(1, await Archive.RetryAsync("account", null));
-
-        Assert.Equal([(ben[0].Seq, 0), (ben[1].Seq, 0)], (await WaitingAsync("ben")).Select(message => (message.Seq, message.Tries)));
-        Assert.Empty(await Archive.ListParkedAsync(null, 0, 10));
-    }
-
-    [StoreFact]
-    public async Task Parked_WithAFilter_IgnoresOtherAndPostponedMessages()
-    {
-        await SendAsync("anna", "ben", "ben", "ben", "benno", "carl");
-        var messages = (await ExportAsync("account", null)).OfType<MessageItem>().ToArray();
-        var numbers = Array.ConvertAll(messages, message => message.Message.Seq);
-        foreach (var (index, message) in messages.Index().Skip(1))
-        {
-            await Store.PostponeAsync(message.Key, message.Message.Name, 3, index == 1 ? Noon : null, default);
-        }
-
-        Assert.Equal(numbers[2..3], await FindAsync(new("account") { Keys = TextRange.Only("ben") }));
-        Assert.Equal(numbers[2..4], await FindAsync(new("account") { Keys = TextRange.WithPrefix("ben") }));
-        Assert.Equal(numbers[2..], await FindAsync(new("account") { Methods = ["other", messages[0].Message.Method] }));
-        Assert.Empty(await FindAsync(new("account") { Methods = ["other"] }));
-        Assert.Equal(numbers[2..], await FindAsync(new("account") { MethodPrefixes = ["other", messages[0].Message.Method[..2]] }));
-        Assert.Empty(await FindAsync(new("account") { MethodPrefixes = ["%"] }));
-        Assert.Equal((1, 2), (await Archive.Parked.RetryAsync(numbers[..3]), await Archive.Parked.DropAsync(numbers)));
-
-        ValueTask<List<long>> FindAsync(ParkedFilter filter) => Archive.Parked.FindAsync(filter, 10, default).ToListAsync();
-    }
-
-    [StoreFact]
     public async Task APageOfLargeMessagesHasNoMoreThanFitIntoAMegabyte()
     {
         var body = Json($"\"{new string('x', 400_000)}\"");
@@ -251,21 +233,21 @@ public abstract class ArchiveContract : StoreTest
         var messages = await ExportAsync("account", "ben");
         foreach (var message in messages.OfType<MessageItem>())
         {
-            await Store.PostponeAsync(message.Key, message.Message.Name, 10, null, default);
+            await FailAsync(message.Key, message.Message.Name, due: null);
         }
 
-        Assert.Equal(2, (await Archive.ListParkedAsync(null, 0, 10)).Count);
+        Assert.Equal(2, (await Store.ListParkedAsync("account")).Count);
     }
 
     [StoreFact]
     public async Task WhatWaitsIsCounted()
     {
         await SendAsync("anna", "ben", "ben");
-        await Store.PostponeAsync(Key("ben"), (await WaitingAsync("ben"))[0].Name, 10, null, default);
+        await FailAsync(Key("ben"), (await WaitingAsync("ben"))[0].Name, due: null);
         await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("carl"), Reminders = Json("{}"), Wake = Noon }, default);
 
-        Assert.True(await Archive.CountAsync(Noon) is [("account", Waiting: 1, Parked: 1, Late: 0)]);
-        Assert.True(await Archive.CountAsync(Noon + TimeSpan.FromSeconds(10)) is [("account", Waiting: 1, Parked: 1, Late: 1)]);
+        Assert.True(await Store.Work!.CountBacklogsAsync(Noon) is [("account", Waiting: 1, Parked: 1, Late: 0)]);
+        Assert.True(await Store.Work!.CountBacklogsAsync(Noon + TimeSpan.FromSeconds(10)) is [("account", Waiting: 1, Parked: 1, Late: 1)]);
         await Archive.PingAsync(default);
     }
 
@@ -276,17 +258,17 @@ public abstract class ArchiveContract : StoreTest
         OutgoingMessage[] messages = [SentAgo("dora", 50), SentAgo("carl", 40), SentAgo("ben", 30), toCart];
         var commit = new KeyCommit { Before = await ClaimAsync("anna"), Sent = messages, Reminders = Json("{}"), Wake = Noon.AddHours(-1) };
         await Store.CommitAsync(commit, default);
-        Assert.Equal(TimeSpan.FromSeconds(50), (await Archive.CountAsync(Noon))[0].MessageAge);
+        Assert.Equal(TimeSpan.FromSeconds(50), (await Store.Work!.CountBacklogsAsync(Noon))[0].MessageAge);
 
-        await Store.PostponeAsync(Key("dora"), (await WaitingAsync("dora"))[0].Name, 10, null, default);
-        await Store.PostponeAsync(Key("carl"), (await WaitingAsync("carl"))[0].Name, 1, Noon.AddHours(1), default);
+        await FailAsync(Key("dora"), (await WaitingAsync("dora"))[0].Name, due: null);
+        await FailAsync(Key("carl"), (await WaitingAsync("carl"))[0].Name, due: Noon);
 
         Assert.Equal(
             [
                 new Backlog("account", 2, 1, 1) { MessageAge = TimeSpan.FromSeconds(40), ReminderAge = TimeSpan.FromHours(1) },
                 new Backlog("cart", 1, 0, 0) { MessageAge = TimeSpan.FromSeconds(20) },
             ],
-            await Archive.CountAsync(Noon));
+            await Store.Work!.CountBacklogsAsync(Noon));
 
         static OutgoingMessage SentAgo(string key, int seconds) => To(key, 1) with { Id = Guid.CreateVersion7(Noon.AddSeconds(-seconds)) };
     }
@@ -298,7 +280,7 @@ public abstract class ArchiveContract : StoreTest
         await SendAsync("anna", "ben");
         var later = TimeProvider.System.GetUtcNow().AddHours(1);
 
-        Assert.InRange((await Archive.CountAsync(later))[0].MessageAge!.Value, TimeSpan.FromHours(1), later - before);
+        Assert.InRange((await Store.Work!.CountBacklogsAsync(later))[0].MessageAge!.Value, TimeSpan.FromHours(1), later - before);
     }
 
     [StoreFact]
@@ -307,7 +289,7 @@ public abstract class ArchiveContract : StoreTest
         var message = To("ben", 1) with { Id = Guid.Parse("f3a1c2d4-55e6-7abc-9def-0123456789ab") };
         await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("anna"), Sent = [message] }, default);
 
-        Assert.Null((await Archive.CountAsync(Noon))[0].MessageAge);
+        Assert.Null((await Store.Work!.CountBacklogsAsync(Noon))[0].MessageAge);
     }
 
     [StoreFact]
@@ -332,7 +314,7 @@ public abstract class ArchiveContract : StoreTest
             select case n when 0 then 'cart' else 'account' end, 'ben', 'add', '1' from numbers
             """);
 
-        var counts = await Archive.CountAsync(Noon);
+        var counts = await Store.Work!.CountBacklogsAsync(Noon);
 
         Assert.Equal([("account", Backlog.MaxCount), ("cart", 1L)], counts.Select(count => (count.Service, count.Waiting)));
     }
@@ -343,8 +325,8 @@ public abstract class ArchiveContract : StoreTest
     {
         KeyItem { Stored: { State: null, Reminders: null } } => $"{item.Key.Key} -",
         KeyItem { Stored: var stored } => $"{item.Key.Key} {stored.Version} {stored.Shape} {Text(stored.Reminders)}",
-        MessageItem message => $"{item.Key.Key} {Text(message.Message.Body)} {message.Message.Tried.Failures} "
-            + (message.IsParked ? "parked" : message.Due is null ? "waiting" : "postponed"),
+        MessageItem message => $"{item.Key.Key} {Text(message.Message.Body)} {message.Message.Failures} "
+            + message.Message.State switch { WorkState.Failed => "parked", WorkState.Retrying => "postponed", _ => "waiting" },
         _ => "",
     };
 
@@ -365,5 +347,5 @@ public abstract class ArchiveContract : StoreTest
     private async Task SendAsync(string from, params string[] to) => await Store.CommitAsync(
         new KeyCommit { Before = await ClaimAsync(from), Sent = [.. to.Select((key, index) => To(key, index))] }, default);
 
-    private Task<IReadOnlyList<StoredMessage>> WaitingAsync(string key) => Store.TakeAsync(Key(key), default);
+    private Task<IReadOnlyList<StoredMessage>> WaitingAsync(string key) => TakeBatchAsync(Key(key));
 }

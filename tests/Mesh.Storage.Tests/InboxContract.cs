@@ -21,7 +21,7 @@ public abstract class InboxContract : StoreTest
     public async Task Send_SameIdAfterDeliveryAndRestart_StoresNothing()
     {
         await SendAsync(Item("ben", "a", "1", "2"));
-        var messages = await Store.TakeAsync(Key("ben"), default);
+        var messages = await TakeBatchAsync(Key("ben"));
         await Store.CommitAsync(new() { Before = await ClaimAsync("ben"), Consumed = [.. messages.Select(one => one.Name)] }, default);
         await ReopenAsync();
 
@@ -162,7 +162,7 @@ public abstract class InboxContract : StoreTest
     }
 
     private protected async Task<IEnumerable<string?>> TakeAsync(string key) =>
-        (await Store.TakeAsync(Key(key), default)).Select(message => Text(message.Body));
+        (await TakeBatchAsync(Key(key))).Select(message => Text(message.Body));
 
     private Task<int> CountAsync(string key) => Store.CountMailAsync(Key(key), 1_000, default);
 

@@ -8,8 +8,6 @@ public abstract class JobContract : StoreTest
 {
     private protected const string Service = "account";
 
-    private const string Deferred = JobRows.DeferredMethod, Cancel = JobRows.CancelMethod;
-
     private protected JobContract(TestDatabase database)
         : base(database)
     {
@@ -24,6 +22,8 @@ public abstract class JobContract : StoreTest
 
     private protected IJobTables Jobs => Database.Jobs;
 
+    private static RowUpdate Retry => new(WorkState.Retrying, Failures: 1, Crashes: 0, Now);
+
     [StoreFact]
     public async Task Take_MoreJobsThanTheLimit_LeasesOnlyTheOldest()
     {
@@ -32,16 +32,16 @@ public abstract class JobContract : StoreTest
         var taken = await TakeReadyAsync(limit: 2);
 
         Assert.Equal([JobKey(3), JobKey(1)], taken.Select(row => row.Key));
-        Assert.All(taken, row => Assert.True(row is { Message.Tries: 0, Due: null, IsParked: false }));
+        Assert.All(taken, row => Assert.True(row.Message is { Kind: WorkKind.Job, State: WorkState.Queued, LeaseUntil: null }));
         Assert.Equal("""{"number":3}""", Text(taken[0].Message.Body));
-        Assert.True(JobRows.IsLeased(await FindAsync(1), Now));
+        Assert.Equal((WorkState.Running, null, LeaseEnd), await GetStateAsync(1));
         Assert.Equal(JobKey(2), Assert.Single(await TakeReadyAsync()).Key);
     }
 
     [StoreFact]
     public async Task Take_ConcurrentWorkers_LeaseEachJobOnce()
     {
-        await SendAsync([.. Enumerable.Range(0, 100).Select(number => Job(number))]);
+        await SendAsync([.. Enumerable.Range(0, 100).Select(Job)]);
 
         var taken = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => Task.Run(DrainAsync)));
 
@@ -63,14 +63,43 @@ public abstract class JobContract : StoreTest
     [StoreFact]
     public async Task Take_EarlierRowsCannotRun_TheyDoNotUseUpTheLimit()
     {
-        await SendAsync(Message("anna", "run"), Job(1) with { To = new("other", JobKey(1).Key) }, Job(2, "v2:ask:run"));
-        await SendAsync(Job(3), Job(3, Cancel), Job(4), Job(4) with { Due = LeaseEnd }, Delayed(5, LeaseEnd), Job(6), Job(7), Job(8));
+        await SendAsync(Message("anna"), Message("anna") with { Due = Now }, Job(1) with { To = new("other", JobKey(1).Key) });
+        await SendAsync(Job(2) with { NeedsAdmission = true }, Job(3), Cancellation(3), Delayed(4, Now), Job(4) with { NeedsAdmission = true });
+        await SendAsync(Delayed(5, LeaseEnd), Job(6), Job(7), Job(8), Delayed(9, Now));
         await TakeByKeyAsync(6, Now);
-        await Database.PostponeAsync(JobKey(7), (await FindAsync(7)).Message.Name, tries: 1, due: null);
+        await TakeByKeyAsync(9, Now);
+        await FailAsync(JobKey(7), (await FindAsync(7)).Message.Name, due: null);
 
         Assert.Equal(JobKey(8), Assert.Single(await TakeReadyAsync(limit: 1)).Key);
         Assert.Empty(await TakeReadyAsync());
         Assert.Empty(await TakeDueAsync(Now));
+        Assert.Equal(new JobCursor(null, null), Assert.Single(await Jobs.FindFreeAsync([Service], Now)));
+    }
+
+    [StoreFact]
+    public async Task Take_KeyAlsoHasMessages_LeasesTheJobAndLeavesTheMessagesToTheKey()
+    {
+        await SendAsync(Message(JobKey(1).Key), Job(1));
+
+        Assert.Equal(WorkKind.Job, Assert.Single(await TakeReadyAsync()).Message.Kind);
+        Assert.Equal(WorkKind.Message, Assert.Single(await TakeByKeyAsync(1, Now)).Kind);
+    }
+
+    [StoreFact]
+    public async Task Take_DueJobs_RemovesTheirDueTimesAndLeavesACrashedJobQueued()
+    {
+        await SendAsync(Delayed(1, Now), Job(2), Job(3));
+        await UpdateAsync(JobKey(2), (await FindAsync(2)).Message.Name, new(WorkState.Retrying, 0, Crashes: 1, Now));
+        await UpdateAsync(JobKey(3), (await FindAsync(3)).Message.Name, new(WorkState.Queued, 0, 0, Now));
+
+        var taken = (await TakeDueAsync(Now)).Select(row => row.Message).OrderBy(row => row.Seq);
+
+        Assert.Equal([WorkState.Scheduled, WorkState.Retrying, WorkState.Queued], taken.Select(row => row.State));
+        Assert.All(taken, row => Assert.Equal(Now, row.Due));
+        Assert.Equal((WorkState.Running, null, LeaseEnd), await GetStateAsync(1));
+        Assert.Equal((WorkState.Queued, null, LeaseEnd), await GetStateAsync(2));
+        Assert.Equal(Now, (await FindAsync(1)).Message.ScheduledFor);
+        Assert.Empty(await TakeReadyAsync());
     }
 
     [StoreFact]
@@ -92,7 +121,7 @@ public abstract class JobContract : StoreTest
         await SendAsync([.. Enumerable.Range(10, 300).Select(number => Delayed(number, Now.AddMilliseconds(1)))]);
         await SendAsync(Delayed(1, Now), Delayed(2, Now.AddSeconds(-1)));
 
-        Assert.Equal(Now.AddSeconds(-1), Assert.Single(await TakeDueAsync(Now, limit: 1)).Due);
+        Assert.Equal(Now.AddSeconds(-1), Assert.Single(await TakeDueAsync(Now, limit: 1)).Message.Due);
         Assert.Equal(JobKey(1), Assert.Single(await TakeDueAsync(Now)).Key);
         Assert.Equal(new JobCursor(null, null), Assert.Single(await Jobs.FindFreeAsync([Service], Now)));
     }
@@ -106,7 +135,7 @@ public abstract class JobContract : StoreTest
         Assert.Equal(JobKey(3), Assert.Single(await TakeReadyAsync()).Key);
         foreach (var number in new[] { 1, 2 })
         {
-            Assert.Equal(LeaseEnd, (await FindAsync(number)).Due);
+            Assert.Equal((WorkState.Scheduled, LeaseEnd, null), await GetStateAsync(number));
             Assert.Null(await Database.FindPostponedAsync(JobKey(number), Now));
             Assert.Empty(await TakeByKeyAsync(number, Now));
             Assert.Single(await TakeByKeyAsync(number, LeaseEnd));
@@ -114,16 +143,71 @@ public abstract class JobContract : StoreTest
     }
 
     [StoreFact]
-    public async Task Lease_IsRenewedAndThenExpires_OnlyTheKeyTakesTheJobAsACrash()
+    public async Task Rescue_LeaseWasRenewed_CountsACrashOnlyAfterTheNewEnd()
     {
         var (row, renewed) = (await LeaseAsync(1), LeaseEnd.AddSeconds(10));
 
-        Assert.True(await MoveAsync(row, LeaseEnd, -MessageTries.PerEnd, renewed));
+        Assert.True(await MoveAsync(row, LeaseEnd, new(WorkState.Running, 0, 0, Due: null) { LeaseUntil = renewed }));
 
-        Assert.Empty(await TakeByKeyAsync(1, LeaseEnd));
+        Assert.Empty(await Jobs.RescueAsync(Service, LeaseEnd, []));
+        Assert.Empty(await Jobs.RescueAsync("other", renewed, []));
+        Assert.Empty(await TakeByKeyAsync(1, renewed));
         Assert.Empty(await TakeDueAsync(renewed));
-        Assert.Equal(row.Key, Assert.Single((await Database.FindDueAsync(Service, DuePlace.First, renewed)).Keys));
-        Assert.Equal(new MessageTries(0, 1), Assert.Single(await TakeByKeyAsync(1, renewed)).Tried);
+        Assert.Equal([row.Key.Key], await Jobs.RescueAsync(Service, renewed, []));
+        Assert.True(Assert.Single(await TakeReadyAsync()).Message is { State: WorkState.Queued, Failures: 0, Crashes: 1, LeaseUntil: null });
+    }
+
+    [StoreFact]
+    public async Task Rescue_JobHasNotStartedOrIsAlive_CountsNoCrash()
+    {
+        var (waiting, alive) = (await LeaseAsync(1), await LeaseAsync(2));
+        await MoveAsync(waiting, LeaseEnd, new(WorkState.Queued, 0, Crashes: 1, Due: null) { LeaseUntil = LeaseEnd });
+
+        Assert.Equal([waiting.Key.Key], await Jobs.RescueAsync(Service, LeaseEnd, [alive.Message.Seq]));
+
+        Assert.True((await FindAsync(1)).Message is { State: WorkState.Queued, Crashes: 1, LeaseUntil: null });
+        Assert.Equal((WorkState.Running, null, LeaseEnd), await GetStateAsync(2));
+    }
+
+    [StoreFact]
+    public async Task Rescue_MoreLeasesThanAPage_RemovesThemInSteps()
+    {
+        await SendAsync([.. Enumerable.Range(0, IJobTables.PageSize + 1).Select(Job)]);
+        await TakeReadyAsync(IJobTables.PageSize + 1);
+
+        Assert.Equal(IJobTables.PageSize, (await Jobs.RescueAsync(Service, LeaseEnd, [])).Count);
+        Assert.Single(await Jobs.RescueAsync(Service, LeaseEnd, []));
+    }
+
+    [StoreFact]
+    public async Task Yield_JobsWithOneNameWereTakenTogether_ExactlyOneKeepsRunning()
+    {
+        await SendAsync([.. Enumerable.Range(0, 5).Select(number => Job(number) with { Label = "nightly" })]);
+        var rows = await TakeReadyAsync();
+
+        var yielded = await Task.WhenAll(rows.Select(row => Task.Run(() => YieldAsync(row))));
+
+        Assert.Single(yielded, hasYielded => !hasYielded);
+        foreach (var (number, hasYielded) in yielded.Index())
+        {
+            Assert.Equal(hasYielded ? (WorkState.Scheduled, Now, null) : (WorkState.Running, null, LeaseEnd), await GetStateAsync(number));
+        }
+    }
+
+    [StoreFact]
+    public async Task Yield_OtherRowsWithTheName_YieldsOnlyToAHeldJobOfTheService()
+    {
+        var elsewhere = new DurableKey("other", "a");
+        await SendAsync(Job(1) with { Label = "nightly" }, Job(2) with { Label = "weekly" });
+        var row = (await TakeReadyAsync())[0];
+        await SendAsync(Job(3) with { Label = "nightly" }, Job(4) with { Label = "nightly", To = elsewhere });
+        await SendAsync(Message("anna") with { Label = "nightly" });
+        await Database.TakeAsync([new(Key("anna"), 1), new(elsewhere, 1)], Now);
+
+        Assert.False(await YieldAsync(row));
+
+        await TakeByKeyAsync(3, Now);
+        Assert.True(await YieldAsync(row));
     }
 
     [StoreFact]
@@ -132,35 +216,35 @@ public abstract class JobContract : StoreTest
         var (retried, parked) = (await LeaseAsync(1), await LeaseAsync(2));
         JobMove[] moves =
         [
-            new(retried.Key, retried.Message.Name, LeaseEnd, 1, Now, Json("""{"error":1}""")),
-            new(parked.Key, parked.Message.Name, LeaseEnd, 2, Due: null),
+            new(retried.Key, retried.Message.Name, LeaseEnd, new(WorkState.Retrying, 1, 0, Now) { Error = Json("[1]"), Envelope = Json("{}") }),
+            new(parked.Key, parked.Message.Name, LeaseEnd, new(WorkState.Failed, 2, 3, Due: null) { IsRefused = true }),
         ];
 
         Assert.Equal([true, true], await Jobs.MoveAsync(moves));
         Assert.Equal([true, true], await Jobs.MoveAsync(moves));
 
         var again = Assert.Single(await TakeDueAsync(Now)).Message;
-        Assert.Equal(1, again.Tries);
-        Assert.Equal("""{"error":1}""", Text(again.Body));
-        Assert.Equal(new MessageTries(1, 1), (await FindAsync(1)).Message.Tried);
-        Assert.True(await FindAsync(2) is { IsParked: true, Message.Tries: 2 });
+        Assert.Equal((1, """{"number":1}""", "[1]", "{}"), (again.Failures, Text(again.Body), Text(again.Error), Text(again.Envelope)));
+        Assert.True((await FindAsync(2)).Message is { State: WorkState.Failed, Failures: 2, Crashes: 3, IsRefused: true, LeaseUntil: null });
     }
 
     [StoreFact]
-    public async Task StaleWrite_JobHasEndedOrFailedElsewhere_ChangesNothing()
+    public async Task StaleWrite_JobHasEndedFailedOrBeenLeasedElsewhere_ChangesNothing()
     {
-        var (ended, failed) = (await LeaseAsync(1), await LeaseAsync(2));
+        var (ended, failed, leased) = (await LeaseAsync(1), await LeaseAsync(2), await LeaseAsync(3));
         var canceled = Succeeded with { State = "canceled" };
         await Jobs.EndAsync([End(ended) with { Record = canceled }]);
-        await Database.PostponeAsync(failed.Key, failed.Message.Name, tries: 3, due: null);
+        await FailAsync(failed.Key, failed.Message.Name, due: null);
 
-        Assert.False(await MoveAsync(ended, LeaseEnd, 1, Now));
-        Assert.False(await MoveAsync(failed, LeaseEnd, 1, Now));
+        Assert.False(await MoveAsync(ended, LeaseEnd, Retry));
+        Assert.False(await MoveAsync(failed, LeaseEnd, Retry));
+        Assert.False(await MoveAsync(leased, LeaseEnd.AddMilliseconds(-1), Retry));
         Assert.Equal([false], await Jobs.EndAsync([End(ended)]));
 
-        Assert.Empty(await Jobs.ListAsync(ended.Key));
+        Assert.Empty(await ListAsync(ended.Key));
         Assert.Equal(canceled, await Jobs.FindRecordAsync(ended.Key));
-        Assert.True(await FindAsync(2) is { IsParked: true, Message.Tries: 3 });
+        Assert.Equal((WorkState.Failed, null, null), await GetStateAsync(2));
+        Assert.Equal((WorkState.Running, null, LeaseEnd), await GetStateAsync(3));
     }
 
     [StoreFact]
@@ -192,9 +276,9 @@ public abstract class JobContract : StoreTest
         var row = await LeaseAsync(1);
         var earlier = row with { Message = row.Message with { Id = Guid.NewGuid() } };
 
-        Assert.False(await MoveAsync(earlier, LeaseEnd, 1, Now));
+        Assert.False(await MoveAsync(earlier, LeaseEnd, Retry));
         Assert.Equal([false], await Jobs.EndAsync([End(earlier)]));
-        Assert.True(JobRows.IsLeased(await FindAsync(1), Now));
+        Assert.Equal((WorkState.Running, null, LeaseEnd), await GetStateAsync(1));
     }
 
     [StoreFact]
@@ -228,24 +312,15 @@ public abstract class JobContract : StoreTest
     }
 
     [StoreFact]
-    public async Task End_JobHasDuplicates_DropsThemUpToTheNextPermittedCancellation()
+    public async Task End_KeepsStarted_KeepsAJobThatItsKeyRunsOrThatHasOnlyALease()
     {
-        // The second row ends. The first row stands for a duplicate whose transaction has committed late.
-        string[] methods = [Deferred, Deferred, Deferred, Cancel, Deferred, Cancel, Deferred, "plain"];
-        foreach (var key in new[] { "worker", "commit" })
-        {
-            await SendAsync([.. methods.Select(method => Message(key, method))]);
-            var rows = await Jobs.ListAsync(Key(key));
-            await Database.PostponeAsync(Key(key), rows[2].Message.Name, tries: 0, Now);
-            await Database.PostponeAsync(Key(key), rows[3].Message.Name, MessageTries.StoredIfForbidden, due: null);
-            var end = End(rows[1]) with { DropsDuplicates = true };
+        var leased = await LeaseAsync(1);
+        await MoveAsync(leased, LeaseEnd, new(WorkState.Queued, 0, Crashes: 1, Due: null) { LeaseUntil = LeaseEnd });
+        await SendAsync(Job(2));
+        await TakeByKeyAsync(2, Now);
 
-            Assert.Equal([true], key == "worker" ? await Jobs.EndAsync([end]) : await Database.CommitAsync([await CreateCommitAsync(end)]));
-
-            var left = (await Jobs.ListAsync(Key(key))).Select(row => row.Message.Seq);
-            Assert.Equal([rows[3].Message.Seq, rows[5].Message.Seq, rows[6].Message.Seq], left);
-            Assert.Equal(4, await Database.CountMailAsync(Key(key), 10));
-        }
+        JobEnd[] ends = [End(leased) with { KeepsStarted = true }, End(await FindAsync(2)) with { KeepsStarted = true }];
+        Assert.Equal([false, false], await Jobs.EndAsync(ends));
     }
 
     [StoreFact]
@@ -259,40 +334,39 @@ public abstract class JobContract : StoreTest
         Assert.Equal([false, true, true], await Database.CommitAsync([stale, plain, current]));
 
         Assert.Null(await Jobs.FindRecordAsync(JobKey(1)));
-        Assert.Single(await Jobs.ListAsync(JobKey(1)));
+        Assert.Single(await ListAsync(JobKey(1)));
         Assert.Equal(Succeeded, await Jobs.FindRecordAsync(JobKey(2)));
-        Assert.Empty(await Jobs.ListAsync(JobKey(2)));
+        Assert.Empty(await ListAsync(JobKey(2)));
     }
 
     [StoreFact]
     public async Task Commit_JobEnqueuesItsOwnIdAndWritesEverything_KeepsTheNewJob()
     {
-        await SendAsync(Message("own", Deferred));
-        var end = End(Assert.Single(await Jobs.ListAsync(Key("own")))) with { DropsDuplicates = true };
+        await SendAsync(Job(1));
+        var end = End(await FindAsync(1));
         var commit = (await CreateCommitAsync(end)) with
         {
-            Sent = [Message("own", Cancel), Message("own", Deferred)],
+            Sent = [Cancellation(1), Job(1) with { NeedsAdmission = true }],
             MoreReplies = [new(Guid.NewGuid(), 1, Json("1"))],
             Collections = new(false, [new("lines", false, [new("a", Json("1"))])]),
         };
 
         Assert.Equal([true], await Database.CommitAsync([commit]));
 
-        Assert.Equal([Cancel, Deferred], (await Jobs.ListAsync(Key("own"))).Select(row => row.Message.Method));
-        Assert.Equal(Succeeded, await Jobs.FindRecordAsync(Key("own")));
+        Assert.Equal([WorkKind.Cancellation, WorkKind.Job], (await ListAsync(JobKey(1))).Select(row => row.Kind));
+        Assert.Equal(Succeeded, await Jobs.FindRecordAsync(JobKey(1)));
     }
 
     [StoreFact]
-    public async Task FindWorkerKeys_KeysInEachCondition_ReturnsFreeJobsAndLiveLeases()
+    public async Task FindOwnerKeys_KeysInEachCondition_ReturnsThoseWithAWakeTimeOrAMessage()
     {
         await LeaseAsync(1);
-        await SendAsync(Job(1, Cancel), Job(2), Job(3), Job(3, Cancel), Job(4), Job(5), Message("anna", "run"));
-        await TakeByKeyAsync(4, Now);
+        await SendAsync(Job(2), Cancellation(2), Job(3), Message(JobKey(3).Key), Message(JobKey(4).Key) with { Due = Now }, Job(5));
         await Database.CommitAsync([new() { Before = await ClaimAsync(JobKey(5).Key), Reminders = Json("{}"), Wake = Now }]);
-        string[] keys = [.. Enumerable.Range(1, 6).Select(number => JobKey(number).Key), "anna"];
+        await ClaimAsync(JobKey(6).Key);
+        string[] keys = [.. Enumerable.Range(0, 7).Select(number => JobKey(number).Key)];
 
-        Assert.Equal([keys[0], keys[1]], await Jobs.FindWorkerKeysAsync(Service, keys, Now));
-        Assert.Equal([keys[1]], await Jobs.FindWorkerKeysAsync(Service, keys, LeaseEnd));
+        Assert.Equal(keys[3..6], (await Jobs.FindOwnerKeysAsync(Service, keys)).Order());
     }
 
     [StoreFact]
@@ -308,19 +382,10 @@ public abstract class JobContract : StoreTest
     }
 
     [StoreFact]
-    public async Task FindKeysWithDueJobs_KeysInEachCondition_ReturnsReadyAndDueJobsAndCancellations()
-    {
-        await SendAsync(Job(0), Job(1, Cancel), Delayed(2, Now), Delayed(3, LeaseEnd), Message("anna", "run"));
-        string[] keys = [.. Enumerable.Range(0, 5).Select(number => JobKey(number).Key), "anna"];
-
-        Assert.Equal(keys[..3], await Jobs.FindKeysWithDueJobsAsync(Service, keys, Now));
-    }
-
-    [StoreFact]
     public async Task RemoveExpired_MoreRecordsThanABatch_RemovesThemInSteps()
     {
         const int Count = IJobTables.RemovalBatch + 1;
-        await SendAsync([.. Enumerable.Range(1, Count).Select(number => Job(number))]);
+        await SendAsync([.. Enumerable.Range(1, Count).Select(Job)]);
         await Jobs.EndAsync([.. (await TakeReadyAsync(Count)).Select(row => End(row) with { Record = Succeeded with { Expires = Now } })]);
         await Jobs.EndAsync([End(await LeaseAsync(0))]);
 
@@ -349,44 +414,28 @@ public abstract class JobContract : StoreTest
             TimeSpan.FromMinutes(1));
     }
 
-    [StoreFact]
-    public async Task Conditions_InSqlAndInCSharp_Agree()
-    {
-        var id = JobKey(1).Key;
-        var rows =
-            from key in new[] { id, $"zoë😀/{id}", $"{id}0", id[..^1], id.ToUpperInvariant(), "welcome/17" }
-            from method in new[] { "run", "v2:run", "v2:ask:run", "$answer", "v2:$defer:run", Deferred, Cancel }
-            from tries in new[] { 0, 1 }
-            select (key, method, tries);
+    private protected static DurableKey JobKey(int number) => Key($"job-{number:D6}");
 
-        foreach (var (key, method, tries) in rows)
-        {
-            var expected = (JobRows.IsForWorkers(key, method) ? "job" : "") + (JobRows.IsOutsideOrder(key, new(1, method, [], tries)) ? " outside" : "");
-            var actual = await Beside.QueryAsync($"""
-                select case when {JobRows.IsForWorkersSql} then 'job' else '' end || case when {JobRows.IsOutsideOrderSql} then ' outside' else '' end
-                  from (select '{key}' as key, '{method}' as method, {tries} as tries) as m
-                """);
-            Assert.Equal((key, method, tries, expected), (key, method, tries, (string)actual!));
-        }
-    }
+    private protected static OutgoingMessage Job(int number) =>
+        Message(JobKey(number).Key) with { Kind = WorkKind.Job, Body = Json($$"""{"number":{{number}}}""") };
 
-    private protected static DurableKey JobKey(int number) => Key($"{JobRows.KeyMark}{number:D32}");
-
-    private protected static OutgoingMessage Job(int number, string method = "run") =>
-        Message(JobKey(number).Key, method) with { Body = Json($$"""{"number":{{number}}}""") };
+    private protected static OutgoingMessage Cancellation(int number) =>
+        Message(JobKey(number).Key) with { Kind = WorkKind.Cancellation, Method = CancellationMethods.Job, NeedsAdmission = true };
 
     private protected static JobEnd End(MessageItem row) => new(row.Key, row.Message.Name, Succeeded);
 
     private protected async Task SendAsync(params OutgoingMessage[] messages) =>
         await Store.Inbox.SendAsync([new(Guid.NewGuid(), TimeSpan.FromDays(1), messages)], Now);
 
-    private protected async Task<MessageItem> FindAsync(int number) => Assert.Single(await Jobs.ListAsync(JobKey(number)));
+    private protected async Task<MessageItem> FindAsync(int number) => new(JobKey(number), Assert.Single(await ListAsync(JobKey(number))));
+
+    private protected Task<IReadOnlyList<StoredMessage>> ListAsync(DurableKey key) => Store.BackgroundJobs.ListAsync(new(key), default);
 
     private protected async Task<MessageItem[]> TakeReadyAsync(int limit = 10) =>
         [.. (await Jobs.TakeAsync(new(Service, new(Ready: 0, Due: null), limit, Now, LeaseEnd))).OrderBy(row => row.Message.Seq)];
 
     private protected async Task<IReadOnlyList<StoredMessage>> TakeByKeyAsync(int number, DateTimeOffset now) =>
-        (await Database.TakeAsync([JobKey(number)], now, [16]))[0];
+        (await Database.TakeAsync([new(JobKey(number), 16)], now))[0];
 
     private protected async Task<MessageItem> LeaseAsync(int number)
     {
@@ -397,13 +446,21 @@ public abstract class JobContract : StoreTest
     private protected async Task<KeyCommit> CreateCommitAsync(JobEnd end) =>
         new() { Before = await ClaimAsync(end.Key.Key), State = Json("1"), Consumed = [end.Message], JobEnd = end };
 
-    private static OutgoingMessage Message(string key, string method) => new(Key(key), method, Json("{}")) { Id = Guid.NewGuid() };
+    private static OutgoingMessage Message(string key) => new(Key(key), "run", Json("{}")) { Id = Guid.NewGuid() };
 
-    private static OutgoingMessage Delayed(int number, DateTimeOffset due) => Job(number, Deferred) with { Due = due };
+    private static OutgoingMessage Delayed(int number, DateTimeOffset due) => Job(number) with { Due = due };
 
     private Task<IReadOnlyList<MessageItem>> TakeDueAsync(DateTimeOffset now, int limit = 10) =>
         Jobs.TakeAsync(new(Service, new(Ready: null, DateTimeOffset.UnixEpoch), limit, now, now.AddSeconds(30)));
 
-    private Task<bool> MoveAsync(MessageItem row, DateTimeOffset from, int tries, DateTimeOffset due) =>
-        Store.BackgroundJobs.MoveAsync(new(row.Key, row.Message.Name, from, tries, due), default);
+    private Task<bool> MoveAsync(MessageItem row, DateTimeOffset lease, RowUpdate update) =>
+        Store.BackgroundJobs.MoveAsync(new(row.Key, row.Message.Name, lease, update), default);
+
+    private Task<bool> YieldAsync(MessageItem row) => Jobs.YieldAsync(row.Key, row.Message.Name, row.Message.Label!, Now);
+
+    private async Task<(WorkState State, DateTimeOffset? Due, DateTimeOffset? LeaseUntil)> GetStateAsync(int number)
+    {
+        var row = (await FindAsync(number)).Message;
+        return (row.State, row.Due, row.LeaseUntil);
+    }
 }

@@ -17,7 +17,7 @@ public abstract class KeptAnswerContract : StoreTest
     {
         var message = await SendAsync();
         await AnswerAsync(new CallOrigin(message.Seq, message.Id));
-        await Store.PostponeAsync(Key("ben"), message, 10, null, default); // parked: people may try it again in a week
+        await FailAsync(Key("ben"), message, due: null); // parked: people may try it again in a week
         await PassAsync(periods: 5);
 
         Assert.Equal("-7 ok", await FindAsync());
@@ -55,7 +55,7 @@ public abstract class KeptAnswerContract : StoreTest
     {
         OutgoingMessage withoutId = new(Key("ben"), "charge", Json("1")); // as schema version 2 has stored it
         await Database.CommitAsync([new KeyCommit { Before = await ClaimAsync("anna"), Sent = [withoutId] }]);
-        var message = (await Store.TakeAsync(Key("ben"), default))[0];
+        var message = (await TakeBatchAsync(Key("ben")))[0];
         Assert.Null(message.Id);
         await AnswerAsync(new CallOrigin(message.Seq, null));
         await PassAsync(periods: 5);
@@ -106,9 +106,9 @@ public abstract class KeptAnswerContract : StoreTest
         await PassAsync(periods: 5);
         Assert.Equal("-7 ok", await FindAsync());
 
-        var message = (await Store.TakeAsync(Key("ben"), default))[0].Name;
+        var message = (await TakeBatchAsync(Key("ben")))[0].Name;
         Assert.Equal(reminder, message.Id);
-        await Store.PostponeAsync(Key("ben"), message, 10, null, default);
+        await FailAsync(Key("ben"), message, due: null);
         await PassAsync(periods: 5);
         Assert.Equal("-7 ok", await FindAsync());
 
@@ -133,7 +133,7 @@ public abstract class KeptAnswerContract : StoreTest
     private async Task<MessageName> SendAsync()
     {
         await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("anna"), Sent = [new OutgoingMessage(Key("ben"), "charge", Json("1"))] }, default);
-        return (await Store.TakeAsync(Key("ben"), default))[0].Name;
+        return (await TakeBatchAsync(Key("ben")))[0].Name;
     }
 
     private async Task<CommitOutcome> AnswerAsync(CallOrigin? origin) => (await Store.CommitAsync(

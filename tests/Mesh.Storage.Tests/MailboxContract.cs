@@ -17,10 +17,10 @@ public abstract class MailboxContract : StoreTest
     {
         await SendAsync("ben", Bodies(20));
 
-        var messages = await Store.TakeAsync(Key("ben"), default);
+        var messages = await TakeBatchAsync(Key("ben"));
 
         Assert.Equal(Bodies(16), messages.Select(message => Text(message.Body)));
-        Assert.All(messages, message => Assert.Equal("add 0", $"{message.Method} {message.Tries}"));
+        Assert.All(messages, message => Assert.Equal("add Queued", $"{message.Method} {message.State}"));
         await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("ben"), Consumed = [.. messages.Take(15).Select(one => one.Name)] }, default);
         Assert.Equal(["15", "16", "17", "18", "19"], await TakeAsync("ben"));
 
@@ -34,35 +34,41 @@ public abstract class MailboxContract : StoreTest
     public async Task FindPostponed_MessageIsParkedOrNotDue_ReturnsItsNumber()
     {
         await SendAsync("ben", "1", "2");
-        var first = (await Store.TakeAsync(Key("ben"), default))[0];
+        var first = (await TakeBatchAsync(Key("ben")))[0];
         Assert.Null(await Store.FindPostponedAsync(Key("ben"), Now, default));
 
-        await Store.PostponeAsync(Key("ben"), first.Name, 1, Now, default);
+        await FailAsync(Key("ben"), first.Name, Now);
         Assert.Equal(first.Seq, await Store.FindPostponedAsync(Key("ben"), Now.AddMilliseconds(-1), default));
         Assert.Null(await Store.FindPostponedAsync(Key("ben"), Now, default));
 
-        await Store.PostponeAsync(Key("ben"), first.Name, 10, null, default);
+        await FailAsync(Key("ben"), first.Name, null);
         Assert.Equal(first.Seq, await Store.FindPostponedAsync(Key("ben"), Now.AddYears(1), default));
         Assert.Null(await Store.FindPostponedAsync(Key("carl"), Now, default));
     }
 
     [StoreFact]
-    public async Task FindPostponed_MessageIsParkedAsForbidden_IgnoresIt()
+    public async Task FindPostponed_RowsThatBlockNoMailbox_IgnoresThem()
     {
-        await SendAsync("ben", "1");
-        var first = (await Store.TakeAsync(Key("ben"), default))[0];
+        var message = new OutgoingMessage(Key("ben"), "add", Json("1"));
+        var job = message with { Kind = WorkKind.Job };
+        await SendAsync([message, job, job, message with { Kind = WorkKind.Cancellation }]);
+        var rows = await TakeBatchAsync(Key("ben"));
+        await SendAsync([message with { Due = Now.AddDays(1) }, message with { Due = Now.AddDays(1), NeedsAdmission = true }]);
 
-        await Store.PostponeAsync(Key("ben"), first.Name, MessageTries.Forbidden.Stored, null, default);
+        await UpdateAsync(Key("ben"), rows[0].Name, new(WorkState.Failed, 1, 0, Due: null) { IsRefused = true });
+        await FailAsync(Key("ben"), rows[1].Name, null);
+        await FailAsync(Key("ben"), rows[2].Name, Now.AddDays(1));
+        await FailAsync(Key("ben"), rows[3].Name, null);
 
         Assert.Null(await Store.FindPostponedAsync(Key("ben"), Now, default));
-        Assert.Empty(await Store.TakeAsync(Key("ben"), default));
+        Assert.Empty(await TakeAsync(Now));
     }
 
     [StoreFact]
     public async Task ACommitWhoseMessageIsNotThereStoresNothing()
     {
         await SendAsync("ben", "1", "2");
-        var messages = await Store.TakeAsync(Key("ben"), default);
+        var messages = await TakeBatchAsync(Key("ben"));
         var ben = await ClaimAsync("ben");
 
         Assert.Equal(CommitOutcome.ClaimLost, await ConsumeAsync(ben, messages[0].Name, messages[1].Name with { Seq = messages[1].Seq + 1 }));
@@ -80,14 +86,14 @@ public abstract class MailboxContract : StoreTest
     {
         await SendAsync("ben", "1");
         await SendAsync("carl", "2");
-        var (bens, carls) = ((await Store.TakeAsync(Key("ben"), default))[0], (await Store.TakeAsync(Key("carl"), default))[0]);
+        var (bens, carls) = ((await TakeBatchAsync(Key("ben")))[0], (await TakeBatchAsync(Key("carl")))[0]);
         Assert.NotEqual(bens.Id, carls.Id);
         var ben = await ClaimAsync("ben");
         MessageName[] lost = [carls.Name, bens.Name with { Id = Guid.NewGuid() }, bens.Name with { Id = null }]; // ben got them from the old primary
         foreach (var message in lost)
         {
             Assert.Equal(CommitOutcome.ClaimLost, await ConsumeAsync(message));
-            await Store.PostponeAsync(Key("ben"), message, 10, null, default);
+            await FailAsync(Key("ben"), message, null);
         }
 
         Assert.Equal("1 2", string.Join(' ', [.. await TakeAsync("ben"), .. await TakeAsync("carl")]));
@@ -106,13 +112,13 @@ public abstract class MailboxContract : StoreTest
     public async Task TakeAsync_LargeBatchWasReleased_ASmallerBatchHasItsFirstMessages()
     {
         await SendAsync("ben", Bodies(50));
-        var taken = await Store.TakeAsync(Key("ben"), default, limit: 40);
+        var taken = await Store.TakeAsync(new(Key("ben"), Limit: 40), default);
         Assert.Equal(Bodies(40), taken.Select(message => Text(message.Body)));
 
         var due = DateTimeOffset.UnixEpoch;
         foreach (var message in taken.Reverse())
         {
-            await Store.PostponeAsync(Key("ben"), message.Name, 0, due = due.AddSeconds(1), default);
+            await FailAsync(Key("ben"), message.Name, due = due.AddSeconds(1));
         }
 
         Assert.Equal(Bodies(MailboxBatch.FirstLimit), await TakeAsync("ben"));
@@ -126,7 +132,7 @@ public abstract class MailboxContract : StoreTest
 
         foreach (var expected in new[] { (2, false), (4, false), (1, true), (0, true) })
         {
-            var messages = await Store.TakeAsync(Key("ben"), default);
+            var messages = await TakeBatchAsync(Key("ben"));
 
             var bytes = messages.Sum(message => message.Body.Length);
             Assert.Equal(expected, (messages.Count, MailboxBatch.IsComplete(messages.Count, bytes, MailboxBatch.FirstLimit)));
@@ -137,36 +143,104 @@ public abstract class MailboxContract : StoreTest
     }
 
     [StoreFact]
-    public async Task AMessageThatWasTakenHasAnUnknownEndUntilSomebodySaysHowItEnded()
+    public async Task Take_IsRepeated_ReturnsRowsAsTheyWereAndKeepsTheirDueTimes()
     {
         await SendAsync("ben", "1", "2");
-        var first = (await Store.TakeAsync(Key("ben"), default))[0];
-        await Store.PostponeAsync(Key("ben"), first.Name, new MessageTries(Failures: 3, UnknownEnds: 0).Stored, Now, default);
+        var first = (await TakeBatchAsync(Key("ben")))[0];
+        await UpdateAsync(Key("ben"), first.Name, new(WorkState.Retrying, Failures: 3, Crashes: 0, Now));
 
-        Assert.Equal(["1: 3", "2: -100"], Describe(await TakeAsync(Now)));
-        Assert.Equal(["1: -97", "2: -100"], Describe(await TakeAsync(Now)));
-        Assert.Equal(["1: -97", "2: -100"], Describe(await TakeAsync(Now)));
-        Assert.Empty(await Store.TakeAsync(Key("nobody"), default));
+        Assert.Equal(["1: Retrying", "2: Running"], Describe(await TakeAsync(Now)));
+
+        var again = await TakeAsync(Now);
+        Assert.Equal(["1: Running", "2: Running"], Describe(again));
+        Assert.Equal((3, 0, Now), (again[0].Failures, again[0].Crashes, again[0].Due));
+        Assert.Empty(await TakeBatchAsync(Key("nobody")));
     }
 
     [StoreFact]
-    public async Task AMessageMayHaveBeenTriedBeforeItIsSent()
+    public async Task Take_CrashedRowOrScheduledMessage_KeepsItsState()
     {
-        await SendAsync([new OutgoingMessage(Key("ben"), "add", Json("1")) { Tries = new MessageTries(1, 2).Stored }]);
+        await SendAsync(
+        [
+            new(Key("ben"), "add", Json("1")) { Earlier = new(0, Crashes: 1, null) },
+            new(Key("ben"), "add", Json("2")) { Due = Now },
+            new(Key("ben"), "add", Json("3")) { Due = Now, Kind = WorkKind.Job },
+        ]);
 
-        Assert.Equal(new MessageTries(1, 2), Assert.Single(await Store.TakeAsync(Key("ben"), default)).Tried);
+        Assert.Equal(["1: Queued"], Describe(await TakeAsync(Now.AddMilliseconds(-1))));
+        Assert.Equal(["1: Queued", "2: Scheduled", "3: Scheduled"], Describe(await TakeAsync(Now)));
+        Assert.Equal(["1: Queued", "2: Scheduled", "3: Running"], Describe(await TakeAsync(Now)));
+    }
+
+    [StoreFact]
+    public async Task Take_NewOrLeasedRows_DoNotUseUpTheLimit()
+    {
+        await SendAsync("ben", "1");
+        await UpdateAsync(Key("ben"), (await TakeAsync(Now))[0].Name, new(WorkState.Queued, 0, 0, Due: null) { LeaseUntil = Now.AddDays(-1) });
+        var isNew = new OutgoingMessage(Key("ben"), "add", Json("2")) { NeedsAdmission = true };
+        await SendAsync([isNew, isNew with { Due = Now }, new(Key("ben"), "add", Json("3"))]);
+
+        Assert.Equal(["3: Queued"], Describe((await Database.TakeAsync([new(Key("ben"), Limit: 1)], Now))[0]));
+    }
+
+    [StoreFact]
+    public async Task Take_SkipsJobs_LeavesTheJobsOfThatMailboxUnchanged()
+    {
+        foreach (var key in new[] { Key("ben"), Key("carl") })
+        {
+            var job = new OutgoingMessage(key, "add", Json("1")) { Kind = WorkKind.Job };
+            await SendAsync([job, job with { Body = Json("2"), Due = Now }, new(key, "add", Json("3"))]);
+        }
+
+        var taken = await Database.TakeAsync([new(Key("ben"), Limit: 1, SkipsJobs: true), new(Key("carl"), Limit: 2)], Now);
+
+        Assert.Equal(["3: Queued"], Describe(taken[0]));
+        Assert.Equal(["1: Queued", "2: Scheduled"], Describe(taken[1]));
+        Assert.Equal(["1: Queued", "2: Scheduled", "3: Running"], Describe(await TakeAsync(Now)));
+    }
+
+    [StoreFact]
+    public async Task Commit_MessageWithEveryColumn_StoresEachColumnUnchanged()
+    {
+        const string Unusual = """{"é": "\u0000" }""";
+        var sent = new OutgoingMessage(Key("ben"), "add", Json(Unusual))
+        {
+            Id = Guid.NewGuid(),
+            Label = "zoë",
+            Due = Now,
+            Envelope = Json($$"""{"context":{{Unusual}}}"""),
+            IsRouted = true,
+            Earlier = new(Failures: 1, Crashes: 2, Json($"[{Unusual}]")),
+        };
+        await SendAsync([sent]);
+
+        var row = Assert.Single(await TakeAsync(Now));
+
+        var expected = new StoredMessage(row.Seq, "add", row.Body)
+        {
+            Id = sent.Id,
+            State = WorkState.Scheduled,
+            Label = "zoë",
+            ScheduledFor = Now,
+            Due = Now,
+            Failures = 1,
+            Crashes = 2,
+            IsRouted = true,
+        };
+        Assert.Equal(expected, row with { Error = null, Envelope = null });
+        Assert.Equal([sent.Body, sent.Envelope, sent.Earlier.Error], new[] { row.Body, row.Envelope, row.Error });
     }
 
     [StoreFact]
     public async Task APostponedMessageStepsAsideUntilItIsDue()
     {
         await SendAsync("ben", "1", "2");
-        var first = (await Store.TakeAsync(Key("ben"), default))[0];
+        var first = (await TakeBatchAsync(Key("ben")))[0];
 
-        await Store.PostponeAsync(Key("ben"), first.Name, 1, Now, default);
+        await FailAsync(Key("ben"), first.Name, Now);
 
-        Assert.Equal(["2: -100"], Describe(await TakeAsync(Now.AddSeconds(-1))));
-        Assert.Equal(["1: 1", "2: -100"], Describe(await TakeAsync(Now)));
+        Assert.Equal(["2: Running"], Describe(await TakeAsync(Now.AddSeconds(-1))));
+        Assert.Equal(["1: Retrying", "2: Running"], Describe(await TakeAsync(Now)));
         Assert.Empty(await FindDueAsync(Now.AddSeconds(-1)));
         Assert.Equal(["ben"], await FindDueAsync(Now));
     }
@@ -176,7 +250,7 @@ public abstract class MailboxContract : StoreTest
     {
         await SendAsync("ben", "1");
 
-        await Store.PostponeAsync(Key("ben"), (await Store.TakeAsync(Key("ben"), default))[0].Name, 10, null, default);
+        await FailAsync(Key("ben"), (await TakeBatchAsync(Key("ben")))[0].Name, null);
 
         Assert.Empty(await TakeAsync(DateTimeOffset.MaxValue));
         Assert.Empty(await FindDueAsync(DateTimeOffset.MaxValue));
@@ -188,11 +262,14 @@ public abstract class MailboxContract : StoreTest
     public async Task MessagesAreCountedAsFarAsWantedAlsoThoseSetAside()
     {
         await SendAsync("ben", "1", "2", "3", "4");
-        var messages = await Store.TakeAsync(Key("ben"), default);
-        await Store.PostponeAsync(Key("ben"), messages[0].Name, 1, Now, default);
-        await Store.PostponeAsync(Key("ben"), messages[1].Name, 10, null, default);
+        var messages = await TakeBatchAsync(Key("ben"));
+        await FailAsync(Key("ben"), messages[0].Name, Now);
+        await FailAsync(Key("ben"), messages[1].Name, null);
+        var delayed = new OutgoingMessage(Key("ben"), "add", Json("5")) { Due = Now };
+        await SendAsync([delayed, delayed with { NeedsAdmission = true }, delayed with { Kind = WorkKind.Job }]);
+        await UpdateAsync(Key("ben"), messages[2].Name, new(WorkState.Running, 0, 0, Due: null) { LeaseUntil = Now });
 
-        Assert.Equal(4, await Store.CountMailAsync(Key("ben"), 10, default));
+        Assert.Equal(7, await Store.CountMailAsync(Key("ben"), 10, default));
         Assert.Equal(3, await Store.CountMailAsync(Key("ben"), 3, default));
         Assert.Equal(0, await Store.CountMailAsync(Key("nobody"), 10, default));
     }
@@ -202,15 +279,26 @@ public abstract class MailboxContract : StoreTest
     {
         string[] methods = ["start", "$on:a", "other", "start"];
         await SendAsync([.. methods.Select(method => new OutgoingMessage(Key("ben"), method, Json("1")))]);
-        var messages = await Store.TakeAsync(Key("ben"), default);
-        await Store.PostponeAsync(Key("ben"), messages[0].Name, 1, Now, default);
-        await Store.PostponeAsync(Key("ben"), messages[1].Name, 10, null, default);
+        var messages = await TakeBatchAsync(Key("ben"));
+        await FailAsync(Key("ben"), messages[0].Name, Now);
+        await FailAsync(Key("ben"), messages[1].Name, null);
+        var start = new OutgoingMessage(Key("ben"), "start", Json("1"));
+        await SendAsync(
+        [
+            start with { NeedsAdmission = true, Kind = WorkKind.Job },
+            start with { NeedsAdmission = true, Kind = WorkKind.Cancellation },
+            start with { Due = Now, Label = "a" },
+            start with { Due = Now, Label = "b", NeedsAdmission = true },
+        ]);
 
-        MessageName[] starts = [messages[0].Name, messages[1].Name, messages[3].Name];
-        Assert.Equal(starts, await Store.ListMailAsync(Key("ben"), ["start", "$on:a"], 10, default));
-        Assert.Equal(starts.Take(2), await Store.ListMailAsync(Key("ben"), ["start", "$on:a"], 2, default));
-        Assert.Equal(starts.Take(1), await Store.ListMailAsync(Key("ben"), ["start", "$on:a"], 10, before: starts[1].Seq, default));
-        Assert.Empty(await Store.ListMailAsync(Key("nobody"), ["start"], 10, default));
+        var rows = await ListAsync(limit: 10, areDelayed: false);
+        Assert.Equal(["{}: Retrying", "{}: Failed", "{}: Running", "{}: New"], Describe(rows));
+        Assert.Equal([messages[0].Name, messages[1].Name], (await ListAsync(limit: 2, areDelayed: false)).Select(row => row.Name));
+        Assert.Equal(["a", "b"], (await ListAsync(limit: 10, areDelayed: true)).Select(row => row.Label));
+        Assert.Empty(await Store.ListMailAsync(Key("nobody"), ["start"], 10, areDelayed: false, default));
+
+        Task<IReadOnlyList<StoredMessage>> ListAsync(int limit, bool areDelayed) =>
+            Store.ListMailAsync(Key("ben"), ["start", "$on:a"], limit, areDelayed, default);
     }
 
     [StoreFact]
@@ -218,12 +306,24 @@ public abstract class MailboxContract : StoreTest
     {
         await SendAsync([.. Enumerable.Range(0, 1_100).Select(number => new OutgoingMessage(Key($"{number:D4}"), "add", Json("1")))]);
         await SendAsync([new OutgoingMessage(new DurableKey("account2", "x"), "add", Json("1"))]);
-        await Store.PostponeAsync(Key("1099"), (await Store.TakeAsync(Key("1099"), default))[0].Name, 10, null, default);
+        await FailAsync(Key("1099"), (await TakeBatchAsync(Key("1099")))[0].Name, null);
 
         var found = await Store.FindNewestMailAsync("account", 0, default);
 
         Assert.Equal(Enumerable.Range(101, 998).Reverse().Select(number => Key($"{number:D4}")), found.Select(mail => mail.Key));
         Assert.Equal(found.Take(2), await Store.FindNewestMailAsync("account", found[2].First, default));
+    }
+
+    [StoreFact]
+    public async Task FindMail_RowsAreNewOrHaveADueTime_LeavesThemToTheOtherSearches()
+    {
+        await SendAsync("ben", "1");
+        await UpdateAsync(Key("ben"), (await TakeAsync(Now))[0].Name, new(WorkState.Queued, 0, 0, Now));
+        await SendAsync([new(Key("carl"), "add", Json("1")) { NeedsAdmission = true }, new(Key("dora"), "add", Json("1")) { Due = Now }]);
+
+        Assert.Empty((await Store.FindMailAsync("account", null, default)).Keys);
+        Assert.Empty(await Store.FindNewestMailAsync("account", 0, default));
+        Assert.Equal(["ben", "dora"], await FindDueAsync(Now));
     }
 
     [StoreFact]
@@ -243,7 +343,7 @@ public abstract class MailboxContract : StoreTest
 
         Assert.Equal(3, pages);
         Assert.Equal(keys.Prepend("").Select(Key), found.Select(mail => mail.Key));
-        var first = Assert.Single(await Store.TakeAsync(Key("2499"), default));
+        var first = Assert.Single(await TakeBatchAsync(Key("2499")));
         Assert.Equal(first.Seq, found[^1].First);
     }
 
@@ -254,9 +354,9 @@ public abstract class MailboxContract : StoreTest
         await Task.WhenAll(Enumerable.Range(0, Keys).Select(async number => await Store.CommitAsync(
             new KeyCommit { Before = await ClaimAsync($"{number}"), Wake = Now.AddSeconds(number / 600) }, default)));
         await SendAsync("late", "1", "2");
-        foreach (var message in await Store.TakeAsync(Key("late"), default))
+        foreach (var message in await TakeBatchAsync(Key("late")))
         {
-            await Store.PostponeAsync(Key("late"), message.Name, 1, Now.AddSeconds(2), default);
+            await FailAsync(Key("late"), message.Name, Now.AddSeconds(2));
         }
 
         Assert.Equal(600, (await FindDueAsync(Now)).Count);
@@ -285,7 +385,7 @@ public abstract class MailboxContract : StoreTest
         foreach (var (service, due) in new (string, DateTimeOffset?)[] { ("parked", null), ("postponed", Now) })
         {
             var key = new DurableKey(service, "a");
-            await Store.PostponeAsync(key, (await Store.TakeAsync(key, default))[0].Name, 1, due, default);
+            await FailAsync(key, (await TakeBatchAsync(key))[0].Name, due);
         }
 
         Assert.Equal(["due", "postponed"], (await Database.FindServicesWithDueWorkAsync(services, KeyWake.Earliest, Now)).Order());
@@ -294,15 +394,25 @@ public abstract class MailboxContract : StoreTest
     }
 
     [StoreFact]
+    public async Task FindServicesWithDueWork_NewRowOrLease_ReturnsTheServiceAtAnyTime()
+    {
+        var leased = new DurableKey("leased", "a");
+        await SendAsync([new(leased, "add", Json("1")), new(new("new", "a"), "add", Json("1")) { NeedsAdmission = true }]);
+        await UpdateAsync(leased, (await TakeBatchAsync(leased))[0].Name, new(WorkState.Running, 0, 0, Due: null) { LeaseUntil = Now.AddDays(1) });
+
+        Assert.Equal(["leased", "new"], (await Database.FindServicesWithDueWorkAsync(["idle", "leased", "new"], Now, Now)).Order());
+    }
+
+    [StoreFact]
     public async Task ManyMailboxesAreReadAtOnce()
     {
         var keys = Enumerable.Range(0, 200).Select(number => $"{number}").ToList();
         await SendAsync([.. keys.Select(key => new OutgoingMessage(Key(key), "add", Json(key)))]);
 
-        var taken = await Task.WhenAll(keys.Select(key => Store.TakeAsync(Key(key), default)));
+        var taken = await Task.WhenAll(keys.Select(key => TakeBatchAsync(Key(key))));
 
         Assert.Equal(keys, taken.Select(messages => Text(Assert.Single(messages).Body)));
-        Assert.Equal(200L, await Beside.QueryAsync("select count(*) from mesh_message where tries = -100"));
+        Assert.Equal(200L, await Beside.QueryAsync("select count(*) from mesh_message where state = 'running'"));
     }
 
     /// <summary>PostgreSQL has separate statements for one message, for several messages, and for commits that also send.</summary>
@@ -312,7 +422,7 @@ public abstract class MailboxContract : StoreTest
         foreach (var (key, count, sends) in new[] { ("one", 1, false), ("two", 2, false), ("sender", 1, true) })
         {
             await SendAsync(key, Bodies(count + 1));
-            MessageName[] names = [.. (await Store.TakeAsync(Key(key), default)).Take(count).Select(message => message.Name)];
+            MessageName[] names = [.. (await TakeBatchAsync(Key(key))).Take(count).Select(message => message.Name)];
             var before = await ClaimAsync(key);
             var commit = new KeyCommit
             {
@@ -355,7 +465,7 @@ public abstract class MailboxContract : StoreTest
         foreach (var key in new[] { "ben", "carl" })
         {
             await SendAsync(key, "1");
-            commits.Add(new() { Before = await ClaimAsync(key), Consumed = [(await Store.TakeAsync(Key(key), default))[0].Name] });
+            commits.Add(new() { Before = await ClaimAsync(key), Consumed = [(await TakeBatchAsync(Key(key)))[0].Name] });
         }
 
         await ClaimAsync("ben");
@@ -370,7 +480,7 @@ public abstract class MailboxContract : StoreTest
     private static string[] Bodies(int count) => [.. Enumerable.Range(0, count).Select(number => $"{number}")];
 
     private static IEnumerable<string> Describe(IEnumerable<StoredMessage> messages) =>
-        messages.Select(message => $"{Text(message.Body)}: {message.Tries}");
+        messages.Select(message => $"{Text(message.Body)}: {message.State}");
 
     private Task SendAsync(string to, params string[] bodies) =>
         SendAsync([.. bodies.Select(body => new OutgoingMessage(Key(to), "add", Json(body)))]);
@@ -380,10 +490,10 @@ public abstract class MailboxContract : StoreTest
         await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("anna"), Sent = messages }, default));
 
     private async Task<IEnumerable<string?>> TakeAsync(string key) =>
-        (await Store.TakeAsync(Key(key), default)).Select(message => Text(message.Body));
+        (await TakeBatchAsync(Key(key))).Select(message => Text(message.Body));
 
     private async Task<IReadOnlyList<StoredMessage>> TakeAsync(DateTimeOffset now) =>
-        (await Database.TakeAsync([Key("ben")], now, [MailboxBatch.FirstLimit]))[0];
+        (await Database.TakeAsync([new(Key("ben"), MailboxBatch.FirstLimit)], now))[0];
 
     private async Task<IReadOnlyList<string>> FindDueAsync(DateTimeOffset until) =>
         [.. (await Database.FindDueAsync("account", DuePlace.First, until)).Keys.Select(key => key.Key)];

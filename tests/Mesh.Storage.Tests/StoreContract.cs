@@ -99,11 +99,11 @@ public abstract class StoreContract : StoreTest
 
         var id = Guid.Parse("00112233-4455-6677-8899-aabbccddeeff");
         Assert.Equal(CommitOutcome.Committed, await TransferAsync(sender, id));
-        Assert.Equal("deposit 5", await Beside.QueryAsync("select method || ' ' || body from mesh_message where service = 'account' and key = 'ben'"));
+        Assert.Equal("deposit 5", await Beside.QueryAsync("select method || ' ' || args from mesh_message where service = 'account' and key = 'ben'"));
         var reply = await Store.FindReplyAsync(id, default);
         Assert.Equal($"{id} -7 ok", $"{reply!.Id} {reply.Digest} {Text(reply.Answer)}");
 
-        var message = (await Store.TakeAsync(Key("ben"), default))[0].Name;
+        var message = (await TakeBatchAsync(Key("ben")))[0].Name;
         await Store.CommitAsync(new KeyCommit { Before = receiver, State = Json("5"), Consumed = [message] }, default);
         Assert.Equal(0L, await Beside.QueryAsync("select count(*) from mesh_message"));
     }
@@ -197,7 +197,7 @@ public abstract class StoreContract : StoreTest
         await CommitAsync(rows.Single(row => row.Version.Key.Key == "changed").Version, "2");
         OutgoingMessage[] messages = [new(Key("mail"), "start", Json("{}")), new(Key("parked"), "start", Json("{}"))];
         await Store.CommitAsync(new() { Before = await ClaimAsync("sender"), Sent = messages }, default);
-        await Database.PostponeAsync(Key("parked"), (await Store.TakeAsync(Key("parked"), default))[0].Name, 1, due: null);
+        await FailAsync(Key("parked"), (await TakeBatchAsync(Key("parked")))[0].Name, due: null);
 
         var deleted = await Database.BulkDeletion.DeleteAsync([.. rows.Select(row => row.Version)]);
 

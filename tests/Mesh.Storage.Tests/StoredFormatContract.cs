@@ -33,6 +33,6 @@ public abstract class StoredFormatContract : StoreTest
 
         Assert.Equal([anna], (await Store.FindDueAsync("cart", null, default, default)).Keys);
         Assert.Equal(anna, Assert.Single((await Store.FindMailAsync("cart", null, default)).Keys).Key);
-        Assert.Equal("2", Text(Assert.Single(await Store.TakeAsync(anna, default)).Body));
+        Assert.Equal("2", Text(Assert.Single(await TakeBatchAsync(anna)).Body));
     }
 }

@@ -21,10 +21,10 @@ public abstract class StoredMailFormatContract : StoreTest
         Assert.Equal(["anna", "ben"], (await Database.FindDueAsync("account", DuePlace.First, Due.AddSeconds(3))).Keys.Select(key => key.Key).Order());
         Assert.Equal("\0{}", Text((await Store.FindReplyAsync(Guid.Parse("00112233-4455-6677-8899-aabbccddeeff"), default))!.Answer));
 
-        var parked = Assert.Single(await Store.Archive.ListParkedAsync(null, 0, 10));
-        Assert.Equal("""1 {"cents":10} 10""", $"{parked.Message.Seq} {Text(parked.Message.Body)} {parked.Message.Tries}");
-        await Store.Archive.RetryAsync("account", null);
-        var messages = (await Database.TakeAsync([Key("ben")], Due, [MailboxBatch.FirstLimit]))[0];
+        var parked = Assert.Single(await Store.ListParkedAsync("account"));
+        Assert.Equal("""1 {"cents":10} 10""", $"{parked.Message.Seq} {Text(parked.Message.Body)} {parked.Message.Failures}");
+        await Store.RetryParkedAsync("account");
+        var messages = (await Database.TakeAsync([new(Key("ben"), MailboxBatch.FirstLimit)], Due))[0];
         Assert.Equal([1L, 2, 3], messages.Select(message => message.Seq));
         Assert.All(messages, message => Assert.Null(message.Id)); // what it has called knows it by its number
 
@@ -35,7 +35,7 @@ public abstract class StoredMailFormatContract : StoreTest
             Sent = [new OutgoingMessage(Key("Ännä 𝄞"), "deposit", Json("5"))],
         };
         Assert.Equal(new CommitResult(CommitOutcome.Committed), await Store.CommitAsync(commit, default));
-        var last = await Store.TakeAsync(Key("Ännä 𝄞"), default);
+        var last = await TakeBatchAsync(Key("Ännä 𝄞"));
         Assert.Equal([(4L, false), (5, true)], last.Select(message => (message.Seq, message.Id is not null)));
     }
 }

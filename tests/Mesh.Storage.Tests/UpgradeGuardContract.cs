@@ -43,7 +43,7 @@ public abstract class UpgradeGuardContract : IAsyncLifetime
 
         await using var store = await OpenAsync();
 
-        Assert.Equal("4, oldest 4", await ReadVersionsAsync());
+        Assert.Equal("5, oldest 5", await ReadVersionsAsync());
         Assert.NotNull(await store.ClaimAsync(new("cart", "anna"), default));
     }
 
@@ -58,7 +58,7 @@ public abstract class UpgradeGuardContract : IAsyncLifetime
 
         var stores = await opening;
 
-        Assert.Equal("4, oldest 4", await ReadVersionsAsync());
+        Assert.Equal("5, oldest 5", await ReadVersionsAsync());
         await Task.WhenAll(stores.Select(store => store.DisposeAsync().AsTask()));
 
         async Task<StateStore> OpenWhenPossibleAsync()

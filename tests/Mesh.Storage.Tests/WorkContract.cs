@@ -18,27 +18,29 @@ public abstract class WorkContract : StoreTest
     private IWorkTables Work => Store.Work!;
 
     [StoreFact]
-    public async Task Postpone_WithABody_ReplacesTheBodyUntilTheNextBody()
+    public async Task Update_WithoutErrorAndEnvelope_KeepsBothAndReplacesTheOtherColumns()
     {
         var message = (await SendAsync("a", 1))[0];
+        var first = new RowUpdate(WorkState.Running, 1, 1, Noon) { LeaseUntil = Noon, Error = Json("\"é\""), Envelope = Json("{ }") };
 
-        await Database.PostponeAsync(Key("a"), message.Name, 1, Noon, Json("""{"é":2}"""));
-        await Database.PostponeAsync(Key("a"), message.Name, 2, null);
+        await UpdateAsync(Key("a"), message.Name, first);
+        await UpdateAsync(Key("a"), message.Name, new(WorkState.Failed, 2, 3, Due: null) { IsRefused = true });
 
-        var stored = Assert.Single(await Work.ReadAsync([message.Seq]));
-        Assert.Equal(("""{"é":2}""", true), (Text(stored.Message.Body), stored.IsParked));
+        var row = Assert.Single(await Work.ReadAsync([message.Seq])).Message;
+        Assert.True(row is { State: WorkState.Failed, Failures: 2, Crashes: 3, IsRefused: true, Due: null, LeaseUntil: null });
+        Assert.Equal(("{}", "\"é\"", "{ }"), (Text(row.Body), Text(row.Error), Text(row.Envelope)));
     }
 
     [StoreFact]
-    public async Task FindKeys_EachState_ReturnsTheKeysWhoseMessagesWithThePrefixMayRun()
+    public async Task FindRoutedKeys_EachState_ReturnsTheKeysWhoseRoutedMessagesMayRun()
     {
-        await SendAsync("ready", 2, "v2:route:add");
-        await SendAsync("other", 1, "v2:add");
-        await PostponeAsync("postponed", await SendAsync("postponed", 1, "v2:route:add"), Noon);
-        await PostponeAsync("parked", await SendAsync("parked", 1, "v2:route:add"), null);
+        await SendAsync("ready", 2, isRouted: true);
+        await SendAsync("other", 1);
+        await PostponeAsync("postponed", await SendAsync("postponed", 1, isRouted: true), Noon);
+        await PostponeAsync("parked", await SendAsync("parked", 1, isRouted: true), null);
 
-        Assert.Equal(["postponed", "ready"], (await Work.FindKeysAsync(Service, "v2:route:")).Order());
-        Assert.Empty(await Work.FindKeysAsync("other", "v2:route:"));
+        Assert.Equal(["postponed", "ready"], (await Work.FindRoutedKeysAsync(Service)).Order());
+        Assert.Empty(await Work.FindRoutedKeysAsync("other"));
     }
 
     [StoreFact]
@@ -49,36 +51,125 @@ public abstract class WorkContract : StoreTest
         await PostponeAsync("a", messages[1..3], Noon.AddSeconds(1));
         await PostponeAsync("a", messages[3..6], null);
 
-        Assert.Equal(new MessageCounts(4, 1, 2, 3, messages[0].Id), await Work.CountAsync(Service, Noon, 100));
-        Assert.Equal(new MessageCounts(4, 1, 2, 3, messages[7].Id), await Work.CountAsync(Service, Noon, 100, messages[0].Seq, messages[6].Seq));
+        var expected = new MessageCounts(Queued: 5, Scheduled: 0, Leased: 0, Retrying: 2, Failed: 3)
+        {
+            OldestId = messages[0].Id,
+            OldestRetryingId = messages[1].Id,
+        };
+        Assert.Equal(expected, await Work.CountAsync(Service, Noon, 100));
+        Assert.Equal(expected with { OldestId = messages[7].Id }, await Work.CountAsync(Service, Noon, 100, messages[0].Seq, messages[6].Seq));
         Assert.Equal(
-            new MessageCounts(2, 0, 2, 2, messages[6].Id) { CountedUntil = Noon.AddSeconds(1) }, await Work.CountAsync(Service, Noon.AddSeconds(-1), 2));
-        Assert.Equal(new MessageCounts(0, 0, 0, 0, null), await Work.CountAsync("other", Noon, 100));
+            new MessageCounts(2, 0, 0, 2, 2) { OldestId = messages[6].Id, OldestRetryingId = messages[0].Id, CountedUntil = Noon.AddSeconds(1) },
+            await Work.CountAsync(Service, Noon.AddSeconds(-1), 2));
+        Assert.Equal(new MessageCounts(0, 0, 0, 0, 0), await Work.CountAsync("other", Noon, 100));
         Assert.Equal([Service], await Work.ListServicesAsync());
     }
 
     [StoreFact]
-    public async Task Count_PostponedJobs_SeparatesScheduledLeasedAndRetrying()
+    public async Task Count_Jobs_CountsEachRowOnce()
     {
         var (earlier, later) = (Noon.AddSeconds(-5), Noon.AddSeconds(30));
-        (string Key, int Tries, DateTimeOffset Due, string Body)[] jobs =
-        [
-            ("due", 0, earlier, "{}"), ("scheduled", 0, later, "{}"), ("leased", -100, later, "{}"), ("failed", 1, later, "{}"),
-            ("retry-later", 0, later, """{"$error":{}}"""),
-        ];
-        foreach (var job in jobs)
-        {
-            var message = (await SendAsync(job.Key, 1, JobRows.DeferredMethod))[0];
-            await Database.PostponeAsync(Key(job.Key), message.Name, job.Tries, job.Due, Json(job.Body));
-            Assert.Equal(message.Seq, await Work.FindFirstAsync(Key(job.Key)));
-        }
+        await AddAsync(Job("due") with { Due = earlier });
+        await AddAsync(Job("scheduled") with { Due = later });
+        await AddAsync(Job("leased"), new(WorkState.Running, 0, 0, Due: null) { LeaseUntil = later });
+        var failed = await AddAsync(Job("failed"), new(WorkState.Retrying, 1, 0, later));
+        await AddAsync(Job("retry-later"), new(WorkState.Retrying, 0, 0, later));
 
-        Assert.Null(await Work.FindFirstAsync(Key("none")));
-        Assert.Equal(
-            new MessageCounts(0, 1, 4, 0, null) { Scheduled = 1, Leased = 1, OldestJobDue = earlier }, await Work.CountAsync(Service, Noon, 100));
-        if (Store.HasArchive)
+        var expected = new MessageCounts(Queued: 1, Scheduled: 1, Leased: 1, Retrying: 2, Failed: 0)
         {
-            Assert.Equal(new Backlog(Service, 3, 0, 0) { MessageAge = Noon - earlier }, Assert.Single(await Store.Archive.CountAsync(Noon)));
+            OldestDelayedDue = earlier,
+            OldestRetryingId = failed.Id,
+        };
+        Assert.Equal(expected, await Work.CountAsync(Service, Noon, 100));
+        Assert.Equal(new Backlog(Service, 3, 0, 0) { MessageAge = Noon - earlier }, Assert.Single(await Work.CountBacklogsAsync(Noon)));
+
+        var added = await AddAsync(Job("new") with { NeedsAdmission = true });
+        await AddAsync(Job("new-and-delayed") with { NeedsAdmission = true, Due = later });
+        await AddAsync(Job("new-and-due") with { NeedsAdmission = true, Due = Noon });
+        Assert.Equal(expected with { Queued = 3, Scheduled = 2, OldestId = added.Id }, await Work.CountAsync(Service, Noon, 100));
+    }
+
+    [StoreFact]
+    public async Task Find_RowsInEachState_ListsEachRowInItsPlace()
+    {
+        var lease = new RowUpdate(WorkState.Running, 0, 0, Due: null) { LeaseUntil = Noon };
+        var (first, second) = (await AddAsync(Job("b"), lease), await AddAsync(Job("a"), lease));
+        var (added, queued) = (await AddAsync(Job("a") with { NeedsAdmission = true }), await AddAsync(Job("a")));
+        var (scheduled, failed) = (await AddAsync(Job("a") with { Due = Noon }), await AddAsync(Job("a"), new(WorkState.Failed, 1, 0, null)));
+        var delayed = await AddAsync(Job("a") with { Due = Noon, NeedsAdmission = true });
+        var moved = await AddAsync(Job("a"), new(WorkState.Queued, 0, 0, Noon));
+
+        AssertPlaces([added, queued], await Work.FindReadyAsync(Service, "", 0, 10));
+        AssertPlaces([first, second], await Work.FindLeasedAsync(Service, 0, 10));
+        AssertPlaces([first], await Work.FindLeasedAsync(Service, 0, 1));
+        AssertPlaces([second], await Work.FindLeasedAsync(Service, first.Seq, 10));
+        AssertPlaces([failed], await Work.FindParkedAsync(Service, "", 10));
+        AssertPlaces([scheduled, delayed, moved], (await Work.FindPostponedAsync(Service, DuePlace.First, Noon, 10)).OrderBy(place => place.Number));
+        AssertPlaces([scheduled, failed, delayed, moved], (await Work.FindSetAsideAsync(Key("a"))).OrderBy(place => place.Number));
+
+        static void AssertPlaces(StoredMessage[] expected, IEnumerable<MessagePlace> places) =>
+            Assert.Equal(expected.Select(row => row.Seq), places.Select(place => place.Number));
+    }
+
+    [StoreFact]
+    public async Task ListServices_ServiceHasOnlyANewRow_ReturnsTheService()
+    {
+        await AddAsync(Job("a") with { NeedsAdmission = true });
+
+        Assert.Equal([Service], await Work.ListServicesAsync());
+    }
+
+    [StoreFact]
+    public async Task Change_RowHasALease_ChangesNothing()
+    {
+        long[] numbers =
+        [
+            (await AddAsync(Job("a"), new(WorkState.Running, 0, 0, Due: null) { LeaseUntil = Noon })).Seq,
+            (await AddAsync(Job("b"), new(WorkState.Queued, 0, 1, Due: null) { LeaseUntil = Noon })).Seq,
+        ];
+
+        foreach (var change in Enum.GetValues<MessageChange>())
+        {
+            Assert.Equal(0, await Work.ChangeAsync(Service, change, numbers, Noon.AddDays(1)));
+        }
+    }
+
+    [StoreFact]
+    public async Task RetryParked_RowsThatNeedAdmission_BecomeNewAndOtherRowsQueued()
+    {
+        var message = Job("a") with { Kind = WorkKind.Message, Due = Noon };
+        (OutgoingMessage Row, bool IsRefused, WorkState State, DateTimeOffset? Due)[] cases =
+        [
+            (message, true, WorkState.Queued, null),
+            (message with { Label = "named" }, false, WorkState.Queued, null),
+            (message with { Label = "named" }, true, WorkState.New, Noon),
+            (Job("b") with { Due = Noon }, false, WorkState.Queued, null),
+            (Job("c") with { Due = Noon }, true, WorkState.New, Noon),
+            (Job("d"), true, WorkState.New, null),
+            (Job("e") with { Kind = WorkKind.Cancellation }, false, WorkState.New, null),
+        ];
+        foreach (var (sent, isRefused, state, due) in cases)
+        {
+            var failed = await AddAsync(sent, new(WorkState.Failed, 2, 3, Due: null) { IsRefused = isRefused, Error = Json("[1]") });
+
+            Assert.Equal(1, await Work.ChangeAsync(Service, MessageChange.RetryParked, [failed.Seq], Noon.AddDays(-1)));
+
+            var row = Assert.Single(await Work.ReadAsync([failed.Seq])).Message;
+            Assert.Equal((state, due, 0, 0, false, "[1]"), (row.State, row.Due, row.Failures, row.Crashes, row.IsRefused, Text(row.Error)));
+        }
+    }
+
+    [StoreFact]
+    public async Task RunPostponed_ScheduledOrNewRow_MakesItDueAndKeepsItsOtherColumns()
+    {
+        foreach (var isNew in new[] { false, true })
+        {
+            var before = await AddAsync(Job($"{isNew}") with { Due = Noon.AddDays(1), NeedsAdmission = isNew });
+
+            Assert.Equal(1, await Work.ChangeAsync(Service, MessageChange.RunPostponed, [before.Seq], Noon));
+
+            var row = Assert.Single(await Work.ReadAsync([before.Seq])).Message;
+            Assert.Equal((before.State, Noon, Noon.AddDays(1)), (row.State, row.Due, row.ScheduledFor));
         }
     }
 
@@ -117,7 +208,7 @@ public abstract class WorkContract : StoreTest
         Assert.Equal(1, await ChangeAsync(MessageChange.RetryParked));
         Assert.Equal(0, await ChangeAsync(MessageChange.DeleteParked));
         Assert.Equal(
-            [numbers[0], numbers[1], numbers[3]], (await Database.TakeAsync([Key("a")], Noon, [16]))[0].Select(taken => taken.Seq));
+            [numbers[0], numbers[1], numbers[3]], (await Database.TakeAsync([new(Key("a"), 16)], Noon))[0].Select(taken => taken.Seq));
         Assert.Equal(0, await ChangeAsync(MessageChange.DeleteQueued));
 
         await PostponeAsync("a", messages[..1], null);
@@ -171,6 +262,22 @@ public abstract class WorkContract : StoreTest
         Assert.Empty(await Database.Jobs.ListRunKeysAsync(new("other", Prefix, 5)));
     }
 
+    private static OutgoingMessage Job(string key) => new(Key(key), "add", Json("{}")) { Kind = WorkKind.Job };
+
+    /// <summary>Sends a row, changes it, and returns it as it was sent.</summary>
+    private async Task<StoredMessage> AddAsync(OutgoingMessage sent, RowUpdate? update = null)
+    {
+        await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("sender"), Sent = [sent] }, default);
+        var seq = (long)(await Beside.QueryAsync("select max(seq) from mesh_message"))!;
+        var row = Assert.Single(await Work.ReadAsync([seq])).Message;
+        if (update is not null)
+        {
+            await UpdateAsync(sent.To, row.Name, update.Value);
+        }
+
+        return row;
+    }
+
     private async Task AssertPagesAsync(StoredMessage[] expected, Func<MessagePages, MessagePlace?, Task<IReadOnlyList<MessagePlace>>> list)
     {
         var (pages, found) = (new MessagePages(Work, Service, limit: 3), new List<MessagePlace>());
@@ -184,18 +291,18 @@ public abstract class WorkContract : StoreTest
     }
 
     /// <summary>Sends messages, and takes them.</summary>
-    private async Task<StoredMessage[]> SendAsync(string key, int count, string method = "add")
+    private async Task<StoredMessage[]> SendAsync(string key, int count, bool isRouted = false)
     {
-        var sent = Enumerable.Range(0, count).Select(_ => new OutgoingMessage(Key(key), method, Json("{}")) { Id = Guid.NewGuid() });
+        var sent = Enumerable.Range(0, count).Select(_ => new OutgoingMessage(Key(key), "add", Json("{}")) { IsRouted = isRouted });
         await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("sender"), Sent = [.. sent] }, default);
-        return [.. (await Database.TakeAsync([Key(key)], Noon, [count]))[0]];
+        return [.. (await Database.TakeAsync([new(Key(key), count)], Noon))[0]];
     }
 
     private async Task PostponeAsync(string key, StoredMessage[] messages, DateTimeOffset? due)
     {
         foreach (var message in messages)
         {
-            await Database.PostponeAsync(Key(key), message.Name, 1, due);
+            await FailAsync(Key(key), message.Name, due);
         }
     }
 }

@@ -2,20 +2,18 @@ using Mesh.Storage;
 
 namespace Mesh;
 
-/// <summary>Finds and uses parked messages in one call, for tests that have only a few.</summary>
+/// <summary>Finds and changes the parked messages of a service in one call, for tests that have only a few.</summary>
 internal static class ParkedMessageExtensions
 {
-    public static async Task<IReadOnlyList<MessageItem>> ListParkedAsync(this IStateArchive archive, string? service, long after, int most)
-    {
-        var numbers = await FindAsync(archive, service);
-        return await archive.Parked.ReadAsync([.. numbers.Where(number => number > after).Order().Take(most)]);
-    }
+    public static async Task<IReadOnlyList<MessageItem>> ListParkedAsync(this StateStore store, string service) =>
+        await store.Work!.ReadAsync(await FindAsync(store, service));
 
-    public static async Task<int> RetryAsync(this IStateArchive archive, string? service, long? seq) =>
-        await archive.Parked.RetryAsync(seq is null ? await FindAsync(archive, service) : [seq.Value]);
+    public static async Task<int> RetryParkedAsync(this StateStore store, string service) =>
+        await store.Work!.ChangeAsync(service, MessageChange.RetryParked, await FindAsync(store, service), DateTimeOffset.UnixEpoch);
 
-    public static async Task<bool> DropAsync(this IStateArchive archive, long seq) => await archive.Parked.DropAsync([seq]) > 0;
+    public static async Task<int> DropParkedAsync(this StateStore store, string service) =>
+        await store.Work!.ChangeAsync(service, MessageChange.DeleteParked, await FindAsync(store, service), DateTimeOffset.UnixEpoch);
 
-    private static ValueTask<long[]> FindAsync(IStateArchive archive, string? service) =>
-        archive.Parked.FindAsync(new(service), long.MaxValue, default).ToArrayAsync();
+    private static async Task<long[]> FindAsync(StateStore store, string service) =>
+        [.. (await store.Work!.FindParkedAsync(service, from: "", limit: 1_000)).Select(place => place.Number)];
 }

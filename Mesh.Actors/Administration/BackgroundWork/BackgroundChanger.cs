@@ -10,10 +10,13 @@ namespace Mesh.Administration;
 /// changed in the order of their numbers, so each mailbox gets its messages back in order.
 /// </remarks>
 internal sealed class BackgroundChanger(
-    BackgroundReader reader, MessageWork messages, ReminderWork reminders, NodeContext node, Func<IJobWork?> findJobs)
+    BackgroundReader reader, MessageWork messages, ReminderWork reminders, NodeContext node, Func<IInstanceWork?> findInstances)
 {
-    /// <summary>Bounds the memory of a run. Further items need another run.</summary>
+    /// <summary>Bounds the memory of a run. Further items need another run, except for the parked messages of <c>pbm state</c>.</summary>
     public const int MaxSelected = 250_000;
+
+    /// <summary>The number of items that one selection holds. Tests lower it.</summary>
+    public int Capacity { get; init; } = MaxSelected;
 
     public static BackgroundState[] GetStates(BackgroundAction action) => action switch
     {
@@ -35,57 +38,59 @@ internal sealed class BackgroundChanger(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         ThrowIfNotApplicable(action, filter);
-        var (selected, read) = (new Dictionary<(string, string), BackgroundItem>(), 0);
-        var result = new BackgroundActionResult();
-        var entries = reader.ScanAsync(
-            filter with { IsExhaustive = true }, after: null, BackgroundReader.ScanPageSize, warnings: [], cancellationToken);
-        await foreach (var (item, _) in entries.ConfigureAwait(false))
-        {
-            if (item?.State == filter.State && item.Actions.Contains(action))
-            {
-                if (filter.Keeps(item))
-                {
-                    result = result with { Kept = result.Kept + 1 };
-                }
-                else if (selected.Count == MaxSelected)
-                {
-                    result = result with { HasMore = true };
-                    break;
-                }
-                else
-                {
-                    selected[(item.Service, item.Id)] = item with { Arguments = null, Error = null };
-                }
-            }
-
-            if (++read % BackgroundReader.ScanPageSize == 0)
-            {
-                yield return result with { Matched = selected.Count };
-            }
-        }
-
-        yield return result = result with { Matched = selected.Count };
-        if (onlyCounts)
-        {
-            yield break;
-        }
-
-        var bulk = new BulkChange(pacer);
-        var batches = CreateBatches(selected.Values, bulk).ToAsyncEnumerable();
+        var (result, bulk, read) = (new BackgroundActionResult(), new BulkChange(pacer), 0);
+        WorkPosition? last = null;
         try
         {
-            var run = bulk.RunAsync(batches, batch => ChangeAsync(action, batch, cancellationToken), cancellationToken);
-            await foreach (var _ in run.ConfigureAwait(false))
+            // A parked message keeps its position if it fails again, so the next selection can continue where a full one has ended.
+            do
             {
-                yield return result = result with
+                var (selected, earlier) = (new Dictionary<(string, string), BackgroundItem>(), result.Matched);
+                result = result with { HasMore = false };
+                var entries = reader.ScanAsync(
+                    filter with { IsExhaustive = true }, last, BackgroundReader.ScanPageSize, warnings: [], cancellationToken);
+                await foreach (var (item, position) in entries.ConfigureAwait(false))
                 {
-                    Changed = bulk.Changed,
-                    Skipped = bulk.Skipped,
-                    Failed = bulk.Failed,
-                    Errors = [.. bulk.Errors],
-                    HasMore = result.HasMore || bulk.HasStoppedEarly,
-                };
+                    if (item?.State == filter.State && item.Actions.Contains(action))
+                    {
+                        if (filter.Keeps(item))
+                        {
+                            result = result with { Kept = result.Kept + 1 };
+                        }
+                        else if (selected.Count == Capacity)
+                        {
+                            result = result with { HasMore = true };
+                            break;
+                        }
+                        else
+                        {
+                            selected[(item.Service, item.Id)] = item with { Arguments = null, Error = null };
+                        }
+                    }
+
+                    last = position;
+                    if (++read % BackgroundReader.ScanPageSize == 0)
+                    {
+                        yield return result with { Matched = earlier + selected.Count };
+                    }
+                }
+
+                yield return result = result with { Matched = earlier + selected.Count };
+                var batches = CreateBatches(onlyCounts ? [] : [.. selected.Values], bulk).ToAsyncEnumerable();
+                var run = bulk.RunAsync(batches, batch => ChangeAsync(action, batch, cancellationToken), cancellationToken);
+                await foreach (var _ in run.ConfigureAwait(false))
+                {
+                    yield return result = result with
+                    {
+                        Changed = bulk.Changed,
+                        Skipped = bulk.Skipped,
+                        Failed = bulk.Failed,
+                        Errors = [.. bulk.Errors],
+                        HasMore = result.HasMore || bulk.HasStoppedEarly,
+                    };
+                }
             }
+            while (result.HasMore && filter is { IsOnlyNumbered: true, State: BackgroundState.Failed });
         }
         finally
         {
@@ -107,15 +112,15 @@ internal sealed class BackgroundChanger(
         }
     }
 
-    /// <summary>Each batch has items of one kind. A scheduled job with a row is changed like a message.</summary>
+    /// <summary>Each batch has only rows, only entries among keys' reminders, or only instances.</summary>
     private static IEnumerable<BackgroundItem[]> CreateBatches(IReadOnlyCollection<BackgroundItem> items, BulkChange bulk)
     {
         var mail = items.Where(item => item.Number > 0).OrderBy(item => item.Number);
-        var timed = items.Where(item => item is { Kind: BackgroundItemKind.Reminder, Number: 0 })
+        var timed = items.Where(item => item is { ReminderName: not null, Number: 0 })
             .OrderBy(item => item.Key, StringComparer.Ordinal);
-        var jobs = items.Where(item => item.Kind == BackgroundItemKind.Job);
+        var instances = items.Where(item => item.Kind == BackgroundItemKind.Workflow);
         var calls = bulk.GetBatchSize(BulkChange.CallsPerBatch);
-        return mail.Chunk(bulk.GetBatchSize(BulkChange.MessagesPerTransaction)).Concat(timed.Chunk(calls)).Concat(jobs.Chunk(calls));
+        return mail.Chunk(bulk.GetBatchSize(BulkChange.MessagesPerTransaction)).Concat(timed.Chunk(calls)).Concat(instances.Chunk(calls));
     }
 
     private async Task<BulkResult[]> ChangeAsync(BackgroundAction action, BackgroundItem[] batch, CancellationToken cancellationToken)
@@ -132,12 +137,12 @@ internal sealed class BackgroundChanger(
         {
             try
             {
-                if (items[0].Kind == BackgroundItemKind.Reminder)
+                if (items[0].ReminderName is not null)
                 {
                     return new(items.Length, await reminders.ChangeAsync(action, items, cancellationToken).ConfigureAwait(false));
                 }
 
-                var isChanged = await findJobs()!.TryChangeAsync(action, items[0], cancellationToken).ConfigureAwait(false);
+                var isChanged = await findInstances()!.TryChangeAsync(action, items[0], cancellationToken).ConfigureAwait(false);
                 return new(items.Length, isChanged ? 1 : 0);
             }
             catch (MeshException exception)

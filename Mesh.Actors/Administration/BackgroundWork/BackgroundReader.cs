@@ -9,7 +9,7 @@ namespace Mesh.Administration;
 /// <summary>Counts and lists the messages, reminders and instances of the whole cluster. Thread-safe.</summary>
 /// <remarks>The instances are resolved on use, because a step filter can depend on <see cref="IMeshBackground"/>.</remarks>
 internal sealed class BackgroundReader(
-    WorkStore store, IMeshState state, MessageWork messages, ReminderWork reminders, RunningWorkReader running, Func<IJobWork?> findJobs,
+    WorkStore store, IMeshState state, MessageWork messages, ReminderWork reminders, RunningWorkReader running, Func<IInstanceWork?> findInstances,
     Func<string, ServiceContract?> findContract, NodeStart start)
 {
     public const int MaxPageSize = 1_000;
@@ -25,8 +25,8 @@ internal sealed class BackgroundReader(
     /// <summary>Returns the services, workflows and limits, including services that have messages and that no node offers.</summary>
     public async Task<List<(string Name, BackgroundSummaryKind Kind)>> ListNamesAsync()
     {
-        var jobs = findJobs();
-        var workflows = jobs?.Workflows ?? [];
+        var instances = findInstances();
+        var workflows = instances?.Workflows ?? [];
         var services = state.View.Members.SelectMany(member => member.StoredServices)
             .Where(name => name is not (LimitStatus.Service or ScheduledRuns.Service))
             .Union(await store.RunAsync(tables => tables.ListServicesAsync()).ConfigureAwait(false))
@@ -36,7 +36,7 @@ internal sealed class BackgroundReader(
         [
             .. services.Select(name => (name, BackgroundSummaryKind.Service)),
             .. workflows.Select(name => (name, BackgroundSummaryKind.Workflow)),
-            .. (jobs?.Limits ?? []).Select(name => (name, BackgroundSummaryKind.Limit)),
+            .. (instances?.Limits ?? []).Select(name => (name, BackgroundSummaryKind.Limit)),
         ];
     }
 
@@ -63,7 +63,7 @@ internal sealed class BackgroundReader(
         }
 
         var foreign = answers.SelectMany(answer => answer.Value!.Workflows, (answer, workflow) => (answer.Node, Name: workflow))
-            .ExceptBy(findJobs()?.Workflows ?? [], workflow => workflow.Name);
+            .ExceptBy(findInstances()?.Workflows ?? [], workflow => workflow.Name);
         warnings.AddRange(foreign.Select(workflow =>
             $"The instances of {workflow.Name} are missing, because {state.NodeName} does not have that workflow. Use {workflow.Node}."));
         var summaries = names.Zip(
@@ -132,13 +132,14 @@ internal sealed class BackgroundReader(
             : [];
 
         // The store has the messages and reminders that the nodes have reported, too: as queued, or under a lease.
-        var mail = executing.Select(entry => entry.Item!).Where(item => item.Kind != BackgroundItemKind.Job).ToList();
+        var mail = executing.Select(entry => entry.Item!).Where(item => item.Kind != BackgroundItemKind.Workflow).ToList();
         var reported = mail.Select(item => item.Id).ToHashSet();
         var storedMatches = filter is { State: BackgroundState.Running, NeedsStoredDetails: true }
             ? await FindStoredMatchesAsync(filter, mail, cancellationToken).ConfigureAwait(false)
             : [];
         IEnumerable<WorkRange> ranges = filter switch
         {
+            { IsOnlyNumbered: true } => messages.GetRanges(filter),
             { State: BackgroundState.Running, IsLimit: true } => [ReadExecuting],
             { State: BackgroundState.Running } => [ReadExecuting, .. messages.GetRanges(filter)],
             _ => GetRanges(filter),
@@ -205,7 +206,7 @@ internal sealed class BackgroundReader(
     }
 
     private BackgroundItem MarkSignal(BackgroundItem item) =>
-        item is { Kind: not BackgroundItemKind.Job, Method: not ("start" or "startWith") } && IsWorkflow(item.Service)
+        item is { Kind: not BackgroundItemKind.Workflow, Method: not ("start" or "startWith") } && IsWorkflow(item.Service)
             ? item with { HasBegun = true }
             : item;
 
@@ -213,7 +214,7 @@ internal sealed class BackgroundReader(
     private BackgroundItem AddPause(BackgroundItem item)
     {
         if (store.Pauses.Pauses.IsEmpty || item.State is BackgroundState.Running or BackgroundState.Waiting or BackgroundState.Failed
-            || (item.Kind != BackgroundItemKind.Job && IsWorkflow(item.Service)))
+            || (item.Kind != BackgroundItemKind.Workflow && IsWorkflow(item.Service)))
         {
             return item;
         }
@@ -229,19 +230,19 @@ internal sealed class BackgroundReader(
         return item with { Pause = found, WaitsFor = waitsFor };
     }
 
-    private bool IsWorkflow(string name) => findJobs()?.Workflows.Contains(name) == true;
+    private bool IsWorkflow(string name) => findInstances()?.Workflows.Contains(name) == true;
 
     /// <summary>Messages come first, so that a deletion removes the waiting starts of instances before it removes the instances.</summary>
     private IEnumerable<WorkRange> GetRanges(BackgroundFilter filter)
     {
         if (filter.IsLimit)
         {
-            return findJobs()!.GetRanges(filter);
+            return findInstances()!.GetRanges(filter);
         }
 
         // The only reminders of a workflow that are listed hold delayed messages, and those are never retried.
         var isWorkflow = IsWorkflow(filter.Name);
-        var instances = isWorkflow ? findJobs()!.GetRanges(filter) : [];
+        var instances = isWorkflow ? findInstances()!.GetRanges(filter) : [];
         var others = instances.Concat(isWorkflow && filter.State == BackgroundState.Retrying ? [] : reminders.GetRanges(filter));
 
         // Scheduled jobs share their index with retries, which must not hide the reminders.
@@ -262,7 +263,7 @@ internal sealed class BackgroundReader(
 
             if (kind != BackgroundSummaryKind.Service)
             {
-                await findJobs()!.CountAsync(name, kind == BackgroundSummaryKind.Limit, counts, cancellationToken).ConfigureAwait(false);
+                await findInstances()!.CountAsync(name, kind == BackgroundSummaryKind.Limit, counts, cancellationToken).ConfigureAwait(false);
             }
         }
         catch (MeshException exception) // it must not hide the other summaries

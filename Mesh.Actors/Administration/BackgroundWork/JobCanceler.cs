@@ -1,4 +1,5 @@
 using Mesh.Background;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
@@ -7,43 +8,49 @@ using Mesh.Telemetry;
 namespace Mesh.Administration;
 
 /// <summary>Cancels a job for an operator. Thread-safe.</summary>
-/// <remarks>The job ends in the store first, so an attempt that misses the signal can neither begin a commit nor cause a retry.</remarks>
+/// <remarks>The cancellation is stored before the attempt is signaled, so an attempt that misses the signal is not retried either.</remarks>
 internal sealed class JobCanceler(
-    WorkStore store, JobReader reader, JobRowChanger rows, ReminderWork reminders, NodeContext node, ServiceHosts hosts,
+    WorkStore store, JobReader reader, Admitter admitter, JobNotices notices, IMeshState state, NodeContext node, ServiceHosts hosts,
     Func<INodeQueryClient> getClient)
 {
-    /// <summary>A job can move to a reminder and back, and a running job can have a replacement that waits for it.</summary>
-    private const int MaxRounds = 10;
+    /// <summary>The inbox needs the ID only to recognize a retry of the same send.</summary>
+    private static readonly TimeSpan IdRetention = TimeSpan.FromHours(1);
 
     /// <summary>Returns false if the job is unknown, or has ended.</summary>
     public Task<bool> CancelAsync(DurableKey key, CancellationToken cancellationToken) => CancelAsync(key, authorize: null, cancellationToken);
 
-    /// <summary>Runs a check before each job is canceled. The check throws to refuse.</summary>
-    public async Task<bool> CancelAsync(DurableKey key, Func<StoredJob, Task>? authorize, CancellationToken cancellationToken)
+    /// <summary>Runs a check for each job that the ID has, which includes a replacement that waits. The check throws to refuse.</summary>
+    public async Task<bool> CancelAsync(DurableKey key, Func<WorkRow, Task>? authorize, CancellationToken cancellationToken)
     {
-        var hasCanceled = false;
-        for (var round = 0; round < MaxRounds && await reader.LocateAsync(key, cancellationToken).ConfigureAwait(false) is { } job; round++)
+        // A refused row does not occupy the ID, so a later job may have ended.
+        if (await reader.LocateAsync(key, cancellationToken).ConfigureAwait(false) is not { } found
+            || (found.Job.IsForbidden && await reader.DescribeAsync(key, found).ConfigureAwait(false) is not { State: MeshJobState.Failed }))
         {
-            // A refused row does not occupy the ID, so its cancellation must not replace the record of a later job.
-            if (job.Job.IsForbidden && await reader.DescribeAsync(key, job).ConfigureAwait(false) is not { State: MeshJobState.Failed })
-            {
-                break;
-            }
-
-            await (authorize?.Invoke(job) ?? Task.CompletedTask).ConfigureAwait(false);
-            var ending = job.Reminder is null ? CancelRowAsync(job.Job) : CancelReminderAsync(key, job, cancellationToken);
-            if (await ending.ConfigureAwait(false))
-            {
-                node.Log.JobCanceled(key.Key, key.Service);
-                hasCanceled = true;
-                if (!job.HasCancellation)
-                {
-                    break;
-                }
-            }
+            return false;
         }
 
-        return hasCanceled;
+        long[] checkedJobs = authorize is null ? [] : [.. (await ListJobsAsync(key).ConfigureAwait(false)).Select(job => job.Seq)];
+        await foreach (var job in store.ReadRowsAsync(checkedJobs).SelectMany(page => page).ConfigureAwait(false))
+        {
+            await authorize!(job).ConfigureAwait(false);
+        }
+
+        await store.UseAsync(open => SendAsync(open, key)).ConfigureAwait(false);
+        node.Log.JobCanceled(key.Key, key.Service);
+
+        // Nodes that do not answer are ignored.
+        foreach (var attempt in (await ListJobsAsync(key).ConfigureAwait(false)).Where(job => job.IsHeld))
+        {
+            var query = new CancelJobQuery(key.Service, key.Key, attempt.Seq);
+            await getClient().AskAllAsync(NodeQueryKinds.CancelJob, query, CancellationToken.None).ConfigureAwait(false);
+        }
+
+        if (await store.UseAsync(_ => admitter.AdmitAsync(key, definition: state.DefinitionOf(key.Service))).ConfigureAwait(false) is { } plan)
+        {
+            await notices.AnnounceAsync(key, plan).ConfigureAwait(false);
+        }
+
+        return true;
     }
 
     /// <summary>Answers the query of a node, which may be this node.</summary>
@@ -60,20 +67,14 @@ internal sealed class JobCanceler(
         return Nothing.Instance;
     }
 
-    private async Task<bool> CancelRowAsync(WorkRow row)
+    private async Task<bool> SendAsync(StateStore open, DurableKey key)
     {
-        var hasEnded = await store.UseAsync(open => rows.EndAsync(open, row, MeshJobState.Canceled, includesTaken: true)).ConfigureAwait(false);
-
-        // The row is gone in any case, and a node may have taken it since it was read. Nodes that do not answer are ignored.
-        var query = new CancelJobQuery(row.Key.Service, row.Key.Key, row.Seq);
-        await getClient().AskAllAsync(NodeQueryKinds.CancelJob, query, CancellationToken.None).ConfigureAwait(false);
-        return hasEnded;
+        using var deadline = new StoreDeadline(node.RequestClock, BackgroundTimeouts.Commit, CancellationToken.None);
+        var item = new InboxItem(open.NewId(), IdRetention, [StoredCall.CreateCancellation(CancellationMethods.Job).ToMessage(key)]);
+        var result = await open.SendAsync([item], deadline.OrStopped).ConfigureAwait(false);
+        return result.Outcome == CommitOutcome.Committed ? true : throw WorkErrors.CreateUnavailable($"{result.Detail}.");
     }
 
-    private async Task<bool> CancelReminderAsync(DurableKey key, StoredJob job, CancellationToken cancellationToken)
-    {
-        const string Name = ReminderChange.JobReminder;
-        var change = new ReminderChange(Deletes: true, new() { [Name] = BackgroundCallIds.GetCallName(Name, job.Reminder!) }) { Cancels = true };
-        return await reminders.ChangeAsync(key, change, cancellationToken).ConfigureAwait(false) > 0;
-    }
+    private async Task<IEnumerable<StoredMessage>> ListJobsAsync(DurableKey key) =>
+        (await store.UseAsync(open => open.BackgroundJobs.Tables.ListAsync([new(key)])).ConfigureAwait(false))[0].Where(row => row.Kind == WorkKind.Job);
 }

@@ -35,14 +35,14 @@ internal sealed class JobLookup(
     public async ValueTask<bool> CancelAsync(string service, string id, RequestContext? added, CancellationToken cancellationToken)
     {
         var context = RequestContext.Merge(AmbientContext.Current, added);
-        var key = RunFilters(service, id, Deferral.CancelMethod, context);
+        var key = RunFilters(service, id, StoredCall.CancelMethod, context);
         await RunningCall.BeforeLeavingAsync().ConfigureAwait(false);
         var isChecked = authorization.Checks(FindClass(service), context);
         return await canceler.CancelAsync(key, isChecked ? AuthorizeAsync : null, cancellationToken).ConfigureAwait(false);
 
-        async Task AuthorizeAsync(StoredJob stored)
+        async Task AuthorizeAsync(WorkRow job)
         {
-            if (stored.Job.Call is not { } call || !await MaySendAsync(key, call, context).ConfigureAwait(false))
+            if (job.Call is not { } call || !await MaySendAsync(key, call, context).ConfigureAwait(false))
             {
                 throw MeshException.Forbidden(
                     $"Cannot cancel the job '{key.Key}': the caller must pass the [Authorize] of its method, on a node that offers '{service}'. "

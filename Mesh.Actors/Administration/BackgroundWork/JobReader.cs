@@ -7,21 +7,15 @@ using Mesh.TypedServices;
 namespace Mesh.Administration;
 
 /// <summary>Finds a job by its ID. Thread-safe.</summary>
-/// <remarks>
-/// A job moves in one direction: from its row, perhaps to a reminder and to a second row, and then to its record. Each move is one commit.
-/// The reads have the same order, so they need no snapshot.
-/// </remarks>
+/// <remarks>One commit deletes the row of a job and stores its record. The reads have that order, so they need no snapshot.</remarks>
 internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMeshState mesh, NodeStart start)
 {
-    /// <summary>The number of rows whose arguments are read. The key of a job can also have plain messages.</summary>
-    private const int MaxCandidates = 100;
-
     /// <summary>Also asks the nodes about a running job.</summary>
     public async Task<MeshJob?> FindAsync(DurableKey key, CancellationToken cancellationToken)
     {
         var stored = await LocateAsync(key, cancellationToken).ConfigureAwait(false);
         var job = await DescribeAsync(key, stored).ConfigureAwait(false);
-        if (job is not { State: MeshJobState.Running } || stored is not { Reminder: null, Job: var row })
+        if (job is not { State: MeshJobState.Running } || stored is not { Job: var row })
         {
             return job;
         }
@@ -41,7 +35,7 @@ internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMes
     public async Task<MeshJob?> FindStoredAsync(DurableKey key, CancellationToken cancellationToken) =>
         await DescribeAsync(key, await LocateAsync(key, cancellationToken).ConfigureAwait(false)).ConfigureAwait(false);
 
-    /// <summary>Returns the row or the reminder of a job; null if the job has ended, or has never existed.</summary>
+    /// <summary>Returns the row of a job; null if the job has ended, or has never existed.</summary>
     public async Task<StoredJob?> LocateAsync(DurableKey key, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -51,17 +45,18 @@ internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMes
         }
 
         await start.WaitAsync(cancellationToken).ConfigureAwait(false);
-        var rows = await ListRowsAsync(key).ConfigureAwait(false);
-        if (await FindRowAsync(key, rows).ConfigureAwait(false) is { } found)
+        var rows = WorkRow.From(key, (await store.UseAsync(open => open.BackgroundJobs.Tables.ListAsync([new(key)])).ConfigureAwait(false))[0]);
+        var changes = AdmissionRules.SelectNew(rows).ToList();
+        foreach (var job in OrderJobs(rows, changes))
         {
-            return found;
+            if (await store.ReadRowsAsync([job.Seq]).FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false) is [var whole] && whole.Name == job.Name)
+            {
+                var later = changes.Skip(changes.IndexOf(job) + 1);
+                return new(whole, later.Any(change => change.Kind == WorkKind.Cancellation && AdmissionRules.Covers(change, job)));
+            }
         }
 
-        var column = StoredKeyOutput.TryParseReminders(await store.ReadAsync(key, cancellationToken).ConfigureAwait(false));
-        var reminder = column?.Reminders.All.GetValueOrDefault(ReminderChange.JobReminder);
-        return DelayRules.ToJob(key, reminder) is { } job
-            ? new StoredJob(job, JobRules.FindCancellation(rows, number: 0) is not null) { Reminder = reminder }
-            : await FindRowAsync(key, await ListRowsAsync(key).ConfigureAwait(false)).ConfigureAwait(false);
+        return null;
     }
 
     /// <summary>Describes the result of <see cref="LocateAsync"/>, or else the job's record.</summary>
@@ -103,17 +98,16 @@ internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMes
     private static MeshJob Describe(DurableKey key, StoredJob stored, DateTimeOffset now)
     {
         var job = stored.Job;
-        var later = stored.Reminder?.NextAttemptAt <= now ? null : JobRules.FindLaterTime(job, now); // an operator can make it due
-        var state = JobRules.ToJobState(job, isDelayed: later is not null, now);
+        var state = ToJobState(job.GetState(now));
         return new()
         {
             Service = key.Service,
             Id = key.Key,
             Method = job.Method,
             State = state,
-            Attempts = state == MeshJobState.Scheduled ? 0 : job.Tries.All,
-            EnqueuedAt = job.FindQueueTime(now),
-            DueAt = state switch { MeshJobState.Scheduled => later, MeshJobState.Retrying => job.Due, _ => null },
+            Attempts = job.State == WorkState.New ? 0 : job.Tries.All,
+            EnqueuedAt = job.FindSendTime(now),
+            DueAt = state is MeshJobState.Scheduled or MeshJobState.Retrying ? job.Due : null,
             EndedAt = state == MeshJobState.Failed ? job.Error?.At : null,
             Arguments = Excerpts.FromValue(DefaultArguments.Remove(job.DisplayedCall.Arguments)),
             Error = BackgroundError.From(job.Error),
@@ -121,49 +115,20 @@ internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMes
         };
     }
 
-    private async Task<IReadOnlyList<WorkRow>> ListRowsAsync(DurableKey key) =>
-        RowCodec.Decode(await store.UseAsync(open => open.BackgroundJobs.Tables.ListAsync(key)).ConfigureAwait(false));
-
-    /// <summary>Prefers a job that has started, and then the job that follows the last cancellation.</summary>
-    private async Task<StoredJob?> FindRowAsync(DurableKey key, IReadOnlyList<WorkRow> rows)
+    private static MeshJobState ToJobState(WorkState state) => state switch
     {
-        var lastCancellation = rows.LastOrDefault(row => row is { IsJobCancellation: true, IsForbidden: false })?.Seq;
-        var numbers = rows.Where(row => !row.IsJobCancellation)
-            .OrderBy(row => row.IsForbidden)
-            .ThenBy(row => row.Seq < lastCancellation && !row.IsStarted)
-            .ThenBy(row => row is { Tries.All: 0, Due: null }) // a duplicate that has committed late can have the lowest number
-            .Select(row => row.Seq)
-            .Take(MaxCandidates)
-            .ToList();
+        WorkState.Scheduled => MeshJobState.Scheduled,
+        WorkState.Running => MeshJobState.Running,
+        WorkState.Retrying => MeshJobState.Retrying,
+        WorkState.Failed => MeshJobState.Failed,
+        _ => MeshJobState.Queued,
+    };
 
-        // Only its arguments mark the run of a schedule, which is the first message of its key.
-        if (numbers.Count == 0 && !JobKeys.IsGenerated(key.Key)
-            && await store.RunAsync(tables => tables.FindFirstAsync(key)).ConfigureAwait(false) is { } first)
-        {
-            numbers.Add(first);
-        }
-
-        foreach (var number in numbers)
-        {
-            if (await store.RunAsync(tables => tables.ReadAsync([number])).ConfigureAwait(false) is not [var item])
-            {
-                continue;
-            }
-
-            var job = RowCodec.Decode(item);
-            if (job.Key == key && job.Kind == WorkKind.Job)
-            {
-                return new(job, HasCancellation: number < lastCancellation);
-            }
-        }
-
-        return null;
-    }
+    /// <summary>Prefers the job that is running, then the newest job, and last a job that was refused.</summary>
+    private static IEnumerable<WorkRow> OrderJobs(IReadOnlyList<WorkRow> rows, List<WorkRow> changes) => rows
+        .Where(row => row.Kind == WorkKind.Job)
+        .OrderBy(row => (!row.IsHeld, row.IsForbidden, -changes.IndexOf(row), -row.Seq));
 }
 
 /// <summary>A job that has not ended.</summary>
-internal sealed record StoredJob(WorkRow Job, bool HasCancellation)
-{
-    /// <summary>The reminder that holds the job; null if the job has a row.</summary>
-    public StoredReminder? Reminder { get; init; }
-}
+internal sealed record StoredJob(WorkRow Job, bool HasCancellation);

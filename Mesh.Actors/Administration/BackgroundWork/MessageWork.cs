@@ -10,8 +10,7 @@ namespace Mesh.Administration;
 /// <summary>Counts, lists and changes stored messages and jobs. Running messages without a lease count as queued here. Thread-safe.</summary>
 internal sealed class MessageWork(WorkStore store, IMeshState state, PauseControl pauses, RunningWorkReader running, JobRowChanger jobs)
 {
-    // No lease and no retry is due later than this, even by another node's clock. So their lists need not read all scheduled jobs.
-    private static readonly TimeSpan LeaseHorizon = TimeSpan.FromMinutes(1);
+    // No retry is due later than this, even by another node's clock. So their list need not read all scheduled rows.
     private static readonly TimeSpan RetryHorizon = RetryLaterRules.MaxDelay + TimeSpan.FromHours(1);
 
     private delegate Task<IReadOnlyList<MessagePlace>> FindPage(MessagePages pages, MessagePlace? after);
@@ -21,15 +20,14 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
         var now = store.Now;
         long[] numbers = [.. runningIds.Select(ParkedArguments.ParseNumber).OfType<long>()];
         var messages = await store.RunAsync(tables => tables.CountAsync(service, now, WorkCounts.Max, numbers)).ConfigureAwait(false);
-        counts.Add(BackgroundState.Queued, messages.Ready);
-        counts.Add(BackgroundState.Queued, messages.Due);
-        counts.Add(BackgroundState.Retrying, messages.Postponed - messages.Scheduled - messages.Leased);
+        counts.Add(BackgroundState.Queued, messages.Queued);
+        counts.Add(BackgroundState.Retrying, messages.Retrying);
         counts.Add(BackgroundState.Scheduled, messages.Scheduled);
         counts.Add(BackgroundState.Running, messages.Leased);
-        counts.Add(BackgroundState.Failed, messages.Parked);
+        counts.Add(BackgroundState.Failed, messages.Failed);
         counts.AddWait(now - MessageIds.GetAge(messages.OldestId, now));
-        counts.AddWait(messages.OldestJobDue);
-        BackgroundState[] later = [BackgroundState.Scheduled, BackgroundState.Retrying, BackgroundState.Running];
+        counts.AddWait(messages.OldestDelayedDue);
+        BackgroundState[] later = [BackgroundState.Scheduled, BackgroundState.Retrying];
         Array.ForEach([.. later.Where(own => messages.CountedUntil <= GetLatestDue(own, now))], counts.MarkCapped);
     }
 
@@ -39,14 +37,10 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
         var latest = GetLatestDue(filter.Key is null ? filter.State : BackgroundState.Scheduled, now);
         FindPage[] ranges = (filter.Ids, filter.State) switch
         {
-            ({ } ids, BackgroundState.Scheduled) =>
-            [
-                .. ids.Select(WorkIds.FindReminderKey).OfType<string>().Distinct()
-                    .Select(key => (FindPage)((pages, after) => pages.ListPostponedAsync(key, now, latest, after))),
-            ],
             ({ } ids, _) => [(_, after) => Task.FromResult(SelectNumbers(ids, after))],
             (_, BackgroundState.Failed) => [(pages, after) => pages.ListParkedAsync(filter.Keys, after)],
-            (_, BackgroundState.Scheduled or BackgroundState.Retrying or BackgroundState.Running) =>
+            (_, BackgroundState.Running) => [(pages, after) => pages.ListLeasedAsync(after)],
+            (_, BackgroundState.Scheduled or BackgroundState.Retrying) =>
                 [(pages, after) => pages.ListPostponedAsync(filter.Key, now, latest, after)],
             (_, BackgroundState.Queued) =>
             [
@@ -68,11 +62,6 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
     public async Task<int> ChangeAsync(BackgroundAction action, BackgroundItem[] messages, CancellationToken cancellationToken)
     {
         var (service, found) = (messages[0].Service, messages[0].State);
-        if (action == BackgroundAction.RunNow && found == BackgroundState.Scheduled)
-        {
-            return await store.UseAsync(open => jobs.RunNowAsync(open, GetNumbers(messages), IsUnchanged)).ConfigureAwait(false);
-        }
-
         var change = (action, found) switch
         {
             (BackgroundAction.Retry, _) => MessageChange.RetryParked,
@@ -92,7 +81,7 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
         var idle = Array.FindAll(messages, item => idleKeys.Contains(item.Key));
         return idle.Length == 0 ? count : count + await ApplyAsync(MessageChange.DeleteBlocked, idle).ConfigureAwait(false);
 
-        bool IsUnchanged(WorkRow row) => ToBackgroundState(row.GetState(store.Now)) == found;
+        bool IsUnchanged(WorkRow row) => GetState(row, store.Now) == found;
 
         async Task<int> ApplyAsync(MessageChange kind, BackgroundItem[] items)
         {
@@ -108,21 +97,17 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
 
     private static long[] GetNumbers(IEnumerable<BackgroundItem> items) => [.. items.Select(item => item.Number)];
 
-    private static DateTimeOffset GetLatestDue(BackgroundState own, DateTimeOffset now) => own switch
-    {
-        BackgroundState.Running => now + LeaseHorizon,
-        BackgroundState.Retrying => now + RetryHorizon,
-        _ => now.AddYears(100),
-    };
+    private static DateTimeOffset GetLatestDue(BackgroundState own, DateTimeOffset now) =>
+        own == BackgroundState.Retrying ? now + RetryHorizon : now.AddYears(100);
 
-    /// <summary>Agrees with the counts of the store. A delayed job that no node has postponed yet is therefore queued.</summary>
-    private static BackgroundState ToBackgroundState(WorkState state) => state switch
+    /// <summary>Agrees with the counts of the store. A key takes many rows at once, so only its node knows which of them is running.</summary>
+    private static BackgroundState GetState(WorkRow row, DateTimeOffset now) => row.GetState(now) switch
     {
+        _ when row.LeaseUntil is not null => BackgroundState.Running,
         WorkState.Scheduled => BackgroundState.Scheduled,
-        WorkState.Queued => BackgroundState.Queued,
-        WorkState.Running => BackgroundState.Running,
         WorkState.Retrying => BackgroundState.Retrying,
-        _ => BackgroundState.Failed,
+        WorkState.Failed => BackgroundState.Failed,
+        _ => BackgroundState.Queued,
     };
 
     private static IReadOnlyList<MessagePlace> SelectNumbers(IEnumerable<string> ids, MessagePlace? after) =>
@@ -135,16 +120,11 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
     {
         var call = message.DisplayedCall;
         var error = BackgroundError.From(message.Error);
-        var own = ToBackgroundState(message.GetState(now));
-        var isScheduled = own == BackgroundState.Scheduled; // release 1.7 has reported such a job as a reminder
-        var queuedAt = (message.IsDeferredJob ? message.Due : null) ?? (now - MessageIds.GetAge(message.Id, now));
-        var wasScheduled = message.IsDeferredJob && call.Deferral is { IsImmediate: false } && message.State != WorkState.Queued;
-        var delayedUntil = own == BackgroundState.Queued && call.Deferral?.Due > now ? call.Deferral?.Due : null;
+        var own = GetState(message, now);
         return new()
         {
-            Id = isScheduled ? WorkIds.ForReminder(message.Key.Key, ReminderChange.JobReminder) : WorkIds.ForMessage(message.Seq),
-            Kind = isScheduled ? BackgroundItemKind.Reminder : BackgroundItemKind.Message,
-            ReminderName = isScheduled ? ReminderChange.JobReminder : null,
+            Id = WorkIds.ForMessage(message.Seq),
+            Kind = message.Kind == WorkKind.Job ? BackgroundItemKind.Job : BackgroundItemKind.Message,
             JobId = message.Kind == WorkKind.Job ? message.Key.Key : null,
             State = own,
             Service = message.Key.Service,
@@ -152,16 +132,16 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
             Method = call.Method,
             Arguments = Excerpts.FromValue(call.Arguments),
             FailedAttempts = message.Failures,
-            Since = own switch { BackgroundState.Queued => queuedAt, BackgroundState.Running => null, _ => error?.FailedAt },
+            Since = own switch { BackgroundState.Queued => message.FindQueueTime(now), BackgroundState.Running => null, _ => error?.FailedAt },
 
             // A deletion by age must not reach delayed work, which it has never selected.
-            CreatedAt = call.DueTime is null && !wasScheduled ? message.FindQueueTime(now) : null,
-            DueAt = own is BackgroundState.Retrying or BackgroundState.Scheduled ? message.Due : delayedUntil,
+            CreatedAt = message.IsDelayed ? null : message.FindSendTime(now),
+            DueAt = own is BackgroundState.Retrying or BackgroundState.Scheduled ? message.Due : null,
             WaitsFor = own == BackgroundState.Queued ? "its key or a worker" : null,
             Error = error,
 
             // Workflows, limits and topics depend on Mesh's own messages, so those can be deleted only after they have failed.
-            Actions = (own, message.IsSystem) switch
+            Actions = (own, WorkRow.IsSystemMethod(message.Method)) switch
             {
                 (BackgroundState.Failed, _) => [BackgroundAction.Retry, BackgroundAction.Delete],
                 (BackgroundState.Running, _) => [],
@@ -171,7 +151,6 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
                 _ => [],
             },
             Number = message.Seq,
-            RunsLater = delayedUntil is not null,
         };
     }
 
@@ -220,20 +199,6 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
         }
     }
 
-    public async Task<Dictionary<long, BackgroundItem>> ReadItemsAsync(long[] unread)
-    {
-        var items = new Dictionary<long, BackgroundItem>();
-        while (unread.Length > 0 && await store.RunAsync(tables => tables.ReadAsync(unread)).ConfigureAwait(false) is [.., var last] read)
-        {
-            var now = store.Now;
-            foreach (var message in RowCodec.Decode(read))
-            {
-                items[message.Seq] = CreateItem(message, now);
-            }
-
-            unread = [.. unread.Where(number => number > last.Message.Seq)]; // large messages need several reads
-        }
-
-        return items;
-    }
+    public ValueTask<Dictionary<long, BackgroundItem>> ReadItemsAsync(long[] numbers) =>
+        store.ReadRowsAsync(numbers).SelectMany(page => page).ToDictionaryAsync(row => row.Seq, row => CreateItem(row, store.Now));
 }

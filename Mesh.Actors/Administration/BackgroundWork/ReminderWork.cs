@@ -9,7 +9,7 @@ namespace Mesh.Administration;
 
 /// <summary>Counts, lists and changes reminders. Running reminders count as queued here. Thread-safe.</summary>
 /// <remarks>An index has only the next wake time of each key, so the state of a reminder is known only after its key is read.</remarks>
-internal sealed class ReminderWork(WorkStore store, JobCounts jobCounts, Func<MeshClient> getClient)
+internal sealed class ReminderWork(WorkStore store, Func<MeshClient> getClient)
 {
     /// <summary>A count reads the reminders of this many keys, which are due first. Of further keys, it counts one reminder each.</summary>
     public const int MaxCountedKeys = 1_000;
@@ -102,13 +102,7 @@ internal sealed class ReminderWork(WorkStore store, JobCounts jobCounts, Func<Me
         var reply = TypedReply.From(result);
         if (reply.IsReplied)
         {
-            var count = JsonSerializer.Deserialize<int>(reply.Json.Span);
-            if (count > 0 && change.Deletes && change.Reminders.ContainsKey(ReminderChange.JobReminder))
-            {
-                jobCounts.Add(key.Service, change.JobState);
-            }
-
-            return count;
+            return JsonSerializer.Deserialize<int>(reply.Json.Span);
         }
 
         throw new MeshException(reply.Code!, $"Failed to change the reminders of {key}: {reply.Text}", result.Outcome, result.Reason);
@@ -137,9 +131,8 @@ internal sealed class ReminderWork(WorkStore store, JobCounts jobCounts, Func<Me
         State = own,
         Service = service,
         Key = key,
-        Method = reminder.IsDelayedMessage ? reminder.ParseCall()?.Method ?? name : name,
+        Method = name,
         ReminderName = name,
-        JobId = name == ReminderChange.JobReminder ? key : null,
         Arguments = Excerpts.FromValue(reminder.ParseCall()?.Arguments ?? StoredKeyOutput.GetArguments(reminder)),
         FailedAttempts = Math.Max(0, reminder.Tries - reminder.UnknownEnds),
         Since = own == BackgroundState.Queued ? GetQueuedAt(reminder) : reminder.Error?.At,

@@ -5,7 +5,7 @@ using Mesh.Telemetry;
 namespace Mesh.Administration;
 
 /// <summary>Finds the work that is executing. Only the memory of its node knows that, so all nodes are asked. Thread-safe.</summary>
-internal sealed class RunningWorkReader(NodeContext node, ServiceHosts hosts, Func<INodeQueryClient> getClient, Func<IJobWork?> findJobs)
+internal sealed class RunningWorkReader(NodeContext node, ServiceHosts hosts, Func<INodeQueryClient> getClient, Func<IInstanceWork?> findInstances)
 {
     /// <summary>About 25,000 items of one node.</summary>
     private const int MaxPages = 100;
@@ -13,8 +13,8 @@ internal sealed class RunningWorkReader(NodeContext node, ServiceHosts hosts, Fu
     /// <summary>Answers the query of a node, which may be this node.</summary>
     public RunningWorkAnswer Answer(RunningWorkQuery query)
     {
-        var jobs = findJobs();
-        return RunningWorkAnswer.Create(query, ListMail().Concat(jobs?.ListRunning() ?? []), jobs?.Workflows ?? []);
+        var instances = findInstances();
+        return RunningWorkAnswer.Create(query, ListMail().Concat(instances?.ListRunning() ?? []), instances?.Workflows ?? []);
     }
 
     /// <summary>Returns the counts and the workflows of each node that answers.</summary>
@@ -64,14 +64,14 @@ internal sealed class RunningWorkReader(NodeContext node, ServiceHosts hosts, Fu
     {
         var (kind, id) = work switch
         {
-            { IsStep: true } => (BackgroundItemKind.Job, WorkIds.ForJob(work.Key)),
+            { IsStep: true } => (BackgroundItemKind.Workflow, WorkIds.ForInstance(work.Key)),
             { Number: { } number } => (BackgroundItemKind.Message, WorkIds.ForMessage(number)),
             _ => (BackgroundItemKind.Reminder, WorkIds.ForReminder(work.Key, work.Name)),
         };
         return new()
         {
             Id = id,
-            Kind = kind,
+            Kind = work.IsJob ? BackgroundItemKind.Job : kind,
             State = BackgroundState.Running,
             Service = work.Service,
             Key = work.Key,
@@ -87,7 +87,7 @@ internal sealed class RunningWorkReader(NodeContext node, ServiceHosts hosts, Fu
     /// <summary>Leaves out the reminders of workflows, which no list shows, and the attempts of jobs that have been canceled.</summary>
     private IEnumerable<RunningWork> ListMail()
     {
-        var (now, monotonic, workflows) = (node.RequestClock.GetUtcNow(), node.RequestClock.Monotonic(), findJobs()?.Workflows ?? []);
+        var (now, monotonic, workflows) = (node.RequestClock.GetUtcNow(), node.RequestClock.Monotonic(), findInstances()?.Workflows ?? []);
         foreach (var host in hosts.Keyed)
         {
             var service = host.Definition;

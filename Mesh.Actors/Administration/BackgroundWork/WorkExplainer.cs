@@ -64,12 +64,12 @@ internal sealed class WorkExplainer(WorkStore store, BackgroundReader reader, Me
     private static WorkReason Describe(BackgroundItem item, long? blocker)
     {
         var (service, key, word) = (item.Service, Quote(item.Key), EnumNames.Of(item.State));
-        var isInstance = item.Kind == BackgroundItemKind.Job;
+        var isInstance = item.Kind == BackgroundItemKind.Workflow;
         var subject = item.Kind switch
         {
-            _ when item.JobId is not null => $"The job ({item.Method})",
+            BackgroundItemKind.Job => $"The job ({item.Method})",
+            BackgroundItemKind.Message when item.Number == 0 => $"A delayed message ({item.Method})",
             BackgroundItemKind.Message => $"Message {item.Id} ({item.Method})",
-            BackgroundItemKind.Reminder when item.IsMessage => $"A delayed message ({item.Method})",
             BackgroundItemKind.Reminder => $"The reminder '{item.Method}'",
             _ => item.Method is null ? "The instance" : $"The instance ('{item.Method}')",
         };
@@ -94,7 +94,7 @@ internal sealed class WorkExplainer(WorkStore store, BackgroundReader reader, Me
                 word, $"{subject} has failed in attempt {item.FailedAttempts}, and runs again at {Format(item.DueAt)}.",
                 [cause, .. runNow]),
             BackgroundState.Scheduled => new(word, $"{subject} is due at {Format(item.DueAt)}.", runNow),
-            BackgroundState.Queued when item.Kind == BackgroundItemKind.Message && blocker is not null => new(
+            BackgroundState.Queued when item.Number > 0 && blocker is not null => new(
                 word, $"{subject} waits behind the failed message {blocker}, because the service has strict order."),
             BackgroundState.Queued when item is { Limit: { } limit, Pause: null } => new(
                 word, $"{subject} has waited for {item.WaitsFor}{since}.", $"pbm workflows limits {limit}"),

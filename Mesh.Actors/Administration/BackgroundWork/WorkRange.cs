@@ -36,7 +36,7 @@ internal sealed record WorkPosition(string Key, long Number = 0, DateTimeOffset?
 /// <summary>Creates and parses <see cref="BackgroundItem.Id"/>.</summary>
 internal static class WorkIds
 {
-    private const string JobPrefix = "job:";
+    private const string InstancePrefix = "workflow:";
     private const string ReminderPrefix = "reminder:";
 
     public static string ForMessage(long number) => number.ToString(CultureInfo.InvariantCulture);
@@ -48,8 +48,8 @@ internal static class WorkIds
     public static string? FindReminderKey(string id) =>
         id.StartsWith(ReminderPrefix, StringComparison.Ordinal) && id.Split(':', 3) is [_, _, { Length: > 0 } key] ? key : null;
 
-    public static string ForJob(string key) => JobPrefix + key;
+    public static string ForInstance(string key) => InstancePrefix + key;
 
-    public static string? FindJobKey(string id) =>
-        id.Length > JobPrefix.Length && id.StartsWith(JobPrefix, StringComparison.Ordinal) ? id[JobPrefix.Length..] : null;
+    public static string? FindInstanceKey(string id) =>
+        id.Length > InstancePrefix.Length && id.StartsWith(InstancePrefix, StringComparison.Ordinal) ? id[InstancePrefix.Length..] : null;
 }

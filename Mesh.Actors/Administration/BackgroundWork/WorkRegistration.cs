@@ -11,14 +11,14 @@ internal static class WorkRegistration
     public static void AddWorkAdministration(this IServiceCollection services, IReadOnlyList<ServiceClass> classes)
     {
         // These are resolved on use, because each can depend on the components below. A filter can take IMeshBackground, for example.
-        services.AddSingleton<Func<IJobWork?>>(provider => provider.GetService<IJobWork>);
+        services.AddSingleton<Func<IInstanceWork?>>(provider => provider.GetService<IInstanceWork>);
         services.AddSingleton<Func<string, ServiceContract?>>(provider => name => provider.GetRequiredService<TypedServiceSet>().Find(name)?.Contract);
 
         services.AddSingleton<NodeStart>();
         services.AddSingleton<WorkStore>();
         services.AddSingleton<MessageWork>();
         services.AddSingleton(provider => new ReminderWork(
-            provider.GetRequiredService<WorkStore>(), provider.GetRequiredService<JobCounts>(), provider.GetRequiredService<MeshClient>));
+            provider.GetRequiredService<WorkStore>(), provider.GetRequiredService<MeshClient>));
         services.AddSingleton<RunningWorkReader>();
         services.AddSingleton<JobRowChanger>();
         services.AddSingleton<JobReader>();
@@ -30,6 +30,7 @@ internal static class WorkRegistration
         services.AddSingleton<OperatorQueries>();
         services.AddSingleton<BackgroundReader>();
         services.AddSingleton<BackgroundChanger>();
+        services.AddSingleton<WorkCountCache>();
         services.AddSingleton<WorkExplainer>();
         services.AddSingleton<MeshBackground>();
         services.AddTransient<IMeshBackground>(provider =>

@@ -1,3 +1,4 @@
+using Mesh.Background;
 using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Telemetry;
@@ -17,6 +18,16 @@ internal sealed class WorkStore(StoreConnection connection, NodeContext node)
     public PauseTable Pauses => connection.Pauses.Table;
 
     public Task<T> RunAsync<T>(Func<IWorkTables, Task<T>> operation) => UseAsync(store => operation(store.Work!));
+
+    /// <summary>Reads the rows that still exist, ordered by number. Large rows need several pages.</summary>
+    public async IAsyncEnumerable<IReadOnlyList<WorkRow>> ReadRowsAsync(long[] numbers)
+    {
+        while (numbers.Length > 0 && await RunAsync(tables => tables.ReadAsync(numbers)).ConfigureAwait(false) is [.., var last] page)
+        {
+            yield return WorkRow.From(page);
+            numbers = [.. numbers.Where(number => number > last.Message.Seq)];
+        }
+    }
 
     public async Task<StoredState> ReadAsync(DurableKey key, CancellationToken cancellationToken)
     {

@@ -24,8 +24,8 @@ internal sealed class MeshInstruments : IHostedService
         TopicCounts topics,
         Suspects suspects,
         ConnectionBudget budget,
-        StoreBacklog backlog,
-        WorkMeter work,
+        WorkStore store,
+        WorkCountCache counts,
         ScheduleReports schedules,
         TypedServiceSet typedServices,
         QueryDispatcher queries,
@@ -35,10 +35,10 @@ internal sealed class MeshInstruments : IHostedService
         RequestMeter.Create(meters.Create(MeshMeters.Requests), node.Router);
         RouteMeter.Create(meters.Create(MeshMeters.Requests), ordered, routes);
         ServiceMeter.Create(meters.Create(MeshMeters.Services), node.Services, node.Context.Retries);
-        StateMeter.Create(meters.Create(MeshMeters.Services), connection, health, sends, backlog);
+        StateMeter.Create(meters.Create(MeshMeters.Services), connection, health, sends, counts);
         TopicMeter.Create(meters.Create(MeshMeters.Services), topics);
         BackgroundMeter.Create(meters.Create(MeshMeters.Services), suspects, budget, delays, jobs);
-        work.Create(meters.Create(MeshMeters.Services));
+        WorkMeter.Create(meters.Create(MeshMeters.Services), store, counts);
         schedules.CreateMetrics(meters.Create(MeshMeters.Services));
         LiveMeter.Create(meters.Create(MeshMeters.Services), typedServices);
         QueryMeter.Create(meters.Create(MeshMeters.Services), queries);

@@ -16,8 +16,6 @@ internal static class MetricRegistration
         services.AddSingleton<IRefusingPort>(provider => provider.GetRequiredService<ManagedNode>().Plane);
         services.AddSingleton<IRefusingPort>(provider => provider.GetRequiredService<RemotingSetup>());
         services.AddSingleton<IRefusingPort>(provider => provider.GetRequiredService<PbmConnectionHandler>());
-        services.AddSingleton<StoreBacklog>();
-        services.AddSingleton<WorkMeter>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, MeshInstruments>());
     }
 }

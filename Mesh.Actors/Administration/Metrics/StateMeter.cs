@@ -10,7 +10,7 @@ namespace Mesh.Administration;
 /// <summary>Metrics of the state that typed services store.</summary>
 internal static class StateMeter
 {
-    public static void Create(Meter meter, StoreConnection connection, StoreHealth health, SendCounts sends, StoreBacklog backlog)
+    public static void Create(Meter meter, StoreConnection connection, StoreHealth health, SendCounts sends, WorkCountCache counts)
     {
         meter.CreateObservableCounter(
             "mesh.state.commits",
@@ -45,7 +45,7 @@ internal static class StateMeter
             "Durable sends from this node, counted for each receiving key, by outcome.");
         meter.CreateObservableUpDownCounter(
             "mesh.state.messages",
-            () => backlog.Current.SelectMany(entry => new[]
+            () => counts.PeekSwept().SelectMany(entry => new[]
             {
                 Labels.Of(entry.Waiting, Labels.Service, entry.Service, Labels.State, "waiting", Labels.Paused, GetPaused(entry)),
                 Labels.Of(entry.Parked, Labels.Service, entry.Service, Labels.State, "parked", Labels.Paused, GetPaused(entry)),
@@ -54,19 +54,19 @@ internal static class StateMeter
             "Stored messages that are waiting for delivery or are parked (dead letters).");
         meter.CreateObservableUpDownCounter(
             "mesh.state.reminders.late",
-            () => backlog.Current.Select(entry => Measure(entry.Late, entry)),
+            () => counts.PeekSwept().Select(entry => Measure(entry.Late, entry)),
             "{key}",
             "Keys with a reminder that is at least 10 seconds overdue.");
         meter.CreateObservableGauge(
             "mesh.state.messages.age",
-            () => backlog.Current
+            () => counts.PeekSwept()
                 .Where(entry => entry.MessageAge is not null)
                 .Select(entry => Measure(entry.MessageAge!.Value.TotalSeconds, entry)),
             "s",
-            "Time since the oldest waiting message was sent.");
+            "Time since the oldest message that is ready to run was sent.");
         meter.CreateObservableGauge(
             "mesh.state.reminders.age",
-            () => backlog.Current.Select(entry => Measure(entry.ReminderAge.TotalSeconds, entry)),
+            () => counts.PeekSwept().Select(entry => Measure(entry.ReminderAge.TotalSeconds, entry)),
             "s",
             "Time since the oldest late reminder was due.");
         meter.CreateObservableGauge(

@@ -9,10 +9,10 @@ internal static class SnapshotRegistration
 {
     public static void AddSnapshots(this IServiceCollection services)
     {
-        services.AddSingleton<RecentWorkflowBacklogs>();
         services.AddSingleton<IClusterSnapshotSource>(provider =>
         {
             var node = provider.GetRequiredService<ManagedNode>();
+            var (store, counts) = (provider.GetRequiredService<WorkStore>(), provider.GetRequiredService<WorkCountCache>());
             return new ClusterSnapshotSource(
                 node.Context.Name,
                 provider.GetRequiredService<INodeQueryClient>(),
@@ -20,8 +20,9 @@ internal static class SnapshotRegistration
                 () => SnapshotFacts.Of(node) with
                 {
                     Topics = TopicSnapshot.Of(provider.GetRequiredService<NodeTopics>()),
-                    Backlog = BacklogTable.Create(
-                        provider.GetRequiredService<StoreBacklog>().All, provider.GetRequiredService<RecentWorkflowBacklogs>().Read()),
+                    Backlog = store.IsOpen
+                        ? BacklogTable.Create(counts.Services.Peek().Value ?? [], counts.Workflows.Peek().Value?.Backlogs.AsEnumerable() ?? [])
+                        : [],
                 },
                 provider.GetRequiredService<TimeProvider>(),
                 provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh"));

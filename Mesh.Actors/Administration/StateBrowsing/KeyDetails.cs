@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Mesh.Background;
 using Mesh.Keys;
+using Mesh.Storage;
 
 namespace Mesh.Administration;
 

@@ -9,20 +9,20 @@ internal static class MaintenanceAlarms
     private const string AlarmKind = "store-maintenance";
 
     /// <summary>Raises or clears the alarm of each task, and logs the changes.</summary>
-    public static void Update(NodeContext node, JobMonitor jobs)
+    public static void Update(NodeContext node, MaintenanceMonitor monitor)
     {
-        foreach (var job in StoreJobs.All)
+        foreach (var task in MaintenanceTasks.All)
         {
-            if (jobs.GetPersistentError(job)?.TrimEnd('.') is { } error)
+            if (monitor.GetPersistentError(task)?.TrimEnd('.') is { } error)
             {
-                if (node.Alarms.Raise(AlarmKind, job, $"Store maintenance keeps failing: job {job} on {node.Name}: {error}."))
+                if (node.Alarms.Raise(AlarmKind, task, $"Store maintenance keeps failing: task {task} on {node.Name}: {error}."))
                 {
-                    node.Log.MaintenanceFailing(job, error);
+                    node.Log.MaintenanceFailing(task, error);
                 }
             }
-            else if (node.Alarms.Clear(AlarmKind, job))
+            else if (node.Alarms.Clear(AlarmKind, task))
             {
-                node.Log.MaintenanceAlarmEnded(job);
+                node.Log.MaintenanceAlarmEnded(task);
             }
         }
     }

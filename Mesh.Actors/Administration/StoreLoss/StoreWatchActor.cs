@@ -123,7 +123,7 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
         Publish(null);
         if (_checkedStore is not null)
         {
-            MaintenanceAlarms.Update(_node, _checkedStore.Jobs);
+            MaintenanceAlarms.Update(_node, _checkedStore.Maintenance);
             _findings.Update(_checkedStore.Findings);
         }
 
@@ -137,7 +137,7 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
     private void OnLost(TimeSpan since, StoreLossFacts facts)
     {
         _isChecking = false;
-        _checkedStore?.Jobs.Reset();
+        _checkedStore?.Maintenance.Reset();
         var reason = _health.CheckError?.TrimEnd('.');
 
         // The check needs the thread pool, and other replicas already serve the keys of one that stands aside.

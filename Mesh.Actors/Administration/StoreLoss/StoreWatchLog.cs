@@ -28,11 +28,11 @@ internal static partial class StoreWatchLog
         + "nodes. Keys that move between these nodes lose changes. Give all nodes the same mesh.state and the same settings for the service")]
     public static partial void StateNotStoredEverywhere(this ILogger log, string service, string nodes);
 
-    [LoggerMessage(2342, LogLevel.Error, "Store maintenance keeps failing: job {Job}: {Error}. The node continues to retry the job")]
-    public static partial void MaintenanceFailing(this ILogger log, string job, string error);
+    [LoggerMessage(2342, LogLevel.Error, "Store maintenance keeps failing: task {Task}: {Error}. The node continues to retry the task")]
+    public static partial void MaintenanceFailing(this ILogger log, string task, string error);
 
-    [LoggerMessage(2343, LogLevel.Information, "Store maintenance has stopped failing: job {Job}")]
-    public static partial void MaintenanceAlarmEnded(this ILogger log, string job);
+    [LoggerMessage(2343, LogLevel.Information, "Store maintenance has stopped failing: task {Task}")]
+    public static partial void MaintenanceAlarmEnded(this ILogger log, string task);
 
     [LoggerMessage(2349, LogLevel.Warning, "Database objects need repair: {Defects}")]
     public static partial void StoreSchemaDefective(this ILogger log, string defects);

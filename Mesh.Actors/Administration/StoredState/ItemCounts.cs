@@ -1,5 +1,6 @@
 using Mesh.Primitives;
 using Mesh.Storage;
+using Mesh.Storage.Migration;
 
 namespace Mesh.Administration;
 
@@ -9,7 +10,7 @@ internal readonly record struct ItemCounts(long Keys, long Messages, long Entrie
     public ItemCounts Add(StoredItem item) => item switch
     {
         KeyItem => this with { Keys = Keys + 1 },
-        MessageItem => this with { Messages = Messages + 1 },
+        MessageItem or LegacyItem => this with { Messages = Messages + 1 },
         InboxIdItem => this with { InboxIds = InboxIds + 1 },
         _ => this with { Entries = Entries + 1 },
     };

@@ -39,6 +39,15 @@ internal sealed class LineMembers
     public bool Flag(string name) => Take(name) is { } found
         && (found.ValueKind is JsonValueKind.True or JsonValueKind.False ? found.GetBoolean() : throw Fault(name, "true or false"));
 
+    /// <summary>Takes the name of an enum's member, in lower case.</summary>
+    public T Choice<T>(string name)
+        where T : struct, Enum
+    {
+        var names = Array.ConvertAll(Enum.GetNames<T>(), choice => choice.ToLowerInvariant());
+        var index = Take(name) is { ValueKind: JsonValueKind.String } text ? Array.IndexOf(names, text.GetString()) : -1;
+        return index >= 0 ? Enum.GetValues<T>()[index] : throw Fault(name, $"one of {string.Join(", ", names)}");
+    }
+
     public DateTimeOffset? Time(string name) => Take(name) is not { } found ? null
         : found.ValueKind == JsonValueKind.String && found.TryGetDateTimeOffset(out var time) ? time
         : throw Fault(name, "a time such as 2026-12-24T18:00:00Z");

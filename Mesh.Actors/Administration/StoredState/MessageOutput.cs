@@ -5,6 +5,7 @@ using Mesh.Background;
 using Mesh.Contracts;
 using Mesh.Inspection;
 using Mesh.Keys;
+using Mesh.Storage;
 
 namespace Mesh.Administration;
 
@@ -16,18 +17,28 @@ internal static class MessageOutput
     /// <summary>Returns the document of one message.</summary>
     public static JsonNode DocumentOf(WorkRow message)
     {
-        var (method, arguments) = message.RawCall;
-        var document = WithCall(method, arguments, new JsonObject
+        var call = message.DisplayedCall;
+        var document = new JsonObject
         {
             ["number"] = message.Seq,
             ["service"] = message.Key.Service,
             ["key"] = message.Key.Key,
-            ["method"] = method,
-            ["arguments"] = StoredKeyOutput.NodeOf(arguments),
+            ["method"] = call.Method,
+            ["arguments"] = StoredKeyOutput.NodeOf(call.Arguments),
             ["tries"] = message.Tries.All,
-            ["state"] = message.State switch { WorkState.Failed => "parked", WorkState.Queued => "waiting", _ => "postponed" },
+            ["state"] = message switch { { State: WorkState.Failed } => "parked", { Due: null, LeaseUntil: null } => "waiting", _ => "postponed" },
             ["due"] = message.Due,
-        });
+        };
+        if (message.Label is { } name)
+        {
+            document["name"] = name;
+        }
+
+        if (call is not { Context: null, Schedule: null })
+        {
+            AddEnvelope(call, document);
+        }
+
         return WithError(message.Error, document);
     }
 
@@ -42,19 +53,17 @@ internal static class MessageOutput
         return document;
     }
 
-    /// <summary>Shows the context and the schedule of a stored call as members of its document, and not as part of its arguments.</summary>
+    /// <summary>Shows the context and the schedule of a reminder as members of its document, and not as part of its arguments.</summary>
     public static JsonObject WithCall(string storedMethod, byte[] storedArguments, JsonObject document)
     {
-        if (StoredCall.Parse(storedMethod, storedArguments) is not { } call || call.Method == storedMethod)
+        if (ReminderCodec.Read(storedMethod, storedArguments) is not { } call || call.Method == storedMethod)
         {
             return document;
         }
 
         document["method"] = call.Method;
         document["arguments"] = StoredKeyOutput.NodeOf(call.Arguments);
-        document["context"] = StoredKeyOutput.NodeOf(call.Context?.ToReadableJson());
-        document["schedule"] = StoredKeyOutput.NodeOf(call.Schedule);
-        return document;
+        return AddEnvelope(call, document);
     }
 
     /// <summary>Returns a table.</summary>
@@ -77,6 +86,13 @@ internal static class MessageOutput
         var (method, arguments) = (stored.Method, StoredJson.OneLine(stored.Arguments));
         var call = arguments == "{}" ? method : $"{method} {arguments}";
         return call.Length <= MostOfACall ? call : $"{call[..(MostOfACall - 3)]}...";
+    }
+
+    private static JsonObject AddEnvelope(in StoredCall call, JsonObject document)
+    {
+        document["context"] = StoredKeyOutput.NodeOf(call.Context?.ToReadableJson());
+        document["schedule"] = StoredKeyOutput.NodeOf(call.Schedule);
+        return document;
     }
 
     private static OutputSpan DescribeState(WorkRow message)

@@ -6,6 +6,8 @@ using Mesh.Contracts;
 using Mesh.Identity;
 using Mesh.Keys;
 using Mesh.Storage;
+using Mesh.Storage.Migration;
+using Mesh.Storage.Queries;
 
 namespace Mesh.Administration;
 
@@ -17,14 +19,15 @@ namespace Mesh.Administration;
 /// A stored format, which later versions must read:
 /// <code>
 /// {"service":"account","key":"anna","version":7,"shape":0,"state":{"cents":90},"reminders":{…},"wake":"2026-12-24T18:00:00Z"}
-/// {"service":"account","key":"ben","method":"deposit","arguments":{"cents":10},"tries":20,"parked":true,"id":"5bd3…"}
+/// {"service":"account","key":"ben","kind":"message","state":"failed","method":"deposit","arguments":{"cents":10},"failures":20,"id":"5bd3…"}
 /// {"service":"account","key":"anna","collection":"ledger","entry":"0000000000000000001","value":{"cents":90}}
 /// {"inboxId":"0c1f…","expires":"2026-12-31T18:00:00Z","repeats":0,"methods":"deposit @anonymous"}
 /// {"keys":1,"messages":1,"entries":1,"inboxIds":1}
 /// </code>
 /// <c>answers</c> has what other services have answered to a message that has failed, or to reminders: they get the same answers the next time.
 /// State, reminders and arguments stay as they are stored, but for blanks between values. Members without a value are left out.
-/// The import computes <c>wake</c> from the reminders: an operator may have edited them.
+/// The import computes <c>wake</c> from the reminders: an operator may have edited them. A message without <c>kind</c> has the format of an
+/// earlier version, which <see cref="ExportConversion"/> converts.
 /// </remarks>
 internal static class StateLine
 {
@@ -57,15 +60,7 @@ internal static class StateLine
         }
         else if (item is MessageItem message)
         {
-            json.WriteString("method", message.Message.Method);
-            WriteRaw(json, "arguments", message.Message.Body);
-            json.WriteNumber("tries", message.Message.Tried.IsForbidden ? MessageTries.StoredIfForbidden : message.Message.Tried.Failures);
-            WriteTime(json, "due", message.Due);
-            json.WriteBoolean("parked", message.IsParked);
-            if (message.Message.Id is { } id)
-            {
-                json.WriteString("id", id);
-            }
+            WriteMessage(json, message.Message);
         }
 
         WriteRaw(json, "answers", item.Answers);
@@ -89,7 +84,7 @@ internal static class StateLine
     });
 
     /// <summary>Reads a line.</summary>
-    /// <returns>The item; or null and the counts of the last line.</returns>
+    /// <returns>The item; or null and the counts of the last line. A message of an earlier version is a <see cref="LegacyItem"/>.</returns>
     /// <exception cref="FormatException">It is none of these lines; the message says why, to follow the words "the line".</exception>
     public static (StoredItem? Item, ItemCounts Counts) Read(string line)
     {
@@ -142,21 +137,83 @@ internal static class StateLine
             return ReadEntry(key, members);
         }
 
-        return members.Has("method")
-            ? new MessageItem(
-                key,
-                new StoredMessage(
-                    0,
-                    ValidateMethod(members.Text("method")),
-                    members.Raw("arguments") ?? "{}"u8.ToArray(),
-                    (int)members.Number("tries", short.MaxValue))
-                {
-                    Id = members.Id("id"),
-                },
-                members.Time("due"),
-                members.Flag("parked"))
-            { Answers = members.Raw("answers") }
-            : new KeyItem(key, StateOf(members)) { Answers = members.Raw("answers") };
+        if (!members.Has("method"))
+        {
+            return new KeyItem(key, StateOf(members)) { Answers = members.Raw("answers") };
+        }
+
+        var (method, arguments) = (ValidateMethod(members.Text("method")), members.Raw("arguments") ?? "{}"u8.ToArray());
+        if (members.Has("kind"))
+        {
+            return new MessageItem(key, ReadMessage(method, arguments, members)) { Answers = members.Raw("answers") };
+        }
+
+        var legacy = new LegacyRow(key, method, arguments)
+        {
+            Id = members.Id("id"),
+            Tries = (int)members.Number("tries", short.MaxValue),
+            Due = members.Time("due"),
+            IsParked = members.Flag("parked"),
+        };
+        return new LegacyItem(legacy) { Answers = members.Raw("answers") };
+    }
+
+    /// <summary>A lease is left out, because no node of the importing cluster holds the row.</summary>
+    private static void WriteMessage(Utf8JsonWriter json, StoredMessage row)
+    {
+        json.WriteString("kind", RowSql.ToText(row.Kind));
+        json.WriteString("state", RowSql.ToText(row.State));
+        json.WriteString("method", row.Method);
+        WriteRaw(json, "arguments", row.Body);
+        if (row.Label is { } name)
+        {
+            json.WriteString("name", name);
+        }
+
+        WriteTime(json, "scheduledFor", row.ScheduledFor);
+        WriteTime(json, "due", row.Due);
+        WriteCount(json, "failures", row.Failures);
+        WriteCount(json, "crashes", row.Crashes);
+        WriteRaw(json, "refused", row.IsRefused ? "true"u8.ToArray() : null);
+        WriteRaw(json, "routed", row.IsRouted ? "true"u8.ToArray() : null);
+        WriteRaw(json, "error", row.Error);
+        WriteRaw(json, "envelope", row.Envelope);
+        if (row.Id is { } id)
+        {
+            json.WriteString("id", id);
+        }
+    }
+
+    private static StoredMessage ReadMessage(string method, byte[] arguments, LineMembers members)
+    {
+        var state = members.Choice<WorkState>("state");
+        var row = new StoredMessage(0, method, arguments)
+        {
+            Id = members.Id("id"),
+            Kind = members.Choice<WorkKind>("kind"),
+            State = state == WorkState.Running ? WorkState.Queued : state,
+            Label = members.Has("name") ? members.Text("name") : null,
+            ScheduledFor = members.Time("scheduledFor"),
+            Due = members.Time("due"),
+            Failures = (int)members.Number("failures", int.MaxValue),
+            Crashes = (int)members.Number("crashes", int.MaxValue),
+            IsRefused = members.Flag("refused"),
+            IsRouted = members.Flag("routed"),
+            Error = members.Raw("error"),
+            Envelope = members.Raw("envelope"),
+        };
+
+        // Nothing would ever take such a row, or it would be taken although it has failed.
+        return row switch
+        {
+            { State: WorkState.Scheduled or WorkState.Retrying, Due: null } =>
+                throw new FormatException("has no \"due\"; a scheduled or retrying row needs a time such as 2026-12-24T18:00:00Z."),
+            { State: WorkState.Failed, Due: not null } => throw new FormatException("has a \"due\", which a failed row cannot have."),
+            { State: not WorkState.Failed, IsRefused: true } => throw new FormatException("has \"refused\", which only a failed row can have."),
+            { Kind: WorkKind.Cancellation, State: not (WorkState.New or WorkState.Failed) } =>
+                throw new FormatException("has an invalid \"state\"; a cancellation must be new or failed."),
+            _ => row,
+        };
     }
 
     private static InboxIdItem ReadInboxId(Guid id, LineMembers members)
@@ -245,6 +302,14 @@ internal static class StateLine
         {
             json.WritePropertyName(name);
             json.WriteRawValue(StoredJson.OneLine(value), skipInputValidation: true);
+        }
+    }
+
+    private static void WriteCount(Utf8JsonWriter json, string name, int count)
+    {
+        if (count > 0)
+        {
+            json.WriteNumber(name, count);
         }
     }
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Mesh.Keys;
 using Mesh.Storage;
+using Mesh.Storage.Migration;
 
 namespace Mesh.Administration;
 
@@ -16,16 +17,22 @@ internal sealed class StateReader(TextReader lines)
     /// <summary>What is wrong with the last line, which counts what there should be; null if it is right.</summary>
     public string? Incomplete { get; private set; } = "its last line, which has the counts, is missing";
 
-    /// <summary>Returns the items, each when it has been read.</summary>
+    /// <summary>Returns the items in the current format. Some rows of an earlier version come only at the end.</summary>
     /// <exception cref="FormatException">A line is none of an export; the message names it.</exception>
     public IEnumerable<StoredItem> Read()
     {
+        var conversion = new ExportConversion(TimeProvider.System.GetUtcNow());
         for (var number = 1; lines.ReadLine() is { } line; number++)
         {
-            if (!string.IsNullOrWhiteSpace(line) && ItemOf(line, number) is { } item)
+            if (!string.IsNullOrWhiteSpace(line) && conversion.Convert(ItemOf(line, number)) is { } item)
             {
                 yield return item;
             }
+        }
+
+        foreach (var item in conversion.Finish())
+        {
+            yield return item;
         }
     }
 

@@ -1,9 +1,7 @@
 using System.Globalization;
-using Mesh.Background;
 using Mesh.Inspection;
 using Mesh.Keys;
 using Mesh.Storage;
-using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Administration;
@@ -44,25 +42,6 @@ internal static class StoreAccess
         this CommandContext context, string? service, string? key, long maxMessages, bool includesEntries,
         CancellationToken cancellation) =>
         GetStore(context).Archive.ExportAsync(service, key, maxMessages, includesEntries, cancellation).ExplainFailuresAsync();
-
-    /// <summary>Selects the parked messages of a service that match the command's filter.</summary>
-    public static ParkedSelection SelectParked(this CommandContext context, string service, bool acceptsRate = false)
-    {
-        var clock = context.Services.GetRequiredService<NodeContext>().RequestClock;
-        return new(GetStore(context).Archive.Parked, ParkedArguments.ParseFilter(context.Arguments, service), clock)
-        {
-            Pacer = acceptsRate ? CommandPacer.Parse(context.Arguments, clock) : null,
-            Drop = context.DropParkedAsync,
-        };
-    }
-
-    /// <summary>Deletes parked messages, and records the jobs among them as discarded. Returns the number of deleted messages.</summary>
-    public static Task<int> DropParkedAsync(this CommandContext context, long[] numbers) => context.UseStoreAsync(async store =>
-    {
-        var jobs = await context.Services.GetRequiredService<JobRowChanger>()
-            .DiscardAsync(store, numbers, row => row.State == WorkState.Failed, includesTaken: false);
-        return jobs + await store.Archive.Parked.DropAsync(numbers);
-    });
 
     /// <summary>Converts the store's failures during an enumeration into errors of the command.</summary>
     public static async IAsyncEnumerable<T> ExplainFailuresAsync<T>(this IAsyncEnumerable<T> source)

@@ -30,7 +30,7 @@ internal sealed record StoredKeyView(
             return null;
         }
 
-        var messages = items.OfType<MessageItem>().Select(RowCodec.Decode).ToArray();
+        var messages = items.OfType<MessageItem>().Select(WorkRow.From).ToArray();
         var collections = store.CollectionTablesError is null ? await store.Collections.ListAsync(key, cancellationToken) : [];
         var stored = items.OfType<KeyItem>().FirstOrDefault()?.Stored ?? StoredState.None;
         return new(key, stored, [.. messages.Take(maxMessages)], messages.Length > maxMessages, collections);

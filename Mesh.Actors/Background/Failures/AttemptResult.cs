@@ -7,11 +7,9 @@ internal readonly record struct AttemptResult
 
     public static AttemptResult Succeeded { get; } = new(AttemptEnd.Succeeded);
 
-    public static AttemptResult Duplicate { get; } = new(AttemptEnd.Duplicate);
-
     public static AttemptResult Interrupted { get; } = new(AttemptEnd.Interrupted);
 
-    public static AttemptResult LeftToWorkers { get; } = new(AttemptEnd.LeftToWorkers);
+    public static AttemptResult Canceled { get; } = new(AttemptEnd.Canceled);
 
     public AttemptEnd End { get; }
 
@@ -22,7 +20,7 @@ internal readonly record struct AttemptResult
     public DateTimeOffset? WaitsUntil { get; private init; }
 
     /// <summary>Whether the runner deletes the row, in the commit that stores the attempt's changes.</summary>
-    public bool RemovesRow => End is AttemptEnd.Succeeded or AttemptEnd.Duplicate;
+    public bool RemovesRow => End == AttemptEnd.Succeeded;
 
     public static AttemptResult Fail(DeliveryFailure failure) => new(AttemptEnd.Failed) { Failure = failure };
 
@@ -38,14 +36,11 @@ internal enum AttemptEnd
     /// <summary>The method has returned, or the failure handler has removed the work.</summary>
     Succeeded,
 
-    /// <summary>Another job has the same ID, so this job does not run.</summary>
-    Duplicate,
-
-    /// <summary>The job has not begun, because it is not due, or its cancellation is pending.</summary>
+    /// <summary>The job has not begun, because another run of its schedule is running, or because the node holds delayed work.</summary>
     Waits,
 
-    /// <summary>The job could begin, but the owner of its key has no free worker.</summary>
-    LeftToWorkers,
+    /// <summary>The job's method has returned after the job was canceled, or had lost its lease.</summary>
+    Canceled,
 
     /// <summary>The node has stopped the method, or has not begun it. The attempt proves nothing.</summary>
     Interrupted,

@@ -64,9 +64,6 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
     /// <summary>Whether the attempt has exceeded its time limit.</summary>
     public bool HasTimedOut { get; init; }
 
-    /// <summary>Whether the key has no space for a delayed message. Only later messages can free space, so they must not wait.</summary>
-    public bool LacksSpace { get; init; }
-
     /// <summary>The new value of <see cref="StoredFailure.SentIds"/>; null to keep the stored value.</summary>
     public IReadOnlyList<Guid>? SentIds { get; init; }
 

@@ -12,13 +12,26 @@ internal static class RowRules
         var immediately = MailRules.GetImmediateDueTime(facts.Now);
         return result.End switch
         {
-            AttemptEnd.Succeeded or AttemptEnd.Duplicate => new(RowAction.Remove, facts.Before, Due: null),
-            AttemptEnd.Interrupted => new(RowAction.Return, facts.Before, immediately),
-            AttemptEnd.Waits => new(RowAction.Return, facts.Before with { UnknownEnds = 0 }, result.WaitsUntil),
-            AttemptEnd.LeftToWorkers => new(RowAction.Free, facts.Before with { UnknownEnds = 0 }, immediately),
+            AttemptEnd.Succeeded => new(RowAction.Remove, facts.Before, Due: null),
+            AttemptEnd.Interrupted or AttemptEnd.Canceled => new(RowAction.Return, facts.Before, immediately),
+            AttemptEnd.Waits => new(RowAction.Return, facts.Before, result.WaitsUntil),
             _ => DecideFailure(result.Failure!.Value, facts),
         };
     }
+
+    /// <summary>Returns the write that gives a taken row back, without an attempt. The row keeps its position.</summary>
+    public static RowUpdate Return(MessageTries before, DateTimeOffset now) => before.ToUpdate(WorkState.Queued, MailRules.GetImmediateDueTime(now));
+
+    /// <summary>Returns the state that a change gives to a row.</summary>
+    public static WorkState GetState(in RowChange change, WorkRow row, DateTimeOffset now) => change switch
+    {
+        { Parks: true } => WorkState.Failed,
+        { Action: RowAction.Return } => change.Due > now ? GetWaitingState(row) : WorkState.Queued,
+        _ => WorkState.Retrying,
+    };
+
+    /// <summary>Returns the state of a row that must wait before its next attempt.</summary>
+    public static WorkState GetWaitingState(WorkRow row) => row.Failures > 0 ? WorkState.Retrying : WorkState.Scheduled;
 
     private static RowChange DecideFailure(in DeliveryFailure failure, in AttemptFacts facts)
     {
@@ -35,8 +48,8 @@ internal static class RowRules
                 : new(RowAction.ParkAfterHandler, new(before.All, UnknownEnds: 0), Due: null);
         }
 
-        // Only later messages can free space or start another run, and the attempts of a forbidden message exempt this message from the order.
-        if (failure.Kind == FailureKind.Undeliverable || (failure.LacksSpace && facts.HasStrictOrder))
+        // Only later messages can start another run, and the attempts of a forbidden message exempt this message from the order.
+        if (failure.Kind == FailureKind.Undeliverable)
         {
             return new(RowAction.Park, MessageTries.Forbidden, Due: null);
         }
@@ -108,8 +121,6 @@ internal readonly record struct AttemptFacts(DurableKey Key, MessageTries Before
     /// <summary>Whether the attempt has run the failure handler instead of the method.</summary>
     public bool RunsHandler { get; init; }
 
-    public bool HasStrictOrder { get; init; }
-
     /// <summary>Whether a route has stored the message. A later try would take effect after the sender's later messages.</summary>
     public bool IsRouted { get; init; }
 
@@ -142,9 +153,6 @@ internal enum RowAction
 
     /// <summary>The row waits again, without a further attempt or error.</summary>
     Return,
-
-    /// <summary>The row loses the mark of its start, so that any worker can take it. Its error keeps the count of its crashes.</summary>
-    Free,
 
     /// <summary>The method has asked for a later try, which uses no attempt.</summary>
     Postpone,

@@ -25,7 +25,8 @@ internal sealed class JobCursors
         _due = _due is null || found.Due < _due ? found.Due : _due;
     }
 
-    public void OnEnqueued() => Add(new(_lastNumber - LookBack, Due: null));
+    /// <param name="place">Where the job is; empty if it is among the newest jobs.</param>
+    public void OnEnqueued(JobCursor place = default) => Add(place == default ? new(_lastNumber - LookBack, Due: null) : place);
 
     public void Clear() => (_ready, _due) = (null, null);
 

@@ -10,7 +10,7 @@ namespace Mesh.Background;
 /// <summary>The components with which the workers of a node run jobs.</summary>
 internal sealed record JobSupport(
     NodeContext Node, StoreConnection Connection, StoreHealth Health, DurableKeyContextFactory Contexts, MailboxFactory Mailboxes,
-    JobDelivery Delivery, MessageCall Calls, JobLeases Leases, LeaseClock LeaseClock, JobDeclines Declines);
+    JobDelivery Delivery, JobLeases Leases, LeaseClock LeaseClock, JobDeclines Declines, Suspects Suspects, MailNotices Notices);
 
 /// <summary>One attempt of a leased job. It has a slot of its service while it runs.</summary>
 /// <remarks>
@@ -25,6 +25,7 @@ internal sealed class JobRun : IKeyHandler, IReplySink
     private readonly WorkRow _job;
     private readonly Action<JobRun> _onEnded;
     private readonly SkippedJobs _skipped;
+    private readonly TaskCompletionSource _ended = new();
     private int _hasEnded;
 
     public JobRun(JobLease lease, KeyedHost host, IKeyRequests service, JobSupport support, SkippedJobs skipped, Action<JobRun> onEnded)
@@ -36,13 +37,19 @@ internal sealed class JobRun : IKeyHandler, IReplySink
 
     public JobLease Lease { get; }
 
+    /// <summary>The job's access to the places for suspects; null unless the job has crashed.</summary>
+    public SuspectGate? Gate { get; init; }
+
+    /// <summary>Whether the job has not begun, because it has got no place. It keeps its lease, and its gate starts it again.</summary>
+    public bool AwaitsPlace { get; private set; }
+
+    public Task Ended => _ended.Task;
+
     public bool IsStored => true;
 
     public bool AwaitsStore => !_context.IsRunningMethod;
 
     private StoredMailbox Mailbox => field ??= _support.Mailboxes.CreateMailbox(_context, ahead: null, Lease);
-
-    private bool IsCanceled => Lease.IsLost || _activation.Method?.Job is { IsCanceled: true };
 
     /// <summary>Starts the attempt. Called once the job has a slot.</summary>
     public void Start()
@@ -69,8 +76,8 @@ internal sealed class JobRun : IKeyHandler, IReplySink
 
     public Task ReleaseJobAsync()
     {
-        _support.Leases.Remove(Lease); // the attempt may never end, and the other nodes of a test cluster share the list
-        return ReportOutageAsync(Lease.UnmarkAsync());
+        _support.Leases.OnEnded(Lease); // the attempt may never end, and the other nodes of a test cluster share the list
+        return ReportOutageAsync(Lease.MarkAsync(isRunning: false));
     }
 
     public async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellationToken)
@@ -81,51 +88,85 @@ internal sealed class JobRun : IKeyHandler, IReplySink
         return Reply.Empty;
     }
 
-    public Task AbandonAsync() => IsCanceled ? Task.CompletedTask : ReportOutageAsync(Mailbox.RecordAbandonedAsync(_job));
+    public Task AbandonAsync() => Lease.IsLost ? Task.CompletedTask : ReportOutageAsync(Mailbox.RecordAbandonedAsync(_job));
 
     void IReplySink.Reply(ulong id, in AttemptReply answer)
     {
         if (Interlocked.Exchange(ref _hasEnded, 1) == 0)
         {
+            Gate?.Exit();
             _onEnded(this);
+            _ended.SetResult();
         }
     }
 
     private async Task RunAsync(RunningTurn turn)
     {
+        var tries = _job.Tries;
+        var final = tries.All == 0 ? null : Mailbox.FindFinalFailure(_job, tries);
+        var step = (tries.All, final) switch
+        {
+            (0, _) => MailStep.Run,
+            (_, null) => MailRules.ChooseStep(tries.Failures, tries.UnknownEnds, Mailbox.GetRetries(_job)),
+            _ => MailRules.ChooseHandlerStep(tries.UnknownEnds),
+        };
+        if (MessageBatchRules.FindParkReason(new(step) { HasReachedCrashLimit = tries.UnknownEnds >= MailRules.CrashLimit }) is { } limit)
+        {
+            await Mailbox.RecordAsync(_job, AttemptResult.Fail(limit)).ConfigureAwait(false);
+            return;
+        }
+
+        if (step != MailStep.Run && !await TryBeginAsSuspectAsync(step).ConfigureAwait(false))
+        {
+            return;
+        }
+
         var empty = LoadedState<NoState>.Parse(_context.Key, new(0, StoredState.None), check: default, static () => false, _context.Settings.Json);
         var changes = _context.BeginChanges(empty);
-        var result = await CallAsync(changes, turn).ConfigureAwait(false);
-        if (!result.RemovesRow)
+        var result = await _support.Delivery.RunAsync(_context, new(_job, tries, final), changes, turn).ConfigureAwait(false);
+
+        // A job that has succeeded after the loss of its lease need not run again.
+        if (!result.RemovesRow && !(result.End == AttemptEnd.Canceled && Lease.IsLost))
         {
             await (turn.WasInterrupted ? HandBackAsync() : Mailbox.RecordAsync(_job, result, TryDecline(result))).ConfigureAwait(false);
             return;
         }
 
         var startedAt = _context.Clock.Monotonic();
-        if (await Lease.EndAsync(changes.JobEnd ?? new(_context.Key, _job.Name, Record: null)).ConfigureAwait(false))
+        if (await Lease.EndAsync(changes.JobEnd!).ConfigureAwait(false))
         {
             _support.Health.OnCommitted(_context.Key.Service, new(CommitOutcome.Committed), _context.Clock.Monotonic() - startedAt, bytes: 0);
             changes.OnCommitted();
         }
     }
 
-    private async Task<AttemptResult> CallAsync(KeyChanges changes, RunningTurn turn)
+    /// <summary>Returns whether a job that has crashed may begin. A cancellation may have been committed while it has waited.</summary>
+    private async Task<bool> TryBeginAsSuspectAsync(MailStep step)
     {
-        var tries = _job.Tries with { UnknownEnds = _job.Crashes };
-        var final = tries.Failures == 0 ? null : Mailbox.FindFinalFailure(_job, tries);
-        if (tries.Failures > 0 && final is null && Mailbox.GetRetries(_job).IsExhausted(tries.Failures))
+        using var deadline = _context.CreateDeadline(BackgroundTimeouts.Load);
+        var rows = await _context.Store.ListRowsAsync(new(_context.Key), deadline.OrStopped).ConfigureAwait(false);
+        if (rows.Any(row => row.State == WorkState.New))
         {
-            return AttemptResult.Fail(DeliveryFailure.NoAttemptsLeft);
+            await HandBackAsync().ConfigureAwait(false);
+            return false;
         }
 
-        return JobDelivery.IsJob(_context, _job)
-            ? await _support.Delivery.RunAsync(_context, new(_job, tries, final, Rows: []), changes, turn).ConfigureAwait(false)
-            : await _support.Calls.RunAsync(_context, _job, changes, turn, final).ConfigureAwait(false);
+        AwaitsPlace = !Gate!.TryEnter(step);
+        if (AwaitsPlace || !await Lease.MarkAsync(isRunning: true).ConfigureAwait(false))
+        {
+            return false;
+        }
+
+        if (step == MailStep.RunAlone)
+        {
+            Gate.Announce($"the job '{_job.Method}' (number {_job.Seq})", _context.Key);
+        }
+
+        return true;
     }
 
     private JobDecline? TryDecline(AttemptResult result) =>
-        result.Failure is { MayRunElsewhere: true } && _support.Declines.DeclineAsWorker(_context.Key.Service, _job) is { } decline
+        result.Failure is { MayRunElsewhere: true } && _support.Declines.Decline(_context.Key.Service, _job) is { } decline
         && _skipped.TryAdd(_job.Seq, _context.Clock.Monotonic())
             ? decline
             : null;

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Mesh.Keys;
 using Mesh.Membership;
 using Mesh.Primitives;
@@ -12,6 +13,7 @@ namespace Mesh.Background;
 /// <param name="support">The components of the node.</param>
 /// <param name="getView">Returns the members of the cluster.</param>
 /// <param name="cancellationToken">Ends the waits for the store.</param>
+[SuppressMessage("Reliability", "CA1001", Justification = "The source has no timer and no link, so there is nothing to free.")]
 internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSupport support, Func<MeshView> getView, CancellationToken cancellationToken)
     : IJobWorkers
 {
@@ -24,6 +26,8 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
     private readonly JobCursors _cursors = new();
     private readonly SkippedJobs _skipped = new();
     private readonly HashSet<JobRun> _runs = [];
+    private readonly Dictionary<JobLease, JobRun> _suspects = []; // they wait for a place, and have no slot
+    private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _adoptedSlots;
     private int _announced; // new jobs since the last take began
@@ -35,19 +39,13 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
     public string Service => host.Definition.Name;
 
     /// <inheritdoc/>
-    public bool IsEnabled => Store.BackgroundJobs.Tables.HasQueue && getView().Services.TryGetValue(Service, out var offered)
-        && !ServiceFacts.Get(offered).AnyStoresState;
+    public bool IsEnabled => getView().Services.TryGetValue(Service, out var offered) && !ServiceFacts.Get(offered).AnyStoresState;
 
     /// <summary>Whether this node may take jobs now. A lease needs only the store, so a replica takes jobs in any cluster.</summary>
     public bool MayTake => !_isStopping && !support.Connection.Pauses.HoldsMail(Service) && IsEnabled
         && host is { IsSuspended: false, MissingStore: null, Strict: { HasLease: true, StandsAside: false } }
         && getView().Services.GetValueOrDefault(Service)?.Members.FirstOrDefault(member => member.Name == support.Node.Name) is { } self
         && (self.IsReplica || support.Connection.Sharing.RunsMail(Service));
-
-    public WaitingKeys WaitingKeys { get; } = new(host, support);
-
-    /// <summary>Whether another node could run a job for which this node has no free slot.</summary>
-    public bool HasPeers => getView().Services.GetValueOrDefault(Service) is { Members.Length: > 1 };
 
     public bool IsTaking => _isTaking;
 
@@ -67,13 +65,22 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
         }
     }
 
+    /// <summary>Returns the attempts, and the suspects that wait for a place.</summary>
+    public JobRun[] ListLeased()
+    {
+        lock (_lock)
+        {
+            return [.. _runs, .. _suspects.Values];
+        }
+    }
+
     /// <inheritdoc/>
-    public bool OnEnqueued()
+    public bool OnEnqueued(long? number, DateTimeOffset? due)
     {
         bool needsOtherNode;
         lock (_lock)
         {
-            _cursors.OnEnqueued();
+            _cursors.OnEnqueued(new(number, due));
             needsOtherNode = (++_announced > FreeSlots || _isStopping) && _passedOn++ < MaxPassedOn;
         }
 
@@ -126,16 +133,20 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
         WorkPool.Queue(static workers => _ = workers.TakeAllAsync(), this, preferLocal: false);
     }
 
-    /// <summary>Takes no further job. The task completes when all attempts have ended.</summary>
+    /// <summary>Takes no further job. The task completes when all attempts have ended, and all waiting suspects are returned.</summary>
     public Task StopAsync()
     {
+        JobRun[] suspects;
         lock (_lock)
         {
             _isStopping = true;
+            suspects = [.. _suspects.Values];
+            _suspects.Clear();
             CompleteIfStopped();
         }
 
-        return _stopped.Task;
+        WorkPool.Cancel(_stopping);
+        return Task.WhenAll(suspects.Select(HandBackAsync).Append(_stopped.Task));
     }
 
     private async Task TakeAllAsync()
@@ -199,7 +210,7 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
                 return tables.TakeAsync(new(Service, from, limit, Clock.GetUtcNow(), leaseEnd) { Skipped = skipped });
             },
             deadline.OrStopped).ConfigureAwait(false);
-        var rows = RowCodec.Decode(taken);
+        var rows = WorkRow.From(taken);
         lock (_lock)
         {
             _cursors.EndTake(rows, limit);
@@ -207,7 +218,8 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
 
         foreach (var row in rows)
         {
-            var run = new JobRun(new(Store, row, leaseEnd, cancellationToken), host, service, support, _skipped, OnEnded);
+            var lease = new JobLease(Store, row, leaseEnd, cancellationToken);
+            var run = CreateRun(lease, row.Tries.UnknownEnds == 0 ? null : CreateGate(lease));
             if (!TryStart(run))
             {
                 await run.HandBackAsync().ConfigureAwait(false);
@@ -227,26 +239,90 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
 
             _adoptedSlots = Math.Max(0, _adoptedSlots - 1);
             _runs.Add(run);
-            support.Leases.Add(run.Lease);
+            support.Leases.Add(run.Lease, support.Node.Name);
         }
 
         run.Start();
         return true;
     }
 
+    private JobRun CreateRun(JobLease lease, SuspectGate? gate) => new(lease, host, service, support, _skipped, OnEnded) { Gate = gate };
+
+    private SuspectGate CreateGate(JobLease lease) => new(support.Suspects, () => ResumeAsync(lease), Clock, Store.Resumption, _stopping.Token);
+
+    /// <summary>Starts a suspect again that has been invited to a place. The task completes when that run has ended.</summary>
+    private async Task ResumeAsync(JobLease lease)
+    {
+        var slot = new SlotWait(Store.Resumption);
+        var entry = host.Background.Acquire(slot);
+        await (entry == Entry.Waits ? slot.Task : Task.CompletedTask).ConfigureAwait(false);
+
+        // The invitation can overtake the end of the run that has asked for it.
+        await (Array.Find(ListRuns(), run => run.Lease == lease)?.Ended ?? Task.CompletedTask).ConfigureAwait(false);
+        JobRun? run = null;
+        lock (_lock)
+        {
+            if (_suspects.Remove(lease, out var waiting))
+            {
+                _runs.Add(run = CreateRun(lease, waiting.Gate));
+            }
+        }
+
+        if (run is not null && entry != Entry.Full)
+        {
+            run.Start();
+            await run.Ended.ConfigureAwait(false);
+        }
+        else if (run is not null)
+        {
+            await HandBackAsync(run).ConfigureAwait(false);
+            Forget(run);
+        }
+        else if (entry != Entry.Full)
+        {
+            host.Background.Release();
+        }
+    }
+
+    private async Task HandBackAsync(JobRun suspect)
+    {
+        await suspect.HandBackAsync().ConfigureAwait(false);
+        support.Leases.OnEnded(suspect.Lease);
+    }
+
     private void OnEnded(JobRun run)
     {
+        if (!run.AwaitsPlace)
+        {
+            support.Leases.OnEnded(run.Lease);
+            Interlocked.Increment(ref _endedRuns);
+        }
+
+        // Only the cancellation of a job that has not succeeded can wait for a generated ID.
+        var key = run.Lease.Row.Key;
+        if (!run.AwaitsPlace && (run.Lease.RetryAt is not null || !JobKeys.IsGenerated(key.Key)))
+        {
+            support.Notices.RequestAdmission(key);
+        }
+
+        Forget(run);
+        host.Background.Release();
+    }
+
+    private void Forget(JobRun run)
+    {
         var isDue = run.Lease.RetryAt <= Clock.GetUtcNow(); // for example, for its failure handler
-        support.Leases.Remove(run.Lease);
-        Interlocked.Increment(ref _endedRuns);
         lock (_lock)
         {
             _runs.Remove(run);
             _cursors.Add(new(Ready: null, isDue ? run.Lease.RetryAt : null));
+            if (run.AwaitsPlace && !_isStopping)
+            {
+                _suspects[run.Lease] = run;
+            }
+
             CompleteIfStopped();
         }
-
-        host.Background.Release();
     }
 
     private void CompleteIfStopped()
@@ -255,5 +331,11 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
         {
             _stopped.TrySetResult();
         }
+    }
+
+    /// <summary>Completes when a slot has been passed to a suspect.</summary>
+    private sealed class SlotWait(TaskCreationOptions resumption) : TaskCompletionSource(resumption), IThreadPoolWorkItem
+    {
+        public void Execute() => SetResult();
     }
 }

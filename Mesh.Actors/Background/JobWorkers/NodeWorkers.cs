@@ -36,7 +36,7 @@ internal sealed class NodeWorkers(JobSupport support, Func<MeshView> getView) : 
         host.Background.Workers = workers;
     }
 
-    /// <summary>Renews the leases, frees the jobs of waiting keys, and searches for free jobs. Called in each round of the sweep.</summary>
+    /// <summary>Renews the leases, and searches for free jobs. Called in each round of the sweep.</summary>
     /// <param name="isForTest">Whether the search ignores the pause after a slow search.</param>
     public void StartRound(bool isForTest)
     {
@@ -47,11 +47,6 @@ internal sealed class NodeWorkers(JobSupport support, Func<MeshView> getView) : 
 
         using var scope = support.Node.Tracker?.Enter();
         _ = RenewLeasesAsync();
-        foreach (var workers in _services.Where(workers => workers is { MayTake: true, HasPeers: true }))
-        {
-            _ = workers.WaitingKeys.RunRoundAsync(isForTest, this, _closing.Token);
-        }
-
         if ((isForTest || Clock.Monotonic().Ticks >= Volatile.Read(ref _nextSearchAt)) && Interlocked.Exchange(ref _isSearching, 1) == 0)
         {
             _ = SearchAsync();
@@ -68,11 +63,19 @@ internal sealed class NodeWorkers(JobSupport support, Func<MeshView> getView) : 
         }
 
         string[] names = [.. keys.Select(key => key.Key)];
-        var leaseLimit = GetLeaseLimit(await support.LeaseClock.ReadAsync(cancellationToken).ConfigureAwait(false));
-        var skipped = await Store.BackgroundJobs
-            .RunAsync(tables => tables.FindWorkerKeysAsync(keys[0].Service, names, leaseLimit), cancellationToken)
+        var owned = await Store.BackgroundJobs.RunAsync(tables => tables.FindOwnerKeysAsync(keys[0].Service, names), cancellationToken)
             .ConfigureAwait(false);
-        return [.. keys.ExceptBy(skipped, key => key.Key).Where(key => !support.Leases.Holds(key))];
+        return [.. keys.IntersectBy(owned, key => key.Key)];
+    }
+
+    /// <summary>Frees the jobs of a service whose leases have ended, and returns their keys. A job that was running gets a crash.</summary>
+    /// <exception cref="StoreUnavailableException">The token was canceled before the store had answered.</exception>
+    public async Task<IReadOnlyList<string>> RescueAsync(string service, CancellationToken cancellationToken)
+    {
+        await support.LeaseClock.ReadAsync(cancellationToken).ConfigureAwait(false);
+        return await Store.BackgroundJobs.RunAsync(
+            tables => tables.RescueAsync(service, GetLeaseLimit(support.LeaseClock.Now), support.Leases.ListAlive(service)),
+            cancellationToken).ConfigureAwait(false);
     }
 
     public Task DrainAsync(TimeSpan timeLeft, CancellationToken cancellationToken)
@@ -88,10 +91,9 @@ internal sealed class NodeWorkers(JobSupport support, Func<MeshView> getView) : 
     /// <inheritdoc cref="JobLease.CrashAsync"/>
     public Task CrashAsync(DateTimeOffset now)
     {
+        var crashed = Task.WhenAll(support.Leases.RemoveAll(support.Node.Name).Select(lease => lease.CrashAsync(now)));
         _ = FlushAsync();
-        var leases = Array.ConvertAll(ListRuns(), run => run.Lease);
-        Array.ForEach(leases, support.Leases.Remove);
-        return Task.WhenAll(leases.Select(lease => lease.CrashAsync(now)));
+        return crashed;
     }
 
     public IEnumerable<string> DescribeRunning() =>
@@ -105,18 +107,19 @@ internal sealed class NodeWorkers(JobSupport support, Func<MeshView> getView) : 
     public void Dispose()
     {
         _ = FlushAsync();
+        support.Leases.RemoveAll(support.Node.Name);
         _closing.Cancel(); // the source has no timer, so there is nothing to free
     }
 
     private JobRun[] ListRuns() => [.. _services.SelectMany(workers => workers.ListRuns())];
 
-    /// <summary>Returns the time after which a lease must end to count. A test cluster needs no grace, because it knows all leases.</summary>
+    /// <summary>Returns the time by which a lease must have ended to be removed. A test cluster needs no grace, because it knows all leases.</summary>
     private DateTimeOffset GetLeaseLimit(DateTimeOffset now) => support.Node.Tracker is null ? _grace.Observe(now, Clock.Monotonic()) : now;
 
     /// <summary>A renewal does not wait for the clock of the database. A new reading applies from the next round.</summary>
     private async Task RenewLeasesAsync()
     {
-        var (runs, now) = (ListRuns(), support.LeaseClock.Now);
+        var (runs, now) = (_services.SelectMany(workers => workers.ListLeased()).ToArray(), support.LeaseClock.Now);
         foreach (var run in runs)
         {
             _ = run.RenewAsync(now);

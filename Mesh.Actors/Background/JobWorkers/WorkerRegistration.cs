@@ -14,6 +14,8 @@ internal static class WorkerRegistration
         services.AddSingleton<JobSupport>();
         services.AddSingleton<NodeWorkers>();
         services.AddSingleton<IBackgroundWork>(provider => provider.GetRequiredService<NodeWorkers>());
+        services.AddSingleton<Func<MailNotices>>(provider => provider.GetRequiredService<MailNotices>);
+        services.AddSingleton<JobNotices>();
         services.AddSingleton(CreateNotices);
     }
 
@@ -21,18 +23,13 @@ internal static class WorkerRegistration
     private static MailNotices CreateNotices(IServiceProvider provider)
     {
         var (node, delays) = (provider.GetRequiredService<NodeContext>(), provider.GetRequiredService<DelayCounts>());
-        var notifier = provider.GetRequiredService<MailboxNotifier>();
-        var notifyKey = notifier.Create(KeyCalls.Mail);
-        var jobs = new JobNotices(
-            provider.GetRequiredService<ServiceHosts>(),
-            provider.GetRequiredService<StoreConnection>(),
-            notifyKey,
-            notifier.Create(KeyCalls.Job),
-            node.RequestClock);
-        return new(notifyKey)
+        var jobs = provider.GetRequiredService<JobNotices>();
+        return new(provider.GetRequiredService<MailboxNotifier>().Create(KeyCalls.Mail))
         {
             Pacing = new(provider.GetRequiredService<Func<MeshView>>()),
-            NotifyJob = jobs.NotifyAsync,
+            NotifyWorkers = jobs.NotifyWorkersAsync,
+            Admit = jobs.AdmitAsync,
+            Clock = node.RequestClock,
             OnScheduled = service => delays.Add(service, DelayOutcome.Scheduled),
             Log = node.ThrottledLog,
             Tracker = node.Tracker,

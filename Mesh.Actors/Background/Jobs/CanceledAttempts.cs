@@ -16,14 +16,14 @@ internal static class CanceledAttempts
         try
         {
             using var deadline = new StoreDeadline(clock, BackgroundTimeouts.Load, CancellationToken.None);
-            rows = await store.ListJobRowsAsync(key, deadline.OrStopped).ConfigureAwait(false);
+            rows = await store.ListRowsAsync(new(key), deadline.OrStopped).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is StoreRefusedException or StoreUnavailableException)
         {
             return log;
         }
 
-        var awaitsCancellation = JobRules.FindCancellation(rows, JobChains.GetPlace(job)) is not null;
+        var awaitsCancellation = rows.Any(row => row is { State: WorkState.New, Kind: WorkKind.Cancellation, Method: CancellationMethods.Job });
         if (rows.Any(row => row.Name == job.Name) && !awaitsCancellation)
         {
             return log;

@@ -15,7 +15,7 @@ internal sealed class JobCounts(TimeProvider clock)
 
     /// <summary>The states that are counted.</summary>
     public static ImmutableArray<MeshJobState> States { get; } =
-        [MeshJobState.Succeeded, MeshJobState.Canceled, MeshJobState.Discarded, MeshJobState.Failed];
+        [MeshJobState.Succeeded, MeshJobState.Canceled, MeshJobState.Discarded, MeshJobState.Replaced, MeshJobState.Failed];
 
     /// <summary>The totals. A service has all states from its first job on, so that a rate shows its first failure.</summary>
     public IEnumerable<(string Service, MeshJobState State, long Count)> All

@@ -10,25 +10,17 @@ namespace Mesh.Background;
 /// </remarks>
 internal sealed class JobDeclines(NodeContext node, Func<MeshView> getView)
 {
-    /// <summary>The key would take a job again in the same turn if the job were due at once.</summary>
-    private static readonly TimeSpan OwnerPause = TimeSpan.FromSeconds(1);
-
     /// <summary>Returns how a worker declines a job; null if no other node is left to try it.</summary>
-    public JobDecline? DeclineAsWorker(string service, WorkRow job)
+    public JobDecline? Decline(string service, WorkRow job)
     {
         string[] nodes = [.. (job.Error?.DeclinedBy ?? []).Union([node.Name])];
         var members = getView().Services.GetValueOrDefault(service)?.Members ?? [];
         return members.Any(member => member.Reachable && !nodes.Contains(member.Name))
-            ? new([.. nodes.Where(name => members.Any(member => member.Name == name))], TimeSpan.Zero)
+            ? new([.. nodes.Where(name => members.Any(member => member.Name == name))])
             : null;
     }
-
-    /// <summary>Returns how the owner of its key declines a job; null if no other node is left to try it.</summary>
-    public JobDecline? DeclineAsOwner(string service, WorkRow job) =>
-        DeclineAsWorker(service, job) is { } decline ? decline with { Pause = OwnerPause } : null;
 }
 
 /// <summary>How a node leaves a job to other nodes.</summary>
 /// <param name="Nodes">The nodes that cannot run the job.</param>
-/// <param name="Pause">The time until another node may take the job.</param>
-internal sealed record JobDecline(IReadOnlyList<string> Nodes, TimeSpan Pause);
+internal sealed record JobDecline(IReadOnlyList<string> Nodes);

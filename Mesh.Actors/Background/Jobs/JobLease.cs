@@ -3,10 +3,10 @@ using Mesh.Storage;
 
 namespace Mesh.Background;
 
-/// <summary>A worker's hold on a job: the row is marked as started, and postponed. Thread-safe.</summary>
+/// <summary>A worker's hold on a job. Thread-safe.</summary>
 /// <remarks>
-/// Each postponement compares the row's due time, so a worker that has lost its lease cannot revive or delay the job. Writes run one at a
-/// time, and wait for the store without a limit, so that an outage leaves no write in doubt, and repeats no job that has succeeded.
+/// Each write compares the row's lease, so a worker that has lost its lease cannot revive or delay the job. Writes run one at a time, and
+/// wait for the store without a limit, so that an outage leaves no write in doubt, and repeats no job that has succeeded.
 /// </remarks>
 /// <param name="store">The node's store.</param>
 /// <param name="row">The row before the take.</param>
@@ -18,39 +18,40 @@ internal sealed class JobLease(StateStore store, WorkRow row, DateTimeOffset end
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(10);
 
     private readonly FifoSemaphore _writeLock = store.NewSemaphore(1);
-    private long _due = end.ToUnixTimeMilliseconds();
+    private long _end = end.ToUnixTimeMilliseconds();
     private int _isRenewing;
+    private volatile bool _isRunning = row.Tries.UnknownEnds == 0; // the take does not mark a job that has crashed
     private volatile bool _isReleased;
+    private volatile bool _isExtended;
     private volatile bool _isLost;
     private volatile bool _hasCrashed;
-    private volatile bool _isUnmarked;
 
     public WorkRow Row => row;
 
     /// <summary>Whether somebody else has taken or deleted the row.</summary>
     public bool IsLost => _isLost;
 
+    /// <summary>Whether the row keeps its lease after its attempt, because the abandoned method is still running.</summary>
+    public bool IsExtended => _isExtended && !_isLost;
+
     /// <summary>The time of the job's next attempt after <see cref="ReleaseAsync"/>; otherwise null.</summary>
     public DateTimeOffset? RetryAt { get; private set; }
 
-    private DateTimeOffset Due => DateTimeOffset.FromUnixTimeMilliseconds(Volatile.Read(ref _due));
+    private DateTimeOffset End => DateTimeOffset.FromUnixTimeMilliseconds(Volatile.Read(ref _end));
 
-    private MessageTries StartedTries => _isUnmarked ? row.Tries : row.Tries with { UnknownEnds = row.Tries.UnknownEnds + 1 };
-
-    public static DateTimeOffset GetEnd(DateTimeOffset now) => JobRows.ToMilliseconds(now + Duration);
+    public static DateTimeOffset GetEnd(DateTimeOffset now) => RowUpdate.ToMilliseconds(now + Duration);
 
     /// <summary>Extends the lease if that is due. Returns false once, when the lease turns out to be lost.</summary>
     public async Task<bool> RenewAsync(DateTimeOffset now)
     {
-        if (_isLost || Due - now > Duration - RenewalInterval || Interlocked.Exchange(ref _isRenewing, 1) == 1)
+        if (_isLost || End - now > Duration - RenewalInterval || Interlocked.Exchange(ref _isRenewing, 1) == 1)
         {
             return true;
         }
 
         try
         {
-            _isLost = !await WriteAsync(() => _isReleased ? Task.FromResult(true) : MoveAsync(new(StartedTries, GetEnd(now))))
-                .ConfigureAwait(false);
+            _isLost = !await KeepAsync(() => GetEnd(now)).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is StoreRefusedException or StoreUnavailableException)
         {
@@ -61,19 +62,19 @@ internal sealed class JobLease(StateStore store, WorkRow row, DateTimeOffset end
         return !_isLost;
     }
 
-    /// <summary>Stores the attempts and the time of the next attempt. Without a time, the job is parked.</summary>
-    public Task ReleaseAsync(RowUpdate update)
+    /// <summary>Stores whether a crash of this process counts against the job. Returns false if the lease is lost.</summary>
+    public Task<bool> MarkAsync(bool isRunning)
     {
-        _isReleased = true;
-        var time = RetryAt = update.Due is { } due ? JobRows.ToMilliseconds(due) : null;
-        return WriteAsync(() => MoveAsync(update with { Due = time }));
+        _isRunning = isRunning;
+        return KeepAsync(() => End);
     }
 
-    /// <summary>Removes the mark of the start. The row stays postponed, because the method may run until this process has exited.</summary>
-    public Task UnmarkAsync()
+    /// <summary>Stores the outcome of the attempt. If the update has a lease, the caller renews that lease with further calls.</summary>
+    public Task ReleaseAsync(RowUpdate update)
     {
-        _isUnmarked = true;
-        return WriteAsync(() => _isReleased ? Task.FromResult(true) : MoveAsync(new(StartedTries, Due)));
+        (_isReleased, _isExtended) = (true, update.LeaseUntil is not null);
+        var time = RetryAt = update.Due is { } due ? RowUpdate.ToMilliseconds(due) : null;
+        return WriteAsync(() => MoveAsync(update with { Due = time }));
     }
 
     /// <summary>Deletes the job, and returns whether it existed. A success counts even if the lease has ended.</summary>
@@ -87,9 +88,15 @@ internal sealed class JobLease(StateStore store, WorkRow row, DateTimeOffset end
     public Task CrashAsync(DateTimeOffset now)
     {
         _hasCrashed = true;
-        var expired = RowCodec.EncodeMove(row, Due, new(StartedTries, JobRows.ToMilliseconds(now)));
+        var expired = new JobMove(row.Key, row.Name, End, CreateHold(RowUpdate.ToMilliseconds(now)));
         return _isReleased ? Task.CompletedTask : store.BackgroundJobs.Tables.MoveAsync([expired]);
     }
+
+    private RowUpdate CreateHold(DateTimeOffset until) =>
+        row.Tries.ToUpdate(_isRunning ? WorkState.Running : WorkState.Queued, due: null) with { LeaseUntil = until };
+
+    private Task<bool> KeepAsync(Func<DateTimeOffset> getEnd) =>
+        WriteAsync(() => _isReleased ? Task.FromResult(true) : MoveAsync(CreateHold(getEnd())));
 
     private async Task<bool> WriteAsync(Func<Task<bool>> write)
     {
@@ -106,10 +113,10 @@ internal sealed class JobLease(StateStore store, WorkRow row, DateTimeOffset end
 
     private async Task<bool> MoveAsync(RowUpdate update)
     {
-        var isMoved = !_isLost && await store.MoveRowAsync(row, Due, update, cancellationToken).ConfigureAwait(false);
-        if (isMoved && update.Due is { } time)
+        var isMoved = !_isLost && await store.BackgroundJobs.MoveAsync(new(row.Key, row.Name, End, update), cancellationToken).ConfigureAwait(false);
+        if (isMoved && update.LeaseUntil is { } time)
         {
-            Volatile.Write(ref _due, time.ToUnixTimeMilliseconds());
+            Volatile.Write(ref _end, time.ToUnixTimeMilliseconds());
         }
 
         return isMoved;
@@ -119,11 +126,31 @@ internal sealed class JobLease(StateStore store, WorkRow row, DateTimeOffset end
 /// <summary>The leases whose workers are known to be alive, however far the clock has jumped. A test cluster shares them. Thread-safe.</summary>
 internal sealed class JobLeases
 {
-    private readonly ConcurrentDictionary<DurableKey, JobLease> _leases = new();
+    private readonly ConcurrentDictionary<JobLease, (string Node, bool HasEnded)> _leases = new();
 
-    public bool Holds(DurableKey key) => _leases.TryGetValue(key, out var lease) && !lease.IsLost;
+    public void Add(JobLease lease, string node) => _leases[lease] = (node, false);
 
-    public void Add(JobLease lease) => _leases[lease.Row.Key] = lease;
+    /// <summary>Called when an attempt has ended. The lease stays listed while it <see cref="JobLease.IsExtended"/>.</summary>
+    public void OnEnded(JobLease lease)
+    {
+        if (_leases.TryRemove(lease, out var entry) && lease.IsExtended)
+        {
+            _leases[lease] = (entry.Node, true);
+        }
+    }
 
-    public void Remove(JobLease lease) => _leases.TryRemove(new(lease.Row.Key, lease));
+    /// <summary>Forgets the leases of a node whose process ends, and returns them.</summary>
+    public JobLease[] RemoveAll(string node) =>
+        [.. _leases.Where(entry => entry.Value.Node == node && _leases.TryRemove(entry)).Select(entry => entry.Key)];
+
+    /// <summary>Returns the numbers of a service's jobs that have a living worker.</summary>
+    public long[] ListAlive(string service)
+    {
+        foreach (var entry in _leases.Where(entry => entry.Value.HasEnded && !entry.Key.IsExtended))
+        {
+            _leases.TryRemove(entry);
+        }
+
+        return [.. _leases.Keys.Where(lease => lease.Row.Key.Service == service && !lease.IsLost).Select(lease => lease.Row.Seq)];
+    }
 }

@@ -15,26 +15,15 @@ internal static partial class JobLog
 
     [LoggerMessage(
         2967, LogLevel.Warning,
-        "Failed job replaced: a new job of {Service} has taken the ID {Key}, so the failed job was discarded. Its last error: {Error}")]
+        "Failed job replaced: a new job of {Service} has taken the ID {Key}, so the failed job is gone. Its last error: {Error}")]
     public static partial void FailedJobReplaced(this ILogger log, string service, string key, string? error);
 
-    [LoggerMessage(3400, LogLevel.Debug, "Duplicate job dropped: {Service} already has a job with the ID {Key}.")]
+    [LoggerMessage(3400, LogLevel.Debug, "Duplicate job dropped: {Service} is running an equal job with the ID {Key}.")]
     public static partial void DuplicateJobDropped(this ILogger log, string service, string key);
 
     [LoggerMessage(
-        3401, LogLevel.Warning,
-        "Failed job blocks its ID: a new job of {Service} was dropped, because the failed job {Key} still exists. Retry, cancel or delete that job.")]
-    public static partial void FailedJobBlocksId(this ILogger log, string service, string key);
-
-    [LoggerMessage(
         3402, LogLevel.Warning,
-        "Job lost its lease: the job {Key} of {Service} is told to stop. Either an operator has canceled it, or this node has not reached the "
-        + "store for 30 seconds, and another node runs the job again.")]
+        "Job lost its lease: the job {Key} of {Service} is told to stop. This node has not reached the store for 30 seconds, and another "
+        + "node runs the job again.")]
     public static partial void JobLostLease(this ILogger log, string key, string service);
-
-    [LoggerMessage(
-        3403, LogLevel.Warning,
-        "Jobs lack a database object: {Problem}. As the owner of Mesh's tables, run the script of `Mesh.Node --state-schema`, and grant the "
-        + "privileges that it lists.")]
-    public static partial void JobsLackObject(this ILogger log, string problem);
 }

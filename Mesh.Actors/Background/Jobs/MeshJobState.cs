@@ -26,4 +26,7 @@ public enum MeshJobState
 
     /// <summary>A failure handler has removed the job, or an operator has deleted it.</summary>
     Discarded,
+
+    /// <summary>A newer job with the same ID has taken the place of the job, after an attempt of the job had failed.</summary>
+    Replaced,
 }

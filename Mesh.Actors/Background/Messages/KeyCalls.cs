@@ -16,8 +16,8 @@ internal static class KeyCalls
     /// <summary>Announces a job to the workers of the key's node. A node without workers reads this call as <see cref="Mail"/>.</summary>
     public static ReadOnlyMemory<byte> Job { get; } = (byte[])[.. Mail.Span, .. """{"job":true}"""u8];
 
-    /// <summary>The payload of the turn of a <see cref="JobHandover"/>. It never leaves its node.</summary>
-    public static ReadOnlyMemory<byte> HandOverJobs { get; } = (byte[])[.. Mail.Span, .. """{"handOver":true}"""u8];
+    /// <summary>Asks the key's node to admit the key's new rows. Only a node that does not offer the service sends this call.</summary>
+    public static ReadOnlyMemory<byte> Admit { get; } = (byte[])[.. Mail.Span, .. """{"admit":true}"""u8];
 
     /// <summary>
     /// Tells the key that a writer other than its owner may have changed it in the store. After the reply, no request sees older state.

@@ -25,7 +25,7 @@ internal static class MailOrder
         }
 
         var dueAt = due.ToUnixTimeMilliseconds();
-        var sentAt = batch.Select(message => MessageIds.GetUnixMilliseconds(message.Id, now)).ToList();
+        var sentAt = batch.Select(message => message.FindQueueTime(now)?.ToUnixTimeMilliseconds()).ToList();
         var earlier = sentAt.FindLastIndex(time => time < dueAt) + 1;
         if (earlier > 0 || remindersInRow == 0)
         {

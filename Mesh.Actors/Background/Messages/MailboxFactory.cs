@@ -9,9 +9,9 @@ internal sealed class MailboxFactory(
     StoreConnection connection,
     MessageCall calls,
     JobDelivery jobs,
-    JobDeclines declines,
+    BatchCheck check,
     JobCounts jobCounts,
-    DelayedMessages delayed,
+    LeaseClock leaseClock,
     MailNotices notices,
     ConnectionBudget budget,
     Suspects suspects,
@@ -33,8 +33,8 @@ internal sealed class MailboxFactory(
     {
         var gate = new SuspectGate(suspects, turns.RequestAsync, context.Clock, context.Store.Resumption, context.Stopping);
         var mailbox = CreateMailbox(context, turns.Ahead, lease: null);
-        var messages = new MessageProcessor(context, gate, mailbox, turns.Ahead, calls, jobs, declines, parkGrace, versions);
-        return new(messages, new(context, gate, delayed) { Jitter = node.Jitter, Counts = node.Retries }, gate);
+        var messages = new MessageProcessor(context, gate, mailbox, turns.Ahead, calls, jobs, check, parkGrace, versions);
+        return new(messages, new(context, gate) { Jitter = node.Jitter, Counts = node.Retries }, gate);
     }
 
     public StoredMailbox CreateMailbox(IAttemptScope context, TakeAhead? ahead, JobLease? lease)
@@ -43,6 +43,7 @@ internal sealed class MailboxFactory(
         {
             Ahead = ahead,
             Lease = lease,
+            LeaseClock = leaseClock,
             Jitter = node.Jitter,
             Counts = node.Retries,
             JobCounts = jobCounts,

@@ -5,16 +5,13 @@ using Mesh.Storage;
 namespace Mesh.Background;
 
 /// <summary>
-/// Keeps postponing an abandoned message while its method runs. Under strict order, a postponed message blocks its mailbox on every node,
-/// and a postponed run keeps its schedule from starting the next run. The hold therefore also works after the key has moved. If this node
-/// dies, the hold expires. Not thread-safe.
+/// Keeps the row of an abandoned method from being taken while that method runs. The hold is in the store, so it also works after the key
+/// has moved. If this node dies, the hold expires. Not thread-safe.
 /// </summary>
-/// <param name="postpone">Stores the message's due time.</param>
-/// <param name="retryAt">When the message's retry is due without the hold; null if the message is parked after the hold.</param>
-/// <param name="clock">The clock of due times.</param>
-internal sealed class MailboxHold(Func<DateTimeOffset?, Task> postpone, DateTimeOffset? retryAt, TimeProvider clock) : IMailboxHold
+/// <param name="write">Stores the row: with a hold of 30 seconds for true, and with the outcome of its attempt for false.</param>
+/// <param name="clock">The clock of the renewals.</param>
+internal sealed class MailboxHold(Func<bool, Task> write, TimeProvider clock) : IMailboxHold
 {
-    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(10);
 
     private Task _write = Task.CompletedTask;
@@ -24,8 +21,7 @@ internal sealed class MailboxHold(Func<DateTimeOffset?, Task> postpone, DateTime
     public Task RenewAsync()
     {
         _renewedAt = clock.Monotonic();
-        var heldUntil = clock.GetUtcNow() + Duration;
-        return _write = WriteAsync(retryAt > heldUntil ? retryAt : heldUntil);
+        return _write = WriteAsync(isHeld: true);
     }
 
     /// <inheritdoc/>
@@ -38,7 +34,7 @@ internal sealed class MailboxHold(Func<DateTimeOffset?, Task> postpone, DateTime
 
         if (!isMethodRunning)
         {
-            _ = WriteAsync(retryAt);
+            _ = WriteAsync(isHeld: false);
         }
         else if (clock.Monotonic() - _renewedAt >= RenewalInterval)
         {
@@ -48,11 +44,11 @@ internal sealed class MailboxHold(Func<DateTimeOffset?, Task> postpone, DateTime
         return isMethodRunning;
     }
 
-    private async Task WriteAsync(DateTimeOffset? due)
+    private async Task WriteAsync(bool isHeld)
     {
         try
         {
-            await postpone(due).ConfigureAwait(false);
+            await write(isHeld).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is StoreRefusedException or StoreUnavailableException)
         {

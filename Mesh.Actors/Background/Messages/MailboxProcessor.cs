@@ -44,8 +44,14 @@ internal sealed class MailboxProcessor(IMailboxScope context, MailboxFactory fac
     public void RequestTurn() => _ = Turns.RequestAsync();
 
     /// <summary>Handles <see cref="KeyCalls.Mail"/>: schedules a mailbox turn, and replies when that turn has ended. Thread-safe.</summary>
-    public async ValueTask<Reply> HandleNotificationAsync(CancellationToken cancellationToken)
+    public async ValueTask<Reply> HandleNotificationAsync(Request request, CancellationToken cancellationToken)
     {
+        if (request.Payload.Span.SequenceEqual(KeyCalls.Admit.Span))
+        {
+            Turns.Notices.RequestAdmission(context.Key);
+            return Reply.Empty;
+        }
+
         var turn = Turns.RequestAsync();
         if (Turns.IsDelayed)
         {
@@ -173,35 +179,6 @@ internal sealed class MailboxProcessor(IMailboxScope context, MailboxFactory fac
         }
     }
 
-    /// <summary>Runs the turn of a <see cref="JobHandover"/>, unless the key has got a slot meanwhile.</summary>
-    public async ValueTask<Reply> HandOverJobsAsync(Request request, CancellationToken cancellationToken)
-    {
-        var turn = new RunningTurn(request, context.Served.Definition, context.Clock, context.Stopping, cancellationToken)
-        {
-            LeavesJobsToWorkers = true,
-        };
-        if (!Turns.IsDelayed || HasPendingRetry || turn.IsStopping || !context.RunsMail || context.IsPaused
-            || context.Served.IsHeldElsewhere || !context.Served.TryHold())
-        {
-            return Reply.Empty;
-        }
-
-        try
-        {
-            var messages = (_processors ??= factory.CreateProcessors(context, Turns)).Messages;
-            await JobHandover.RunAsync(context, messages, request, turn).ConfigureAwait(false);
-            return Reply.Empty;
-        }
-        catch (Exception exception) when (exception is StoreRefusedException or StoreUnavailableException)
-        {
-            return context.HandleStoreFailure(exception);
-        }
-        catch (IncompatibleStateException exception)
-        {
-            return exception.ToReply(); // the key's next turn records the failure
-        }
-    }
-
     /// <inheritdoc cref="Services.IKeyHandler.ReleaseJobAsync"/>
     public Task ReleaseJobAsync() => _processors?.Messages.ReleaseJobAsync() ?? Task.CompletedTask;
 
@@ -262,7 +239,11 @@ internal sealed class MailboxProcessor(IMailboxScope context, MailboxFactory fac
             return await ExpireAsync(loaded, deadline).ConfigureAwait(false);
         }
 
-        var batch = await messages.TakeAsync(loaded, turn, deadline).ConfigureAwait(false);
+        if (await messages.TakeAsync(loaded, turn, deadline).ConfigureAwait(false) is not { } batch)
+        {
+            return new(CommitOutcome.Committed);
+        }
+
         turn.HasEmptiedMailbox = batch.Count == 0;
         var count = MailOrder.CountBefore(batch, due, context.Clock.GetUtcNow(), _remindersInRow);
         if (count > 0 && !await messages.IsHeldUpAsync(deadline).ConfigureAwait(false))

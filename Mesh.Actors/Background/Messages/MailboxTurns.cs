@@ -42,8 +42,6 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
     /// <summary>The longest time that a method of the key may take.</summary>
     public required TimeSpan MethodTimeout { private get; init; }
 
-    private string Key => key.Key;
-
     private TimeSpan Now => clock.Monotonic();
 
     private TimeSpan Timeout => MailRules.GetTurnTimeout(MethodTimeout);
@@ -211,7 +209,7 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
     }
 
     /// <summary>One mailbox turn. It receives the reply to the turn's request.</summary>
-    private sealed class MailboxTurn(MailboxTurns turns) : IReplySink, IKeyWork
+    private sealed class MailboxTurn(MailboxTurns turns) : IReplySink, IThreadPoolWorkItem
     {
         private const long NotBegun = -1;
 
@@ -221,8 +219,6 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
         private int _isAnswered;
 
         public Task<AttemptReply> End => _end.Task;
-
-        public string Key => turns.Key;
 
         public BudgetPlace? Place { get; private set; }
 

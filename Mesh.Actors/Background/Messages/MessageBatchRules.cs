@@ -3,10 +3,6 @@ namespace Mesh.Background;
 /// <summary>Decides which messages of a mailbox run, and which of them share a commit. Pure.</summary>
 internal static class MessageBatchRules
 {
-    /// <summary>Returns the messages that may run. The cancellation of a job runs first and alone, so that the job does not begin.</summary>
-    public static IEnumerable<WorkRow> Select(IReadOnlyList<WorkRow> batch, int count) =>
-        batch.FirstOrDefault(static message => message.IsJobCancellation) is { } cancellation ? [cancellation] : batch.Take(count);
-
     /// <summary>Decides what a batch does with its next message.</summary>
     public static BatchAdmission Admit(in MessageAttempt attempt, in MessageBatchState batch)
     {
@@ -21,7 +17,8 @@ internal static class MessageBatchRules
         }
 
         // An abandoned message takes the earlier messages of its batch with it. Under strict order, they return together with it.
-        var mustBeFirst = attempt.Step != MailStep.Run || attempt.Final is not null || attempt.IsJob || (batch.HasStrictOrder && attempt.HasRun);
+        var mustBeFirst = attempt.Step != MailStep.Run || attempt.Final is not null || attempt.IsJob || attempt.HasName
+            || (batch.HasStrictOrder && attempt.HasRun);
         var isFull = batch.MustCommit || batch.WrittenBytes > MailRules.MaxSentBytes;
         return batch.HasMessages && (mustBeFirst || isFull) ? BatchAdmission.EndBatch : BatchAdmission.Begin;
     }
@@ -43,7 +40,7 @@ internal static class MessageBatchRules
     /// <summary>Returns whether an attempt that has ended is the last of its batch.</summary>
     public static bool EndsBatch(in MessageAttempt attempt, in MessageBatchState batch, bool hasFailed) =>
         attempt.IsSuspect || attempt.Final is not null || attempt.IsJob || attempt.WasInRefusedCommit || batch.HasParticipants
-        || (hasFailed && batch.HasStrictOrder);
+        || batch.ChangesOwnRows || (hasFailed && batch.HasStrictOrder);
 }
 
 /// <summary>What a batch does with its next message.</summary>
@@ -74,6 +71,9 @@ internal readonly record struct MessageAttempt(MailStep Step)
     /// <summary>Whether the message is a job, which has its own commit.</summary>
     public bool IsJob { get; init; }
 
+    /// <summary>Whether another sender can cancel the message. It begins right after its take, which has looked for a cancellation.</summary>
+    public bool HasName { get; init; }
+
     public bool HasReachedCrashLimit { get; init; }
 
     /// <summary>Whether the message may be the reason why the store has refused a shared commit.</summary>
@@ -99,6 +99,9 @@ internal readonly record struct MessageBatchState
 
     /// <summary>The size of the messages and the entries that the batch has produced.</summary>
     public long WrittenBytes { get; init; }
+
+    /// <inheritdoc cref="Keys.KeyChanges.ChangesOwnRows"/>
+    public bool ChangesOwnRows { get; init; }
 
     /// <summary>Whether the commit can include more than the key's own changes, such as the application's rows.</summary>
     public bool HasParticipants { get; init; }

@@ -8,18 +8,12 @@ using Mesh.TypedServices;
 namespace Mesh.Background;
 
 /// <summary>Turns a stored message into a call of its method.</summary>
-internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersions versions, DelayedMessages delayed, NodeContext node)
+internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersions versions, NodeContext node)
 {
     /// <summary>Calls a message's method, or the failure handler if the message has a final failure.</summary>
     public async Task<AttemptResult> RunAsync(
-        IAttemptScope context, WorkRow message, KeyChanges changes, RunningTurn turn, FinalFailure? final,
-        bool isJob = false)
-    {
-        var hold = message.Call is { Deferral: null, DelayName: { } name }
-            ? await DelayedMessages.FindHoldAsync(context, message.Seq, name).ConfigureAwait(false)
-            : null;
-        return hold ?? AttemptResult.FromCall(await CallAsync(context, message, changes, turn, final, isJob).ConfigureAwait(false));
-    }
+        IAttemptScope context, WorkRow message, KeyChanges changes, RunningTurn turn, FinalFailure? final, RunningJob? job = null) =>
+        AttemptResult.FromCall(await CallAsync(context, message, changes, turn, final, job).ConfigureAwait(false));
 
     /// <summary>Logs a warning for an event that was published before the due time of a reminder that has already run.</summary>
     public static void WarnIfOvertaken(IAttemptScope context, WorkRow message, DateTimeOffset reminderDue)
@@ -35,22 +29,12 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
 
     /// <summary>Returns null if the message is done.</summary>
     private async Task<DeliveryFailure?> CallAsync(
-        IAttemptScope context, WorkRow message, KeyChanges changes, RunningTurn turn, FinalFailure? final,
-        bool isJob)
+        IAttemptScope context, WorkRow message, KeyChanges changes, RunningTurn turn, FinalFailure? final, RunningJob? job)
     {
         var key = context.Key;
         if (message.Call is not { } stored)
         {
             return DeliveryFailure.UnreadableCall;
-        }
-
-        if (isJob && stored.Deferral is { } deferral)
-        {
-            stored = stored with { Deferral = null, DueTime = stored.DueTime ?? (deferral.IsImmediate ? null : deferral.Due) };
-        }
-        else if (stored.Deferral is not null)
-        {
-            return await delayed.ApplyAsync(context, message, stored, changes).ConfigureAwait(false);
         }
 
         var topic = EventMethod.TopicOf(stored.Method);
@@ -68,13 +52,12 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         span?.SetTag(Labels.Topic, key.Service == TopicKey.Service ? TopicKey.Parse(key.Key)?.Topic : topic);
         span?.SetTag("messaging.message.id", $"{message.Seq}");
         var options = context.Service.Class?.FindOptions(stored.Method);
-        var job = isJob ? new RunningJob() : null;
         context.BeginBackgroundMethod(RequestKind.Message, stored.Method, options, message.Seq, job);
         changes.IsRunningOneWayMessage = stored.ReplyTo is null;
         changes.RunningMessage = message.Name;
-        changes.IsRunningDelayedMessage = stored.DueTime is not null;
+        changes.IsRunningDelayedMessage = stored.Delay is not null;
         var id = BackgroundCallIds.CreateForMessage(message, isForHandler: final is not null);
-        var call = new BackgroundCall(RequestKind.Message, id, stored, stored.DueTime) { Options = options, Final = final, Job = job };
+        var call = new BackgroundCall(RequestKind.Message, id, stored, stored.Delay?.Until) { Options = options, Final = final, Job = job };
         var answer = changes.RunningAnswer = final is null && stored.ReplyTo is { } replyTo ? new(replyTo) : null;
         var outbox = ((IKeyOutbox)changes).Settings;
         var statelessCall = context.Service.Class is { IsStateless: true } ? RunningCall.Own : null;
@@ -82,12 +65,10 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         statelessCall?.Sends = sends;
         changes.RunningChecks = key.Service == TopicKey.Service ? stored.Checks?.WithFilters(outbox.GetSendFilters()) : null;
         changes.RunningSentAt = key.Service == TopicKey.Service ? message.FindQueueTime(context.Clock.GetUtcNow()) : null;
-        RunningCall.Own?.HoldsJobId = message.IsDeferredJob;
-        RunningCall.Own?.Job = JobChains.Describe(message, job);
+        RunningCall.Own?.Job = job is null || JobKeys.IsGenerated(key.Key) ? null : new(key.Service, key.Key, new(message.Seq), () => job.IsCanceled);
         var failure = DeliveryFilters.Run(outbox, key, context.Service.Class?.Contract, stored)
             ?? await turn.CallAsync(context.Service, changes, call, context.Settings.MaxPayloadBytes).ConfigureAwait(false);
         statelessCall?.Sends = null;
-        RunningCall.Own?.HoldsJobId = false;
         RunningCall.Own?.Job = null;
         changes.RunningChecks = null;
         changes.RunningSentAt = null;

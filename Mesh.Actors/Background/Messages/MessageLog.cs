@@ -35,7 +35,7 @@ internal static partial class MessageLog
     [LoggerMessage(
         2972,
         LogLevel.Warning,
-        "Scheduled run waits for an abandoned method: the run '{Key}' of {Service} is not retried, and its schedule skips its occurrences, "
-        + "until that method returns. If the method never returns, restart this node.")]
-    public static partial void RunAwaitsAbandonedAttempt(this ILogger log, string key, string service);
+        "Job waits for an abandoned method: the job '{Key}' of {Service} stays running until that method returns, so that no other attempt "
+        + "with its ID, and no other run of its schedule, overlaps with it. If the method never returns, restart this node.")]
+    public static partial void JobAwaitsAbandonedAttempt(this ILogger log, string key, string service);
 }

@@ -15,7 +15,7 @@ internal sealed class MessageProcessor(
     TakeAhead ahead,
     MessageCall calls,
     JobDelivery jobs,
-    JobDeclines declines,
+    BatchCheck check,
     ParkGrace parkGrace,
     ServiceVersions versions)
 {
@@ -23,7 +23,6 @@ internal sealed class MessageProcessor(
     private long _commitSeparatelyUpTo = long.MinValue;
     private MessageName? _suspect; // the suspect that the current batch has run
     private RetryState? _retry;
-    private IReadOnlyList<WorkRow> _jobRows = []; // of the current batch
     private volatile RunningMessage? _running; // stays set if its method is abandoned
 
     /// <inheritdoc cref="StoredMailbox.Limit"/>
@@ -45,12 +44,14 @@ internal sealed class MessageProcessor(
             return null;
         }
 
-        var messages = await TakeAsync(loaded, turn, deadline).ConfigureAwait(false);
-        return await ProcessAsync(messages, messages.Count, loaded, turn, deadline).ConfigureAwait(false);
+        return await TakeAsync(loaded, turn, deadline).ConfigureAwait(false) is { } messages
+            ? await ProcessAsync(messages, messages.Count, loaded, turn, deadline).ConfigureAwait(false)
+            : new(CommitOutcome.Committed);
     }
 
     /// <summary>Takes the next batch. The messages stay in the mailbox until a commit consumes them.</summary>
-    public async ValueTask<IReadOnlyList<WorkRow>> TakeAsync(LoadedState loaded, RunningTurn turn, StoreDeadline deadline)
+    /// <returns>Null if an admission has changed the mailbox, so that the key must take again.</returns>
+    public async ValueTask<IReadOnlyList<WorkRow>?> TakeAsync(LoadedState loaded, RunningTurn turn, StoreDeadline deadline)
     {
         if (ahead.HasBatch)
         {
@@ -65,7 +66,13 @@ internal sealed class MessageProcessor(
             mailbox.Track(message);
         }
 
-        return messages;
+        if (await check.MayRunAsync(context, mailbox, messages, deadline).ConfigureAwait(false))
+        {
+            return messages;
+        }
+
+        turn.HasEmptiedMailbox = false;
+        return null;
     }
 
     /// <summary>Returns whether the messages wait for a full mailbox of another key, which can last indefinitely.</summary>
@@ -81,15 +88,8 @@ internal sealed class MessageProcessor(
             return delayed;
         }
 
-        if (await jobs.ListRowsAsync(context, mailbox, messages, deadline).ConfigureAwait(false) is not { } jobRows)
-        {
-            await mailbox.HandBackAsync().ConfigureAwait(false); // the sweep wakes the key when the worker has finished
-            return null;
-        }
-
         try
         {
-            _jobRows = jobRows;
             var result = await RunAndCommitAsync(messages, count, loaded, turn).ConfigureAwait(false);
             if (_suspect is { } suspect)
             {
@@ -100,8 +100,9 @@ internal sealed class MessageProcessor(
         }
         finally
         {
-            (_suspect, _jobRows) = (null, []);
+            _suspect = null;
             suspectGate.Exit();
+            check.OnEnded(messages);
         }
     }
 
@@ -122,11 +123,6 @@ internal sealed class MessageProcessor(
     /// <inheritdoc cref="Services.IKeyHandler.ReleaseJobAsync"/>
     public Task ReleaseJobAsync() =>
         _running is { IsJob: true } running ? mailbox.UnmarkAsync(running.Message.Name, running.Before) : Task.CompletedTask;
-
-    /// <summary>Returns whether a taken message can take its step without a slot: a cancellation, or a job that need not run alone.</summary>
-    public bool NeedsNoSlot(WorkRow row) => mailbox.IsTaken(row.Name)
-        && PlanAttempt(row, mailbox.Track(row)) is { Step: not MailStep.RunAlone } attempt
-        && (attempt.IsJob || (row.IsJobCancellation && attempt.Final is null));
 
     /// <inheritdoc cref="StoredMailbox.ReleaseTakenAsync"/>
     public Task StopAsync(CancellationToken cancellationToken) =>
@@ -169,7 +165,7 @@ internal sealed class MessageProcessor(
         var outage = OutageCheck.Begin(context);
         var changes = context.BeginChanges(loaded);
         var failed = new List<FailedAttempt>(0);
-        if (!await TryRunBatchAsync(MessageBatchRules.Select(messages, count), changes, failed, turn).ConfigureAwait(false))
+        if (!await TryRunBatchAsync(messages.Take(count), changes, failed, turn).ConfigureAwait(false))
         {
             return null;
         }
@@ -207,8 +203,8 @@ internal sealed class MessageProcessor(
 
         if (result.Outcome == CommitOutcome.Committed)
         {
-            turn.HasEmptiedMailbox = hasRunAll && !hasMore && _jobRows.Count <= 1; // a canceled job may have blocked other messages
-            mailbox.OnConsumed(changes.GetRemovedMessages(), isSlow);
+            turn.HasEmptiedMailbox = hasRunAll && !hasMore;
+            mailbox.OnConsumed(changes.Consumed, isSlow);
         }
         else if (result.Outcome == CommitOutcome.Refused)
         {
@@ -242,7 +238,7 @@ internal sealed class MessageProcessor(
     /// caller that waits.
     /// </summary>
     private TakeOffer? OfferNextBatch(RunningTurn turn, int consumed, bool isSlow) =>
-        turn.IsTimeUp || turn.IsStopping || turn.LeavesJobsToWorkers || _suspect is not null || mailbox.HasStrictOrder
+        turn.IsTimeUp || turn.IsStopping || _suspect is not null || mailbox.HasStrictOrder
         || context.Served.WaitingCount > 0
             ? null
             : ahead.Offer(MailboxBatch.GetNextLimit(mailbox.Limit, consumed, isSlow));
@@ -253,7 +249,7 @@ internal sealed class MessageProcessor(
         var message = changes.Consumed[0];
         if (!result.HasLostTransaction)
         {
-            _retry = new(message, result) { Receivers = [.. outgoing.Select(sent => sent.To).Distinct()] };
+            _retry = new(message, result) { Receivers = [.. MailboxLimits.SelectReceivers(outgoing).Distinct()] };
             return result;
         }
 
@@ -269,11 +265,7 @@ internal sealed class MessageProcessor(
 
     private async Task RecordAsync(WorkRow message, AttemptResult result)
     {
-        var decline = result.Failure is { MayRunElsewhere: true } && context.Served.Background.Workers is { IsEnabled: true }
-            && message.IsForWorkers
-            ? declines.DeclineAsOwner(Key.Service, message)
-            : null;
-        if (await mailbox.RecordAsync(message, result, decline).ConfigureAwait(false) is { KeyPause: { } pause })
+        if (await mailbox.RecordAsync(message, result).ConfigureAwait(false) is { KeyPause: { } pause })
         {
             Pause(message.Name, pause, result.Failure?.Detail);
         }
@@ -292,8 +284,8 @@ internal sealed class MessageProcessor(
     }
 
     /// <summary>
-    /// Runs as many messages as may share a commit. Returns false if a suspect has to wait; the messages behind it then wait too, which
-    /// keeps their order.
+    /// Runs as many messages as may share a commit. Returns false if nothing must be committed: a job was canceled during its
+    /// attempt, or a suspect has to wait. The messages behind a suspect wait too, which keeps their order.
     /// </summary>
     private async ValueTask<bool> TryRunBatchAsync(
         IEnumerable<WorkRow> messages, KeyChanges changes, List<FailedAttempt> failed, RunningTurn turn)
@@ -307,7 +299,7 @@ internal sealed class MessageProcessor(
             if (admission is BatchAdmission.Hold or BatchAdmission.HoldAndEndBatch)
             {
                 var recheckAt = context.Clock.GetUtcNow() + MailRules.HoldRecheckInterval;
-                await mailbox.ReturnAsync(message.Name, new(tries, recheckAt)).ConfigureAwait(false);
+                await mailbox.ReturnAsync(message.Name, tries.ToUpdate(WorkState.Retrying, recheckAt)).ConfigureAwait(false);
             }
 
             if (admission == BatchAdmission.Hold)
@@ -332,6 +324,13 @@ internal sealed class MessageProcessor(
                 break;
             }
 
+            if (result.End == AttemptEnd.Canceled)
+            {
+                await mailbox.RecordAsync(message, result).ConfigureAwait(false);
+                await RefreshAsync().ConfigureAwait(false);
+                return false;
+            }
+
             if (result.RemovesRow)
             {
                 changes.Consume(message.Name);
@@ -354,9 +353,8 @@ internal sealed class MessageProcessor(
         return true;
     }
 
-    private MessageAttempt PlanAttempt(WorkRow message, MessageTries stored)
+    private MessageAttempt PlanAttempt(WorkRow message, MessageTries tries)
     {
-        var tries = message.AddCrashes(stored);
         var unknownEnds = context.Service.IsTrusted ? 0 : tries.UnknownEnds;
         var final = mailbox.FindFinalFailure(message, tries);
         var step = final is null
@@ -366,6 +364,7 @@ internal sealed class MessageProcessor(
         {
             Final = final,
             IsJob = JobDelivery.IsJob(context, message),
+            HasName = message.Label is not null,
             HasRun = tries.Failures > 0 || message.Error is { IsRetryLater: true },
             HasReachedCrashLimit = unknownEnds >= MailRules.CrashLimit,
             WasInRefusedCommit = message.Seq <= _commitSeparatelyUpTo,
@@ -380,6 +379,7 @@ internal sealed class MessageProcessor(
         HasStrictOrder = mailbox.HasStrictOrder,
         MustCommit = turn.MustCommit,
         WrittenBytes = changes.SentBytes + changes.Collections.Bytes,
+        ChangesOwnRows = changes.ChangesOwnRows,
         HasParticipants = changes.HasParticipants || context.UsesTables,
     };
 
@@ -411,7 +411,7 @@ internal sealed class MessageProcessor(
 
         _running = new(message, tries, attempt.IsJob);
         var result = attempt.IsJob
-            ? await jobs.RunAsync(context, new(message, message.AddCrashes(tries), attempt.Final, _jobRows), changes, turn).ConfigureAwait(false)
+            ? await jobs.RunAsync(context, new(message, tries, attempt.Final), changes, turn).ConfigureAwait(false)
             : await calls.RunAsync(context, message, changes, turn, attempt.Final).ConfigureAwait(false);
         _running = null;
         return result;

@@ -11,6 +11,7 @@ internal static class MessageRegistration
     {
         services.AddSingleton<MessageCall>();
         services.AddSingleton<JobDelivery>();
+        services.AddSingleton<BatchCheck>();
         services.AddSingleton<MailboxFactory>();
         services.AddSingleton<MailboxNotifier>();
         services.AddSingleton(provider =>

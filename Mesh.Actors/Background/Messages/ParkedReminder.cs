@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Mesh.Keys;
 using Mesh.Storage;
 
@@ -14,7 +15,12 @@ internal static class ParkedReminder
     public static OutgoingMessage ToMessage(in DurableKey key, string name, StoredReminder reminder)
     {
         var callName = BackgroundCallIds.GetCallName(name, reminder);
-        var tries = new MessageTries(Math.Max(0, reminder.Tries - reminder.UnknownEnds), reminder.UnknownEnds); // the next turn parks it
-        return RowCodec.EncodeReminder(key, reminder, callName, tries) with { Id = BackgroundCallIds.GetOriginId(key, callName, reminder) };
+        var call = reminder.ParseCall() ?? new(reminder.Method, JsonMarshal.GetRawUtf8Value(reminder.Arguments).ToArray());
+        var error = reminder.Error is null ? null : WorkRow.WriteError(reminder.Error);
+        return (call with { ReminderCallName = callName }).ToMessage(key) with
+        {
+            Id = BackgroundCallIds.GetOriginId(key, callName, reminder),
+            Earlier = new(Math.Max(0, reminder.Tries - reminder.UnknownEnds), reminder.UnknownEnds, error), // the next turn parks it
+        };
     }
 }

@@ -14,17 +14,6 @@ internal sealed record ReminderChange(
     [property: JsonPropertyName("deletes"), JsonRequired] bool Deletes,
     [property: JsonPropertyName("reminders")] Dictionary<string, string> Reminders)
 {
-    /// <summary>The name of the reminder in which release 1.7, or a workflow, keeps a delayed job.</summary>
-    public const string JobReminder = MessageCodec.DelayedReminderPrefix + Deferral.JobName;
-
-    /// <summary>Whether a deleted job is recorded as canceled, and not as discarded.</summary>
-    [JsonPropertyName("cancels")]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool Cancels { get; init; }
-
-    [JsonIgnore]
-    public MeshJobState JobState => Cancels ? MeshJobState.Canceled : MeshJobState.Discarded;
-
     /// <summary>Returns null if the payload is invalid.</summary>
     public static ReminderChange? Parse(ReadOnlySpan<byte> payload)
     {
@@ -40,8 +29,7 @@ internal sealed record ReminderChange(
     }
 
     /// <summary>Returns whether Mesh has set a reminder for itself, such as the wake of a workflow. Operators cannot change those.</summary>
-    public static bool IsProtected(StoredReminder reminder) =>
-        MessageCodec.IsSystemMethod(MessageCodec.GetMethod(reminder.Method)) && !reminder.IsDelayedMessage;
+    public static bool IsProtected(StoredReminder reminder) => WorkRow.IsSystemMethod(ReminderCodec.GetMethod(reminder.Method));
 
     public byte[] ToPayload() => [.. KeyCalls.ChangeReminders.Span, .. JsonSerializer.SerializeToUtf8Bytes(this)];
 

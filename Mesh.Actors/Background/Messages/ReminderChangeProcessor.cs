@@ -31,13 +31,6 @@ internal readonly struct ReminderChangeProcessor(IMailboxScope context, MailboxP
 
         var changes = context.BeginChanges(loaded);
         changes.Reminders = reminders;
-        if (!reminders.All.ContainsKey(ReminderChange.JobReminder)
-            && DelayRules.ToJob(context.Key, loaded.Reminders.All.GetValueOrDefault(ReminderChange.JobReminder)) is { } job)
-        {
-            var outcome = new JobOutcome(change.JobState, Attempts: 0, Started: null, context.Clock.GetUtcNow());
-            changes.JobEnd = JobRules.CreateEnd(context.Served.Definition, job, outcome) with { DropsDuplicates = false };
-        }
-
         var result = await context.CommitAsync(loaded, changes, CommitOutcome.Refused).ConfigureAwait(false);
         if (!change.Deletes)
         {

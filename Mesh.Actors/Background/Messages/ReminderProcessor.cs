@@ -10,7 +10,7 @@ namespace Mesh.Background;
 /// Runs the due reminders of a stored key. One commit records the attempt before the method starts. A second commit stores the method's
 /// changes and removes the reminder. Only the key's mailbox turn may use this object.
 /// </summary>
-internal sealed class ReminderProcessor(IMailboxScope context, SuspectGate suspectGate, DelayedMessages delayed)
+internal sealed class ReminderProcessor(IMailboxScope context, SuspectGate suspectGate)
 {
     private Attempt? _lastAttempt;
     private (LoadedState State, string Name, StoredReminder Started)? _running; // stays set if its method is abandoned
@@ -51,13 +51,6 @@ internal sealed class ReminderProcessor(IMailboxScope context, SuspectGate suspe
 
     private async Task<CommitResult?> TakeStepAsync(LoadedState loaded, RunningTurn turn, string name, StoredReminder reminder)
     {
-        if (reminder.IsDelayedMessage && reminder.ParseCall() is { Deferral: not null } message)
-        {
-            var changes = await delayed.ReleaseAsync(context, loaded, name, reminder, message).ConfigureAwait(false);
-            turn.HasEmptiedMailbox = false;
-            return await CommitAsync(loaded, changes).ConfigureAwait(false);
-        }
-
         if (_lastAttempt is { } last
             && last.Name == name && last.Before.Due == reminder.Due && last.StoredUnknownEnds == reminder.UnknownEnds)
         {
@@ -188,7 +181,7 @@ internal sealed class ReminderProcessor(IMailboxScope context, SuspectGate suspe
         if (change.Action == RowAction.Postpone)
         {
             Counts.AddPostponed(key.Service);
-            context.Log.Of($"{key.Service} {MessageCodec.GetMethod(started.Method)} postponed")
+            context.Log.Of($"{key.Service} {ReminderCodec.GetMethod(started.Method)} postponed")
                 .WorkPostponed(key.Service, key.Key, name, delay, failure.Detail);
         }
         else
@@ -244,7 +237,7 @@ internal sealed class ReminderProcessor(IMailboxScope context, SuspectGate suspe
         }
 
         var key = context.Key;
-        var log = context.Log.Of($"{key.Service} {MessageCodec.GetMethod(failed.Method)} given up");
+        var log = context.Log.Of($"{key.Service} {ReminderCodec.GetMethod(failed.Method)} given up");
         if (next is null)
         {
             log.LastReminderAttemptFailed(failure.Exception, key.Service, key.Key, name, failed.Tries, failure.Detail);
@@ -292,7 +285,7 @@ internal sealed class ReminderProcessor(IMailboxScope context, SuspectGate suspe
     private void LogFailure(string name, StoredReminder reminder, in DeliveryFailure failure, TimeSpan retryAfter)
     {
         var key = context.Key;
-        var method = MessageCodec.GetMethod(reminder.Method);
+        var method = ReminderCodec.GetMethod(reminder.Method);
         context.Log.Of($"{key.Service} {method}")
             .ReminderFailed(failure.Exception, key.Service, method, key.Key, name, retryAfter, failure.Detail);
     }

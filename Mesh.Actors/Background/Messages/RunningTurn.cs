@@ -27,9 +27,6 @@ internal sealed class RunningTurn(
     /// </summary>
     public bool HasEmptiedMailbox { get; set; }
 
-    /// <summary>Whether the turn has no slot, and must run no method. See <see cref="JobHandover"/>.</summary>
-    public bool LeavesJobsToWorkers { get; init; }
-
     /// <summary>The reply of the last call. Valid only if <see cref="CallAsync"/> has returned null.</summary>
     public Reply LastReply { get; private set; }
 

@@ -30,6 +30,8 @@ internal sealed class StoredMailbox(
     /// <summary>Set for a worker, which has one message, and writes through its lease.</summary>
     public JobLease? Lease { private get; init; }
 
+    public required LeaseClock LeaseClock { private get; init; }
+
     public required JobCounts JobCounts { private get; init; }
 
     public RetryJitter Jitter { private get; init; }
@@ -68,9 +70,7 @@ internal sealed class StoredMailbox(
             return [];
         }
 
-        return HasStrictOrder
-            ? await TakeInOrderAsync(deadline).ConfigureAwait(false)
-            : RowCodec.DecodeBatch(key, await store.Store.TakeAsync(key, deadline.OrStopped, Limit).ConfigureAwait(false));
+        return await (HasStrictOrder ? TakeInOrderAsync(deadline) : TakeBatchAsync(deadline)).ConfigureAwait(false);
     }
 
     /// <summary>Returns the retry limits of a message. A reminder that was converted in order to be parked keeps its limit.</summary>
@@ -84,7 +84,7 @@ internal sealed class StoredMailbox(
         var retries = served.Definition.ReminderAttempts is not null && message.ReminderCallName is not null
             ? MailRetries.ForReminders(served.Definition)
             : MailRetries.ForMessages(served.Definition);
-        return message.RunsMethod ? retries.With(Class?.FindOptions(message.Method)) : retries;
+        return retries.With(Class?.FindOptions(message.Method));
     }
 
     /// <summary>Returns the final failure of a message whose next step is the service's failure handler; null for any other message.</summary>
@@ -96,12 +96,6 @@ internal sealed class StoredMailbox(
 
     /// <inheritdoc cref="TakenMessages.Track"/>
     public MessageTries Track(WorkRow message) => _taken.Track(message);
-
-    /// <summary>Returns whether this node has taken a message, and has neither finished nor returned it.</summary>
-    public bool IsTaken(MessageName message) => _taken.Find(message) is not null;
-
-    /// <inheritdoc cref="TakenMessages.HasMarked"/>
-    public bool HasMarked(MessageName message) => _taken.HasMarked(message);
 
     /// <summary>Called when a commit has removed messages from the mailbox.</summary>
     public void OnConsumed(IReadOnlyList<MessageName> messages, bool isSlow)
@@ -120,74 +114,45 @@ internal sealed class StoredMailbox(
     /// <param name="decline">Set if this node leaves a job that it cannot run to other nodes.</param>
     public async Task<RowChange> RecordAsync(WorkRow message, AttemptResult result, JobDecline? decline = null)
     {
-        if (decline is not null)
-        {
-            result = AttemptResult.Fail(result.Failure!.Value with { NeedsOtherVersion = true }); // uses no attempt
-        }
-
-        var stored = _taken.Find(message.Name) ?? message.Tries;
-        var before = result.End is AttemptEnd.Failed or AttemptEnd.LeftToWorkers ? message.AddCrashes(stored) : stored;
-        var final = result.Failure is null ? null : FindFinalFailure(message, before);
-        var facts = new AttemptFacts(key, before, GetRetries(message), clock.GetUtcNow())
-        {
-            Jitter = Jitter,
-            PostponedSince = message.Error?.PostponedSince,
-            HasHandler = HasHandler(message),
-            RunsHandler = final is not null,
-            HasStrictOrder = HasStrictOrder,
-            IsRouted = message.Call is { IsRouted: true },
-            VersionPause = decline?.Pause ?? MailRules.VersionPause,
-        };
-        var change = RowRules.Decide(result, facts);
-        if (result.Failure is { } failure)
-        {
-            var outcomeLog = message is { Kind: WorkKind.Job, IsScheduleRun: false }
-                ? await CanceledAttempts.ChooseLogAsync(store.Store, message, failure, log, clock).ConfigureAwait(false)
-                : log;
-            RowChangeLog.Write(outcomeLog, message, failure, facts, change);
-        }
-
-        var update = new RowUpdate(change.Tries, change.Due);
-        if (CreateError(message, result.Failure, facts, change, final) is { } error)
-        {
-            update = update.WithError(message, error with { DeclinedBy = decline?.Nodes });
-        }
-
+        var (change, update) = await DecideAsync(message, result, decline).ConfigureAwait(false);
         await ReturnAsync(message.Name, update).ConfigureAwait(false);
-        if (change.Action == RowAction.Postpone)
-        {
-            Counts.AddPostponed(key.Service);
-        }
-        else if (change.Parks && message.Kind == WorkKind.Job)
-        {
-            JobCounts.Add(key.Service, MeshJobState.Failed);
-        }
-
+        Count(message, change);
         return change;
     }
 
     /// <summary>Records the failure of an abandoned message. Under strict order, its retry waits until its method has returned.</summary>
-    /// <remarks>So does the run of a schedule that allows no overlap. That run is parked only afterward, because a parked run has ended.</remarks>
+    /// <remarks>A job stays running until then, because the attempts of one ID never overlap.</remarks>
     public async Task RecordAbandonedAsync(WorkRow message)
     {
-        var (_, tries, retryAt) = await RecordAsync(message, AttemptResult.Fail(DeliveryFailure.Abandoned)).ConfigureAwait(false);
-        var forbidsOverlap = Lease is null && ScheduledRuns.ForbidsOverlap(message.Call?.Context, key.Service, key.Key);
-        if (forbidsOverlap || (HasStrictOrder && retryAt is not null))
+        var (change, update) = await DecideAsync(message, AttemptResult.Fail(DeliveryFailure.Abandoned), decline: null).ConfigureAwait(false);
+        Count(message, change);
+        if (message.Kind != WorkKind.Job && !(HasStrictOrder && update.Due is not null))
         {
-            if (forbidsOverlap)
-            {
-                log.Of($"{key.Service} {message.Method}").RunAwaitsAbandonedAttempt(key.Key, key.Service);
-            }
-
-            var hold = new MailboxHold(due => UpdateAsync(message.Name, new(tries, due), isUrgent: false), retryAt, clock);
-            await hold.RenewAsync().ConfigureAwait(false);
-            served.AddHold(hold);
+            await ReturnAsync(message.Name, update).ConfigureAwait(false);
+            return;
         }
+
+        if (message.Kind == WorkKind.Job)
+        {
+            log.Of($"{key.Service} {message.Method}").JobAwaitsAbandonedAttempt(key.Key, key.Service);
+        }
+
+        _taken.Remove(message.Name);
+        var hold = new MailboxHold(isHeld => UpdateAsync(message.Name, isHeld ? Hold() : update, isUrgent: false), clock);
+        await hold.RenewAsync().ConfigureAwait(false);
+        served.AddHold(hold);
+
+        RowUpdate Hold() => message.Kind == WorkKind.Job
+            ? update with { State = WorkState.Running, Due = null, LeaseUntil = JobLease.GetEnd(LeaseClock.Now) }
+            : update with { Due = new[] { update.Due, JobLease.GetEnd(clock.GetUtcNow()) }.Max() };
     }
 
-    /// <summary>Removes the mark of a running job's start, and postpones the job until this process has exited. Thread-safe.</summary>
-    public Task UnmarkAsync(MessageName job, MessageTries before) =>
-        store.Store.UpdateRowAsync(key, job, new(before, JobLease.GetEnd(clock.GetUtcNow())), isUrgent: false, CancellationToken.None);
+    /// <summary>Removes the mark of a running job's start, and gives it a lease that outlasts this process. Thread-safe.</summary>
+    public Task UnmarkAsync(MessageName job, MessageTries before)
+    {
+        var update = before.ToUpdate(WorkState.Queued, due: null) with { LeaseUntil = JobLease.GetEnd(LeaseClock.Now) };
+        return store.Store.UpdateAsync(key, job, update, isUrgent: false, CancellationToken.None);
+    }
 
     /// <summary>Returns a message to the mailbox, or parks it.</summary>
     /// <remarks>If the write fails, the message stays tracked, so that this node does not mistake its own mark for a crash.</remarks>
@@ -200,9 +165,8 @@ internal sealed class StoredMailbox(
     /// <summary>Records that a suspect starts, so that a crash of this process counts against it.</summary>
     public Task RecordSuspectStartAsync(MessageName message, MessageTries before, bool isAlone)
     {
-        var started = before with { UnknownEnds = before.UnknownEnds + 1 };
-        _taken.OnTriesStored(message, started);
-        return UpdateAsync(message, new(started, MailRules.GetImmediateDueTime(clock.GetUtcNow())), isUrgent: isAlone);
+        _taken.OnTriesStored(message, before with { UnknownEnds = before.UnknownEnds + 1 });
+        return UpdateAsync(message, RowRules.Return(before, clock.GetUtcNow()) with { State = WorkState.Running }, isUrgent: isAlone);
     }
 
     /// <summary>Clears the suspicion of a message whose method has ended, unless the message's outcome is already stored.</summary>
@@ -211,9 +175,9 @@ internal sealed class StoredMailbox(
     {
         if (_taken.Find(message) is { } tries)
         {
-            var due = MailRules.GetImmediateDueTime(clock.GetUtcNow());
             var wasHandler = tries.UnknownEnds >= MailRules.CrashLimit; // a handler that ends proves nothing about the message's method
-            await UpdateAsync(message, new(wasHandler ? tries : tries with { UnknownEnds = 0 }, due), isUrgent: true).ConfigureAwait(false);
+            var update = RowRules.Return(wasHandler ? tries : tries with { UnknownEnds = 0 }, clock.GetUtcNow());
+            await UpdateAsync(message, update, isUrgent: true).ConfigureAwait(false);
             _taken.Remove(message);
         }
     }
@@ -231,8 +195,8 @@ internal sealed class StoredMailbox(
             ForgetIfServedElsewhere();
             foreach (var (message, tries) in _taken.Unfinished)
             {
-                var due = MailRules.GetImmediateDueTime(clock.GetUtcNow());
-                await store.Store.UpdateRowAsync(key, message, new(tries, due), isUrgent: false, cancellationToken).ConfigureAwait(false);
+                await store.Store.UpdateAsync(key, message, RowRules.Return(tries, clock.GetUtcNow()), isUrgent: false, cancellationToken)
+                    .ConfigureAwait(false);
             }
         }
         catch (StoreUnavailableException)
@@ -249,7 +213,7 @@ internal sealed class StoredMailbox(
         await CollectAheadAsync(() => deadline.OrStopped).ConfigureAwait(false);
         foreach (var (message, tries) in _taken.Unfinished.ToArray())
         {
-            await ReturnAsync(message, new(tries, MailRules.GetImmediateDueTime(clock.GetUtcNow()))).ConfigureAwait(false);
+            await ReturnAsync(message, RowRules.Return(tries, clock.GetUtcNow())).ConfigureAwait(false);
         }
     }
 
@@ -273,33 +237,66 @@ internal sealed class StoredMailbox(
         return batch;
     }
 
-    private bool HasHandler(WorkRow message) =>
-        Class is { HandlesFailures: true } && message.RunsMethod
-        && Class.FindCalledMethod(message.Method) is { IsSystem: false };
+    private bool HasHandler(WorkRow message) => Class is { HandlesFailures: true } && Class.FindCalledMethod(message.Method) is { IsSystem: false };
 
-    /// <summary>Returns the error that the row gets; null if the row keeps the error that it has.</summary>
-    private StoredFailure? CreateError(WorkRow message, DeliveryFailure? result, in AttemptFacts facts, in RowChange change, FinalFailure? final)
+    /// <summary>Decides what follows from an attempt, and logs that.</summary>
+    private async Task<(RowChange Change, RowUpdate Update)> DecideAsync(WorkRow message, AttemptResult result, JobDecline? decline)
     {
-        var (earlier, crashes) = (message.Error, facts.Before.UnknownEnds);
-        if (change.Action == RowAction.Free && crashes > 0)
+        if (decline is not null)
         {
-            return (earlier ?? StoredFailure.Crashed(facts.Now)) with { HasUnknownEnd = true, Crashes = crashes };
+            result = AttemptResult.Fail(result.Failure!.Value with { NeedsOtherVersion = true }); // uses no attempt
         }
 
-        if (result is not { } failure)
+        var before = _taken.Find(message.Name) ?? message.Tries;
+        var final = result.Failure is null ? null : FindFinalFailure(message, before);
+        var facts = new AttemptFacts(key, before, GetRetries(message), clock.GetUtcNow())
+        {
+            Jitter = Jitter,
+            PostponedSince = message.Error?.PostponedSince,
+            HasHandler = HasHandler(message),
+            RunsHandler = final is not null,
+            IsRouted = message.Call is { IsRouted: true },
+            VersionPause = decline is null ? MailRules.VersionPause : TimeSpan.Zero,
+        };
+        var change = RowRules.Decide(result, facts);
+        var update = change.Tries.ToUpdate(RowRules.GetState(change, message, facts.Now), change.Due);
+        if (result.Failure is not { } failure)
+        {
+            return (change, update);
+        }
+
+        var outcomeLog = message.Kind == WorkKind.Job
+            ? await CanceledAttempts.ChooseLogAsync(store.Store, message, failure, log, clock).ConfigureAwait(false)
+            : log;
+        RowChangeLog.Write(outcomeLog, message, failure, facts, change);
+        var error = CreateError(message, failure, facts, change, final);
+        return (change, error is null ? update : update with { Error = WorkRow.WriteError(error with { DeclinedBy = decline?.Nodes }) });
+    }
+
+    private void Count(WorkRow message, in RowChange change)
+    {
+        if (change.Action == RowAction.Postpone)
+        {
+            Counts.AddPostponed(key.Service);
+        }
+        else if (change.Parks && message.Kind == WorkKind.Job)
+        {
+            JobCounts.Add(key.Service, MeshJobState.Failed);
+        }
+    }
+
+    /// <summary>Returns the error that the row gets; null if the row keeps the error that it has.</summary>
+    private StoredFailure? CreateError(WorkRow message, in DeliveryFailure failure, in AttemptFacts facts, in RowChange change, FinalFailure? final)
+    {
+        var (earlier, crashes) = (message.Error, facts.Before.UnknownEnds);
+        if (change.Action == RowAction.RetryHandler || (failure.Kind == FailureKind.NoAttemptsLeft && earlier is not null))
         {
             return null;
         }
 
-        // The stored attempts now include the crashes.
-        if (change.Action == RowAction.RetryHandler || (failure.Kind == FailureKind.NoAttemptsLeft && earlier is not null))
-        {
-            return earlier is { Crashes: > 0 } ? earlier with { Crashes = 0 } : null;
-        }
-
         var error = failure.ToStored(facts.Now, StoresExceptions);
         return change.Action == RowAction.ParkAfterHandler
-            ? final!.Error.WithHandlerFailure(error) with { Crashes = 0 }
+            ? final!.Error.WithHandlerFailure(error)
             : error.After(earlier, hasUnknownEnd: crashes > 0) with
             {
                 AllFailures = change.Tries.IsForbidden ? earlier?.AllFailures ?? 0 : message.FailuresBeforeRetry + change.Tries.Failures,
@@ -308,16 +305,22 @@ internal sealed class StoredMailbox(
             };
     }
 
+    private async Task<IReadOnlyList<WorkRow>> TakeBatchAsync(StoreDeadline deadline)
+    {
+        var read = new MailboxRead(key, Limit, SkipsJobs: served.Background.Workers is { IsEnabled: true });
+        return WorkRow.From(key, await store.Store.TakeAsync(read, deadline.OrStopped).ConfigureAwait(false));
+    }
+
     private async Task<IReadOnlyList<WorkRow>> TakeInOrderAsync(StoreDeadline deadline)
     {
         // Read the time first. A failed message that becomes due after the take is missing from the result, and must still block.
         var now = clock.GetUtcNow();
-        if (_wasBlocked && !JobKeys.IsGenerated(key.Key) && await IsBlockedAsync(now, deadline).ConfigureAwait(false))
+        if (_wasBlocked && await IsBlockedAsync(now, deadline).ConfigureAwait(false))
         {
             return [];
         }
 
-        var messages = RowCodec.DecodeBatch(key, await store.Store.TakeAsync(key, deadline.OrStopped, Limit).ConfigureAwait(false));
+        var messages = await TakeBatchAsync(deadline).ConfigureAwait(false);
         foreach (var message in messages)
         {
             _taken.Track(message); // the store counts a taken message as started, even if it does not run
@@ -325,7 +328,7 @@ internal sealed class StoredMailbox(
 
         // Check after the take, because the key's previous owner may record a failure at any moment.
         return messages.Count > 0 && await IsBlockedAsync(now, deadline).ConfigureAwait(false)
-            ? [.. messages.Where(message => message.IsJobCancellation)] // a failed job must not block its own cancellation
+            ? []
             : messages;
     }
 
@@ -350,6 +353,6 @@ internal sealed class StoredMailbox(
         }
 
         using var deadline = new StoreDeadline(clock, BackgroundTimeouts.Commit, stopping);
-        await store.Store.UpdateRowAsync(key, message, update, isUrgent, deadline.Token).ConfigureAwait(false);
+        await store.Store.UpdateAsync(key, message, update, isUrgent, deadline.Token).ConfigureAwait(false);
     }
 }

@@ -113,7 +113,7 @@ internal sealed class TakeAhead(DurableKey key, ServedKey served, TaskCreationOp
 
         var pending = new TaskCompletionSource<TakenBatch>(resumption);
         (_pending, _pendingGeneration) = (pending, _generation);
-        return new(key, claim, limit, End) { WakesKey = onEnded is not null };
+        return new(key, claim, limit, End) { WakesKey = onEnded is not null, SkipsJobs = served.Background.Workers is { IsEnabled: true } };
 
         void End(IReadOnlyList<StoredMessage> messages)
         {
@@ -122,7 +122,7 @@ internal sealed class TakeAhead(DurableKey key, ServedKey served, TaskCreationOp
                 Clear();
             }
 
-            pending.SetResult(new(RowCodec.DecodeBatch(key, messages), claim, limit));
+            pending.SetResult(new(WorkRow.From(key, messages), claim, limit));
             onEnded?.Invoke(messages.Count > 0);
         }
     }

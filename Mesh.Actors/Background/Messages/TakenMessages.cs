@@ -21,6 +21,11 @@ internal sealed class TakenMessages
     public MessageTries Track(WorkRow message)
     {
         var tries = message.Tries;
+        if (message.IsScheduledMessage) // the take has not marked it
+        {
+            return tries;
+        }
+
         if (_messages.TryGetValue(message.Name, out var tracked) && tracked.Stored == tries)
         {
             return tracked.Before;
@@ -32,9 +37,6 @@ internal sealed class TakenMessages
 
     /// <summary>Returns the earlier attempts of a tracked message; null if the message is not tracked.</summary>
     public MessageTries? Find(MessageName message) => _messages.TryGetValue(message, out var tracked) ? tracked.Before : null;
-
-    /// <summary>Returns whether the mark of a message's start is this node's own, and not that of a worker or a crashed node.</summary>
-    public bool HasMarked(MessageName message) => _messages.TryGetValue(message, out var tracked) && tracked.Before != tracked.Stored;
 
     /// <summary>Records that this node has stored another count of attempts.</summary>
     public void OnTriesStored(MessageName message, MessageTries tries)

@@ -15,7 +15,7 @@ internal static class DeliveryFilters
     /// <param name="call">The message.</param>
     public static DeliveryFailure? Run(OutboxSettings settings, DurableKey receiver, ServiceContract? contract, StoredCall call)
     {
-        if (NamedMessageRule.Refuses(settings, call.Deferral, call.Context) && call.Checks is { HasFilters: false })
+        if (NamedMessageRule.Refuses(settings, call) && call.Checks is { HasFilters: false })
         {
             return new($"it uses the name of a delayed message, but {NamedMessageRule.Reason.TrimEnd('.')}") { IsForbidden = true };
         }
@@ -58,6 +58,6 @@ internal static class DeliveryFilters
         }
 
         // The sender may use a former name of the method, which this node's filters do not know.
-        return (MeshSendKind.Message, receiver.Service, receiver.Key, contract?.Find(call.Method)?.Name ?? call.Method);
+        return (MeshSendKind.Message, receiver.Service, receiver.Key, contract?.Find(call.SentMethod)?.Name ?? call.SentMethod);
     }
 }

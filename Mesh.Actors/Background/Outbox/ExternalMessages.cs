@@ -17,9 +17,6 @@ internal readonly record struct PendingMessage(OutgoingMessage Message, SendCall
     /// <summary>The call, without the trace and the checks that <see cref="Message"/> also has.</summary>
     public StoredCall Call { get; init; }
 
-    /// <inheritdoc cref="RecordedCall.IsJob"/>
-    public bool IsJob { get; init; }
-
     /// <summary>The method that the application has called; null for an event or a cancellation.</summary>
     public ContractMethod? Method { get; init; }
 
@@ -106,7 +103,7 @@ internal sealed class ExternalMessages(SenderStore store, OutboxSettings setting
         }
 
         var timeout = _deadlines.At(clock.Monotonic() + CountTimeout);
-        var receivers = messages.Where(pending => !pending.IsJob).Select(pending => pending.Message.To); // a job's mailbox is empty
+        var receivers = MailboxLimits.SelectReceivers(messages.Select(pending => pending.Message));
 
         // The sender's transaction may hold the pooler's last connection. A reset holds all of the store's connections.
         var full = open.IsResetting || (mayHoldConnection && open.ApplicationTables is { IsPooled: true })
@@ -136,7 +133,6 @@ internal sealed class ExternalMessages(SenderStore store, OutboxSettings setting
             return new(MessageTrace.AddCurrent([stored.ToMessage(to)]).Single(), check)
             {
                 Call = call,
-                IsJob = source is { IsJob: true },
                 Method = source?.Source.Method,
             };
         }

@@ -27,8 +27,7 @@ internal sealed class MeshOutbox(ExternalMessages external, TimeProvider clock) 
     }
 
     /// <summary>Gives a message its ID, which must stay the same when the application repeats the insert.</summary>
-    /// <remarks>The view has no due time, because a new column would change the model of each context. A node postpones a delayed job.</remarks>
-    public PendingMessage AddId(PendingMessage pending) => pending with { Message = pending.Message with { Id = _ids.Next(), Due = null } };
+    public PendingMessage AddId(PendingMessage pending) => pending with { Message = pending.Message with { Id = _ids.Next() } };
 
     /// <summary>Admits messages, and returns where to insert them.</summary>
     /// <param name="messages">The messages, except those of a key's commit. That commit checks the mailboxes itself.</param>

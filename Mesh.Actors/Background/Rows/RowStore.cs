@@ -2,21 +2,18 @@ using Mesh.Storage;
 
 namespace Mesh.Background;
 
-/// <summary>The store's operations on rows, in terms of <see cref="WorkRow"/> and <see cref="RowUpdate"/>.</summary>
+/// <summary>The store's reads, in terms of <see cref="WorkRow"/>.</summary>
 /// <exception cref="StoreUnavailableException">Every method reports a failure of the store with this exception.</exception>
 internal static class RowStore
 {
-    /// <summary>Lists the jobs and the cancellations of a key by number. The rows have only the facts of their columns.</summary>
-    public static async Task<IReadOnlyList<WorkRow>> ListJobRowsAsync(this StateStore store, DurableKey key, CancellationToken cancellationToken) =>
-        RowCodec.Decode(await store.BackgroundJobs.ListAsync(key, cancellationToken).ConfigureAwait(false));
+    /// <inheritdoc cref="IJobTables.ListAsync"/>
+    public static async Task<IReadOnlyList<WorkRow>> ListRowsAsync(this StateStore store, RowListing listing, CancellationToken cancellationToken) =>
+        WorkRow.From(listing.Key, await store.BackgroundJobs.ListAsync(listing, cancellationToken).ConfigureAwait(false));
 
-    /// <summary>Changes a row if it exists. An urgent write does not wait behind reads.</summary>
-    public static Task UpdateRowAsync(
-        this StateStore store, DurableKey key, MessageName row, RowUpdate update, bool isUrgent, CancellationToken cancellationToken) =>
-        store.PostponeAsync(key, row, RowCodec.Encode(update.Tries), update.Due, update.Body, isUrgent, cancellationToken);
-
-    /// <summary>Changes a row only while it is due at a given time. Returns whether the change holds.</summary>
-    public static Task<bool> MoveRowAsync(
-        this StateStore store, WorkRow row, DateTimeOffset from, RowUpdate update, CancellationToken cancellationToken) =>
-        store.BackgroundJobs.MoveAsync(RowCodec.EncodeMove(row, from, update), cancellationToken);
+    /// <summary>Reads a listed row again, with its arguments. Returns null if the row is gone.</summary>
+    public static async Task<WorkRow?> ReadWholeAsync(this StateStore store, WorkRow row, CancellationToken cancellationToken)
+    {
+        var items = await store.BackgroundJobs.RunAsync(_ => store.Work!.ReadAsync([row.Seq]), cancellationToken).ConfigureAwait(false);
+        return items is [var item] && item.Message.Name == row.Name ? WorkRow.From(item) : null;
+    }
 }

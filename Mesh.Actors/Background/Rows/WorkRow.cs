@@ -1,116 +1,143 @@
 using System.Diagnostics;
+using System.Text.Json;
 using Mesh.Contracts;
 using Mesh.Keys;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
 namespace Mesh.Background;
 
-/// <summary>A stored message, job or cancellation, as delivery and the operators' tools see it. <see cref="RowCodec"/> creates it.</summary>
-/// <remarks>
-/// The members with <c>init</c> come from the columns, and are thread-safe. The other facts are decoded from the arguments on first use,
-/// because a batch often ends before it reaches all of its rows.
-/// </remarks>
-internal sealed class WorkRow(StoredMessage encoded)
+/// <summary>A stored message, job or cancellation, as delivery and the operators' tools see it.</summary>
+/// <remarks>The envelope and the error are decoded on first use, because a batch often ends before it reaches all of its rows.</remarks>
+internal sealed class WorkRow(DurableKey key, StoredMessage columns)
 {
-    private WorkKind? _kind;
+    public StoredMessage Columns => columns;
 
-    /// <summary>The stored form. Only <see cref="RowCodec"/> interprets it.</summary>
-    public StoredMessage Encoded => encoded;
-
-    public required DurableKey Key { get; init; }
+    public DurableKey Key => key;
 
     /// <inheritdoc cref="StoredMessage.Seq"/>
-    public long Seq => encoded.Seq;
+    public long Seq => columns.Seq;
 
     /// <inheritdoc cref="StoredMessage.Id"/>
-    public Guid? Id => encoded.Id;
+    public Guid? Id => columns.Id;
 
     /// <inheritdoc cref="StoredMessage.Name"/>
-    public MessageName Name => encoded.Name;
+    public MessageName Name => columns.Name;
 
     /// <summary>The size of the stored arguments.</summary>
-    public int Bytes => encoded.Body.Length;
+    public int Bytes => columns.Body.Length;
 
-    public WorkKind Kind => _kind ??= RowCodec.ReadKind(this);
+    public WorkKind Kind => columns.Kind;
 
-    /// <summary>The state that was last stored. <see cref="GetState"/> also considers the time.</summary>
-    public required WorkState State { get; init; }
+    /// <summary>The stored state. <see cref="GetState"/> also considers the time.</summary>
+    public WorkState State => columns.State;
 
-    /// <summary>When the row can be taken again; null if it is ready or has failed, or if its key has taken it.</summary>
-    public required DateTimeOffset? Due { get; init; }
+    public string Method => columns.Method;
 
-    /// <summary>When a worker's lease ends; null if the row has no lease.</summary>
-    public DateTimeOffset? LeaseUntil => State == WorkState.Running ? Due : null;
+    /// <inheritdoc cref="StoredMessage.Label"/>
+    public string? Label => columns.Label;
 
-    /// <summary>The attempts. For a row that a take has returned, they are those before the take.</summary>
-    public required MessageTries Tries { get; init; }
+    /// <inheritdoc cref="StoredMessage.Due"/>
+    public DateTimeOffset? Due => columns.Due;
 
-    public int Failures => Tries.Failures;
+    /// <inheritdoc cref="StoredMessage.LeaseUntil"/>
+    public DateTimeOffset? LeaseUntil => columns.LeaseUntil;
 
-    /// <summary>The attempts without an outcome. One of them may still be running.</summary>
-    public int Crashes => AddCrashes(Tries).UnknownEnds;
+    /// <inheritdoc cref="StoredMessage.IsHeld"/>
+    public bool IsHeld => columns.IsHeld;
 
-    /// <summary>Whether a key or a worker has taken the row, and has stored no outcome.</summary>
-    public bool IsStarted => Tries.UnknownEnds > 0;
+    /// <summary>Whether the sender has delayed the row.</summary>
+    public bool IsDelayed => columns.ScheduledFor is not null;
 
-    /// <summary>Whether the row has failed in a way that leaves it without any effect, usually because its sender has no access.</summary>
-    public bool IsForbidden => Tries.IsForbidden;
+    /// <summary>The attempts. For a row that a take has returned, they are those before the take, so a running row has crashed.</summary>
+    public MessageTries Tries => IsForbidden ? MessageTries.Forbidden : new(Failures, columns.Crashes + (State == WorkState.Running ? 1 : 0));
 
-    /// <summary>Whether a worker can run the row. That includes a plain message to the key of a job.</summary>
-    public required bool IsForWorkers { get; init; }
+    public int Failures => columns.Failures;
 
-    /// <summary>Whether Mesh has chosen the key, as the ID of a job.</summary>
-    public required bool HasGeneratedKey { get; init; }
+    /// <inheritdoc cref="StoredMessage.IsRefused"/>
+    public bool IsForbidden => columns.IsRefused;
 
-    /// <summary>Whether the row is a job that is delayed, or has a chosen ID.</summary>
-    public required bool IsDeferredJob { get; init; }
-
-    public required bool IsJobCancellation { get; init; }
-
-    /// <summary>Whether the row is one run of a schedule. Only its key runs it.</summary>
-    public bool IsScheduleRun => Kind == WorkKind.Job && !IsDeferredJob && !HasGeneratedKey;
-
-    /// <summary>Whether the delivery runs <see cref="Method"/>, so that the method's options and the failure handler apply.</summary>
-    public required bool RunsMethod { get; init; }
-
-    /// <summary>The method that the sender has named.</summary>
-    public string Method => field ??= RowCodec.ReadMethod(this);
+    /// <summary>Whether the row is a delayed message that has not joined its mailbox yet.</summary>
+    public bool IsScheduledMessage => columns is { Kind: WorkKind.Message, State: WorkState.Scheduled };
 
     /// <summary>The call with its envelope, such as its context; null if it is unreadable, which happens only if the data was edited.</summary>
-    public StoredCall? Call => field ??= RowCodec.ReadCall(this);
+    public StoredCall? Call => field ??= EnvelopeCodec.Read(BareCall, columns.Envelope);
 
-    /// <summary>The method and the arguments with the envelope still encoded in them, as a reminder keeps them.</summary>
-    public StoredCall RawCall => RowCodec.ReadRawCall(this);
+    /// <summary>The call for operators, who also see a call whose envelope is unreadable.</summary>
+    public StoredCall DisplayedCall => Call ?? BareCall;
 
-    /// <summary>The call for operators, who see an unreadable call as it is stored.</summary>
-    public StoredCall DisplayedCall => Call ?? RawCall;
+    /// <inheritdoc cref="StoredCall.Links"/>
+    public RowLinks? Links => Call?.Links;
+
+    /// <summary>The number with which the row was sent.</summary>
+    public long SentAs => Links?.SentAs ?? Seq;
 
     /// <summary>Whether Mesh has sent the row for its own purposes.</summary>
-    public bool IsSystem => MessageCodec.IsSystemMethod(DisplayedCall.Method);
-
-    /// <summary>The name by which the row cancels or replaces another row, or is canceled or replaced; null for none.</summary>
-    public string? DelayName => Call is { } call ? call.Deferral?.Name ?? call.DelayName : null;
+    public bool IsSystem => Kind == WorkKind.Cancellation || IsSystemMethod(Method);
 
     /// <summary>The last failure; null if none is stored.</summary>
-    public StoredFailure? Error => field ??= RowCodec.FindError(encoded.Body);
+    public StoredFailure? Error => field ??= ReadError(columns.Error);
 
     /// <summary>The failed attempts that <see cref="Failures"/> lacks, because an operator's retry has reset it.</summary>
     public int FailuresBeforeRetry => Math.Max(0, (Error?.AllFailures ?? 0) - Failures);
 
-    /// <summary>The call name that the message had as a reminder; null for any other row.</summary>
-    public string? ReminderCallName => field ??= RowCodec.FindReminderCallName(encoded.Body);
+    /// <inheritdoc cref="StoredCall.ReminderCallName"/>
+    public string? ReminderCallName => Call?.ReminderCallName;
 
     /// <summary>The span that has sent the row; null if it was not recorded.</summary>
-    public ActivityContext? SenderSpan => RowCodec.FindSenderSpan(this);
+    public ActivityContext? SenderSpan => MessageTrace.FindSenderSpan(columns.Envelope);
 
-    /// <summary>Returns the state at a time. A row is queued again when its delay or its lease has ended.</summary>
-    public WorkState GetState(DateTimeOffset now) => State == WorkState.Failed || Due > now ? State : WorkState.Queued;
+    private StoredCall BareCall => new(Method, columns.Body)
+    {
+        Kind = Kind,
+        Label = Label,
+        Delay = columns.ScheduledFor is { } until ? new(until) : null,
+        IsRouted = columns.IsRouted,
+    };
 
-    /// <summary>Adds the crashes from before the job was left to the workers to a count of this row's attempts.</summary>
-    public MessageTries AddCrashes(MessageTries tries) =>
-        Error is { Crashes: > 0 and var crashes } ? tries with { UnknownEnds = tries.UnknownEnds + crashes } : tries;
+    public static WorkRow From(MessageItem item) => new(item.Key, item.Message);
 
-    /// <summary>Returns when the row was sent, or when a delayed message became due; null if its ID has no time.</summary>
-    public DateTimeOffset? FindQueueTime(DateTimeOffset now) =>
+    public static IReadOnlyList<WorkRow> From(IReadOnlyList<MessageItem> items) => [.. items.Select(From)];
+
+    public static IReadOnlyList<WorkRow> From(DurableKey key, IReadOnlyList<StoredMessage> rows) =>
+        rows.Count == 0 ? [] : [.. rows.Select(row => new WorkRow(key, row))];
+
+    /// <summary>Returns whether a method is one of Mesh's own, such as the wake of a workflow.</summary>
+    public static bool IsSystemMethod(string method) => method.StartsWith('$');
+
+    /// <summary>Returns the value of the column <c>error</c>.</summary>
+    public static byte[] WriteError(StoredFailure failure) => JsonSerializer.SerializeToUtf8Bytes(failure, ContractJson.Options);
+
+    /// <summary>Returns the state that applications and operators see. A row is queued when its due time has come.</summary>
+    public WorkState GetState(DateTimeOffset now) => State switch
+    {
+        WorkState.Failed or WorkState.Running => State,
+        WorkState.Retrying when Due > now => WorkState.Retrying,
+        _ => Due > now ? WorkState.Scheduled : WorkState.Queued,
+    };
+
+    /// <summary>Returns when the row was sent; null if its ID has no time.</summary>
+    public DateTimeOffset? FindSendTime(DateTimeOffset now) =>
         MessageIds.GetUnixMilliseconds(Id, now) is { } time ? DateTimeOffset.FromUnixTimeMilliseconds(time) : null;
+
+    /// <summary>Returns when the row was sent, or when its delay has ended if that is later; null if that is unknown.</summary>
+    public DateTimeOffset? FindQueueTime(DateTimeOffset now)
+    {
+        var (sent, due) = (FindSendTime(now), columns.ScheduledFor > now ? now : columns.ScheduledFor);
+        return sent > due ? sent : due ?? sent;
+    }
+
+    private static StoredFailure? ReadError(byte[]? json)
+    {
+        try
+        {
+            return json is not null && JsonSerializer.Deserialize<StoredFailure>(json, ContractJson.Options) is { Summary: not null } failure
+                ? failure
+                : null;
+        }
+        catch (JsonException)
+        {
+            return null; // the value was edited
+        }
+    }
 }

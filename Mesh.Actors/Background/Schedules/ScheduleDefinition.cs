@@ -59,10 +59,14 @@ internal sealed record ScheduleDefinition
     /// <exception cref="FormatException">The expression is invalid, or this machine does not know the time zone.</exception>
     public CronSchedule ParseCron() => CronSchedule.Parse(Cron, TimeZone);
 
-    /// <summary>Returns the message that starts a run.</summary>
+    /// <summary>Returns the row that starts a run. The run of a workflow is its instance, which a message starts.</summary>
     /// <exception cref="ArgumentException">The context is too large.</exception>
-    public OutgoingMessage CreateMessage(string key, DateTimeOffset dueTime) =>
-        new StoredCall(Method, Encoding.UTF8.GetBytes(Arguments)) { Context = CreateContext(key, dueTime) }.ToMessage(new(Service, key));
+    public OutgoingMessage CreateMessage(string key, DateTimeOffset dueTime) => new StoredCall(Method, Encoding.UTF8.GetBytes(Arguments))
+    {
+        Kind = IsWorkflow ? WorkKind.Message : WorkKind.Job,
+        Label = IsWorkflow || AllowsOverlap ? null : ScheduledRuns.GetRunName(key, dueTime),
+        Context = CreateContext(key, dueTime),
+    }.ToMessage(new(Service, key));
 
     /// <summary>Returns the request context of a run.</summary>
     /// <exception cref="ArgumentException">The context is too large.</exception>

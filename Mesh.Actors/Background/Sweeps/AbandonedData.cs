@@ -3,6 +3,7 @@ using Mesh.Contracts;
 using Mesh.Keys;
 using Mesh.Membership;
 using Mesh.Storage;
+using Mesh.Storage.Queries;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 
@@ -41,7 +42,7 @@ internal sealed class AbandonedData(StoreConnection connection, SubscriberDirect
     public async Task CheckAsync()
     {
         var archive = connection.Store.Archive;
-        var backlog = await archive.CountAsync(node.RequestClock.GetUtcNow()).ConfigureAwait(false);
+        var backlog = await connection.Store.Work!.CountBacklogsAsync(node.RequestClock.GetUtcNow()).ConfigureAwait(false);
         var withWork = backlog.Where(work => work.Waiting + work.Parked + work.Late > 0).Select(work => work.Service).ToHashSet();
         var withKeys = await FindServicesAsync(archive).ConfigureAwait(false);
         var subscriptions = withKeys.Contains(TopicKey.Service) ? await FindSubscriptionsAsync(archive).ConfigureAwait(false) : [];
@@ -117,7 +118,7 @@ internal sealed class AbandonedData(StoreConnection connection, SubscriberDirect
         foreach (var service in services)
         {
             if (connection.Store.Work is { } tables
-                && await tables.FindKeysAsync(service, MessageCodec.RoutedPrefix).ConfigureAwait(false) is { Count: > 0 } keys)
+                && await tables.FindRoutedKeysAsync(service).ConfigureAwait(false) is { Count: > 0 } keys)
             {
                 node.Log.RoutedMessagesStranded(service, keys.Count);
             }

@@ -53,13 +53,12 @@ internal sealed class BulkDeleter(
         return [.. due.Where(key => !deleted.Contains(key.Key))];
     }
 
-    /// <summary>A key with metadata can have subscriptions, which only the key itself can end. Delayed messages must stay.</summary>
+    /// <summary>A key with metadata can have subscriptions, which only the key itself can end.</summary>
     private static bool NeedsOwner(byte[]? reminders)
     {
         try
         {
-            var column = ReminderColumn.Parse(reminders);
-            return !column.Metadata.IsEmpty || !column.Reminders.OnlyDelayedMessages().IsEmpty;
+            return !ReminderColumn.Parse(reminders).Metadata.IsEmpty;
         }
         catch (Exception exception) when (exception is JsonException or NotSupportedException)
         {

@@ -7,7 +7,7 @@ using Mesh.Telemetry;
 namespace Mesh.Background;
 
 /// <summary>
-/// Wakes keys for their reminders, and for messages that they were not notified of. One node sweeps each service (see
+/// Wakes keys for their reminders and for messages that they were not notified of, admits stranded rows, and frees expired leases. One node sweeps each service (see
 /// <see cref="SweepRules"/>). If two nodes briefly sweep the same service, keys are only woken twice.
 /// </summary>
 internal sealed class MailSweep(
@@ -22,6 +22,7 @@ internal sealed class MailSweep(
     ServiceVersions versions,
     FailingReminders failingReminders,
     NodeWorkers workers,
+    JobNotices jobs,
     Suspects suspects) : IDisposable
 {
     /// <summary>
@@ -72,7 +73,7 @@ internal sealed class MailSweep(
     private async Task RunAsync()
     {
         var pacing = new NoticePacing(getView);
-        _searches = [.. services.Select(service => new Search(service, checkMailbox, () => pacing.FindLimit(service)))];
+        _searches = [.. services.Select(service => new Search(service, checkMailbox, jobs.AdmitAsync, () => pacing.FindLimit(service)))];
         var startedAt = node.RequestClock.Monotonic();
         while (!_stop.IsCancellationRequested)
         {
@@ -124,11 +125,16 @@ internal sealed class MailSweep(
     {
         var (service, previousRound, round) = (search.Service, search.Round, Interlocked.Read(ref _round));
         search.Round = round;
-        if (!connection.Sharing.RunsMail(service) || connection.Pauses.HoldsMail(service)
-            || SweepRules.GetMinOverdue(service, node.Name, getView(), IsLost) is not { } minOverdue)
+        if (!connection.Sharing.RunsMail(service) || SweepRules.GetMinOverdue(service, node.Name, getView(), IsLost) is not { } minOverdue)
         {
             search.Owners = null;
             return null;
+        }
+
+        if (connection.Pauses.HoldsMail(service))
+        {
+            search.Owners = null;
+            return minOverdue == TimeSpan.Zero ? new(search, minOverdue, IncludesMail: false) { IsPaused = true } : null;
         }
 
         // After a start, a crash or a move of keys, all waiting messages may be stranded, so the sweep does not wait for a second search.
@@ -159,7 +165,7 @@ internal sealed class MailSweep(
     /// <summary>Checks all services together, so that the load of an idle node does not grow with the number of services.</summary>
     private async Task<ServicesWithWork> FindServicesWithWorkAsync(Plan[] plans)
     {
-        string[] forDue = settings.HoldsReminders ? [] : [.. plans.Select(plan => plan.Search.Service)];
+        string[] forDue = [.. plans.Select(plan => plan.Search.Service)];
         string[] forMail = [.. plans.Where(plan => plan.IncludesMail).Select(plan => plan.Search.Service)];
         return new(
             forDue.Length == 0 ? [] : await connection.Store.FindServicesWithDueWorkAsync(forDue, _stop.Token).ConfigureAwait(false),
@@ -197,6 +203,16 @@ internal sealed class MailSweep(
         var (search, hasWoken) = (plan.Search, false);
         if (work.Due.Contains(search.Service))
         {
+            await AdmitAsync(search).ConfigureAwait(false);
+        }
+
+        if (plan.IsPaused)
+        {
+            return;
+        }
+
+        if (work.Due.Contains(search.Service) && !settings.HoldsReminders)
+        {
             hasWoken = await WakeDueAsync(search, plan.MinOverdue).ConfigureAwait(false);
         }
         else
@@ -224,6 +240,22 @@ internal sealed class MailSweep(
         if (hasWoken && plan.MinOverdue > TimeSpan.Zero)
         {
             takeovers.Begin(search.Service);
+        }
+    }
+
+    /// <summary>Frees the rows whose leases have ended, and admits a page of the keys that have new rows.</summary>
+    private async Task AdmitAsync(Search search)
+    {
+        var service = search.Service;
+        var rescued = await workers.RescueAsync(service, _stop.Token).ConfigureAwait(false);
+        var keys = await connection.Store.BackgroundJobs.RunAsync(tables => tables.FindNewAsync(service, search.New), _stop.Token)
+            .ConfigureAwait(false);
+        search.New = keys.Count == IJobTables.PageSize ? keys[^1] : "";
+        search.Admit(keys.Select(key => new DurableKey(service, key)));
+        if (rescued.Count > 0)
+        {
+            workers.StartRound(isForTest: node.Tracker is not null);
+            search.WakeDue(await workers.SelectForOwnersAsync([.. rescued.Select(key => new DurableKey(service, key))], _stop.Token).ConfigureAwait(false));
         }
     }
 
@@ -299,12 +331,16 @@ internal sealed class MailSweep(
     /// <param name="Search">The service and its cursors.</param>
     /// <param name="MinOverdue">How overdue work must be. It is above zero on a node that only watches the node that sweeps.</param>
     /// <param name="IncludesMail">Whether the round also searches for stranded messages.</param>
-    private sealed record Plan(Search Search, TimeSpan MinOverdue, bool IncludesMail);
+    private sealed record Plan(Search Search, TimeSpan MinOverdue, bool IncludesMail)
+    {
+        /// <summary>Whether the round wakes no key. Cancellations still apply during a pause.</summary>
+        public bool IsPaused { get; init; }
+    }
 
     private sealed record ServicesWithWork(IReadOnlyList<string> Due, IReadOnlyList<string> Mail);
 
     /// <summary>The cursors at which the searches for a service continue in the next round.</summary>
-    private sealed class Search(string service, CheckMailbox checkMailbox, Func<int?> findPacedLimit)
+    private sealed class Search(string service, CheckMailbox checkMailbox, CheckMailbox admit, Func<int?> findPacedLimit)
     {
         // Each service has its own queue, so that a backlog delays neither other services nor messages that were just sent.
         private readonly NoticeLane _notices = new(checkMailbox, findPacedLimit);
@@ -312,6 +348,7 @@ internal sealed class MailSweep(
         // A paced workflow has two further queues, so that its timers and its newest messages do not wait behind a flood of starts.
         private readonly NoticeLane _backlog = new(checkMailbox, findPacedLimit);
         private readonly NoticeLane _newest = new(checkMailbox, findPacedLimit);
+        private readonly NoticeLane _admissions = new(admit, static () => null);
         private volatile bool _isRunning;
 
         public string Service => service;
@@ -335,6 +372,9 @@ internal sealed class MailSweep(
         /// <summary>The cursor of the search for keys with mail; null for the start.</summary>
         public string? Mail { get; set; }
 
+        /// <summary>The cursor of the search for keys with new rows.</summary>
+        public string New { get; set; } = "";
+
         /// <summary>The newest message that this search has found.</summary>
         public long Newest { get; set; }
 
@@ -356,6 +396,8 @@ internal sealed class MailSweep(
 
         /// <inheritdoc cref="WakeDue"/>
         public bool WakeStranded(IEnumerable<DurableKey> keys) => Wake(IsPaced ? _backlog : _notices, keys);
+
+        public void Admit(IEnumerable<DurableKey> keys) => Wake(_admissions, keys);
 
         public void WakeNewest(IEnumerable<DurableKey> keys) => _ = _newest.Add(keys);
 

@@ -70,6 +70,6 @@ internal sealed class RouteStartup(KeyQueues queues, StoreConnection connection,
     }
 
     private async Task<IReadOnlyList<string>> FindKeysAsync() => connection.IsOpen && connection.Store.Work is { } tables
-        ? await tables.FindKeysAsync(queues.Service, MessageCodec.RoutedPrefix).ConfigureAwait(false)
+        ? await tables.FindRoutedKeysAsync(queues.Service).ConfigureAwait(false)
         : [];
 }

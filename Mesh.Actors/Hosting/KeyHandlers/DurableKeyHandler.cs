@@ -51,7 +51,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     /// <inheritdoc/>
     public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => request.Kind switch
     {
-        RequestKind.MailboxNotification => _mailbox.HandleNotificationAsync(cancellation),
+        RequestKind.MailboxNotification => _mailbox.HandleNotificationAsync(request, cancellation),
         RequestKind.Refresh => _reads.RefreshAsync(request),
         _ => _reads.ReadAsync(request, cancellation),
     };
@@ -62,8 +62,6 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
         _context.IsRunningMethod = false; // still set if the previous method threw
         var turn = request.Kind switch
         {
-            RequestKind.MailboxTurn when request.Payload.Span.SequenceEqual(KeyCalls.HandOverJobs.Span) =>
-                _mailbox.HandOverJobsAsync(request, cancellationToken),
             RequestKind.MailboxTurn => _mailbox.RunTurnAsync(request, cancellationToken),
             RequestKind.ReminderChange => new ReminderChangeProcessor(_context, _mailbox).ChangeAsync(request),
             _ => _requests.WriteAsync(request, cancellationToken),

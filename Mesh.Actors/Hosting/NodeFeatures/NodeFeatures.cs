@@ -23,7 +23,7 @@ internal static class NodeFeatures
         new MessageRoutesFeature(services),
         new SubscriberWaitFeature(node, services),
         new LateSerializerFeature(node.Context, options, services),
-        new PolledAlarms("messages", () => ParkedMessages.AlarmsOf(services.GetService<StoreBacklog>()?.Current ?? [])),
+        new PolledAlarms("messages", () => ParkedMessages.AlarmsOf(services.GetService<WorkCountCache>()?.PeekSwept() ?? [])),
         new PolledAlarms("requests", () => HungRequests.AlarmsOf(node.Context.Name, node.Services.All)),
     ];
 

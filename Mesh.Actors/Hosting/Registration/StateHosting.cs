@@ -118,10 +118,10 @@ internal static class StateHosting
         services.AddSingleton<StatefulKeys>();
     }
 
-    /// <summary>Gives each stateless service workers. With <c>mesh.state.hold-reminders</c>, the keys decide which jobs may run.</summary>
+    /// <summary>Gives each stateless service workers.</summary>
     internal static void StartWorkers(this MeshRuntime runtime, NodeWorkers workers, TypedServiceSet typed)
     {
-        foreach (var host in runtime.Options.Keys.HoldsReminders ? [] : runtime.Services.All.OfType<HandlerHost>())
+        foreach (var host in runtime.Services.All.OfType<HandlerHost>())
         {
             if (host.Keyed is { } mailboxes && typed.Find(host.Definition.Name) is { } service)
             {

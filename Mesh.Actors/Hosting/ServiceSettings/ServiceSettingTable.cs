@@ -14,7 +14,7 @@ namespace Mesh.Hosting;
 internal static class ServiceSettingTable
 {
     private const int MaxQueue = 1_048_576;
-    private const int MaxAttempts = MessageTries.PerEnd - 1; // the store cannot count more failures of a message
+    private const int MaxAttempts = Keys.MethodOptions.MaxAttempts;
     private const string OnlyKeyed = "it applies only to services that have state or an actor for each key. Remove the setting.";
     private const string OnlyStored = "it applies only to services whose state is in a store. Configure a store, or remove the setting.";
     private const string OnlyBackground = "it applies only to services that receive messages, events or reminders. Remove the setting.";

@@ -26,10 +26,6 @@ internal sealed class ServiceDataCheck(Type? state, ServiceClass? service, CallC
         where value.Problem is not null
         select (value.Name, value.Problem);
 
-    private static string DescribeReminder(string name, StoredReminder reminder) => reminder.IsDelayedMessage
-        ? $"delayed message {reminder.SetIn}"
-        : $"reminder '{name}'";
-
     private string? CheckValue(byte[] value, JsonTypeInfo type, string place)
     {
         var comparison = MemberComparison.CompareValue(type, value);
@@ -67,7 +63,7 @@ internal sealed class ServiceDataCheck(Type? state, ServiceClass? service, CallC
     {
         KeyItem key => [("state", CheckState(key.Stored.State)), .. CheckReminders(key)],
         EntryItem entry => [($"entry '{entry.Entry.Key}' of '{entry.Collection}'", CheckEntry(entry))],
-        MessageItem row => [($"message {row.Message.Seq}", CheckCall(item.Key, RowCodec.Decode(row).Call, RequestKind.Message))],
+        MessageItem row => [($"message {row.Message.Seq}", CheckCall(item.Key, WorkRow.From(row).Call, RequestKind.Message))],
         _ => [],
     };
 
@@ -84,7 +80,7 @@ internal sealed class ServiceDataCheck(Type? state, ServiceClass? service, CallC
         try
         {
             return ReminderColumn.Parse(key.Stored.Reminders).Reminders.All
-                .Select(reminder => (DescribeReminder(reminder.Key, reminder.Value), CheckCall(key.Key, reminder.Value.ParseCall(), RequestKind.Reminder)));
+                .Select(reminder => ($"reminder '{reminder.Key}'", CheckCall(key.Key, reminder.Value.ParseCall(), RequestKind.Reminder)));
         }
         catch (JsonException exception)
         {
@@ -95,7 +91,7 @@ internal sealed class ServiceDataCheck(Type? state, ServiceClass? service, CallC
     /// <summary>Skips Mesh's own calls.</summary>
     private string? CheckCall(DurableKey key, StoredCall? stored, RequestKind kind)
     {
-        if (calls is null || stored is not { } call || MessageCodec.IsSystemMethod(call.Method))
+        if (calls is null || stored is not { } call || WorkRow.IsSystemMethod(call.SentMethod))
         {
             return null;
         }

@@ -129,7 +129,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
             MessagePart.Get(_work).Messages.WatchScope();
         }
 
-        if (call.Deferral is { IsOwn: true })
+        if (call.Links is { IsOwn: true })
         {
             _work.FindPart<MessagePart>()?.OnSentThroughOutbox(message.Id!.Value);
         }

@@ -18,7 +18,6 @@ internal abstract class KeyChanges(ServiceClass? service, WorkingCopySupport sup
     private ReminderColumn _column = column; // the result of the last GetColumn
     private List<OutgoingMessage>? _sent; // both lists are created on first use, because most requests need neither
     private List<MessageName>? _consumed;
-    private List<MessageName>? _superseded;
     private List<AddedRow>? _addedRows;
     private Action? _afterCommit;
     private Action? _afterUnknownOutcome;
@@ -99,6 +98,9 @@ internal abstract class KeyChanges(ServiceClass? service, WorkingCopySupport sup
     /// <summary>The total size of the sent messages and the added rows.</summary>
     public long SentBytes { get; private set; }
 
+    /// <summary>Whether a sent row may replace or cancel a later row of the current batch.</summary>
+    public bool ChangesOwnRows { get; private set; }
+
     /// <summary>See <see cref="EndBatch"/>.</summary>
     public bool EndsBatch { get; private set; }
 
@@ -161,7 +163,8 @@ internal abstract class KeyChanges(ServiceClass? service, WorkingCopySupport sup
     public void Send(OutgoingMessage message)
     {
         (_sent ??= []).Add(message);
-        SentBytes += message.Body.Length;
+        SentBytes += message.Bytes;
+        ChangesOwnRows |= message.NeedsAdmission && message.To == version.Key;
     }
 
     /// <inheritdoc/>
@@ -177,12 +180,6 @@ internal abstract class KeyChanges(ServiceClass? service, WorkingCopySupport sup
 
     /// <summary>Marks a message as processed.</summary>
     public void Consume(MessageName message) => (_consumed ??= []).Add(message);
-
-    /// <summary>Removes messages that will never run from the mailbox, because a consumed message has canceled or replaced them.</summary>
-    public void Supersede(IEnumerable<MessageName> messages) => (_superseded ??= []).AddRange(messages);
-
-    /// <summary>Returns all messages that the commit removes from the mailbox.</summary>
-    public IReadOnlyList<MessageName> GetRemovedMessages() => _superseded is { Count: > 0 } ? [.. Consumed.Union(_superseded)] : Consumed;
 
     /// <inheritdoc/>
     public void Send(IEnumerable<OutgoingMessage> messages)
@@ -207,21 +204,10 @@ internal abstract class KeyChanges(ServiceClass? service, WorkingCopySupport sup
 
     /// <inheritdoc/>
     /// <remarks>A workflow instance cancels nothing, because its delayed messages may start the next instance.</remarks>
-    public OutgoingMessage[] CreateCancellations(Guid[]? keeps = null)
-    {
-        var key = version.Key;
-        if (service is null || WorkflowArguments.IsWorkflow(service.Contract.Type))
-        {
-            return [];
-        }
-
-        var deletedIn = RunningMessage?.Seq;
-        return
-        [
-            Deferral.CreateCancellation(Deferral.JobName, deletedIn: deletedIn, keeps: keeps, parent: RunningCall.Own?.Job?.Parent).ToMessage(key),
-            Deferral.CreateCancellation(Deferral.AllName, deletedIn: deletedIn, keeps: keeps).ToMessage(key),
-        ];
-    }
+    public OutgoingMessage? CreateDeletion(Guid[]? keeps = null) => service is null || WorkflowArguments.IsWorkflow(service.Contract.Type)
+        ? null
+        : (StoredCall.CreateCancellation(CancellationMethods.Key) with { Links = new() { DeletedIn = RunningMessage?.Seq, Keeps = keeps } })
+            .ToMessage(version.Key);
 
     /// <inheritdoc/>
     public RequestReminders BeginReminders(RequestReminders prototype, RequestAccess access, ReminderSet before) =>

@@ -131,7 +131,7 @@ internal readonly struct KeyCommitter<TState>(
     {
         // Background work can exceed the limit of its own mailbox, because this commit may be what empties that mailbox.
         var own = context.Key;
-        var keys = outgoing.Select(message => message.To).Where(receiver => !isBackground || receiver != own);
+        var keys = MailboxLimits.SelectReceivers(outgoing).Where(receiver => !isBackground || receiver != own);
         var limit = isBackground ? MailboxLimits.ForMail : MailboxLimits.ForCalls;
         var error = context.StoredKey.SharesPooler && changes.HasParticipants
             ? receivers.Limits.ValidateWithoutWaiting(context.Store, keys, limit)

@@ -70,7 +70,7 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
             Reminders = column.ToJson(),
             UncountedBytes = column.OverheadBytes,
             Wake = column.Wake,
-            Consumed = changes.GetRemovedMessages(),
+            Consumed = changes.Consumed,
             JobEnd = changes.JobEnd,
             Sent = changes.Sent,
             AddedRows = changes.AddedRows,

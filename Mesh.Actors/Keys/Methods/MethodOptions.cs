@@ -10,7 +10,7 @@ internal sealed class MethodOptions(ImmutableDictionary<MethodInfo, MessageOptio
 {
     public const int UnlimitedAttempts = int.MaxValue;
 
-    private const int MaxAttempts = MessageTries.PerEnd - 1;
+    public const int MaxAttempts = 99;
     private const int MaxTimeoutSeconds = 86_400;
     private const BindingFlags DeclaredMethods =
         BindingFlags.DeclaredOnly | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;

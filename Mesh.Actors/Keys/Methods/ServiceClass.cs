@@ -236,7 +236,7 @@ internal sealed record ServiceClass(
     /// <summary>Returns the method that a stored message, event or reminder calls; null if this version has no such method.</summary>
     public ContractMethod? FindCalledMethod(string storedMethod)
     {
-        var name = MessageCodec.GetMethod(storedMethod);
+        var name = ReminderCodec.GetMethod(storedMethod);
         return EventMethod.TopicOf(name) is { } topic ? Contract.FindOn(topic) : Contract.Find(name);
     }
 

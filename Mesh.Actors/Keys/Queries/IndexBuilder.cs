@@ -84,7 +84,7 @@ internal sealed class IndexBuilder(
         var (startedAt, progress) = (clock.Monotonic(), Progress.Blocked);
         try
         {
-            progress = await connection.Store.Jobs.RunAsync(StoreJobs.IndexBuild, BuildAsync, service).ConfigureAwait(false);
+            progress = await connection.Store.Maintenance.RunAsync(MaintenanceTasks.IndexBuild, BuildAsync, service).ConfigureAwait(false);
         }
         catch (Exception)
         {

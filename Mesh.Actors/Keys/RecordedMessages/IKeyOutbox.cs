@@ -31,9 +31,9 @@ internal interface IKeyOutbox
     /// <summary>On a topic key, when the running message was sent; null if that is unknown.</summary>
     DateTimeOffset? RunningSentAt => null;
 
-    /// <summary>Returns the messages with which a deleted key cancels the work that waits in its mailbox.</summary>
-    /// <param name="keeps">See <see cref="Deferral.Keeps"/>.</param>
-    OutgoingMessage[] CreateCancellations(Guid[]? keeps = null) => [];
+    /// <summary>Returns the cancellation with which a deleted key removes its job and its delayed messages; null if it keeps them.</summary>
+    /// <param name="keeps">See <see cref="RowLinks.Keeps"/>.</param>
+    OutgoingMessage? CreateDeletion(Guid[]? keeps = null) => null;
 
     /// <summary>Sends messages, in their order.</summary>
     void Send(IEnumerable<OutgoingMessage> messages);

@@ -19,7 +19,7 @@ internal static class JobKeys
 {
     public const int MaxChosenLength = 200;
 
-    private const string Prefix = JobRows.KeyMark;
+    private const string Prefix = "mesh-job-";
     private const int IdBytes = 16;
     private const int ServiceBytes = 2;
 
@@ -28,14 +28,9 @@ internal static class JobKeys
     /// <summary>Chooses new keys. They begin with the time, so that the store adds them at the end of its indexes.</summary>
     public static ChooseJobKey Unique { get; } = static (_, _, _) => $"{Prefix}{Guid.CreateVersion7():N}";
 
-    /// <inheritdoc cref="JobRows.IsGeneratedKey"/>
-    public static bool IsGenerated(string key) => JobRows.IsGeneratedKey(key);
-
-    /// <summary>Returns whether Mesh has created a key for a job, or for the run of a schedule.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="context">The context of a call to the key. It names the schedule of a run.</param>
-    public static bool BelongsToJob(DurableKey key, RequestContext? context) =>
-        IsGenerated(key.Key) || ScheduledRuns.FindDueTime(context, key.Service, key.Key) is not null;
+    /// <summary>Returns whether Mesh has chosen a key. A send filter may have put its own prefix in front.</summary>
+    public static bool IsGenerated(string key) =>
+        key.Length - Prefix.Length - (2 * IdBytes) is >= 0 and var start && key.AsSpan(start).StartsWith(Prefix, StringComparison.Ordinal);
 
     /// <summary>Returns whether a filter implements <see cref="IMeshSendFilter.GetJobKeyPrefix"/>.</summary>
     public static bool ChoosesPrefixes(IMeshSendFilter filter) => ChoosesPrefixesByType.GetOrAdd(filter.GetType(), static type =>

@@ -12,9 +12,9 @@ internal sealed class MessageFeature : IKeyFeature
 
     public void OnKeyDeleted(UnitOfWork work)
     {
-        if (work.Target is IKeyOutbox outbox && outbox.CreateCancellations() is { Length: > 0 } cancellations)
+        if (work.Target is IKeyOutbox outbox && outbox.CreateDeletion() is { } cancellation)
         {
-            MessagePart.Get(work).OnKeyDeleted(cancellations);
+            MessagePart.Get(work).OnKeyDeleted(cancellation);
         }
     }
 }
@@ -22,7 +22,7 @@ internal sealed class MessageFeature : IKeyFeature
 /// <summary>The messages and events of one call. They enter the key's outbox only if the call's changes are accepted.</summary>
 internal sealed class MessagePart : WorkPart
 {
-    private (int Position, OutgoingMessage[] Cancellations, List<Guid> SentLater)? _deletion;
+    private (int Position, OutgoingMessage Cancellation, List<Guid> SentLater)? _deletion;
 
     private MessagePart(UnitOfWork work)
     {
@@ -46,13 +46,13 @@ internal sealed class MessagePart : WorkPart
     /// <summary>Requires <see cref="ServiceNeeds.Store"/> or <see cref="ServiceNeeds.Topics"/>.</summary>
     public static MessagePart Get(UnitOfWork work) => work.GetPart(static work => new MessagePart(work));
 
-    /// <summary>The cancellations follow the call's earlier messages, so they spare what the call sends afterward.</summary>
-    public void OnKeyDeleted(OutgoingMessage[] cancellations) => _deletion = (Messages.Count, cancellations, []);
+    /// <summary>The cancellation follows the call's earlier messages, so it spares what the call sends afterward.</summary>
+    public void OnKeyDeleted(OutgoingMessage cancellation) => _deletion = (Messages.Count, cancellation, []);
 
     /// <summary>Records a delayed message or a job that the call sends to its own key through an outbox.</summary>
     public void OnSentThroughOutbox(Guid id) => _deletion?.SentLater.Add(id);
 
-    /// <summary>A rollback undoes the cancellations only if it undoes the deletion.</summary>
+    /// <summary>A rollback undoes the cancellation only if it undoes the deletion.</summary>
     public override Undo Mark()
     {
         var (marked, undoSends) = (_deletion, MarkSends());
@@ -72,8 +72,8 @@ internal sealed class MessagePart : WorkPart
         var sent = Messages.TakeAll();
         if (_deletion is { } deletion)
         {
-            var cancellations = deletion.SentLater.Count == 0 ? deletion.Cancellations : Outbox.CreateCancellations([.. deletion.SentLater]);
-            sent = [.. sent.Take(deletion.Position), .. cancellations, .. sent.Skip(deletion.Position)];
+            var cancellation = deletion.SentLater.Count == 0 ? deletion.Cancellation : Outbox.CreateDeletion([.. deletion.SentLater])!;
+            sent = [.. sent.Take(deletion.Position), cancellation, .. sent.Skip(deletion.Position)];
         }
 
         if (sent.Length > 0)

@@ -29,12 +29,11 @@ public sealed class MessageOptionsAttribute : Attribute
         set => GivenSeconds = value;
     }
 
-    /// <summary>Gets or sets whether a job of this method keeps its chosen ID only while it is scheduled, queued or retrying.</summary>
-    /// <remarks>
-    /// A job that is enqueued during an attempt then runs after that attempt, unless the attempt is retried. A job that is enqueued after
-    /// the last failure replaces the failed job. By default, Mesh drops both.
-    /// </remarks>
-    public bool UniqueOnlyWhileWaiting { get; set; }
+    /// <summary>
+    /// Gets or sets whether a job that is enqueued during an attempt with its chosen ID always runs after that attempt. The default is true.
+    /// </summary>
+    /// <remarks>If it is false, Mesh drops such a job if it has the same method, arguments and caller as the running job.</remarks>
+    public bool UniqueOnlyWhileWaiting { get; set; } = true;
 
     internal int? GivenAttempts { get; private set; }
 

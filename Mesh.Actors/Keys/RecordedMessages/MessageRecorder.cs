@@ -36,6 +36,8 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
     /// <summary>Chooses the key of each job.</summary>
     public ChooseJobKey ChooseJobKey { get; init; } = JobKeys.Unique;
 
+    private DateTimeOffset Now => Settings.Clock.GetUtcNow();
+
     /// <inheritdoc/>
     public IMailbox<T> To<T>(string key)
         where T : class => GetMailbox<T>(service: null, key);
@@ -52,7 +54,7 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         where T : class
     {
         var (to, job) = RecordJob(call);
-        Send(to, job);
+        Send(to, job, job.ToCall() with { Kind = WorkKind.Job });
         return to.Key;
     }
 
@@ -61,7 +63,7 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         where T : class
     {
         var (to, job) = RecordJob(call);
-        Schedule<T>(to, job, Deferral.CreateAfter(job, Deferral.JobName, delay, Settings.Clock.GetUtcNow()));
+        Send(to, job, job.ToCall() with { Kind = WorkKind.Job, Delay = Delay.After(job, delay, Now) });
         return to.Key;
     }
 
@@ -70,7 +72,7 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         where T : class
     {
         var (to, job) = RecordJob(call);
-        Schedule<T>(to, job, Deferral.CreateAt(job, Deferral.JobName, dueTime, Settings.Clock.GetUtcNow()));
+        Send(to, job, job.ToCall() with { Kind = WorkKind.Job, Delay = Delay.At(job, dueTime, Now) });
         return to.Key;
     }
 
@@ -113,7 +115,7 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
                 nameof(jobId));
         }
 
-        Cancel(to, Deferral.JobName);
+        Cancel(to, StoredCall.CreateCancellation(CancellationMethods.Job));
     }
 
     /// <inheritdoc/>
@@ -184,7 +186,7 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         where T : class
     {
         var service = GetContract<T>().Name;
-        var recorded = RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json) with { IsJob = true };
+        var recorded = Record(call);
         var context = RequestContext.Merge(AmbientContext.Current, Context);
         var key = JobKeys.BindToService(ChooseJobKey(service, recorded, context), service);
         var prefix = FindJobKeyPrefix(service, key, recorded.Method, context);
@@ -207,70 +209,38 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         ? throw new InvalidOperationException($"Cannot enqueue a job, because GetJobKeyPrefix of a filter makes its key invalid: {error}")
         : job;
 
-    private void Send<T>(DurableKey to, Func<T, ValueTask> call)
-        where T : class => Send(to, RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json));
+    internal RecordedCall Record<T>(Func<T, ValueTask> call)
+        where T : class => RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json);
 
-    internal void Send(DurableKey to, RecordedCall recorded, Deferral? deferral = null, DateTimeOffset? postponedUntil = null)
+    /// <param name="to">The receiver.</param>
+    /// <param name="recorded">The call as the application has made it.</param>
+    /// <param name="call">That call with its kind, name and delay.</param>
+    internal void Send(DurableKey to, RecordedCall recorded, StoredCall call)
     {
-        ThrowIfNoReceiver(to);
-        var context = RunFilters(MeshSendKind.Message, to.Service, to.Key, recorded.Method);
-        ThrowIfNameIsUnchecked(to, deferral, context);
+        call = Check(to, call);
         recorded.ThrowIfReceiverRefuses();
-        deferral = deferral is not null && to == Sender ? deferral with { IsOwn = true } : deferral;
-        var call = new StoredCall(recorded.Method, recorded.Arguments) { Context = context, Deferral = deferral, PostponedUntil = postponedUntil };
-        call = (recorded.IsJob, deferral?.Name) switch
+        if (to == Sender && (call.Delay is not null || call.Kind == WorkKind.Job))
         {
-            (true, _) => call with { Audience = MessageAudience.Workers },
-            (_, Deferral.JobName) => call with { Audience = MessageAudience.WorkersIfAlone },
-            _ => call with { IsFollowUp = JobKeys.BelongsToJob(to, context) },
-        };
+            call = call with { Links = (call.Links ?? new()) with { IsOwn = true } };
+        }
+
         Destination.Add(to, call, recorded);
     }
 
-    /// <summary>Stores a job as a row that waits for its time. A workflow needs its delayed start as a reminder.</summary>
-    private void Schedule<T>(DurableKey to, RecordedCall job, Deferral deferral)
-    {
-        var due = JobRows.ToMilliseconds(deferral.Due!.Value);
-        Send(to, job, deferral, due > Settings.Clock.GetUtcNow() && !WorkflowArguments.IsWorkflow(typeof(T)) ? due : null);
-    }
+    internal void Cancel(DurableKey to, StoredCall cancellation) => Destination.Add(to, Check(to, cancellation), source: null);
 
-    private void SendAfter<T>(DurableKey to, TimeSpan delay, Func<T, ValueTask> call, string? name)
-        where T : class
-    {
-        var recorded = RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json);
-        Send(to, recorded, Deferral.CreateAfter(recorded, name, delay, Settings.Clock.GetUtcNow()));
-    }
-
-    private void SendAt<T>(DurableKey to, DateTimeOffset dueTime, Func<T, ValueTask> call, string? name)
-        where T : class
-    {
-        var recorded = RecordedCall.Record(call, Settings.MaxPayloadBytes, Settings.Json);
-        Send(to, recorded, Deferral.CreateAt(recorded, name, dueTime, Settings.Clock.GetUtcNow()));
-    }
-
-    internal void Cancel(DurableKey to, string name, JobParent? parent = null)
-    {
-        ThrowIfNoReceiver(to);
-        var context = RunFilters(MeshSendKind.Message, to.Service, to.Key, Deferral.CancelMethod);
-        var cancellation = Deferral.CreateCancellation(name, parent: parent) with { Context = context };
-        ThrowIfNameIsUnchecked(to, cancellation.Deferral, context);
-        Destination.Add(to, cancellation, source: null);
-    }
-
-    private void ThrowIfNameIsUnchecked(DurableKey to, Deferral? deferral, RequestContext? context)
-    {
-        if (NamedMessageRule.Refuses(Settings, deferral, context) && to != Sender)
-        {
-            throw new InvalidOperationException($"Cannot use the name of a delayed message to '{to.Service}', because {NamedMessageRule.Reason}");
-        }
-    }
-
-    private void ThrowIfNoReceiver(DurableKey to)
+    /// <summary>Checks the receiver, runs the send filters, and returns the call with its context.</summary>
+    private StoredCall Check(DurableKey to, StoredCall call)
     {
         if (Settings.ValidateReceiver(to.Service) is { } error)
         {
             throw new InvalidOperationException(error);
         }
+
+        call = call with { Context = RunFilters(MeshSendKind.Message, to.Service, to.Key, call.SentMethod) };
+        return NamedMessageRule.Refuses(Settings, call) && to != Sender
+            ? throw new InvalidOperationException($"Cannot use the name of a delayed message to '{to.Service}', because {NamedMessageRule.Reason}")
+            : call;
     }
 
     private sealed class Mailbox<T>(MessageRecorder recorder, DurableKey to) : IMailbox<T>
@@ -278,14 +248,22 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
     {
         public DurableKey Receiver => to;
 
-        public void Send(Func<T, ValueTask> call) => recorder.Send(to, call);
+        public void Send(Func<T, ValueTask> call) => Send(call, name: null, static _ => null);
 
         public void SendAfter(TimeSpan delay, Func<T, ValueTask> call, string? name) =>
-            recorder.SendAfter(to, delay, call, name is null ? null : Deferral.ValidateName(name));
+            Send(call, name, recorded => Delay.After(recorded, delay, recorder.Now));
 
         public void SendAt(DateTimeOffset dueTime, Func<T, ValueTask> call, string? name) =>
-            recorder.SendAt(to, dueTime, call, name is null ? null : Deferral.ValidateName(name));
+            Send(call, name, recorded => Delay.At(recorded, dueTime, recorder.Now));
 
-        public void CancelMessage(string name) => recorder.Cancel(to, Deferral.ValidateName(name));
+        public void CancelMessage(string name) =>
+            recorder.Cancel(to, StoredCall.CreateCancellation(CancellationMethods.Message) with { Label = Delay.ValidateName(name) });
+
+        private void Send(Func<T, ValueTask> call, string? name, Func<RecordedCall, Delay?> createDelay)
+        {
+            var label = name is null ? null : Delay.ValidateName(name);
+            var recorded = recorder.Record(call);
+            recorder.Send(to, recorded, recorded.ToCall() with { Label = label, Delay = createDelay(recorded) });
+        }
     }
 }

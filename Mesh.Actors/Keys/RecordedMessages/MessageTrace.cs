@@ -5,19 +5,19 @@ using Mesh.Storage;
 namespace Mesh.Keys;
 
 /// <summary>
-/// Stores the sender's span as the last argument of a message: <c>"$trace":"00-…-01"</c>, a W3C traceparent. No parameter has such a name,
-/// and builds without this feature ignore the argument. An optional W3C tracestate precedes it as the argument <c>$tracestate</c>.
+/// Stores the sender's span as the last member of a message's envelope: <c>"trace":"00-…-01"</c>, a W3C traceparent. An optional W3C
+/// tracestate precedes it as the member <c>tracestate</c>.
 /// </summary>
 internal static class MessageTrace
 {
     private const int ParentLength = 55;
     private const int MaxStateLength = 512; // W3C requires no more than this to be propagated
 
-    private static ReadOnlySpan<byte> StateStart => "\"$tracestate\":\""u8;
+    private static ReadOnlySpan<byte> StateStart => "\"tracestate\":\""u8;
 
     private static ReadOnlySpan<byte> StateEnd => "\","u8;
 
-    private static ReadOnlySpan<byte> Start => "\"$trace\":\""u8;
+    private static ReadOnlySpan<byte> Start => "\"trace\":\""u8;
 
     private static ReadOnlySpan<byte> End => "\"}"u8;
 
@@ -29,21 +29,25 @@ internal static class MessageTrace
 
     /// <summary>Adds a span to a message, unless the message already has one.</summary>
     public static OutgoingMessage Add(OutgoingMessage message, string? parent, string? state = null) =>
-        parent is { Length: ParentLength } && FindSenderSpan(message.Body) is null
-            ? message with { Body = Add(parent, state, message.Body) }
+        parent is { Length: ParentLength } && FindSenderSpan(message.Envelope) is null
+            ? message with { Envelope = Add(parent, state, message.Envelope ?? [.. "{}"u8]) }
             : message;
 
+    /// <summary>Returns an envelope that was written again, with the span of the original.</summary>
+    public static byte[]? Copy(byte[]? original, byte[]? rewritten) => rewritten is not null && FindSenderSpan(original) is { } span
+        ? Add($"00-{span.TraceId}-{span.SpanId}-{(int)span.TraceFlags:x2}", span.TraceState, rewritten)
+        : rewritten;
+
     /// <summary>Returns the span that has sent a message; null if it was not recorded.</summary>
-    /// <param name="arguments">The message's arguments.</param>
-    public static ActivityContext? FindSenderSpan(ReadOnlySpan<byte> arguments)
+    public static ActivityContext? FindSenderSpan(ReadOnlySpan<byte> envelope)
     {
-        if (!arguments.EndsWith(End) || arguments.Length < Start.Length + ParentLength + End.Length)
+        if (!envelope.EndsWith(End) || envelope.Length < Start.Length + ParentLength + End.Length)
         {
             return null;
         }
 
-        var parent = arguments[^(ParentLength + End.Length)..^End.Length];
-        var before = arguments[..^(ParentLength + End.Length)];
+        var parent = envelope[^(ParentLength + End.Length)..^End.Length];
+        var before = envelope[..^(ParentLength + End.Length)];
         return before.EndsWith(Start)
             && ActivityContext.TryParse(Encoding.ASCII.GetString(parent), ReadState(before[..^Start.Length]), isRemote: true, out var span)
                 ? span
@@ -68,10 +72,10 @@ internal static class MessageTrace
             ? [.. StateStart, .. Encoding.ASCII.GetBytes(state), .. StateEnd]
             : [];
 
-    private static byte[] Add(string parent, string? state, byte[] arguments) =>
+    private static byte[] Add(string parent, string? state, byte[] envelope) =>
     [
-        .. arguments.AsSpan(..^1), // without the closing brace
-        .. arguments.Length > "{}".Length ? ","u8 : default,
+        .. envelope.AsSpan(..^1), // without the closing brace
+        .. envelope.Length > "{}".Length ? ","u8 : default,
         .. WriteState(state),
         .. Start,
         .. Encoding.ASCII.GetBytes(parent),

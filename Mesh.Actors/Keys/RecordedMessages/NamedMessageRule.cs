@@ -13,11 +13,7 @@ internal static class NamedMessageRule
         + "IMeshSendFilter in a filter, and check the key in OnSend. If all callers may share the names, leave OnSend empty.";
 
     /// <summary>Returns whether a node must refuse a message to another key.</summary>
-    /// <param name="settings">The node's filters.</param>
-    /// <param name="deferral">The message's deferral; null for none.</param>
-    /// <param name="context">The sender's request context; null for none.</param>
-    public static bool Refuses(OutboxSettings settings, Deferral? deferral, RequestContext? context) =>
-        deferral?.Name is not (null or Deferral.JobName)
-        && context is not null && context.Identity != Guid.Empty
+    public static bool Refuses(OutboxSettings settings, in StoredCall call) =>
+        call is { UsesName: true, Context: { } context } && context.Identity != Guid.Empty
         && settings.HasIncomingFilters() && settings.GetSendFilters().Length == 0;
 }

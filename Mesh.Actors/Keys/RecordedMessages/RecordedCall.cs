@@ -19,9 +19,6 @@ internal sealed record RecordedCall(string Method, byte[] Arguments)
     /// <summary>Whether the method belongs to the contract of a workflow.</summary>
     public bool IsForWorkflow { get; init; }
 
-    /// <summary>Whether Mesh has chosen the receiving key for this call.</summary>
-    public bool IsJob { get; init; }
-
     /// <summary>Records the one call that a lambda makes, such as <c>account => account.Deposit(100)</c>.</summary>
     /// <param name="call">The lambda.</param>
     /// <param name="maxBytes">The maximum size of the arguments.</param>
@@ -56,6 +53,8 @@ internal sealed record RecordedCall(string Method, byte[] Arguments)
             WorkflowArguments.ThrowIfInvalid(Source.Method, Source.Arguments);
         }
     }
+
+    public StoredCall ToCall() => new(Method, Arguments);
 
     private static class Cache<T>
         where T : class

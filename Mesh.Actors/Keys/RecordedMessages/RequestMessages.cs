@@ -71,7 +71,7 @@ internal sealed class RequestMessages(RequestAccess access, OutboxSettings setti
             }
         }
 
-        Add(call.ToMessage(to), source is null && call.Deferral is null ? "Events cannot be published or subscribed to" : "Messages cannot be sent");
+        Add(call.ToMessage(to), source is null && call.Kind != WorkKind.Cancellation ? "Events cannot be published or subscribed to" : "Messages cannot be sent");
     }
 
     /// <summary>Adds a message.</summary>

@@ -3,13 +3,18 @@ using Mesh.Storage;
 
 namespace Mesh.Keys;
 
-/// <summary>The call of a message, an event or a reminder, together with what Mesh stores beside its arguments.</summary>
+/// <summary>The call of a message, a job, an event or a reminder, together with what Mesh stores beside its arguments.</summary>
 /// <param name="Method">The method's name.</param>
 /// <param name="Arguments">The arguments as a JSON object.</param>
 internal readonly record struct StoredCall(string Method, byte[] Arguments)
 {
     /// <summary>The maximum JSON depth of arguments in a reminder. A key's reminders can have 64 levels, and use two themselves.</summary>
     public const int MaxReminderDepth = 62;
+
+    /// <summary>The method that send filters and the test kit see for a cancellation.</summary>
+    public const string CancelMethod = "$undefer";
+
+    public WorkKind Kind { get; init; }
 
     /// <summary>The context of the call that created this call; null for none.</summary>
     public RequestContext? Context { get; init; }
@@ -26,36 +31,41 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
     /// </summary>
     public PassedChecks? Checks { get; init; }
 
-    /// <summary>Null unless the call is a delayed message, or the cancellation of a delayed message.</summary>
-    public Deferral? Deferral { get; init; }
+    /// <inheritdoc cref="StoredMessage.Label"/>
+    public string? Label { get; init; }
 
-    /// <summary>The time for which a delayed message was due, after it has returned to the mailbox; otherwise null.</summary>
-    public DateTimeOffset? DueTime { get; init; }
+    /// <summary>Null unless the sender has delayed the call.</summary>
+    public Delay? Delay { get; init; }
 
-    /// <summary>The name of a delayed message that has a <see cref="DueTime"/>; otherwise null.</summary>
-    public string? DelayName { get; init; }
+    /// <summary>Null if no cancellation needs more than the row's columns.</summary>
+    public RowLinks? Links { get; init; }
 
-    /// <summary>Whether the call is a plain message to the key of a job, and not that job.</summary>
-    public bool IsFollowUp { get; init; }
+    /// <summary>The call name that a message had as a reminder; null for any other call.</summary>
+    public string? ReminderCallName { get; init; }
 
     /// <summary>Whether a stopping node has stored the call for a route.</summary>
     public bool IsRouted { get; init; }
 
-    /// <inheritdoc cref="OutgoingMessage.Audience"/>
-    public MessageAudience Audience { get; init; }
+    /// <summary>Whether the call is a job whose ID the application has chosen. Only its sender knows this.</summary>
+    public bool HasChosenId { get; init; }
 
-    /// <inheritdoc cref="OutgoingMessage.Due"/>
-    public DateTimeOffset? PostponedUntil { get; init; }
+    /// <summary>The method as send filters see it.</summary>
+    public string SentMethod => Kind == WorkKind.Cancellation ? CancelMethod : Method;
 
-    /// <inheritdoc cref="MessageCodec.ReadCall"/>
-    public static StoredCall? Parse(string storedMethod, byte[] storedArguments) => MessageCodec.ReadCall(storedMethod, storedArguments);
+    /// <summary>Whether the call sets, replaces or cancels the delayed message with a name.</summary>
+    public bool UsesName => Label is not null && Kind != WorkKind.Job;
 
-    /// <inheritdoc cref="MessageCodec.WriteCall"/>
-    public (string Method, byte[] Arguments) ToStored() => MessageCodec.WriteCall(this);
+    /// <param name="method">One of <see cref="CancellationMethods"/>.</param>
+    public static StoredCall CreateCancellation(string method) => new(method, "{}"u8.ToArray()) { Kind = WorkKind.Cancellation };
 
-    public OutgoingMessage ToMessage(DurableKey to)
+    public OutgoingMessage ToMessage(DurableKey to) => new(to, Method, Arguments)
     {
-        var (method, arguments) = ToStored();
-        return new(to, method, arguments) { Audience = Audience, Due = PostponedUntil };
-    }
+        Kind = Kind,
+        NeedsAdmission = Kind == WorkKind.Cancellation || HasChosenId || UsesName,
+        Label = Label,
+        Due = Delay is null ? null : RowUpdate.ToMilliseconds(Delay.Until),
+        Delay = Delay?.Duration,
+        Envelope = EnvelopeCodec.Write(this),
+        IsRouted = IsRouted,
+    };
 }

@@ -16,11 +16,10 @@ internal sealed class ReminderSet(ImmutableSortedDictionary<string, StoredRemind
     /// <summary>When the next attempt of a reminder is due; null without reminders.</summary>
     public DateTimeOffset? NextDue => all.IsEmpty ? null : all.Values.Min(reminder => reminder.NextAttemptAt);
 
-    /// <summary>Returns the reminders that are due, earliest first. Delayed messages with one time keep their order.</summary>
+    /// <summary>Returns the reminders that are due, earliest first.</summary>
     public IEnumerable<(string Name, StoredReminder Reminder)> DueAt(DateTimeOffset now) => all
         .Where(entry => entry.Value.NextAttemptAt <= now)
         .OrderBy(entry => entry.Value.NextAttemptAt)
-        .ThenBy(entry => entry.Value.IsDelayedMessage ? entry.Value.SetIn : 0)
         .Select(entry => (entry.Key, entry.Value));
 
     /// <summary>Adds a reminder, or replaces the reminder with that name.</summary>
@@ -28,10 +27,6 @@ internal sealed class ReminderSet(ImmutableSortedDictionary<string, StoredRemind
 
     /// <summary>Removes a reminder; returns the same set if no reminder has that name.</summary>
     public ReminderSet Remove(string name) => all.Remove(name) is var rest && rest == all ? this : new(rest);
-
-    /// <summary>Removes all reminders that do not hold a delayed message.</summary>
-    public ReminderSet OnlyDelayedMessages() =>
-        new(all.RemoveRange(all.Where(entry => !entry.Value.IsDelayedMessage).Select(entry => entry.Key)));
 
     /// <summary>Removes all reminders; returns the same set if there are none.</summary>
     public ReminderSet RemoveAll() => all.IsEmpty ? this : Empty;

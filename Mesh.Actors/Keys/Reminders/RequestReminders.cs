@@ -64,7 +64,7 @@ internal abstract class RequestReminders
             get
             {
                 _access.ThrowIfEnded();
-                return _current.All.Where(entry => !entry.Value.IsDelayedMessage)
+                return _current.All
                     .ToDictionary(entry => entry.Key, entry => entry.Value.Due);
             }
         }
@@ -128,7 +128,7 @@ internal abstract class RequestReminders
         public bool Cancel(string name)
         {
             ArgumentNullException.ThrowIfNull(name);
-            return Change(all => all.All.GetValueOrDefault(name) is { IsDelayedMessage: true } ? all : all.Remove(name));
+            return Change(all => all.Remove(name));
         }
 
         public override void Restore(ReminderSet reminders)
@@ -143,7 +143,7 @@ internal abstract class RequestReminders
 
         public override void Set(string name, DateTimeOffset due, StoredCall call)
         {
-            var (method, arguments) = call.ToStored();
+            var (method, arguments) = ReminderCodec.Write(call);
             var time = DateTimeOffset.FromUnixTimeMilliseconds(due.ToUnixTimeMilliseconds()); // the precision of the databases
             var reminder = new StoredReminder(time, method, ParseArguments(name, arguments))
             {
@@ -206,13 +206,6 @@ internal abstract class RequestReminders
                 throw new ArgumentException(
                     $"Invalid reminder name of {name.Length} characters. The name must be 1 to {MaxNameLength} characters of valid "
                     + "Unicode.", nameof(name));
-            }
-
-            if (name.StartsWith(MessageCodec.DelayedReminderPrefix, StringComparison.Ordinal))
-            {
-                throw new ArgumentException(
-                    $"Invalid reminder name '{name}': the prefix {MessageCodec.DelayedReminderPrefix} is for delayed messages. Choose another name.",
-                    nameof(name));
             }
         }
     }

@@ -41,12 +41,8 @@ internal sealed record StoredReminder(DateTimeOffset Due, string Method, JsonEle
     [JsonIgnore]
     public DateTimeOffset NextAttemptAt => Next ?? Due;
 
-    /// <summary>Whether the reminder holds a delayed message. <see cref="SetIn"/> is then the number that the message had.</summary>
-    [JsonIgnore]
-    public bool IsDelayedMessage => MessageCodec.GetKind(Method) == MessageKind.Delayed;
-
-    /// <inheritdoc cref="StoredCall.Parse"/>
-    public StoredCall? ParseCall() => StoredCall.Parse(Method, JsonMarshal.GetRawUtf8Value(Arguments).ToArray());
+    /// <inheritdoc cref="ReminderCodec.Read"/>
+    public StoredCall? ParseCall() => ReminderCodec.Read(Method, JsonMarshal.GetRawUtf8Value(Arguments).ToArray());
 
     /// <summary>Returns the next occurrence of a recurring reminder; null if there is none.</summary>
     /// <param name="call">The result of <see cref="ParseCall"/>.</param>

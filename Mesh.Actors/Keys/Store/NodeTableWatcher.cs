@@ -7,13 +7,13 @@ namespace Mesh.Keys;
 
 /// <summary>Keeps this node's row in the node table, and reads the table every second.</summary>
 /// <param name="table">The node table.</param>
-/// <param name="jobs">Records failures.</param>
+/// <param name="maintenance">Records failures.</param>
 /// <param name="sharing">Receives the listings, and decides how the node treats its keys.</param>
 /// <param name="node">The node's safeguards.</param>
 /// <param name="membership">Describes the node, and receives the listings in replica mode.</param>
 /// <param name="clock">The clock of the rounds. It must run at the pace of the database's clock.</param>
 internal sealed class NodeTableWatcher(
-    INodeTable table, JobMonitor jobs, SharingMonitor sharing, NodeContext node, TableMembership membership, TimeProvider clock) : IAsyncDisposable
+    INodeTable table, MaintenanceMonitor maintenance, SharingMonitor sharing, NodeContext node, TableMembership membership, TimeProvider clock) : IAsyncDisposable
 {
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -56,9 +56,9 @@ internal sealed class NodeTableWatcher(
 
         try
         {
-            await jobs.RunAsync(StoreJobs.NodeTable, () => RefreshAsync(self, view)).ConfigureAwait(false);
+            await maintenance.RunAsync(MaintenanceTasks.NodeTable, () => RefreshAsync(self, view)).ConfigureAwait(false);
         }
-        catch (Exception exception) // JobMonitor reports it
+        catch (Exception exception) // MaintenanceMonitor reports it
         {
             membership.Directory?.OnFailed(exception.Message);
             sharing.OnFailed();

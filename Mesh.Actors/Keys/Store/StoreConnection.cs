@@ -230,7 +230,7 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node) : 
 
         lock (_lock)
         {
-            _nodeTable = new(table, Store.Jobs, new SharingMonitor(Sharing, node), node, membership, TimeProvider.System)
+            _nodeTable = new(table, Store.Maintenance, new SharingMonitor(Sharing, node), node, membership, TimeProvider.System)
             {
                 Connections = Store.ConnectionLimit is { } limit ? new ConnectionShareMonitor(limit, node.Log) : null,
             };

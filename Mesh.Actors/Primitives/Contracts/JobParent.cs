@@ -4,8 +4,7 @@ namespace Mesh.Contracts;
 
 /// <summary>The job whose attempt has canceled or enqueued its own ID. A stored format.</summary>
 /// <param name="Number">The number of that job's message.</param>
-/// <param name="First">The number of the first job in a chain of jobs that have enqueued each other.</param>
-internal sealed record JobParent([property: JsonPropertyName("job")] long Number, [property: JsonPropertyName("first")] long First)
+internal sealed record JobParent([property: JsonPropertyName("job")] long Number)
 {
     /// <summary>Whether the sender is a service that the attempt has called, and not the job's own method.</summary>
     [JsonPropertyName("callee")]

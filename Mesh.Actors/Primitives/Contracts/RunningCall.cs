@@ -51,10 +51,7 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
     /// <summary>Whether the service adds nothing to the key's commit, so that its code owns its transactions.</summary>
     public bool IsStateless { get; set; }
 
-    /// <summary>Whether the method belongs to a job, and has not canceled that job.</summary>
-    public bool HoldsJobId { get; set; }
-
-    /// <summary>Null unless the method belongs to a job that is delayed, or has a chosen ID.</summary>
+    /// <summary>Null unless the method belongs to a job that can have a chosen ID.</summary>
     /// <remarks>The messages of one mailbox turn share this object, so each job gets its own link of the chain.</remarks>
     public JobIdentity? Job
     {

@@ -58,7 +58,6 @@ internal static class ScheduledRuns
         return isThisRun && DateTimeOffset.TryParse(json[1].ToString(), CultureInfo.InvariantCulture, out var dueTime) ? dueTime : null;
     }
 
-    /// <summary>Returns whether a schedule that allows no overlap has started this key of this service.</summary>
-    public static bool ForbidsOverlap(RequestContext? context, string service, string key) => FindDueTime(context, service, key) is not null
-        && JsonElement.Parse(context!.Find(ContextName)!.Json).EnumerateArray().Skip(2).All(element => element.ToString() != OverlapMark);
+    /// <summary>Returns the name that all runs of a schedule share: the part of a run's key before its due time.</summary>
+    public static string GetRunName(string key, DateTimeOffset dueTime) => key[..key.LastIndexOf(CreateKey("", dueTime), StringComparison.Ordinal)];
 }

@@ -35,13 +35,6 @@ internal sealed record StoredFailure(string Summary)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Guid>? SentIds { get; init; }
 
-    /// <summary>
-    /// The crashes in which a job was running that has been left to the workers since. Its row has no mark of a start, which would count
-    /// them.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public int Crashes { get; init; }
-
     /// <summary>The nodes that cannot run a job, while other nodes have not tried it; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? DeclinedBy { get; init; }
@@ -77,8 +70,6 @@ internal sealed record StoredFailure(string Summary)
     [JsonIgnore]
     public string? ExceptionType => Summary.Split(':', 2)[0] is var type
         && type.EndsWith(nameof(Exception), StringComparison.Ordinal) && !type.Contains(' ', StringComparison.Ordinal) ? type : null;
-
-    public static StoredFailure Crashed(DateTimeOffset now) => new("the job was running on a node that has crashed.") { At = now };
 
     public static string DescribeRetryLater(string reason) => RetryLaterPrefix + reason;
 

@@ -7,7 +7,9 @@ internal interface IJobWorkers
     bool IsEnabled { get; }
 
     /// <summary>Called when a job has been stored. Returns false if another node should be told, because no worker is free here.</summary>
-    bool OnEnqueued();
+    /// <param name="number">The number of the job, if it may be far below those of the newest rows.</param>
+    /// <param name="due">The due time of that job, if it has one.</param>
+    bool OnEnqueued(long? number = null, DateTimeOffset? due = null);
 
     void OnSlotFreed();
 

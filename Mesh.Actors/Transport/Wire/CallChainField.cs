@@ -24,7 +24,6 @@ internal static class CallChainField
             writer.WriteText(job.Service);
             writer.WriteText(job.Key);
             writer.WriteUInt64((ulong)job.Parent.Number);
-            writer.WriteUInt64((ulong)job.Parent.First);
             writer.WriteByte(job.IsCanceled() ? (byte)1 : (byte)0);
         }
 
@@ -60,7 +59,7 @@ internal static class CallChainField
     private static JobIdentity ReadJob(ref EntryReader entry)
     {
         var (service, key) = (entry.ReadPlainText(MaxServiceBytes), entry.ReadText());
-        var parent = new JobParent((long)entry.ReadUInt64(), (long)entry.ReadUInt64());
+        var parent = new JobParent((long)entry.ReadUInt64());
         var isCanceled = entry.ReadByte() != 0;
         return new(service, key, parent, () => isCanceled);
     }

@@ -16,7 +16,7 @@ public sealed class SuspectMessageTests : MailTest
         }
 
         Assert.Equal(3, crashes);
-        Assert.Equal(crashes, Assert.Single(await Rig.Store.Store.Archive.ListParkedAsync("account", 0, 10)).Message.Tried.All);
+        Assert.Equal(crashes, Assert.Single(await Rig.Store.Store.ListParkedAsync("account")).Message.Tried.All);
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class SuspectMessageTests : MailTest
 
         var next = Rig.Activate("b");
         await next.Look();
-        Assert.Empty(await Rig.Store.Store.Archive.ListParkedAsync("account", 0, 10));
+        Assert.Empty(await Rig.Store.Store.ListParkedAsync("account"));
 
         release.SetResult();
         await former;

@@ -97,7 +97,7 @@ public sealed class MessageTests : MailTest
             Rig.Clock.Advance(TimeSpan.FromMinutes(1));
         }
 
-        Assert.Empty(await Rig.Store.Store.Archive.ListParkedAsync("account", 0, 10));
+        Assert.Empty(await Rig.Store.Store.ListParkedAsync("account"));
 
         await Rig.StoreAsync("b", """{"cents":7}""");
         var next = Rig.Activate("b");
@@ -116,7 +116,7 @@ public sealed class MessageTests : MailTest
             Rig.Clock.Advance(TimeSpan.FromMinutes(10));
         }
 
-        Assert.Equal(10, Assert.Single(await Rig.Store.Store.Archive.ListParkedAsync("account", 0, 10)).Message.Tried.All);
+        Assert.Equal(10, Assert.Single(await Rig.Store.Store.ListParkedAsync("account")).Message.Tried.All);
     }
 
     [Fact]
@@ -195,7 +195,7 @@ public sealed class MessageTests : MailTest
         }
 
         Assert.Equal("\"4: 1 3\"", await Receiver.Ask("show"));
-        Assert.Single(await Rig.Store.Store.Archive.ListParkedAsync("account", 0, 10));
+        Assert.Single(await Rig.Store.Store.ListParkedAsync("account"));
     }
 
     [Fact]
@@ -214,7 +214,7 @@ public sealed class MessageTests : MailTest
             Rig.Clock.Advance(TimeSpan.FromMinutes(10));
         }
 
-        Assert.Single(await Rig.Store.Store.Archive.ListParkedAsync("account", 0, 10));
+        Assert.Single(await Rig.Store.Store.ListParkedAsync("account"));
     }
 
     [Fact]

@@ -89,11 +89,11 @@ public sealed class ReminderTests : IAsyncLifetime
 
         Assert.Equal(3, begun);
         Assert.Equal("\"0:\"", await _rig.Activate("a").Ask("show"));
-        var parked = Assert.Single(await _rig.Store.Store.Archive.ListParkedAsync("account", 0, 10));
+        var parked = Assert.Single(await _rig.Store.Store.ListParkedAsync("account"));
         Assert.Equal(("a", "deposit", 3), (parked.Key.Key, parked.Message.Method, parked.Message.Tried.All));
 
         _rig.OnDeposit = (_, _) => Task.CompletedTask;
-        await _rig.Store.Store.Archive.RetryAsync(null, parked.Message.Seq);
+        await _rig.Store.Store.RetryParkedAsync("account");
         var next = _rig.Activate("a");
         await next.Look();
         Assert.Equal("\"7: 7\"", await next.Ask("show"));

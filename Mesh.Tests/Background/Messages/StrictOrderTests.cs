@@ -24,7 +24,7 @@ public sealed class StrictOrderTests : MailTest
         Assert.Equal("\"0:\"", await receiver.Ask("show"));
 
         _failing.Clear();
-        Assert.Equal(1, await Rig.Store.Store.Archive.RetryAsync("account", seq: null));
+        Assert.Equal(1, await Rig.Store.Store.RetryParkedAsync("account"));
         await receiver.Look();
         Assert.Equal("\"6: 1 2 3\"", await receiver.Ask("show"));
     }
@@ -40,8 +40,7 @@ public sealed class StrictOrderTests : MailTest
             Rig.Clock.Advance(TimeSpan.FromHours(1));
         }
 
-        var archive = Rig.Store.Store.Archive;
-        await archive.DropAsync(Assert.Single(await archive.ListParkedAsync("account", after: 0, most: 10)).Message.Seq);
+        Assert.Equal(1, await Rig.Store.Store.DropParkedAsync("account"));
         await receiver.Look();
 
         Assert.Equal("\"5: 2 3\"", await receiver.Ask("show"));

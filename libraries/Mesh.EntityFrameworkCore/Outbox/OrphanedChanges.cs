@@ -42,7 +42,7 @@ internal sealed class OrphanedChanges
         {
             var lost = _lostByEntity[entry.Entity];
             throw new InvalidOperationException(
-                $"Cannot save {entry.Metadata.DisplayName()}, because a rollback has discarded the message '{MessageCodec.ReadSentMethod(lost)}' "
+                $"Cannot save {entry.Metadata.DisplayName()}, because a rollback has discarded the message '{lost.Method}' "
                 + $"to '{lost.To.Service}', which may belong to its change. Call ChangeTracker.Clear() after the rollback, and then load, "
                 + "change and send again.");
         }

@@ -123,7 +123,7 @@ internal sealed class OutboxInterceptor : DbCommandInterceptor, ISaveChangesInte
     {
         if (!_isInKey && _tracked.Unseen is [.., { Message: var last }] unseen)
         {
-            _tracked.Outbox.Messages.GetLog(last).MessagesNotSaved(unseen.Count, MessageCodec.ReadSentMethod(last), last.To.Service);
+            _tracked.Outbox.Messages.GetLog(last).MessagesNotSaved(unseen.Count, last.Method, last.To.Service);
         }
 
         _tracked.Clear();
@@ -238,7 +238,7 @@ internal sealed class OutboxInterceptor : DbCommandInterceptor, ISaveChangesInte
         if (pending is [{ Message: var first }, ..] && _tracked.Stale.FindTracked(context)?.Metadata.DisplayName() is { } entity)
         {
             throw new InvalidOperationException(
-                $"Cannot store the message '{MessageCodec.ReadSentMethod(first)}' to '{first.To.Service}', because its context still shows "
+                $"Cannot store the message '{first.Method}' to '{first.To.Service}', because its context still shows "
                 + $"a rolled-back change of {entity} as stored. Call ChangeTracker.Clear() after the rollback, and then load, change and "
                 + "send again.");
         }

@@ -3,6 +3,7 @@ using System.Text;
 using Mesh.EntityFrameworkCore.Tables;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
+using Mesh.Storage.Queries;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Metadata.Builders;
@@ -50,7 +51,12 @@ internal sealed class OutboxModel : IConventionSetPlugin, IModelFinalizingConven
         ["service"] = message.To.Service,
         ["key"] = message.To.Key,
         ["method"] = message.Method,
-        ["body"] = Encoding.UTF8.GetString(message.Body),
+        ["args"] = Encoding.UTF8.GetString(message.Body),
+        ["kind"] = RowSql.ToText(message.Kind),
+        ["state"] = RowSql.ToText(message.State),
+        ["name"] = message.Label!,
+        ["due"] = message.Due?.ToUniversalTime()!,
+        ["envelope"] = message.Envelope is { } envelope ? Encoding.UTF8.GetString(envelope) : null!,
     };
 
     public ConventionSet ModifyConventions(ConventionSet conventionSet)
@@ -72,7 +78,12 @@ internal sealed class OutboxModel : IConventionSetPlugin, IModelFinalizingConven
         AddColumn(entity, "service", typeof(string), "text");
         AddColumn(entity, "key", typeof(string), "text");
         AddColumn(entity, "method", typeof(string), "text");
-        AddColumn(entity, "body", typeof(string), "json");
+        AddColumn(entity, "args", typeof(string), "json");
+        AddColumn(entity, "kind", typeof(string), "text");
+        AddColumn(entity, "state", typeof(string), "text");
+        AddColumn(entity, "name", typeof(string), "text").IsNullable = true;
+        AddColumn(entity, "due", typeof(DateTimeOffset?), "timestamp with time zone").IsNullable = true;
+        AddColumn(entity, "envelope", typeof(string), "json").IsNullable = true;
     }
 
     private static IMutableProperty AddColumn(IMutableEntityType entity, string name, Type type, string columnType)

@@ -41,5 +41,5 @@ internal sealed class TrackedMessage(DbSet<Dictionary<string, object>> rows, Dic
         Message.To.Service == other.Message.To.Service && pending.Call.Method == other.Pending.Call.Method
         && (Message.To.Key == other.Message.To.Key || (JobKeys.IsGenerated(Message.To.Key) && JobKeys.IsGenerated(other.Message.To.Key)));
 
-    public override string ToString() => $"'{MessageCodec.ReadSentMethod(Message)}' to '{Message.To.Service}'";
+    public override string ToString() => $"'{Message.Method}' to '{Message.To.Service}'";
 }

@@ -175,7 +175,7 @@ internal sealed class TrackedMessages
         foreach (var message in pending)
         {
             message.Row.State = EntityState.Detached;
-            Outbox.Messages.GetLog(message.Message).MessageRolledBack(MessageCodec.ReadSentMethod(message.Message), message.Message.To.Service);
+            Outbox.Messages.GetLog(message.Message).MessageRolledBack(message.Message.Method, message.Message.To.Service);
         }
 
         _messages.RemoveAll(message => message.Row.State == EntityState.Detached);

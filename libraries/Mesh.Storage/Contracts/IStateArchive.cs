@@ -4,9 +4,6 @@ namespace Mesh.Storage;
 /// <exception cref="DatabaseException">Every method reports each failure with this exception.</exception>
 internal interface IStateArchive
 {
-    /// <summary>The parked messages (dead letters).</summary>
-    IParkedMessages Parked { get; }
-
     /// <summary>
     /// Returns one consistent snapshot of the store, however long the export takes. The keys come first, in order. The messages follow,
     /// ordered by number.
@@ -42,9 +39,6 @@ internal interface IStateArchive
     /// <param name="from">The lowest key to return.</param>
     /// <param name="count">The maximum number of keys.</param>
     Task<IReadOnlyList<KeyItem>> ListKeysAsync(DurableKey from, int count);
-
-    /// <summary>Counts the waiting work of each service that has any.</summary>
-    Task<IReadOnlyList<Backlog>> CountAsync(DateTimeOffset now);
 
     /// <summary>Checks that the database accepts the kind of write that a request makes.</summary>
     Task PingAsync(CancellationToken cancellation);

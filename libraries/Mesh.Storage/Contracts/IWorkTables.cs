@@ -7,6 +7,9 @@ internal interface IWorkTables
     /// <summary>Returns the services that have messages.</summary>
     Task<IReadOnlyList<string>> ListServicesAsync();
 
+    /// <summary>Returns the services that have a key with a wake time.</summary>
+    Task<IReadOnlyList<string>> ListServicesWithWakesAsync();
+
     /// <summary>Counts messages. Each count stops at the limit. The running messages are counted, but none of them is the oldest.</summary>
     Task<MessageCounts> CountAsync(string service, DateTimeOffset now, int limit, params long[] running);
 
@@ -57,6 +60,9 @@ internal sealed record MessageCounts(long Queued, long Scheduled, long Leased, l
 {
     /// <summary>The ID of the oldest queued row that was not delayed, and is not running.</summary>
     public Guid? OldestId { get; init; }
+
+    /// <summary>The ID of the oldest counted retrying row that was not delayed.</summary>
+    public Guid? OldestRetryingId { get; init; }
 
     /// <summary>The earliest due time of a queued row that was delayed, and is not running.</summary>
     public DateTimeOffset? OldestDelayedDue { get; init; }

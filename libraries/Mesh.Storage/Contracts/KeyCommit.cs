@@ -118,6 +118,9 @@ internal sealed record OutgoingMessage(DurableKey To, string Method, byte[] Body
     /// <summary>The end of the row's delay, which is stored in <c>due</c> and in <c>scheduled_for</c>; null for no delay.</summary>
     public DateTimeOffset? Due { get; init; }
 
+    /// <summary>The delay from which the sender has computed <see cref="Due"/>, for the test kit. It is not stored.</summary>
+    public TimeSpan? Delay { get; init; }
+
     /// <inheritdoc cref="StoredMessage.Envelope"/>
     public byte[]? Envelope { get; init; }
 

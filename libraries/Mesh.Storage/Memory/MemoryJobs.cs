@@ -53,7 +53,8 @@ internal sealed class MemoryJobs(MemoryDatabase database) : IJobTables
             foreach (var item in items)
             {
                 var row = item.Message with { LeaseUntil = null };
-                tables = Replace(tables, item, row.State == WorkState.Running ? row with { State = WorkState.Queued, Crashes = row.Crashes + 1 } : row);
+                row = row.State == WorkState.Running ? row with { State = WorkState.Queued, Crashes = row.Crashes + 1 } : row;
+                tables = Replace(tables, item, row);
             }
 
             return (tables, [.. items.Select(item => item.Key.Key)]);

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Mesh.Storage.Memory;
 
 /// <summary>The table <c>mesh_message</c> with its indexes. Immutable.</summary>
-/// <remarks>Each property or method that finds rows of one key, or jobs for a worker, reads only its own list of the indexes.</remarks>
+/// <remarks>An index is a set of sorted lists, such as one list for each key. A search reads only the list that has its result.</remarks>
 internal sealed record MemoryMessages
 {
     private enum Index
@@ -51,7 +51,8 @@ internal sealed record MemoryMessages
 
     public MessageItem? Find(long seq) => Rows.GetValueOrDefault(seq);
 
-    public MessageItem? Find(DurableKey key, MessageName name) => Find(name.Seq) is { } row && row.Key == key && row.Message.Id == name.Id ? row : null;
+    public MessageItem? Find(DurableKey key, MessageName name) =>
+        Find(name.Seq) is { } row && row.Key == key && row.Message.Id == name.Id ? row : null;
 
     public int Count(DurableKey key) => Lists.GetValueOrDefault(new(Index.OfKey, key.Service, key.Key))?.Count ?? 0;
 

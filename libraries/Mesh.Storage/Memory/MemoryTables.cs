@@ -78,7 +78,8 @@ internal sealed partial record MemoryTables
                 {
                     Rows = Rows.SetItem(key, row with
                     {
-                        Stored = new(row.Stored.Version + 1, commit.Shape, commit.State, commit.Reminders, MemoryMessages.ToMilliseconds(commit.Wake)),
+                        Stored = new(
+                            row.Stored.Version + 1, commit.Shape, commit.State, commit.Reminders, MemoryMessages.ToMilliseconds(commit.Wake)),
                     }),
                 }
                 : null;
@@ -115,7 +116,8 @@ internal sealed partial record MemoryTables
     };
 
     /// <summary>Replaces the record of a key's job. Does nothing without a record.</summary>
-    public MemoryTables Record(DurableKey key, JobRecord? record) => record is null ? this : this with { JobRecords = JobRecords.SetItem(key, record) };
+    public MemoryTables Record(DurableKey key, JobRecord? record) =>
+        record is null ? this : this with { JobRecords = JobRecords.SetItem(key, record) };
 
     /// <summary>Stores the entries and the index values of a commit whose state is stored.</summary>
     public MemoryTables CommitRows(KeyCommit commit, Safeguards safeguards) => this with

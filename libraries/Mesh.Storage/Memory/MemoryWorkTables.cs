@@ -22,6 +22,7 @@ internal sealed class MemoryWorkTables(MemoryDatabase database) : IWorkTables
             Math.Min(all.Count(IsParked), limit))
         {
             OldestId = waiting.Find(row => row.ScheduledFor is null)?.Id,
+            OldestRetryingId = later.Where(row => row is { State: WorkState.Retrying, ScheduledFor: null }).MinBy(row => row.Seq)?.Id,
             OldestDelayedDue = waiting.Where(row => row.ScheduledFor is not null).Min(row => row.Due),
             CountedUntil = later.Count == limit ? later[^1].Due : null,
         };
@@ -38,8 +39,9 @@ internal sealed class MemoryWorkTables(MemoryDatabase database) : IWorkTables
     public Task<IReadOnlyList<MessagePlace>> FindPostponedAsync(string service, DuePlace from, DateTimeOffset until, int limit) =>
         FindAsync(service, limit, (key, row) => row.Due is { } due && due <= until && IsFrom(new(due, key), from));
 
-    public Task<IReadOnlyList<MessagePlace>> FindLeasedAsync(string service, long after, int limit) => database.ReadAsync<IReadOnlyList<MessagePlace>>(
-        tables => [.. tables.Messages.Leased(service).Where(item => item.Message.Seq > after).Take(limit).Select(ToPlace)]);
+    public Task<IReadOnlyList<MessagePlace>> FindLeasedAsync(string service, long after, int limit) =>
+        database.ReadAsync<IReadOnlyList<MessagePlace>>(
+            tables => [.. tables.Messages.Leased(service).Where(item => item.Message.Seq > after).Take(limit).Select(ToPlace)]);
 
     public Task<IReadOnlyList<MessagePlace>> FindSetAsideAsync(DurableKey key) => database.ReadAsync<IReadOnlyList<MessagePlace>>(
         tables => [.. tables.Messages.OfKey(key).Where(item => item.Message.Due is not null || IsParked(item.Message)).Select(ToPlace)]);
@@ -52,7 +54,8 @@ internal sealed class MemoryWorkTables(MemoryDatabase database) : IWorkTables
             .Distinct(),
     ]);
 
-    public Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers) => database.ReadAsync<IReadOnlyList<MessageItem>>(tables => [.. Find(tables, numbers)]);
+    public Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers) =>
+        database.ReadAsync<IReadOnlyList<MessageItem>>(tables => [.. Find(tables, numbers)]);
 
     public Task<int> ChangeAsync(string service, MessageChange change, long[] numbers, DateTimeOffset now) => database.RunAsync(tables =>
     {
@@ -77,6 +80,9 @@ internal sealed class MemoryWorkTables(MemoryDatabase database) : IWorkTables
                 .ThenBy(row => row.Place.Key, TextOrder.Instance)
                 .Take(limit),
         ]);
+
+    public Task<IReadOnlyList<string>> ListServicesWithWakesAsync() => database.ReadAsync<IReadOnlyList<string>>(
+        tables => [.. tables.AllRows.Where(row => row.Value.Stored.Wake is not null).Select(row => row.Key.Service).Distinct()]);
 
     public async Task<long> CountWakesAsync(string service, DuePlace from, DateTimeOffset until, int limit) =>
         (await ReadRemindersAsync(service, from, limit).ConfigureAwait(false)).Count(row => row.Place.Due <= until);

@@ -1,9 +1,7 @@
 using System.Data;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
-using Mesh.Storage.Queries;
 using Npgsql;
-using NpgsqlTypes;
 
 namespace Mesh.Storage.Postgres;
 
@@ -49,9 +47,6 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
         )
         select 1 from taken union all select 1 from removed
         """;
-
-    /// <inheritdoc/>
-    public IParkedMessages Parked => new PostgresParkedMessages(connections);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<StoredItem> ExportAsync(
@@ -141,27 +136,6 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
         });
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<Backlog>> CountAsync(DateTimeOffset now) => connections.RunAsync<IReadOnlyList<Backlog>>(
-        BacklogSql.Create("$1", "$2", "$3"),
-        parameters =>
-        {
-            parameters.Add(Nullable((now - Backlog.LateAfter).UtcDateTime, NpgsqlDbType.TimestampTz));
-            parameters.Add(Nullable(KeyWake.Earliest.UtcDateTime, NpgsqlDbType.TimestampTz));
-            parameters.Add(Nullable(now.UtcDateTime, NpgsqlDbType.TimestampTz));
-        },
-        async rows =>
-        {
-            var services = new List<Backlog>();
-            while (await rows.ReadAsync().ConfigureAwait(false))
-            {
-                services.Add(BacklogSql.Read(
-                    rows, rows.GetFieldValue<Guid?>(4), rows.GetTimeOrNull(5), rows.GetTimeOrNull(6), now));
-            }
-
-            return services;
-        });
-
-    /// <inheritdoc/>
     public Task PingAsync(CancellationToken cancellation) => connections.PingAsync(cancellation);
 
     /// <summary>An operator may have added the tables since this node last checked.</summary>
@@ -207,8 +181,6 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
     private static InboxIdItem ReadInboxId(NpgsqlDataReader row) =>
         new(row.GetGuid(0), new(row.GetTimeOrNull(1)!.Value, row.GetInt64(2), row.IsDBNull(3) ? null : row.GetString(3)));
 
-    private static NpgsqlParameter Nullable(object? value, NpgsqlDbType type) =>
-        new() { Value = value ?? DBNull.Value, NpgsqlDbType = type };
 
     private static async Task<int> CountAsync(NpgsqlDataReader rows)
     {
@@ -221,7 +193,7 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
         return count;
     }
 
-    internal static async Task<T> TryAsync<T>(PostgresSession session, Func<Task<T>> run)
+    private static async Task<T> TryAsync<T>(PostgresSession session, Func<Task<T>> run)
     {
         try
         {

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Mesh.Storage.Queries;
 using Npgsql;
 using NpgsqlTypes;
 
@@ -25,28 +26,17 @@ internal static class PostgresImport
         returning service, key, xmax <> 0 -- not 0: it was there
         """;
 
-    private const string Messages = """
+    private const string Messages = $"""
         with stored as (
-          insert into mesh_message (service, key, method, body, tries, due, parked, id)
-          select service, key, method, body, tries, due, parked, id
-            from unnest($1, $2, $3, $4, $5, $6, $7, $8) with ordinality as m(service, key, method, body, tries, due, parked, id, n) order by n
+          insert into mesh_message (id, service, key, args, {PostgresRowArrays.Facts})
+          select id, service, key, args, {PostgresRowArrays.Facts} from {PostgresRowArrays.Rows} order by position
           returning seq, id
         )
         insert into mesh_answer (id, digest, answer, message, origin)
         select a.id, a.digest, decode(a.answer, 'hex'), stored.seq, stored.id
-          from unnest($8, $9) as m(id, answers) join stored on stored.id = m.id, json_to_recordset(m.answers) as a(id uuid, digest bigint, answer text)
+          from unnest($2, $18) as m(id, answers) join stored on stored.id = m.id, json_to_recordset(m.answers) as a(id uuid, digest bigint, answer text)
          where m.answers is not null
             on conflict (id) do update set message = excluded.message
-        """;
-
-    /// <summary>Finds a message with one of some ids in some mailboxes; there is an index for each half.</summary>
-    private const string FindMessage = """
-        with mailbox as materialized (select distinct * from unnest($1, $2) as k(service, key))
-        select service, key from (
-          select service, key, id from mailbox join mesh_message using (service, key) where not parked
-          union all
-          select service, key, id from mailbox join mesh_message using (service, key) where parked
-        ) as m where id in (select unnest($3)) limit 1
         """;
 
     /// <summary>The stored replies to the calls of reminders.</summary>
@@ -62,6 +52,16 @@ internal static class PostgresImport
 
     private const string InboxIds =
         "insert into mesh_inbox (id, expires, repeats, methods) select * from unnest($1, $2, $3, $4) on conflict do nothing";
+
+    private static readonly string RowsOfKeys = $"""
+        (select distinct * from unnest($1, $2) as k(service, key)) as k,
+          lateral ({RowSql.SelectAll("seq, id", "service = k.service and key = k.key")}) as m
+        """;
+
+    /// <summary>Finds a message with one of some ids in some mailboxes.</summary>
+    private static readonly string FindMessage = $"select k.service, k.key from {RowsOfKeys} where m.id in (select unnest($3)) limit 1";
+
+    private static readonly string DeleteMessages = $"delete from mesh_message where seq in (select m.seq from {RowsOfKeys})";
 
     /// <summary>Returns the keys that had a row.</summary>
     public static async Task<IReadOnlyList<DurableKey>> RunAsync(
@@ -180,14 +180,7 @@ internal static class PostgresImport
     private static async Task StoreAsync(NpgsqlConnection connection, List<MessageItem> messages)
     {
         await using var command = new NpgsqlCommand(Messages, connection) { CommandTimeout = 0 };
-        AddNames(command.Parameters, messages);
-        CommitArrays.Add(command.Parameters, NpgsqlDbType.Text, messages, message => message.Message.Method);
-        CommitArrays.Add(command.Parameters, NpgsqlDbType.Json, messages, message => message.Message.Body);
-        CommitArrays.Add(
-            command.Parameters, NpgsqlDbType.Smallint, messages, message => (short)Math.Min(message.Message.Tries, short.MaxValue));
-        CommitArrays.Add(command.Parameters, NpgsqlDbType.TimestampTz, messages, message => message.Due?.UtcDateTime);
-        CommitArrays.Add(command.Parameters, NpgsqlDbType.Boolean, messages, message => message.IsParked || message.Due is not null);
-        CommitArrays.Add(command.Parameters, NpgsqlDbType.Uuid, messages, message => message.Message.Id);
+        PostgresRowArrays.Add(command.Parameters, messages);
         CommitArrays.Add(command.Parameters, NpgsqlDbType.Json, messages, message => message.Answers);
         await command.ExecuteNonQueryAsync().ConfigureAwait(false);
     }
@@ -204,16 +197,9 @@ internal static class PostgresImport
 
     private static async Task DeleteMessagesAsync(NpgsqlConnection connection, List<KeyItem> keys)
     {
-        foreach (var which in new[] { "not m.parked", "m.parked" }) // there is an index for each
-        {
-            await using var command = new NpgsqlCommand(
-                $"delete from mesh_message m using unnest($1, $2) as k(service, key) "
-                + $"where m.service = k.service and m.key = k.key and {which}",
-                connection)
-            { CommandTimeout = 0 };
-            AddNames(command.Parameters, keys);
-            await command.ExecuteNonQueryAsync().ConfigureAwait(false);
-        }
+        await using var command = new NpgsqlCommand(DeleteMessages, connection) { CommandTimeout = 0 };
+        AddNames(command.Parameters, keys);
+        await command.ExecuteNonQueryAsync().ConfigureAwait(false);
     }
 
     private static void AddNames(NpgsqlParameterCollection parameters, IReadOnlyList<StoredItem> items)

@@ -11,8 +11,14 @@ internal sealed class PostgresWorkTables(PostgresConnections connections) : SqlW
     protected override string RunningNumbers => "select unnest($4)";
 
     public override async Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers) => await connections.QueryAsync(
-        $"{PostgresParkedMessages.ReadWhere} {IsAmongNumbers} {PostgresParkedMessages.WithinSize}", [numbers], PostgresRows.ReadItem)
-        .ConfigureAwait(false);
+        $"""
+        select {PostgresRows.ItemColumns} from (
+          select *, row_number() over (order by seq) as place, sum(octet_length(args::text)) over (order by seq) as bytes
+            from mesh_message where {IsAmongNumbers}) m
+         where place = 1 or bytes <= 1048576 order by seq
+        """,
+        [numbers],
+        PostgresRows.ReadItem).ConfigureAwait(false);
 
     protected override async Task<IReadOnlyList<T>> QueryAsync<T>(string sql, object[] values, Func<DbDataReader, T> read) =>
         await connections.QueryAsync(sql, values, row => read(row)).ConfigureAwait(false);

@@ -20,6 +20,8 @@ internal sealed class MessagePages(IWorkTables tables, string service, int limit
         return [.. places.TakeWhile(place => keys.Contains(place.Key))];
     }
 
+    public Task<IReadOnlyList<MessagePlace>> ListLeasedAsync(MessagePlace? after) => tables.FindLeasedAsync(service, after?.Number ?? 0, limit);
+
     /// <summary>Lists the postponed messages between two times, both included, of one key or of all keys.</summary>
     public async Task<IReadOnlyList<MessagePlace>> ListPostponedAsync(
         string? key, DateTimeOffset from, DateTimeOffset until, MessagePlace? after)

@@ -29,14 +29,16 @@ internal abstract class SqlWorkTables : IWorkTables
     private string Count => $"""
         select q.n, l.scheduled, (select count(*) from ({SelectLeased("0")}) as few), l.retrying,
                (select count(*) from {Rows(RowSql.IsFailed, "key, seq")}),
-               (select id from mesh_message where seq = q.oldest), q.earliest, case when l.n = $3 then l.latest end
+               (select id from mesh_message where seq = q.oldest), q.earliest, case when l.n = $3 then l.latest end,
+               (select id from mesh_message where seq = l.oldest)
           from (select count(*) as n, min(case when scheduled_for is null and seq not in ({RunningNumbers}) then seq end) as oldest,
                        min(case when scheduled_for is not null and seq not in ({RunningNumbers}) then due end) as earliest
                   from (select * from {Rows(RowSql.IsReady, "key, seq")} where due is null
                         union all select * from {Rows(RowSql.IsNew, "key")} where due is null
                         union all select * from {Rows("due <= $2", "due, key")} where lane <> 'leased') as queued) as q,
                (select count(*) as n, count(case when lane not in ('leased', 'retrying') then 1 end) as scheduled,
-                       count(case when lane = 'retrying' then 1 end) as retrying, max(due) as latest
+                       count(case when lane = 'retrying' then 1 end) as retrying, max(due) as latest,
+                       min(case when lane = 'retrying' and scheduled_for is null then seq end) as oldest
                   from {Rows("due > $2", "due, key")}) as l
         """;
 
@@ -49,9 +51,9 @@ internal abstract class SqlWorkTables : IWorkTables
     public Task<IReadOnlyList<string>> ListServicesAsync() => QueryAsync(
         $"""
         with recursive
-          {BacklogSql.Services("waiting", "mesh_message", RowSql.IsReady, "key")},
-          {BacklogSql.Services("arrived", "mesh_message", RowSql.IsNew, "key")},
-          {BacklogSql.Services("aside", "mesh_message", RowSql.IsSetAside, "key")}
+          {ScanServices("waiting", "mesh_message", RowSql.IsReady, "key")},
+          {ScanServices("arrived", "mesh_message", RowSql.IsNew, "key")},
+          {ScanServices("aside", "mesh_message", RowSql.IsSetAside, "key")}
         select service from (select service from waiting union select service from arrived union select service from aside) as s
          where service is not null
         """,
@@ -66,6 +68,7 @@ internal abstract class SqlWorkTables : IWorkTables
             row => new MessageCounts(Math.Min(row.GetInt64(0), limit), row.GetInt64(1), row.GetInt64(2), row.GetInt64(3), row.GetInt64(4))
             {
                 OldestId = ReadId(row, 5),
+                OldestRetryingId = ReadId(row, 8),
                 OldestDelayedDue = row.IsDBNull(6) ? null : ReadTime(row, 6),
                 CountedUntil = row.IsDBNull(7) ? null : ReadTime(row, 7),
             }).ConfigureAwait(false);
@@ -126,6 +129,11 @@ internal abstract class SqlWorkTables : IWorkTables
         [service, from.Due, from.Key, (long)limit],
         row => new ReminderRow(new(ReadTime(row, 0), row.GetString(1)), row.IsDBNull(2) ? null : row.GetFieldValue<byte[]>(2)));
 
+    public Task<IReadOnlyList<string>> ListServicesWithWakesAsync() => QueryAsync(
+        $"with recursive {ScanServices("woken", "mesh_state", "wake is not null", "wake")} select service from woken where service is not null",
+        [],
+        row => row.GetString(0));
+
     public async Task<long> CountWakesAsync(string service, DuePlace from, DateTimeOffset until, int limit)
     {
         var rows = await QueryAsync(
@@ -155,6 +163,15 @@ internal abstract class SqlWorkTables : IWorkTables
 
     private static string Rows(string condition, string order) =>
         $"(select seq, lane, due, scheduled_for from mesh_message where service = $1 and {condition} order by {order} limit $3) as few";
+
+    /// <summary>Returns a recursive table of the services that have rows in an index. This loose index scan reads one entry for each.</summary>
+    private static string ScanServices(string name, string table, string condition, string next) => $"""
+        {name}(service) as (
+            select (select service from {table} where {condition} order by service, {next} limit 1)
+            union all
+            select (select service from {table} where {condition} and service > {name}.service order by service, {next} limit 1)
+              from {name} where service is not null)
+        """;
 
     private MessagePlace ReadPlace(DbDataReader row) => new(row.GetString(0), row.GetInt64(1), row.IsDBNull(2) ? null : ReadTime(row, 2));
 }

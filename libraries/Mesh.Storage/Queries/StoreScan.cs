@@ -1,9 +1,10 @@
 using System.Data.Common;
 using System.Text;
+using Mesh.Storage.Migration;
 
 namespace Mesh.Storage.Queries;
 
-/// <summary>Implements <see cref="IStoreProvider.ScanAsync"/> for both databases, with the columns that every schema version has.</summary>
+/// <summary>Implements <see cref="IStoreProvider.ScanAsync"/> for both databases, and for every schema version.</summary>
 /// <remarks>Each page is a short statement of its own, so a scan holds no lock or snapshot while its reader works.</remarks>
 /// <param name="connection">An open connection.</param>
 /// <param name="countCollectionTables">A statement that returns 0 if the store has no tables for collections.</param>
@@ -17,7 +18,14 @@ internal sealed class StoreScan(DbConnection connection, string countCollectionT
          where (service, key) > ($1, $2) order by service, key
         """;
 
-    private const string Messages = "select service, key, seq, method, cast(body as text) from mesh_message where seq > $1 order by seq";
+    /// <summary>Its columns show the schema version to a role that may not read <c>mesh_schema</c>.</summary>
+    private const string FirstMessage = "select * from mesh_message where seq = (select min(seq) from mesh_message)";
+
+    private const string Messages =
+        "select service, key, seq, method, cast(args as text), state, kind, cast(envelope as text) from mesh_message where seq > $1 order by seq";
+
+    private const string LegacyMessages =
+        $"select service, key, seq, method, cast(body as text), '{StoreConversion.Unconverted}' from mesh_message where seq > $1 order by seq";
 
     private const string Collections = """
         select service, key, name, id from mesh_collection where (service, key, name) > ($1, $2, $3) order by service, key, name
@@ -31,12 +39,20 @@ internal sealed class StoreScan(DbConnection connection, string countCollectionT
     {
         await foreach (var key in ReadPagesAsync(Keys, ["", ""], ReadKey, last => [last.Key.Service, last.Key.Key]).ConfigureAwait(false))
         {
-            yield return key;
+            var extracted = LegacyReminders.Extract(key.Key, key.Stored.Reminders, TimeProvider.System.GetUtcNow());
+            yield return extracted is null ? key : key with { Stored = key.Stored with { Reminders = extracted.Reminders } };
+            foreach (var row in extracted?.Rows ?? [])
+            {
+                yield return new MessageItem(key.Key, row);
+            }
         }
 
-        await foreach (var message in ReadPagesAsync(Messages, [0L], ReadMessage, last => [last.Message.Seq]).ConfigureAwait(false))
+        foreach (var messages in await ReadPageAsync(FirstMessage, [], ChooseQuery).ConfigureAwait(false))
         {
-            yield return message;
+            await foreach (var message in ReadPagesAsync(messages, [0L], ReadMessage, last => [last.Message.Seq]).ConfigureAwait(false))
+            {
+                yield return message;
+            }
         }
 
         if (await ReadPageAsync(countCollectionTables, [], row => row.GetInt32(0)).ConfigureAwait(false) is [0])
@@ -63,8 +79,16 @@ internal sealed class StoreScan(DbConnection connection, string countCollectionT
     private static KeyItem ReadKey(DbDataReader row) =>
         new(ReadName(row), StoredState.None with { State = ReadJson(row, 2), Reminders = ReadJson(row, 3) });
 
-    private static MessageItem ReadMessage(DbDataReader row) =>
-        new(ReadName(row), new(row.GetInt64(2), row.GetString(3), ReadJson(row, 4)!, Tries: 0), Due: null, IsParked: false);
+    private static string ChooseQuery(DbDataReader row) =>
+        Enumerable.Range(0, row.FieldCount).Select(row.GetName).Contains("body") ? LegacyMessages : Messages;
+
+    private static MessageItem ReadMessage(DbDataReader row)
+    {
+        var (key, seq, method, arguments) = (ReadName(row), row.GetInt64(2), row.GetString(3), ReadJson(row, 4)!);
+        return new(key, row.GetString(5) == StoreConversion.Unconverted
+            ? new LegacyRow(key, method, arguments) { Seq = seq }.Convert(TimeProvider.System.GetUtcNow())
+            : new(seq, method, arguments) { Kind = RowSql.ParseKind(row.GetString(6)), Envelope = ReadJson(row, 7) });
+    }
 
     private static (DurableKey Key, string Name, object Id) ReadCollection(DbDataReader row) =>
         (ReadName(row), row.GetString(2), row.GetValue(3));

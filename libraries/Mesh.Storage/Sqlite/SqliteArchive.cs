@@ -27,9 +27,6 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
         """;
 
     /// <inheritdoc/>
-    public IParkedMessages Parked => new SqliteParkedMessages(file, writer, reader);
-
-    /// <inheritdoc/>
     public async IAsyncEnumerable<StoredItem> ExportAsync(
         string? service, string? key, long mostMessages, bool includesEntries, [EnumeratorCancellation] CancellationToken cancellation)
     {
@@ -80,19 +77,6 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
             """,
             ReadKey,
             from.Service, from.Key, count));
-
-    /// <inheritdoc/>
-    public Task<IReadOnlyList<Backlog>> CountAsync(DateTimeOffset now) => reader.RunAsync<IReadOnlyList<Backlog>>(session => session.All(
-        BacklogSql.Create("$0", "$1", "$2"),
-        row => BacklogSql.Read(
-            row,
-            SqliteStatements.Bytes(row, 4) is { } id ? new Guid(id, bigEndian: true) : null,
-            TimeOf(row, 5),
-            TimeOf(row, 6),
-            now),
-        (now - Backlog.LateAfter).ToUnixTimeMilliseconds(),
-        KeyWake.Earliest.ToUnixTimeMilliseconds(),
-        now.ToUnixTimeMilliseconds()));
 
     /// <inheritdoc/>
     public async Task PingAsync(CancellationToken cancellation)

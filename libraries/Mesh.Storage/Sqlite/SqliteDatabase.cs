@@ -49,7 +49,13 @@ internal sealed class SqliteDatabase : IStateDatabase
     private string File => Path.Combine(_directory, FileName);
 
     /// <inheritdoc/>
-    public Task OpenAsync(CancellationToken cancellation) => Task.Run(Open, cancellation);
+    public Task OpenAsync(CancellationToken cancellation) => Task.Run(
+        async () =>
+        {
+            _lock ??= DirectoryLock.Take(_directory);
+            (_writer, _reader, _queries) = await SqliteFile.OpenAsync(File, MustExist, cancellation).ConfigureAwait(false);
+        },
+        cancellation);
 
     public async Task ResetAsync(Func<Task> resetDatabase, CancellationToken cancellationToken)
     {
@@ -164,11 +170,5 @@ internal sealed class SqliteDatabase : IStateDatabase
         {
             return _sync.Waits(new TimeSpan(Environment.TickCount64 * TimeSpan.TicksPerMillisecond));
         }
-    }
-
-    private void Open()
-    {
-        _lock ??= DirectoryLock.Take(_directory);
-        (_writer, _reader, _queries) = SqliteFile.Open(File, MustExist);
     }
 }

@@ -1,3 +1,4 @@
+using Mesh.Storage.Migration;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 
@@ -11,10 +12,12 @@ internal static class SqliteFile
     /// <summary>Opens the file, which is made if it is missing, once for writing and twice for reading.</summary>
     /// <param name="file">The path of the file.</param>
     /// <param name="mustExist">Whether a file of Mesh 1.x is refused instead of upgraded.</param>
+    /// <param name="cancellationToken">Interrupts the conversion of old rows, which the next call continues.</param>
     /// <exception cref="StoreRefusedException">It can't be used.</exception>
     /// <exception cref="UpgradePendingException">The file still belongs to Mesh 1.x.</exception>
-    /// <exception cref="DatabaseException">Another process keeps it locked.</exception>
-    public static (SqliteSession Writer, SqliteSession Reader, SqliteSession Queries) Open(string file, bool mustExist = false)
+    /// <exception cref="DatabaseException">Another process keeps it locked, or its upgrade is not complete yet.</exception>
+    public static async Task<(SqliteSession Writer, SqliteSession Reader, SqliteSession Queries)> OpenAsync(
+        string file, bool mustExist, CancellationToken cancellationToken)
     {
         SqliteConnection? connection = null;
         try
@@ -33,6 +36,11 @@ internal static class SqliteFile
             Check(file, connection, mustExist);
             var writer = new SqliteSession(connection);
             Update(writer, connection);
+            if (IsConverting(connection))
+            {
+                await new SqliteConversion(writer).RunAsync(cancellationToken).ConfigureAwait(false);
+            }
+
             return (writer, new SqliteSession(Connect(file)), new SqliteSession(Connect(file)));
         }
         catch (Exception fault)
@@ -76,11 +84,6 @@ internal static class SqliteFile
         }
 
         var version = Read(connection, "pragma user_version");
-        if (mustExist && UpgradeGuard.Applies(version))
-        {
-            throw UpgradeGuard.CreateNotUpgraded();
-        }
-
         if (version > SqliteSchema.Version && Read(connection, "select oldest from mesh_schema") is var oldest
             && oldest > SqliteSchema.Version)
         {
@@ -88,7 +91,14 @@ internal static class SqliteFile
                 $"{file} has version {version} of Mesh's tables, which requires support for version {oldest} or later. This release "
                 + $"supports version {SqliteSchema.Version}. Upgrade Mesh.");
         }
+
+        if (mustExist && version > 0 && (UpgradeGuard.Applies(version) || IsConverting(connection)))
+        {
+            throw UpgradeGuard.CreateNotUpgraded();
+        }
     }
+
+    private static bool IsConverting(SqliteConnection connection) => Read(connection, "select count(conversion) from mesh_schema") > 0;
 
     private static void Update(SqliteSession session, SqliteConnection connection)
     {
@@ -114,7 +124,7 @@ internal static class SqliteFile
         }
 
         session.ExecuteOnce(SqliteInbox.CreateIfMissing);
-        session.ExecuteOnce(SqliteJobs.CreateIfMissing);
+        session.ExecuteOnce(SqliteMessageSchema.CreateJobEnd);
         Repair(session, connection);
     }
 

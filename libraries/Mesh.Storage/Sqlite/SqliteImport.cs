@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Mesh.Storage.Queries;
 
 namespace Mesh.Storage.Sqlite;
 
@@ -53,12 +54,7 @@ internal static class SqliteImport
                     throw new StoreRefusedException(ImportFaults.MessageIsThere(message.Key));
                 }
 
-                session.Execute(
-                    "insert into mesh_message (service, key, method, body, tries, due, parked, id) "
-                    + "values ($0, $1, $2, cast($3 as text), $4, $5, $6, $7)",
-                    message.Key.Service, message.Key.Key, message.Message.Method, message.Message.Body, message.Message.Tries,
-                    message.Due?.ToUnixTimeMilliseconds(),
-                    message.IsParked || message.Due is not null, SqliteReplies.Bytes(message.Message.Id));
+                Import(session, message.Key, message.Message);
                 if (message is { Answers: { } answers, Message.Id: { } id })
                 {
                     session.Execute(
@@ -75,12 +71,19 @@ internal static class SqliteImport
     }
 
     private static HashSet<Guid?> IdsOf(SqliteSession session, DurableKey key) => [.. session.All<Guid?>(
-        """
-        select id from mesh_message where service = $0 and key = $1 and not parked
-        union all select id from mesh_message where service = $0 and key = $1 and parked
-        """,
+        RowSql.SelectAll("id", "service = $0 and key = $1"),
         row => SqliteStatements.Bytes(row, 0) is { } id ? new Guid(id, bigEndian: true) : null,
         key.Service, key.Key)];
+
+    private static void Import(SqliteSession session, DurableKey key, StoredMessage row) => session.Execute(
+        """
+        insert into mesh_message (id, service, key, kind, state, method, args, name, scheduled_for, due, failures, crashes, refused, routed,
+                                  error, envelope)
+        values ($0, $1, $2, $3, $4, $5, cast($6 as text), $7, $8, $9, $10, $11, $12, $13, cast($14 as text), cast($15 as text))
+        """,
+        SqliteReplies.Bytes(row.Id), key.Service, key.Key, RowSql.ToText(row.Kind), RowSql.ToText(row.State), row.Method, row.Body,
+        row.Label, row.ScheduledFor?.ToUnixTimeMilliseconds(), row.Due?.ToUnixTimeMilliseconds(), row.Failures, row.Crashes, row.IsRefused,
+        row.IsRouted, row.Error, row.Envelope);
 
     private static void Import(SqliteSession session, EntryItem item, ImportMode mode)
     {
@@ -106,9 +109,8 @@ internal static class SqliteImport
 
         if (mode == ImportMode.Replace)
         {
-            // Two statements, so that each uses its index.
-            session.Execute("delete from mesh_message where service = $0 and key = $1 and not parked", key.Service, key.Key);
-            session.Execute("delete from mesh_message where service = $0 and key = $1 and parked", key.Service, key.Key);
+            session.Execute(
+                $"delete from mesh_message where seq in ({RowSql.SelectAll("seq", "service = $0 and key = $1")})", key.Service, key.Key);
         }
 
         session.Execute(

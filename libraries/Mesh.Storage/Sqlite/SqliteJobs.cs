@@ -86,7 +86,8 @@ internal sealed class SqliteJobs(SqliteSession writer, SqliteSession reader, Fun
         service, from, IJobTables.PageSize));
 
     public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> ListAsync(IReadOnlyList<RowListing> keys) =>
-        reader.ReadAsync<IReadOnlyList<IReadOnlyList<StoredMessage>>>(session => [.. keys.Select(listing => SqliteAdmissions.List(session, listing))]);
+        reader.ReadAsync<IReadOnlyList<IReadOnlyList<StoredMessage>>>(
+            session => [.. keys.Select(listing => SqliteAdmissions.List(session, listing))]);
 
     /// <remarks>An admission need not wait for the disk, because the new rows of a lost admission are admitted again.</remarks>
     public Task<IReadOnlyList<bool>> AdmitAsync(IReadOnlyList<Admission> admissions) => writer.WriteAsync<IReadOnlyList<bool>>(

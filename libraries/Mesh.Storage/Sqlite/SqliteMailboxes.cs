@@ -36,7 +36,8 @@ internal static class SqliteMailboxes
         {
             session.Execute(
                 """
-                insert into mesh_message (id, service, key, kind, state, method, args, name, scheduled_for, due, failures, crashes, routed, error, envelope)
+                insert into mesh_message
+                       (id, service, key, kind, state, method, args, name, scheduled_for, due, failures, crashes, routed, error, envelope)
                 values ($0, $1, $2, $3, $4, $5, cast($6 as text), $7, $8, $8, $9, $10, $11, cast($12 as text), cast($13 as text))
                 """,
                 SqliteReplies.Bytes(message.Id), message.To.Service, message.To.Key, RowSql.ToText(message.Kind), RowSql.ToText(message.State),
@@ -69,7 +70,8 @@ internal static class SqliteMailboxes
     }
 
     /// <summary>Changes a row, and returns whether the row exists. If a lease is given, the row must have that lease.</summary>
-    public static bool Update(SqliteSession session, DurableKey key, MessageName message, RowUpdate update, DateTimeOffset? lease = null) => session.Execute(
+    public static bool Update(
+        SqliteSession session, DurableKey key, MessageName message, RowUpdate update, DateTimeOffset? lease = null) => session.Execute(
         $"""
         update mesh_message
            set state = $4, failures = $5, crashes = $6, due = $7, lease_until = $8, refused = $9,
@@ -118,7 +120,8 @@ internal static class SqliteMailboxes
         session.First(CountOfKey, row => row.GetInt32(0), key.Service, key.Key, limit);
 
     /// <inheritdoc cref="IStateDatabase.ListMailAsync"/>
-    public static IReadOnlyList<StoredMessage> List(SqliteSession session, DurableKey key, IReadOnlyList<string> methods, int limit, bool areDelayed) =>
+    public static IReadOnlyList<StoredMessage> List(
+        SqliteSession session, DurableKey key, IReadOnlyList<string> methods, int limit, bool areDelayed) =>
         session.All(ListOfKey, ReadMessage, key.Service, key.Key, JsonSerializer.Serialize(methods), limit, areDelayed);
 
     /// <summary>Goes from key to key in the index, however many messages each of them has.</summary>

@@ -12,7 +12,12 @@ internal sealed class SqliteWorkTables(SqliteSession writer, SqliteSession reade
 
     public override Task<IReadOnlyList<MessageItem>> ReadAsync(long[] numbers) => reader.RunAsync<IReadOnlyList<MessageItem>>(
         session => session.All(
-            $"{SqliteParkedMessages.ReadWhere} {IsAmongNumbers} {SqliteParkedMessages.WithinSize}",
+            $"""
+            select {RowSql.Columns} from (
+              select *, row_number() over (order by seq) as place, sum(length(cast(args as blob))) over (order by seq) as bytes
+                from mesh_message where {IsAmongNumbers})
+             where place = 1 or bytes <= 1048576 order by seq
+            """,
             SqliteMailboxes.ReadItem,
             ToParameters([numbers])));
 

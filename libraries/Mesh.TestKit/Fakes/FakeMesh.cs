@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Mesh.Keys;
+using Mesh.Storage;
 using Mesh.TypedServices;
 
 namespace Mesh;
@@ -80,7 +81,7 @@ public sealed class FakeMesh : IMesh, IJobSource
 
         lock (_lock)
         {
-            _sent.Add(FakeMessages.Describe(Deferral.CreateCancellation(Deferral.JobName).ToMessage(new(service, id))));
+            _sent.Add(FakeMessages.Describe(StoredCall.CreateCancellation(CancellationMethods.Job).ToMessage(new(service, id))));
         }
 
         return true;

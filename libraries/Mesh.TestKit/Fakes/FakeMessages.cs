@@ -70,22 +70,16 @@ public sealed class FakeMessages : IMessages
     /// <summary>Returns the sent messages, one on each line, for example <c>account/ben deposit {"cents":100}</c>.</summary>
     public override string ToString() => string.Join('\n', Sent);
 
-    internal static SentMessage Describe(OutgoingMessage sent) => StoredCall.Parse(sent.Method, sent.Body) is { Deferral: { } deferral } call
-        ? new(sent.To.Service, sent.To.Key, call.Method, Encoding.UTF8.GetString(DefaultArguments.Remove(call.Arguments)))
-        {
-            Delay = deferral.IsImmediate ? null : deferral.Delay,
-            DueTime = deferral.Delay is null ? deferral.Due : null,
-            Name = deferral.Name == Deferral.JobName ? null : deferral.Name,
-            IsCancellation = deferral.IsCancellation,
-        }
-        : DescribeImmediate(sent);
-
-    private static SentMessage DescribeImmediate(OutgoingMessage sent)
+    internal static SentMessage Describe(OutgoingMessage sent)
     {
-        var (method, arguments) = StoredCall.Parse(sent.Method, sent.Body) is { IsFollowUp: true } call
-            ? (call with { IsFollowUp = false }).ToStored()
-            : (sent.Method, sent.Body);
-        return new(sent.To.Service, sent.To.Key, method, Encoding.UTF8.GetString(DefaultArguments.Remove(arguments)));
+        var call = EnvelopeCodec.Read(new(sent.Method, sent.Body) { Kind = sent.Kind }, sent.Envelope)!.Value;
+        return new(sent.To.Service, sent.To.Key, call.SentMethod, Encoding.UTF8.GetString(DefaultArguments.Remove(sent.Body)))
+        {
+            Delay = sent.Delay,
+            DueTime = sent.Delay is null ? call.Delay?.Until ?? sent.Due : null,
+            Name = sent.Label,
+            IsCancellation = sent.Kind == WorkKind.Cancellation,
+        };
     }
 }
 

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Mesh.Administration;
 using Mesh.Background;
 using Mesh.Hosting;
 using Mesh.Keys;
@@ -85,6 +86,7 @@ internal sealed class NodeReset(IServiceProvider services)
         services.GetRequiredService<MailboxLimits>().Clear();
         services.GetRequiredService<FailingReminders>().Clear();
         services.GetRequiredService<PauseWatcher>().Clear();
+        services.GetRequiredService<WorkCountCache>().Invalidate();
         services.GetRequiredService<ScheduleReports>().ClearAlarms(_ => true);
         if (!Runtime.Options.TransientTopics.IsEmpty)
         {

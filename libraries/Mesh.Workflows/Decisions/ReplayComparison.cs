@@ -58,8 +58,7 @@ internal static class ReplayComparison
 
         foreach (var (message, _) in turn.Messages)
         {
-            var call = StoredCall.Parse(message.Method, message.Body)!.Value;
-            yield return ($"the call of '{call.Method}' on {message.To.Service}/{message.To.Key}", Encoding.UTF8.GetString(call.Arguments));
+            yield return ($"the call of '{message.Method}' on {message.To.Service}/{message.To.Key}", Encoding.UTF8.GetString(message.Body));
         }
 
         foreach (var entry in turn.History.Added.Select(added => added.Value.ToRecord<HistoryEntry>()))

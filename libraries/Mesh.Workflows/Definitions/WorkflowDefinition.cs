@@ -19,7 +19,6 @@ internal sealed class WorkflowDefinition
         (Shape, Contract, Settings, MaxPayloadBytes) = (shape, contract, settings, maxPayloadBytes);
         Values = new(contract.Json);
         StartMethods = StartingMethods.FindNames(shape, contract);
-        StartNames = [.. StartMethods.SelectMany(Keys.MessageCodec.GetStoredNames)];
         Build = BuildId.Create(shape.Class);
         Run = typeof(WorkflowDefinition).GetMethod(nameof(RunAsync), BindingFlags.NonPublic | BindingFlags.Instance)!
             .MakeGenericMethod(shape.Input, shape.Result)
@@ -51,9 +50,6 @@ internal sealed class WorkflowDefinition
     public int MaxPayloadBytes { get; }
 
     public WorkflowValues Values { get; }
-
-    /// <summary>The stored names of the methods that can begin a run.</summary>
-    public IReadOnlyList<string> StartNames { get; }
 
     /// <inheritdoc cref="StartingMethods.FindNames"/>
     public IReadOnlyList<string> StartMethods { get; }

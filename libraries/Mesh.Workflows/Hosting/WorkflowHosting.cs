@@ -77,7 +77,7 @@ internal sealed class WorkflowHosting : IMeshExtension
             provider.GetServices<ObservedContext>(),
             services.Select(service => service.ServiceType)));
         services.AddSingleton<WorkflowOperations>();
-        services.AddSingleton<IJobWork, JobWork>();
+        services.AddSingleton<IInstanceWork, InstanceWork>();
         services.AddSingleton<IWorkflowOperations>(provider => provider.GetRequiredService<WorkflowOperations>());
         services.AddSingleton(WorkflowPalette.Create());
         services.AddSingleton<IStartupStep>(provider => new Startup(settings, provider));
@@ -112,7 +112,7 @@ internal sealed class WorkflowHosting : IMeshExtension
             Hangs = keys.Hangs,
             Pools = provider.GetRequiredService<ApplicationPools>(),
             ListStartsAsync = mailboxes.ListStartsAsync,
-            ListDelayedAsync = mailboxes.ListDelayedAsync,
+            ListDelayedStartsAsync = mailboxes.ListDelayedStartsAsync,
             IsWithdrawnAsync = mailboxes.IsWithdrawnAsync,
             ReadInstanceAsync = mailboxes.ReadInstanceAsync,
             Pauses = runtime.Pauses,

@@ -94,7 +94,7 @@ internal sealed class BulkInstanceCommand(
         }
     }
 
-    /// <summary>Ends instances with a running step last. Their workers would start queued jobs that the command has yet to end.</summary>
+    /// <summary>Ends instances with a running step last. Their workers would start queued instances that the command has yet to end.</summary>
     private async IAsyncEnumerable<KeyValuePair<string, WorkflowInfo>[]> PlanAsync(
         DateTimeOffset latestStart, [EnumeratorCancellation] CancellationToken cancellationToken)
     {

@@ -109,22 +109,22 @@ internal sealed class WorkflowOperations(
     }
 
     /// <inheritdoc cref="IWorkflowSystem.EndSleepAsync"/>
-    public Task<bool> EndSleepAsync(BackgroundItem job, CancellationToken cancellationToken) =>
-        CallAsync<bool>(job.Service, job.Key, "$endSleep", new { run = job.Run }, isReadOnly: false, cancellationToken);
+    public Task<bool> EndSleepAsync(BackgroundItem item, CancellationToken cancellationToken) =>
+        CallAsync<bool>(item.Service, item.Key, "$endSleep", new { run = item.Run }, isReadOnly: false, cancellationToken);
 
-    /// <summary>Deletes a job, which is terminated first if it has not ended. Returns false if the job has left its state.</summary>
-    public async Task<bool> DiscardAsync(BackgroundItem job, CancellationToken cancellationToken)
+    /// <summary>Deletes an instance, which is terminated first if it has not ended. Returns false if the instance has left its state.</summary>
+    public async Task<bool> DiscardAsync(BackgroundItem item, CancellationToken cancellationToken)
     {
-        var isNew = job is { State: BackgroundState.Queued, HasBegun: false };
-        var found = new { run = job.Run, state = isNew ? JobStates.NotBegun : $"{job.State}" };
-        if (!await CallAsync<bool>(job.Service, job.Key, "$discard", found, isReadOnly: false, cancellationToken).ConfigureAwait(false))
+        var isNew = item is { State: BackgroundState.Queued, HasBegun: false };
+        var found = new { run = item.Run, state = isNew ? InstanceStates.NotBegun : $"{item.State}" };
+        if (!await CallAsync<bool>(item.Service, item.Key, "$discard", found, isReadOnly: false, cancellationToken).ConfigureAwait(false))
         {
             return false;
         }
 
-        if (job.State != BackgroundState.Failed || job.IsBlocked)
+        if (item.State != BackgroundState.Failed || item.IsBlocked)
         {
-            await CallAsync<bool>(job.Service, job.Key, "$discard", found with { state = "" }, isReadOnly: false, cancellationToken)
+            await CallAsync<bool>(item.Service, item.Key, "$discard", found with { state = "" }, isReadOnly: false, cancellationToken)
                 .ConfigureAwait(false);
         }
 

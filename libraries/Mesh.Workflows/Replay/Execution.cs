@@ -294,7 +294,7 @@ internal sealed class Execution : IDisposable
     {
         var message = MessageTrace.Add((call with { Context = Context }).ToMessage(to), Trace);
         _messages.Add(new(message, published));
-        MessageBytes += message.Body.Length;
+        MessageBytes += message.Bytes;
     }
 
     /// <summary>Runs the send filters for a wait for the end of another instance, in the context of this instance.</summary>

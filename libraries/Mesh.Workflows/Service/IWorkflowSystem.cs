@@ -63,7 +63,7 @@ internal interface IWorkflowSystem
     /// <summary>Terminates a run that is active, or deletes a run that has ended. Returns false if the instance has moved on.</summary>
     /// <param name="run">The ID of the run.</param>
     /// <param name="state">
-    /// The name of its <see cref="BackgroundState"/>, or <see cref="JobStates.NotBegun"/>; empty for a run that has ended without a failure.
+    /// The name of its <see cref="BackgroundState"/>, or <see cref="InstanceStates.NotBegun"/>; empty for a run that has ended without a failure.
     /// </param>
     ValueTask<bool> DiscardAsync(string run, string state);
 

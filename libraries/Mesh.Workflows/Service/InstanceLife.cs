@@ -129,7 +129,7 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
     /// <inheritdoc cref="IWorkflowSystem.EndSleepAsync"/>
     public async ValueTask<bool> EndSleepAsync(string run)
     {
-        if (!JobStates.IsUnchanged(store.Instance, run, nameof(BackgroundState.Scheduled)))
+        if (!InstanceStates.IsUnchanged(store.Instance, run, nameof(BackgroundState.Scheduled)))
         {
             return false;
         }
@@ -141,7 +141,7 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
     /// <inheritdoc cref="IWorkflowSystem.DiscardAsync"/>
     public async ValueTask<bool> DiscardAsync(string run, string state)
     {
-        if (!JobStates.IsUnchanged(store.Instance, run, state))
+        if (!InstanceStates.IsUnchanged(store.Instance, run, state))
         {
             return false;
         }

@@ -56,10 +56,6 @@ internal sealed class InstanceStore(
     /// <summary>The ID of the answer that the request brings; null for any other request.</summary>
     public string? AnsweredId { get; set; }
 
-    /// <summary>The delayed messages that the key holds as reminders.</summary>
-    public IEnumerable<DelayedCall> Delayed => commit.Reminders.Current.OnlyDelayedMessages().All
-        .Select(entry => new DelayedCall(entry.Key, entry.Value.ParseCall()?.Method ?? "", entry.Value.SetIn));
-
     private WorkflowSettings Settings => engine.Definition.Settings;
 
     private DateTimeOffset? WakeAt => commit.Reminders.Current.All.TryGetValue(Reminder, out var reminder) ? reminder.Due : null;
@@ -184,13 +180,7 @@ internal sealed class InstanceStore(
         var waiters = EndWaiter.RemoveExpired(Instance.Waiters, Now);
         if (remaining is null && waiters is null)
         {
-            var delayed = commit.Reminders.Current.OnlyDelayedMessages(); // they may start the next instance
             cell.DeleteKey();
-            if (!delayed.IsEmpty)
-            {
-                commit.Reminders.Restore(delayed);
-            }
-
             return;
         }
 

@@ -22,8 +22,7 @@ internal readonly struct WaitingStarts(WorkflowEngine engine, string key, Instan
 
         var stopped = new StoppedStarts(instance.Id, error, [.. starts.Take(StoppedStarts.MaxMessages).Select(StoppedStarts.GetName)]);
 
-        // The number of a delayed cancellation does not show which delayed starts were sent before it.
-        var hasDelayedStarts = !store.IsMessageDelayed && await CancelDelayedAsync(ownNumber).ConfigureAwait(false);
+        var hasDelayedStarts = await CancelDelayedAsync(ownNumber).ConfigureAwait(false);
         if ((starts.Count > 0 || hasDelayedStarts) && instance.Phase == WorkflowPhase.NotStarted)
         {
             var run = store.CreateRun(input: null);
@@ -101,13 +100,13 @@ internal readonly struct WaitingStarts(WorkflowEngine engine, string key, Instan
     /// <summary>Sends the key a cancellation of each delayed start below a number. Returns whether there is such a start.</summary>
     private async ValueTask<bool> CancelDelayedAsync(long before)
     {
-        var (definition, inMailbox) = (engine.Definition, await engine.Host.ListDelayedAsync(key).ConfigureAwait(false));
-        var starts = store.Delayed.Concat(inMailbox).Where(call => call.Number < before && definition.StartMethods.Contains(call.Method)).ToList();
+        // A delayed cancellation stops only the starts that became due before it.
+        var (delayed, isOwnDelayed) = (await engine.Host.ListDelayedStartsAsync(key).ConfigureAwait(false), store.IsMessageDelayed);
+        var starts = delayed.Where(start => isOwnDelayed ? start.Seq != start.SentAs && start.Seq < before : start.SentAs < before).ToList();
         foreach (var start in starts)
         {
-            // The number spares a later message with the same name.
-            var cancellation = Deferral.CreateCancellation(DelayRules.GetName(start.Reminder), deletedIn: start.Number);
-            store.Send(cancellation.ToMessage(new(definition.Service, key)));
+            var cancellation = StoredCall.CreateCancellation(CancellationMethods.Message) with { Links = new() { Cancels = start.Id } };
+            store.Send(cancellation.ToMessage(start.Key));
         }
 
         return starts.Count > 0;

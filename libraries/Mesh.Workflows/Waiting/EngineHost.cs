@@ -32,9 +32,9 @@ internal sealed record EngineHost(WaitIndex Index, IInstancePlacement Placement,
     public Func<string, Task<IReadOnlyList<MessageName>>> ListStartsAsync { get; init; } =
         static _ => Task.FromResult<IReadOnlyList<MessageName>>([]);
 
-    /// <inheritdoc cref="MailboxReader.ListDelayedAsync"/>
-    public Func<string, Task<IReadOnlyList<DelayedCall>>> ListDelayedAsync { get; init; } =
-        static _ => Task.FromResult<IReadOnlyList<DelayedCall>>([]);
+    /// <inheritdoc cref="MailboxReader.ListDelayedStartsAsync"/>
+    public Func<string, Task<IReadOnlyList<WorkRow>>> ListDelayedStartsAsync { get; init; } =
+        static _ => Task.FromResult<IReadOnlyList<WorkRow>>([]);
 
     /// <inheritdoc cref="MailboxReader.IsWithdrawnAsync"/>
     public Func<string, string, Task<bool>> IsWithdrawnAsync { get; init; } = static (_, _) => Task.FromResult(false);

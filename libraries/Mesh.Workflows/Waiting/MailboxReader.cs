@@ -51,8 +51,9 @@ internal sealed class MailboxReader(WorkflowDefinition definition, StoreConnecti
         using var deadline = new StoreDeadline(clock, Timeout, CancellationToken.None);
         try
         {
-            var (store, methods) = (connection.Store, MessageCodec.GetStoredNames(SystemCalls.WithdrawMethod));
-            var found = await store.ListMailAsync(new(definition.Service, key), methods, WorkflowLimits.MaxParents, deadline.OrStopped)
+            var store = connection.Store;
+            var found = await store
+                .ListMailAsync(new(definition.Service, key), [SystemCalls.WithdrawMethod], WorkflowLimits.MaxParents, areDelayed: false, deadline.OrStopped)
                 .ConfigureAwait(false);
             if (found.Count == 0)
             {
@@ -61,7 +62,7 @@ internal sealed class MailboxReader(WorkflowDefinition definition, StoreConnecti
 
             long[] numbers = [.. found.Select(name => name.Seq)];
             var rows = await store.Work!.ReadAsync(numbers).WaitAsync(deadline.OrStopped).ConfigureAwait(false);
-            return RowCodec.Decode(rows).Any(row => SystemCalls.ReadWithdrawnId(row) == id);
+            return WorkRow.From(rows).Any(row => SystemCalls.ReadWithdrawnId(row) == id);
         }
         catch (Exception exception)
             when (exception is StoreUnavailableException or StoreRefusedException or DatabaseException or OperationCanceledException)
@@ -70,47 +71,23 @@ internal sealed class MailboxReader(WorkflowDefinition definition, StoreConnecti
         }
     }
 
-    /// <summary>Returns the delayed messages in a mailbox that are not reminders yet. They have no common stored method.</summary>
+    /// <summary>Returns the sent starts of a key that have a delay, in any state.</summary>
     /// <exception cref="PostponedException">The store is unavailable.</exception>
-    public async Task<IReadOnlyList<DelayedCall>> ListDelayedAsync(string key)
+    public Task<IReadOnlyList<WorkRow>> ListDelayedStartsAsync(string key) => ListStartsAsync(key, MailboxLimits.ForMail, areDelayed: true);
+
+    /// <summary>Returns the oldest sent starts of a key that have no delay: at most one more than a cancellation can stop.</summary>
+    /// <exception cref="PostponedException">The store is unavailable.</exception>
+    public async Task<IReadOnlyList<MessageName>> ListStartsAsync(string key) =>
+        [.. (await ListStartsAsync(key, StoppedStarts.MaxMessages + 1, areDelayed: false).ConfigureAwait(false)).Select(start => start.Name)];
+
+    private async Task<IReadOnlyList<WorkRow>> ListStartsAsync(string key, int limit, bool areDelayed)
     {
         using var deadline = new StoreDeadline(clock, Timeout, CancellationToken.None);
         try
         {
-            // A message can move from the first list to the second, but only an operator moves it back.
-            var (tables, service, token) = (connection.Store.Work!, definition.Service, deadline.OrStopped);
-            var ready = await tables.FindReadyAsync(service, key, number: 0, StoppedStarts.MaxMessages).WaitAsync(token).ConfigureAwait(false);
-            var postponed = await tables.FindSetAsideAsync(new(service, key)).WaitAsync(token).ConfigureAwait(false);
-            long[] unread = [.. ready.Concat(postponed).Where(place => place.Key == key).Select(place => place.Number)];
-            var found = new List<DelayedCall>();
-            while (unread.Length > 0 && await tables.ReadAsync(unread).WaitAsync(token).ConfigureAwait(false) is [.., var last] page)
-            {
-                found.AddRange(
-                    from row in RowCodec.Decode(page)
-                    let deferral = row.Call?.Deferral
-                    where deferral is { IsCancellation: false }
-                    select new DelayedCall(DelayRules.GetReminderName(deferral, row), deferral.Method, row.Seq));
-                unread = [.. unread.Where(number => number > last.Message.Seq)];
-            }
-
-            return found;
-        }
-        catch (Exception exception) when (exception is StoreUnavailableException or DatabaseException or OperationCanceledException)
-        {
-            throw new PostponedException($"cannot read the waiting messages of {definition.Service}/{key}: {exception.Message}");
-        }
-    }
-
-    /// <summary>Returns the oldest sent starts of a key: at most one more than a cancellation can stop.</summary>
-    /// <exception cref="PostponedException">The store is unavailable.</exception>
-    public async Task<IReadOnlyList<MessageName>> ListStartsAsync(string key)
-    {
-        using var deadline = new StoreDeadline(clock, Timeout, CancellationToken.None);
-        try
-        {
-            return await connection.Store
-                .ListMailAsync(new(definition.Service, key), definition.StartNames, StoppedStarts.MaxMessages + 1, deadline.OrStopped)
-                .ConfigureAwait(false);
+            var own = new DurableKey(definition.Service, key);
+            var rows = await connection.Store.ListMailAsync(own, [.. definition.StartMethods], limit, areDelayed, deadline.OrStopped).ConfigureAwait(false);
+            return WorkRow.From(own, rows);
         }
         catch (Exception exception) when (exception is StoreUnavailableException or StoreRefusedException)
         {
@@ -118,6 +95,3 @@ internal sealed class MailboxReader(WorkflowDefinition definition, StoreConnecti
         }
     }
 }
-
-/// <summary>A delayed message to an instance, with the name of the reminder that holds it or will hold it.</summary>
-internal sealed record DelayedCall(string Reminder, string Method, long Number);

@@ -46,7 +46,7 @@ public sealed class LayerTests
         "Background/Jobs",
         "Background/Events",
         "Background/Outbox",
-        "Background/Delays",
+        "Background/Admission",
         "Background/Messages",
         "Background/JobWorkers",
         "Background/KeyFeatures",

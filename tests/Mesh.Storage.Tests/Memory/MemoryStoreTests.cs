@@ -16,4 +16,6 @@ public sealed class MemoryIndexTests() : IndexContract(new MemoryTestDatabase())
 
 public sealed class MemoryInboxTests() : InboxContract(new MemoryTestDatabase());
 
+public sealed class MemoryAdmissionTests() : AdmissionContract(new MemoryTestDatabase());
+
 public sealed class MemoryJobTests() : JobContract(new MemoryTestDatabase());

@@ -1,4 +1,5 @@
 using Mesh.Storage.Memory;
+using Mesh.Storage.Queries;
 using Mesh.Storage.Sqlite;
 using Mesh.Storage.Tests.Support;
 using Microsoft.Data.Sqlite;
@@ -33,10 +34,7 @@ internal sealed class MemoryTestDatabase : TestDatabase
         await using var connection = new SqliteConnection("Data Source=:memory:;Pooling=false");
         await connection.OpenAsync();
         using var session = new SqliteSession(connection);
-        foreach (var step in SqliteSchema.Steps)
-        {
-            session.ExecuteOnce(step);
-        }
+        session.ExecuteOnce($"create table mesh_state (service, key, claim, version, shape, state, reminders, wake); {SqliteMessageSchema.CreateTable}");
 
         foreach (var (key, row) in _database!.Tables.AllRows)
         {
@@ -47,12 +45,11 @@ internal sealed class MemoryTestDatabase : TestDatabase
                 key.Service, key.Key, row.Claim, stored.Version, stored.Shape, stored.State, stored.Reminders, stored.Wake?.ToUnixTimeMilliseconds());
         }
 
-        foreach (var (key, mail) in _database.Tables.AllMail)
+        foreach (var (key, message) in _database.Tables.AllMail)
         {
-            var message = mail.Message;
             session.Execute(
-                "insert into mesh_message (seq, service, key, method, body, tries, due, parked) values ($0, $1, $2, $3, cast($4 as text), $5, $6, $7)",
-                message.Seq, key.Service, key.Key, message.Method, message.Body, message.Tries, mail.Due?.ToUnixTimeMilliseconds(), mail.IsParked);
+                "insert into mesh_message (seq, service, key, state, method, args) values ($0, $1, $2, $3, $4, cast($5 as text))",
+                message.Seq, key.Service, key.Key, RowSql.ToText(message.State), message.Method, message.Body);
         }
 
         await using var query = connection.CreateCommand();

@@ -22,7 +22,7 @@ public abstract class PipelinedTakeContract : StoreTest
 
         Assert.Equal([ben.Key], result.WokenKeys!);
         Assert.Equal(["1 2"], _batches);
-        Assert.Equal("-100 -100", await ReadTriesAsync());
+        Assert.Equal("running running", await ReadStatesAsync());
     }
 
     [StoreFact]
@@ -31,7 +31,7 @@ public abstract class PipelinedTakeContract : StoreTest
         await SendAsync("1", receiver: null);
         await SendAsync("2", receiver: null);
         var ben = await ClaimAsync("ben");
-        var first = Assert.Single(await Store.TakeAsync(ben.Key, default, limit: 1));
+        var first = Assert.Single(await Store.TakeAsync(new(ben.Key, Limit: 1), default));
 
         await Store.CommitAsync(new() { Before = ben, Consumed = [first.Name], NextBatch = CreateTake }, default);
 
@@ -46,7 +46,7 @@ public abstract class PipelinedTakeContract : StoreTest
 
         Assert.Equal(new(CommitOutcome.Committed), await SendAsync("1", outdated));
         Assert.Equal([""], _batches);
-        Assert.Equal("0", await ReadTriesAsync());
+        Assert.Equal("queued", await ReadStatesAsync());
     }
 
     [StoreFact]
@@ -68,7 +68,7 @@ public abstract class PipelinedTakeContract : StoreTest
         await Store.ClaimAsync(Key("ben"), default, CreateTake);
 
         Assert.Equal([""], _batches);
-        Assert.Equal("0", await ReadTriesAsync());
+        Assert.Equal("queued", await ReadStatesAsync());
     }
 
     [StoreFact]
@@ -78,7 +78,7 @@ public abstract class PipelinedTakeContract : StoreTest
         await SendAsync("1", receiver: null);
 
         Assert.Equal(CommitOutcome.Refused, (await SendAsync("not JSON", ben)).Outcome);
-        Assert.Equal("0", await ReadTriesAsync());
+        Assert.Equal("queued", await ReadStatesAsync());
         await SendAsync("2", ben);
         Assert.Equal(["", "1 2"], _batches);
     }
@@ -104,7 +104,7 @@ public abstract class PipelinedTakeContract : StoreTest
         }
 
         Assert.Equal(failures.Select(_ => ""), _batches);
-        Assert.Equal("0 0 0 0 0", await ReadTriesAsync());
+        Assert.Equal("queued queued queued queued queued", await ReadStatesAsync());
     }
 
     /// <summary>A deferred trigger runs at the end of its transaction, so it sees the setting that decides the durability.</summary>
@@ -144,7 +144,7 @@ public abstract class PipelinedTakeContract : StoreTest
         },
         default);
 
-    private Task<object?> ReadTriesAsync() => Beside.QueryAsync("select string_agg(tries::text, ' ' order by seq) from mesh_message");
+    private Task<object?> ReadStatesAsync() => Beside.QueryAsync("select string_agg(state, ' ' order by seq) from mesh_message");
 }
 
 [Collection(PostgresTests.Name)]

@@ -23,7 +23,7 @@ public sealed class PostgresJobCostTests(PostgresServer server)
     public Task Take_LongTransactionKeepsDeadRows_DoesNotReadThemFromItsCursor() => RunAsync(async (tables, database, recorder) =>
     {
         await tables.QueryAsync(
-            $"insert into mesh_message (service, key, method, body) select 'mail', {NewKey}, 'run', '1' from generate_series(1, 10100)");
+            $"insert into mesh_message (service, key, kind, method, args) select 'mail', {NewKey}, 'job', 'run', '1' from generate_series(1, 10100)");
         var before = await TakeAsync(0);
         await using var snapshot = await tables.BlockAsync("set transaction isolation level repeatable read; select from mesh_schema");
         var cursor = (long)(await tables.QueryAsync("select max(seq) - 100 from mesh_message"))!;
@@ -60,14 +60,42 @@ public sealed class PostgresJobCostTests(PostgresServer server)
 
     /// <summary>A notification takes a lock at the commit, for which all other notifying transactions wait.</summary>
     [StoreFact]
-    public Task Enqueue_Job_CallsNoNotifyAndNoTrigger() => RunAsync(async (tables, database, recorder) =>
+    public Task Enqueue_PlainJob_CallsNoNotifyAndNoTrigger() => RunAsync(async (tables, database, recorder) =>
     {
-        var job = new OutgoingMessage(new("mail", "welcome/17"), JobRows.DeferredMethod, "{}"u8.ToArray());
+        var job = new OutgoingMessage(new("mail", "welcome/17"), "run", "{}"u8.ToArray()) { Kind = WorkKind.Job };
 
         await recorder.MeasureAsync(() => database.Inbox.SendAsync([new(Guid.NewGuid(), TimeSpan.FromDays(1), [job])], Now));
 
         Assert.DoesNotContain("notify", recorder.LastText, StringComparison.OrdinalIgnoreCase);
-        Assert.Equal(0L, await tables.QueryAsync("select count(*) from pg_trigger where tgrelid = 'mesh_message'::regclass"));
+        Assert.Null(await tables.QueryAsync("select 1 from mesh_message where commit_order is not null"));
+        Assert.Equal(1L, await tables.QueryAsync("select count(*) from pg_trigger where tgrelid = 'mesh_message'::regclass"));
+    });
+
+    /// <summary>A key's take writes no index entry, and a plain job has three entries while it waits and three more while it runs.</summary>
+    [StoreFact]
+    public Task SendAndTake_PlainRows_WriteFewIndexEntries() => RunAsync(async (tables, database, _) =>
+    {
+        var message = new OutgoingMessage(new("cart", "anna"), "add", "{}"u8.ToArray());
+
+        await AssertEntriesAsync(2, () => SendAsync(message));
+        await AssertEntriesAsync(0, async () => Assert.Single((await database.TakeAsync([new(message.To, 16)], Now))[0]));
+        await AssertEntriesAsync(3, () => SendAsync(message with { To = new("mail", "1"), Kind = WorkKind.Job }));
+        await AssertEntriesAsync(3, async () => Assert.Single(await database.Jobs.TakeAsync(new("mail", new(0, null), 1, Now, LeaseEnd))));
+
+        Task SendAsync(OutgoingMessage row) => database.Inbox.SendAsync([new(Guid.NewGuid(), TimeSpan.FromDays(1), [row])], Now);
+
+        async Task AssertEntriesAsync(int expected, Func<Task> operation)
+        {
+            var before = await CountEntriesAsync();
+            await operation();
+            Assert.Equal(expected, await CountEntriesAsync() - before);
+        }
+
+        async Task<long> CountEntriesAsync() => (long)(await tables.QueryAsync("""
+            create extension if not exists pageinspect schema public;
+            select count(*) from pg_index, public.bt_page_items(indexrelid::regclass::text, 1)
+             where indrelid = 'mesh_message'::regclass and pg_relation_size(indexrelid) > 8192
+            """))!;
     });
 
     private static bool HasGrown(StatementCost before, StatementCost after) =>
@@ -75,11 +103,21 @@ public sealed class PostgresJobCostTests(PostgresServer server)
 
     /// <summary>Returns the statements that add a backlog. The rows that no worker of the service can take come first.</summary>
     private static string Fill(int size) => $"""
-        insert into mesh_message (service, key, method, body, parked, due)
-        select service, coalesce(key, {NewKey}), 'run', '1', parked, due::timestamptz
-          from (values (1, 'mail', 'busy', false, null), (2, 'other', null, false, null), (3, 'mail', null, true, '2021-01-01 00:00Z'),
-                       (4, 'mail', null, true, '2019-01-01 00:00Z'), (5, 'mail', null, false, null)) as kinds(place, service, key, parked, due),
-               generate_series(1, {size})
+        set local session_replication_role = replica; -- no trigger, so the new rows leave no dead rows
+        insert into mesh_message (service, key, kind, state, name, method, args, due, scheduled_for)
+        select service, coalesce(key, {NewKey}), kind, state, coalesce(name || n, case when state = 'scheduled' then 'timeout' end), 'run', '1',
+               due::timestamptz, due::timestamptz
+          from (values (1, 'mail', 'busy', 'message', 'queued', null, null),
+                       (2, 'other', null, 'job', 'queued', null, null),
+                       (3, 'mail', null, 'job', 'failed', null, null),
+                       (4, 'mail', null, 'message', 'scheduled', null, '2021-01-01 00:00Z'),
+                       (5, 'mail', 'timers', 'message', 'scheduled', 'timer', '2021-01-01 00:00Z'),
+                       (6, 'mail', null, 'job', 'scheduled', null, '2021-01-01 00:00Z'),
+                       (7, 'mail', null, 'job', 'retrying', null, '2019-01-01 00:00Z'),
+                       (8, 'mail', null, 'job', 'queued', null, null),
+                       (9, 'mail', 'duplicated', 'job', 'new', null, null),
+                       (10, 'mail', null, 'job', 'new', null, null)) as kinds(place, service, key, kind, state, name, due),
+               generate_series(1, {size}) as n
          order by place;
         insert into mesh_job_end (service, key, method, state, attempts, ended, expires)
         select 'mail', {NewKey}, 'run', 'succeeded', 1, now(), timestamptz '2019-01-01 00:00Z' from generate_series(1, {size})
@@ -93,10 +131,29 @@ public sealed class PostgresJobCostTests(PostgresServer server)
         await AddAsync("FindFree before any due time", () => jobs.FindFreeAsync(["mail"], DateTimeOffset.UnixEpoch));
         await AddAsync("Take due jobs", () => jobs.TakeAsync(new("mail", new(null, DateTimeOffset.UnixEpoch), 2, Now, LeaseEnd)));
         await AddAsync("Take ready jobs", async () => rows = await jobs.TakeAsync(new("mail", new(0, null), 2, Now, LeaseEnd)));
-        await AddAsync("FindWorkerKeys", () => jobs.FindWorkerKeysAsync("mail", [rows[0].Key.Key, "busy", "unknown"], Now));
-        await AddAsync("FindKeysWithDueJobs", () => jobs.FindKeysWithDueJobsAsync("mail", [rows[0].Key.Key, "busy", "unknown"], Now));
-        await AddAsync("List", () => jobs.ListAsync(rows[0].Key));
-        await AddAsync("Move", () => jobs.MoveAsync([new(rows[0].Key, rows[0].Message.Name, LeaseEnd, 1, Now)]));
+        await AddAsync("Take behind scheduled messages", () => database.TakeAsync([new(new("mail", "timers"), 16)], Now));
+        await AddAsync("FindOwnerKeys", () => jobs.FindOwnerKeysAsync("mail", [rows[0].Key.Key, "busy", "timers", "unknown"]));
+        await AddAsync("FindServicesWithDueWork", () => database.FindServicesWithDueWorkAsync(["other"], KeyWake.Earliest, Now));
+        await AddAsync("FindNew", () => jobs.FindNewAsync("mail", ""));
+        await AddAsync("FindLeased", () => database.Work.FindLeasedAsync("mail", 0, 20));
+        await AddAsync("FindReady", () => database.Work.FindReadyAsync("mail", "mesh-job-", 0, 20));
+        await AddAsync("Count", () => database.Work.CountAsync("mail", Now, 100));
+        await AddAsync("Rescue", () => jobs.RescueAsync("mail", Now, []));
+        await AddAsync("Yield", () => jobs.YieldAsync(rows[0].Key, rows[0].Message.Name, "nightly", Now));
+        await AddAsync("List a job", () => jobs.ListAsync([new(rows[0].Key, Now)]));
+        await AddAsync("List duplicates", () => jobs.ListAsync([new(new("mail", "duplicated"))]));
+
+        var delayed = new OutgoingMessage(new("mail", "anna"), "run", "1"u8.ToArray()) { NeedsAdmission = true, Label = "timeout", Due = Now };
+        IReadOnlyList<StoredMessage> listed = [];
+        await AddAsync("Send new rows", () => database.Inbox.SendAsync([new(Guid.NewGuid(), TimeSpan.FromDays(1), [delayed, delayed])], Now));
+        await AddAsync("List a name", async () => listed = (await jobs.ListAsync([new(delayed.To, Now)]))[0]);
+        AdmissionChange[] changes =
+        [
+            new(listed[0].Name, WorkState.New, Update: null),
+            new(listed[1].Name, WorkState.New, new(WorkState.Queued, 0, 0, Now)) { MovesToEnd = true },
+        ];
+        await AddAsync("Admit", async () => Assert.Equal([true], await jobs.AdmitAsync([new(delayed.To, changes, End(rows[0]).Record)])));
+        await AddAsync("Move", () => jobs.MoveAsync([new(rows[0].Key, rows[0].Message.Name, LeaseEnd, new(WorkState.Retrying, 1, 0, Now))]));
         await AddAsync("End", () => jobs.EndAsync([End(rows[0])]));
         await database.ClaimAsync([new(rows[1].Key, 1)]);
         var commit = new KeyCommit { Before = new(rows[1].Key, 1, 0), Consumed = [rows[1].Message.Name], JobEnd = End(rows[1]) };
@@ -108,12 +165,12 @@ public sealed class PostgresJobCostTests(PostgresServer server)
         async Task AddAsync(string name, Func<Task> operation) => costs.Add(name, await recorder.MeasureAsync(operation));
 
         static JobEnd End(MessageItem row) =>
-            new(row.Key, row.Message.Name, new("run", "succeeded", 1, Now, Now, Now, LeaseEnd)) { DropsDuplicates = true };
+            new(row.Key, row.Message.Name, new("run", "succeeded", 1, Now, Now, Now, LeaseEnd));
     }
 
     private Task AssertBoundedAsync(bool hasStatistics) => RunAsync(async (tables, database, recorder) =>
     {
-        var (small, large) = (await FillAndMeasureAsync(1_200), await FillAndMeasureAsync(6_000));
+        var (small, large) = (await FillAndMeasureAsync(2_400), await FillAndMeasureAsync(12_000));
 
         Assert.All(large, cost => Assert.False(HasGrown(small[cost.Key], cost.Value), $"{cost.Key}: {small[cost.Key]} -> {cost.Value}"));
 

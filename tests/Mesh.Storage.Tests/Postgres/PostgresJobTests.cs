@@ -1,73 +1,30 @@
+using System.Security.Cryptography;
 using Mesh.Storage.Postgres;
 using Mesh.Storage.Tests.Support;
 using Npgsql;
 
 namespace Mesh.Storage.Tests.Postgres;
 
-/// <summary>Jobs beside other transactions, and without their optional database objects.</summary>
+/// <summary>Jobs beside other transactions.</summary>
 [Collection(PostgresTests.Name)]
 public sealed class PostgresJobTests(PostgresServer server) : JobContract(new PostgresTestDatabase(server))
 {
-    private const string DropObjects = "drop table mesh_job_end; drop index mesh_message_job";
-
     private PostgresTestDatabase Tables => (PostgresTestDatabase)Beside;
-
-    [StoreFact]
-    public async Task Open_TableAndIndexAreMissing_CreatesThem()
-    {
-        await SendAsync(Job(1));
-        await Beside.QueryAsync(DropObjects);
-
-        await ReopenAsync();
-
-        Assert.Equal((true, true), (Jobs.HasQueue, Jobs.HasRecords));
-        Assert.Single(await TakeReadyAsync());
-    }
-
-    [StoreFact]
-    public async Task Open_RoleCannotCreateTheObjects_EndsJobsWithoutRecordsUntilTheScriptHasRun()
-    {
-        await Beside.QueryAsync(DropObjects);
-        await using var restricted = new PostgresDatabase($"{Tables.ConnectionString};Username={await CreateRoleAsync()}");
-        await restricted.OpenAsync(default);
-
-        Assert.False(restricted.Jobs.HasQueue);
-        Assert.Equal(StoreFindings.None, restricted.Findings);
-        await AssertEndsWithoutRecordsAsync(restricted);
-
-        await Beside.QueryAsync(PostgresSchema.Script());
-        await restricted.RemoveOldRepliesAsync(null);
-        await restricted.Jobs.EndAsync([End(await LeaseAsync(3))]);
-        Assert.True(restricted.Jobs.HasQueue);
-        Assert.Equal(Succeeded, await restricted.Jobs.FindRecordAsync(JobKey(3)));
-    }
-
-    [StoreFact]
-    public async Task Open_RoleLacksOnePrivilegeOnTheRecords_EndsJobsWithoutRecords()
-    {
-        var role = await CreateRoleAsync();
-        await Beside.QueryAsync($"revoke update on mesh_job_end from {role}");
-        await using var restricted = new PostgresDatabase($"{Tables.ConnectionString};Username={role}");
-        await restricted.OpenAsync(default);
-
-        Assert.True(restricted.Jobs.HasQueue);
-        await AssertEndsWithoutRecordsAsync(restricted);
-    }
 
     [StoreFact]
     public async Task KeyTake_WorkerLeasesTheJobAfterTheSnapshot_LeavesTheJobAlone()
     {
         await SendAsync(Job(1));
         await using var worker = (NpgsqlConnection)await Tables.BlockAsync(
-            "update mesh_message set tries = -100, parked = true, due = now() + interval '1 hour'");
+            "update mesh_message set state = 'running', lease_until = now() + interval '1 hour'");
         var isWaiting = $"select exists (select from pg_stat_activity where {worker.ProcessID} = any (pg_blocking_pids(pid)))";
 
-        var take = Store.TakeAsync(JobKey(1), default, 16); // repeats the take after a lock timeout
+        var take = TakeBatchAsync(JobKey(1)); // repeats the take after a lock timeout
         await Eventually.Async(async () => await Beside.QueryAsync(isWaiting) is true, () => "the take does not wait", TimeSpan.FromMinutes(1));
         await PostgresMigration.ExecuteAsync(worker, "commit");
 
         Assert.Empty(await take);
-        Assert.Equal(new MessageTries(0, 1), (await FindAsync(1)).Message.Tried);
+        Assert.NotNull((await FindAsync(1)).Message.LeaseUntil);
     }
 
     [StoreFact]
@@ -75,7 +32,7 @@ public sealed class PostgresJobTests(PostgresServer server) : JobContract(new Po
     {
         await SendAsync(Job(1), Job(2));
 
-        await using (await Tables.BlockAsync($"update mesh_message set tries = -100 where key = '{JobKey(1).Key}'"))
+        await using (await Tables.BlockAsync($"update mesh_message set state = 'running' where key = '{JobKey(1).Key}'"))
         {
             Assert.Equal(JobKey(2), Assert.Single(await TakeReadyAsync(limit: 1)).Key);
         }
@@ -97,23 +54,47 @@ public sealed class PostgresJobTests(PostgresServer server) : JobContract(new Po
         Assert.Equal(2L, await Beside.QueryAsync("select count(*) from mesh_job_end"));
     }
 
-    private async Task AssertEndsWithoutRecordsAsync(PostgresDatabase restricted)
+    [StoreFact]
+    public async Task Admit_OneRowIsLocked_FailsOnlyThatAdmissionWithoutWaiting()
     {
-        Assert.False(restricted.Jobs.HasRecords);
-        Assert.Equal([true], await restricted.Jobs.EndAsync([End(await LeaseAsync(1))]));
-        Assert.Equal([true], await restricted.CommitAsync([await CreateCommitAsync(End(await LeaseAsync(2)))]));
-        Assert.Null(await restricted.Jobs.FindRecordAsync(JobKey(1)));
-        Assert.False(await restricted.Jobs.RemoveExpiredAsync(Now));
+        await SendAsync(Cancellation(1), Cancellation(1), Cancellation(2));
+        var (first, second) = (await ListAsync(JobKey(1)), await ListAsync(JobKey(2)));
+
+        await using (await Tables.BlockAsync($"select from mesh_message where seq = {first[1].Seq} for update"))
+        {
+            Assert.Equal([false, true], await Jobs.AdmitAsync([Delete(1, first), Delete(2, second)]));
+        }
+
+        Assert.Equal(2, (await ListAsync(JobKey(1))).Count);
+        Assert.Null(await Jobs.FindRecordAsync(JobKey(1)));
+
+        static Admission Delete(int number, IEnumerable<StoredMessage> rows) =>
+            new(JobKey(number), [.. rows.Select(row => new AdmissionChange(row.Name, WorkState.New, Update: null))], Succeeded);
     }
 
-    private async Task<string> CreateRoleAsync()
+    [StoreFact]
+    public async Task Yield_OtherJobYieldsAfterTheSnapshot_KeepsRunning()
     {
-        var (schema, role) = (Store.Inbox.Outbox!.Schema, $"node_{Guid.NewGuid():N}");
-        await Beside.QueryAsync($"""
-            create role {role} login;
-            grant usage on schema {schema} to {role};
-            grant select, insert, update, delete, truncate on all tables in schema {schema} to {role}
-            """);
-        return role;
+        await SendAsync(Job(1) with { Label = "nightly" }, Job(2) with { Label = "nightly" });
+        var jobs = await TakeReadyAsync();
+        await using var other = (NpgsqlConnection)await Tables.BlockAsync(
+            $"update mesh_message set state = 'scheduled', due = now(), lease_until = null where seq = {jobs[0].Message.Seq}");
+        var isWaiting = $"select exists (select from pg_stat_activity where {other.ProcessID} = any (pg_blocking_pids(pid)))";
+
+        var yields = Jobs.YieldAsync(jobs[1].Key, jobs[1].Message.Name, "nightly", Now);
+        await Eventually.Async(async () => await Beside.QueryAsync(isWaiting) is true, () => "the job does not wait", TimeSpan.FromMinutes(1));
+        await PostgresMigration.ExecuteAsync(other, "commit");
+
+        Assert.False(await yields);
+    }
+
+    [StoreFact]
+    public async Task Send_RunWithTheLongestKeyAndName_FitsIntoTheIndexes()
+    {
+        var name = RandomNumberGenerator.GetString("abcdefghijklmnopqrstuvwxyz0123456789", DurableKey.MaxBytes - Service.Length - 2);
+
+        await SendAsync(Job(1) with { To = Key($"{name}/1"), Label = name });
+
+        Assert.Single(await TakeReadyAsync());
     }
 }

@@ -15,6 +15,9 @@ public sealed class PostgresMailboxTests(PostgresServer server) : MailboxContrac
 public sealed class PostgresWorkTests(PostgresServer server) : WorkContract(new PostgresTestDatabase(server));
 
 [Collection(PostgresTests.Name)]
+public sealed class PostgresAdmissionTests(PostgresServer server) : AdmissionContract(new PostgresTestDatabase(server));
+
+[Collection(PostgresTests.Name)]
 public sealed class PostgresKeptAnswerTests(PostgresServer server) : KeptAnswerContract(new PostgresTestDatabase(server));
 
 [Collection(PostgresTests.Name)]

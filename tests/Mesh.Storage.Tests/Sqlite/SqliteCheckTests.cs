@@ -58,7 +58,7 @@ public sealed class SqliteCheckTests : StoreTest
     [Fact]
     public async Task ACheckBehindAWriteThatDoesNotEndFailsInTime()
     {
-        var (writer, reader, queries) = SqliteFile.Open(File);
+        var (writer, reader, queries) = await SqliteFile.OpenAsync(File, mustExist: false, default);
         queries.Dispose();
         using var isFree = new ManualResetEventSlim();
         var write = writer.WriteAsync(isDurable: false, _ => isFree.Wait(TimeSpan.FromMinutes(1)));

@@ -90,7 +90,7 @@ public sealed class SqliteFileTests : IAsyncLifetime, IAsyncDisposable
     [Fact]
     public async Task OnlyCommitsAreSynced()
     {
-        var (writer, reader, queries) = SqliteFile.Open(File);
+        var (writer, reader, queries) = await SqliteFile.OpenAsync(File, mustExist: false, default);
         queries.Dispose();
         reader.Dispose();
 

@@ -26,4 +26,6 @@ public sealed class SqliteIndexTests() : IndexContract(new SqliteTestDatabase())
 
 public sealed class SqliteInboxTests() : InboxContract(new SqliteTestDatabase());
 
+public sealed class SqliteAdmissionTests() : AdmissionContract(new SqliteTestDatabase());
+
 public sealed class SqliteJobTests() : JobContract(new SqliteTestDatabase());

@@ -33,7 +33,7 @@ public sealed class SqliteUpgradeGuardTests() : UpgradeGuardContract(new SqliteT
 
         await (await OpenAsync()).DisposeAsync();
 
-        Assert.Equal("4, oldest 4", await ReadVersionsAsync());
+        Assert.Equal("5, oldest 5", await ReadVersionsAsync());
     }
 
     private protected override Task CreateTablesOf1XAsync()

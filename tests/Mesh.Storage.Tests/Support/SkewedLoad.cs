@@ -1,5 +1,4 @@
 using Mesh.Storage.Postgres;
-using Mesh.Storage.Queries;
 using Npgsql;
 
 namespace Mesh.Storage.Tests.Support;
@@ -53,7 +52,7 @@ internal sealed class SkewedLoad(PostgresTestDatabase tables, PostgresDatabase d
     public Task AddQuietRowsAsync(int count) => tables.QueryAsync($"""
         insert into mesh_state (service, key, claim, state, wake)
         select 'quiet' || n % 3, n, 0, '1', {Due} + n * interval '1 day' from generate_series(1, {count}) n;
-        insert into mesh_message (service, key, method, body) select 'quiet' || n % 3, n, '', '1' from generate_series(1, {count / 50}) n
+        insert into mesh_message (service, key, method, args) select 'quiet' || n % 3, n, '', '1' from generate_series(1, {count / 50}) n
         """);
 
     public async Task GrowAsync(int size)
@@ -74,9 +73,10 @@ internal sealed class SkewedLoad(PostgresTestDatabase tables, PostgresDatabase d
             insert into mesh_state (service, key, claim, state, reminders, wake) select 'job', {Key}, 0, '1', '1', {Due} from {jobs};
             insert into mesh_index_entry select {Key}, {PhaseIndex}, int2send((n <= {FailedJobs})::int::int2) from {jobs};
             insert into mesh_index_entry select {Key}, {StartIndex}, int4send(n) from {jobs};
-            insert into mesh_message (service, key, method, body) select 'job', {receiver}, '', '1' from {added};
-            insert into mesh_message (service, key, method, body, parked, due) select 'job', {receiver}, '', '1', true, {Due} from {failed};
-            insert into mesh_message (service, key, method, body, parked) select 'job', 'broken', '', '1', true from {failed};
+            insert into mesh_message (service, key, method, args) select 'job', {receiver}, '', '1' from {added};
+            insert into mesh_message (service, key, method, args, state, due)
+            select 'job', {receiver}, '', '1', state, {Due} from unnest(array['retrying', 'scheduled']) as state, {failed};
+            insert into mesh_message (service, key, method, args, state) select 'job', 'broken', '', '1', 'failed' from {failed};
             insert into mesh_reply (id, slot, digest, answer) select {Id}, 3, 1, '' from {added};
             insert into mesh_origin select {Id}, 'job', {Key}, '1' from {added};
             insert into mesh_answer (id, digest, answer, origin) select {Id}, 1, '', {Id} from {added};
@@ -93,10 +93,10 @@ internal sealed class SkewedLoad(PostgresTestDatabase tables, PostgresDatabase d
         await RunKeyAsync(new("job", $"new{_round}"), (name, operation) => measure($"{name} (job)", operation));
         await RunKeyAsync(new("cart", $"new{_round}"), (name, operation) => measure($"{name} (cart)", operation));
 
-        await measure("Take of a backlog", () => database.TakeAsync([Busy], Now, [16]));
+        await measure("Take of a backlog", () => database.TakeAsync([new(Busy, 16)], Now));
         await measure(
             "Claim and take of a backlog", () => database.ClaimAndTakeAsync([new(Busy, 1)], [new(Busy, 1, 16, _ => { })], Now));
-        await measure("Take behind parked messages", () => database.TakeAsync([new("job", "broken")], Now, [16]));
+        await measure("Take behind parked messages", () => database.TakeAsync([new(new("job", "broken"), 16)], Now));
         await measure("CountMail of a backlog", () => database.CountMailAsync(Busy, 100));
         await measure("FindPostponed of a backlog", () => database.FindPostponedAsync(Busy, Now));
         await measure("FindDue, last page", () => database.FindDueAsync("job", new(Now.AddHours(-1), $"j{_size:000000}"), Now));
@@ -139,12 +139,13 @@ internal sealed class SkewedLoad(PostgresTestDatabase tables, PostgresDatabase d
             Collections = new(false, [new("lines", false, [new("a", Json), new("b", null)]), new("none", false, [new("a", null)])]),
             IndexValues = [new(Phase, [0, 0]), new(Start, [0])],
         }));
-        await measure("Take", async () => taken = (await database.TakeAsync([key], Now, [16]))[0]);
+        await measure("Take", async () => taken = (await database.TakeAsync([new(key, 16)], Now))[0]);
         Assert.Equal(5, taken.Count);
         await measure("Consume one", () => CommitAsync(new() { Before = version, State = Json, Consumed = [taken[2].Name] }));
         await measure(
             "Consume two", () => CommitAsync(new() { Before = version, State = Json, Consumed = [taken[3].Name, taken[4].Name] }));
-        await measure("Postpone", () => database.PostponeAsync(key, taken[0].Name, 1, Now));
+        await measure("Update", () => database.UpdateAsync(key, taken[0].Name, new(WorkState.Retrying, 1, 0, Now)));
+        await measure("ListMail", () => database.ListMailAsync(key, ["add"], 10, areDelayed: false));
         await measure("FindPostponed", () => database.FindPostponedAsync(key, Now));
         await measure("CountMail", () => database.CountMailAsync(key, 100));
         await measure("FindMail", () => database.FindMailAsync(key.Service, ""));
@@ -181,7 +182,6 @@ internal sealed class SkewedLoad(PostgresTestDatabase tables, PostgresDatabase d
         await measure("RemoveDropped", database.Indexes.RemoveDroppedAsync);
         await measure("RemoveExpired", () => database.Inbox.RemoveExpiredAsync(Now));
         await measure("Check", () => ExecuteAsync(PostgresStatements.Check, Guid.NewGuid()));
-        await measure("Count the backlog", () => ExecuteAsync(BacklogSql.Create("$1", "$2", "$1", limit: 100), Now, KeyWake.Earliest));
     }
 
     private async Task RunQueriesAsync(Func<string, Func<Task>, Task> measure)
@@ -208,10 +208,12 @@ internal sealed class SkewedLoad(PostgresTestDatabase tables, PostgresDatabase d
         var (before, late) = (Now.AddDays(-1), $"j{_size - 50:000000}");
         long[] numbers = [.. Enumerable.Range(600, 20).Select(number => (long)number)];
         await measure("List the services with messages", work.ListServicesAsync);
+        await measure("List the services with wake times", work.ListServicesWithWakesAsync);
         await measure("Count messages that are due", () => work.CountAsync("job", Now, 100));
         await measure("Count messages that are retrying", () => work.CountAsync("job", before, 100));
         await measure("List ready messages", () => work.FindReadyAsync("job", "", 0, 20));
         await measure("List ready messages, late page", () => work.FindReadyAsync("job", "busy", _size - 50, 20));
+        await measure("List leased jobs", () => work.FindLeasedAsync("job", 0, 20));
         await measure("List parked messages", () => work.FindParkedAsync("job", "", 20));
         await measure("List postponed messages", () => work.FindPostponedAsync("job", new(before, ""), Now, 20));
         await measure("List postponed messages, late page", () => work.FindPostponedAsync("job", new(Now.AddHours(-1), late), Now, 20));

@@ -75,5 +75,13 @@ public abstract class StoreTest : IAsyncLifetime
     private protected async Task<CommitOutcome> CommitAsync(KeyVersion before, string? state, CancellationToken giveUp = default) =>
         (await Store.CommitAsync(new KeyCommit { Before = before, State = state is null ? null : Json(state) }, giveUp)).Outcome;
 
+    private protected Task<IReadOnlyList<StoredMessage>> TakeBatchAsync(DurableKey key) => Store.TakeAsync(new(key, MailboxBatch.FirstLimit), default);
+
+    private protected Task UpdateAsync(DurableKey key, MessageName row, RowUpdate update) => Store.UpdateAsync(key, row, update, isUrgent: false, default);
+
+    /// <summary>Stores one failure of a row, and a retry at the due time. Without a due time, parks the row.</summary>
+    private protected Task FailAsync(DurableKey key, MessageName row, DateTimeOffset? due) =>
+        UpdateAsync(key, row, new(due is null ? WorkState.Failed : WorkState.Retrying, Failures: 1, Crashes: 0, due));
+
     private protected async Task<string?> ReadAsync(string key) => Text((await Store.ReadAsync(Key(key), default)).State);
 }

@@ -78,7 +78,7 @@ internal sealed class SampleWork : IAsyncDisposable
         await Task.WhenAll(keys.Select(async key => await Cluster.Get<ISampleShipping>(key).StartAsync(new(key, state))));
 
         // The message that grants a limit is listed as running too, before its commit has begun the step.
-        await WaitForAsync("ship-order", state, keys, BackgroundItemKind.Job);
+        await WaitForAsync("ship-order", state, keys, BackgroundItemKind.Workflow);
     }
 
     /// <summary>Creates the work of a shop on a bad day.</summary>

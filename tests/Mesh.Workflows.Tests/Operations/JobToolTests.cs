@@ -41,7 +41,7 @@ public sealed class JobToolTests : BackgroundWorkTest
         var id = "";
         await Cluster.SendAsync(messages => id = messages.EnqueueAfter<IParcels>(Day, parcels => parcels.Ship("a", CancellationToken.None)));
         var item = Assert.Single(await ListAsync(Service, BackgroundState.Scheduled));
-        Assert.Equal((BackgroundItemKind.Reminder, $"reminder:$defer%3A$job:{id}"), (item.Kind, item.Id));
+        Assert.Equal((BackgroundItemKind.Job, $"reminder:$defer%3A$job:{id}"), (item.Kind, item.Id));
         Assert.Equal("1 0 0 0 0 0", await CountAsync(Service));
         Assert.Equal(0, (await Background.ChangeAsync(BackgroundAction.RunNow, Select(Service, BackgroundState.Retrying))).Matched);
 

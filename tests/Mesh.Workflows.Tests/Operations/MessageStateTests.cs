@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Text;
+using Mesh.Administration;
 using Mesh.Background;
 using Mesh.Contracts;
 using Mesh.Primitives;
@@ -57,6 +58,37 @@ public sealed class MessageStateTests(ITestOutputHelper output) : BackgroundWork
         await PassAsync(TimeSpan.FromSeconds(1));
         var parked = Assert.Single(await ListAsync("post", Failed));
         Assert.Equal((BackgroundItemKind.Message, retrying.Error!.Summary), (parked.Kind, parked.Error?.Summary));
+    }
+
+    [Fact]
+    public async Task List_ScheduledAndFailedWork_NamesEachKind()
+    {
+        await StartPostAsync("message-attempts = 1");
+        await Cluster.Get<IPost>("a").Remind("later");
+        await Cluster.SendAsync(messages =>
+        {
+            messages.To<IPost>("b").SendAfter(TimeSpan.FromDays(1), post => post.Deliver("later"));
+            messages.EnqueueAfter<IPost>(TimeSpan.FromDays(1), post => post.Deliver("later"));
+            messages.Enqueue<IPost>(post => post.Deliver("bad job"));
+        });
+        await WaitForCountsAsync("post", "3 0 0 0 0 1");
+
+        Assert.Equal(
+            [BackgroundItemKind.Message, BackgroundItemKind.Reminder, BackgroundItemKind.Job],
+            (await ListAsync("post", Scheduled)).Select(item => item.Kind).Order());
+        Assert.Equal(BackgroundItemKind.Job, Assert.Single(await ListAsync("post", Failed)).Kind);
+    }
+
+    [Fact]
+    public async Task Backlog_EachNodeHasCounted_IsReportedOnlyByTheSweepingNode()
+    {
+        await StartPostAsync("message-attempts = 1", nodes: 2);
+        await SendAsync("a", "bad 1");
+        var caches = Cluster.Nodes.Select(node => node.Services.GetRequiredService<WorkCountCache>()).ToList();
+
+        await Task.WhenAll(caches.Select(cache => cache.Services.CountAsync(default)));
+
+        Assert.Equal(1, Assert.Single(caches.SelectMany(cache => cache.PeekSwept()), backlog => backlog.Service == "post").Parked);
     }
 
     [Fact]

@@ -167,7 +167,7 @@ public sealed class ScheduleDeploymentTests(ITestOutputHelper output) : Schedule
         await check.CheckAsync();
         Assert.True(await IsStoredAsync()); // its nodes may only be down
         await WaitForLogAsync("Occurrence waiting: the schedule 'sweep'");
-        Assert.Empty(RemovedSchedules.Hide(await Connection.Store.Archive.CountAsync(Clock.GetUtcNow()), node.Runtime.View));
+        Assert.Empty(await node.Services.GetRequiredService<Administration.WorkCountCache>().Services.CountAsync(default));
         Assert.Empty(Alarms);
 
         await AdvanceAsync(24);

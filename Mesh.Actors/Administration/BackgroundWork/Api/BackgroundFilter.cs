@@ -62,6 +62,9 @@ public sealed record BackgroundFilter
     /// <summary>Whether to also search where release 1.6 has indexed instances. An action must miss no instance, and a list must be quick.</summary>
     internal bool IsExhaustive { get; init; }
 
+    /// <summary>Whether to select only jobs and messages that have a number, and no reminders or workflow instances.</summary>
+    internal bool IsOnlyNumbered { get; init; }
+
     /// <summary>The names that messages have for the C# method that <see cref="Method"/> names; null until they are resolved.</summary>
     internal IReadOnlyList<string>? MethodAliases { get; init; }
 
@@ -81,7 +84,7 @@ public sealed record BackgroundFilter
         (IsLimit ? item.Limit : item.Service) == Name
         && (Key is null || item.Key == Key)
         && (KeyPrefix is null || item.Key.StartsWith(KeyPrefix, StringComparison.Ordinal))
-        && (Method is null || item.Method == Method || (item.IsMessage && MethodAliases?.Contains(item.Method) == true))
+        && (Method is null || item.Method == Method || HasMethodAlias(item))
         && (ArgumentText is null || item.Arguments?.Contains(ArgumentText, StringComparison.Ordinal) == true)
         && (Partition is null || item.Partition == Partition)
         && (CreatedFrom is null || item.CreatedAt >= CreatedFrom)
@@ -93,6 +96,9 @@ public sealed record BackgroundFilter
     /// <summary>Returns whether a deletion leaves a matching item. A pause makes healthy work queued, too.</summary>
     internal bool Keeps(BackgroundItem item) =>
         State == BackgroundState.Queued && (item.HasBegun || item.RunsLater) && !IncludesBegun && Ids is null;
+
+    private bool HasMethodAlias(BackgroundItem item) =>
+        item.Kind is BackgroundItemKind.Job or BackgroundItemKind.Message && MethodAliases?.Contains(item.Method) == true;
 
     private bool HasErrorText(string? text) => text?.Contains(ErrorText!, StringComparison.OrdinalIgnoreCase) == true;
 }

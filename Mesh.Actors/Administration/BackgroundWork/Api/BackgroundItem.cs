@@ -66,9 +66,6 @@ public sealed record BackgroundItem
     /// <summary>The stored name of a reminder. It differs from <see cref="Method"/> for a delayed message.</summary>
     internal string? ReminderName { get; init; }
 
-    /// <summary>Whether the item is a message, or a reminder that holds a delayed message.</summary>
-    internal bool IsMessage => Kind == BackgroundItemKind.Message || (ReminderName is not null && ReminderName != Method);
-
     /// <summary>Whether an instance has more in its history than its start, or a message to a workflow is not a start.</summary>
     internal bool HasBegun { get; init; }
 
@@ -86,13 +83,16 @@ public sealed record BackgroundItem
 /// <summary>Specifies the kind of a <see cref="BackgroundItem"/>.</summary>
 public enum BackgroundItemKind
 {
-    /// <summary>A message, an event, or a job that is not scheduled.</summary>
+    /// <summary>A message or an event, including a delayed message.</summary>
     Message,
 
-    /// <summary>A reminder, or a delayed message or a job until it is due.</summary>
+    /// <summary>A reminder.</summary>
     Reminder,
 
-    /// <summary>An instance of a workflow. An enqueued job has a <see cref="BackgroundItem.JobId"/> instead.</summary>
+    /// <summary>An instance of a workflow.</summary>
+    Workflow,
+
+    /// <summary>An enqueued job, or a run of a schedule. The item has a <see cref="BackgroundItem.JobId"/>.</summary>
     Job,
 }
 

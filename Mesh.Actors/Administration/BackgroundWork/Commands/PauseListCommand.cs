@@ -29,14 +29,14 @@ internal static class PauseListCommand
 
     private static async IAsyncEnumerable<Output> RunAsync(CommandContext context)
     {
-        var store = StoreAccess.GetStore(context);
+        StoreAccess.GetStore(context);
         var table = await context.Services.GetRequiredService<PauseControl>().ReadAsync(context.Cancellation);
-        var now = context.Services.GetRequiredService<NodeContext>().RequestClock.GetUtcNow();
-        var mail = new Lazy<Task<IReadOnlyList<Backlog>>>(() => store.Archive.CountAsync(now));
+        var counts = context.Services.GetRequiredService<WorkCountCache>();
+        var mail = new Lazy<Task<IReadOnlyList<Backlog>>>(() => counts.Services.CountAsync(context.Cancellation));
         var pauses = new List<(BackgroundPause Pause, long? Waiting)>();
         foreach (var pause in table.Pauses)
         {
-            pauses.Add((pause, await TryCountAsync(context, pause.Target, store.HasArchive ? mail : null)));
+            pauses.Add((pause, await TryCountAsync(context, pause.Target, mail)));
         }
 
         yield return new(
@@ -49,7 +49,7 @@ internal static class PauseListCommand
     }
 
     /// <summary>Counts the work that waits for a target. Returns null if this node cannot count it, which must not hide the pause.</summary>
-    private static async Task<long?> TryCountAsync(CommandContext context, PauseTarget target, Lazy<Task<IReadOnlyList<Backlog>>>? mail)
+    private static async Task<long?> TryCountAsync(CommandContext context, PauseTarget target, Lazy<Task<IReadOnlyList<Backlog>>> mail)
     {
         if (target.Kind == PauseTargetKind.Schedule) // its occurrences are skipped, and do not wait
         {
@@ -68,17 +68,15 @@ internal static class PauseListCommand
 
             if (workflows?.Services.Contains(target.Name) == true)
             {
-                var jobs = await context.Services.GetRequiredService<IWorkflowBacklogs>().GetAsync(target.Name, context.Cancellation);
-                return jobs.ForWorker.Count + jobs.ForLimit.Count;
+                var instances = await context.Services.GetRequiredService<IWorkflowBacklogs>().GetAsync(target.Name, context.Cancellation);
+                return instances.ForWorker.Count + instances.ForLimit.Count;
             }
 
             // A service that this node does not offer may be a workflow, whose steps are not mail.
             var isOffered = context.Services.GetRequiredService<IMeshState>().View.Self?.Services.Contains(target.Name) == true;
-            return mail is null || !isOffered
-                ? null
-                : (await mail.Value).Where(backlog => backlog.Service == target.Name).Sum(backlog => backlog.Waiting + backlog.Late);
+            return isOffered ? (await mail.Value).Where(backlog => backlog.Service == target.Name).Sum(backlog => backlog.Waiting + backlog.Late) : null;
         }
-        catch (Exception exception) when (exception is MeshException or DatabaseException)
+        catch (MeshException)
         {
             return null;
         }

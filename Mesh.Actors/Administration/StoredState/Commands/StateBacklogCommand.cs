@@ -1,9 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
-using Mesh.Background;
 using Mesh.Inspection;
 using Mesh.Storage;
-using Mesh.Telemetry;
 using Mesh.Workflows;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -20,27 +18,10 @@ internal static class StateBacklogCommand
 
     private static async IAsyncEnumerable<Output> RunAsync(CommandContext context)
     {
-        var archive = StoreAccess.GetStore(context).Archive;
-        var services = RemovedSchedules.Hide(
-            await archive.CountAsync(context.Services.GetRequiredService<NodeContext>().RequestClock.GetUtcNow()),
-            context.Services.GetRequiredService<IMeshState>().View);
-        var workflows = new Dictionary<string, WorkflowBacklog>();
-        var errors = new List<string>(); // they must not hide the other counts
-        if (context.Services.GetService<IWorkflowBacklogs>() is { } backlogs)
-        {
-            foreach (var service in context.Services.GetRequiredService<IWorkflowOperations>().Services)
-            {
-                try
-                {
-                    workflows[service] = await backlogs.GetAsync(service, context.Cancellation);
-                }
-                catch (MeshException exception)
-                {
-                    errors.Add($"Failed to count the instances of {service}: {exception.Message}");
-                }
-            }
-        }
-
+        StoreAccess.GetStore(context);
+        var counts = context.Services.GetRequiredService<WorkCountCache>();
+        var services = await counts.Services.CountAsync(context.Cancellation);
+        var (workflows, errors) = await counts.Workflows.CountAsync(context.Cancellation);
         var tables = BacklogTable.Create(services, workflows);
         yield return new(
             new JsonObject

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Mesh.Background;
 using Mesh.Inspection;
 using Mesh.Primitives;
 using Mesh.Storage;
@@ -23,7 +22,7 @@ internal static class StateDropCommand
             ArgumentDefinition.FlagOf("yes",
                 "confirm the deletion; without this flag, the command only shows what would be lost", "-y", "--yes"),
         ],
-        context => context.Arguments.Has("parked") ? DropAllAsync(context).ExplainFailuresAsync() : DropOneAsync(context))
+        context => (context.Arguments.Has("parked") ? DropAllAsync(context) : DropOneAsync(context)).ExplainFailuresAsync())
     { ReportsProgress = true };
 
     private static async IAsyncEnumerable<Output> DropAllAsync(CommandContext context)
@@ -34,32 +33,20 @@ internal static class StateDropCommand
             throw new CommandFailedException("--parked needs the name of a service, and no KEY. To select one key, use --key.");
         }
 
-        var selection = context.SelectParked(service);
-        await foreach (var line in selection.FindAsync(context.Cancellation))
+        var (isConfirmed, matched) = (context.Arguments.Has("yes"), 0L);
+        await foreach (var line in ParkedArguments.ChangeAllAsync(context, BackgroundAction.Delete, service, !isConfirmed, CreateOutput))
         {
             yield return line;
         }
 
-        if (selection.Count == 0)
+        Confirm(context, Describe(matched));
+
+        Output CreateOutput(BackgroundActionResult result)
         {
-            throw new CommandFailedException(ParkedArguments.DescribeNoMatch(context.Arguments, service));
+            matched = result.Matched;
+            var document = new JsonObject { ["matched"] = matched, ["dropped"] = result.Changed };
+            return new(document, isConfirmed ? [Output.LineOf($"Deleted {Describe(result.Changed)}.")] : []);
         }
-
-        if (!context.Arguments.Has("yes"))
-        {
-            yield return new(CreateDocument(), []);
-        }
-
-        Confirm(context, Describe(selection.Count));
-        yield return new(null, [Output.LineOf($"Deleting {Describe(selection.Count)}.")]);
-        await foreach (var line in selection.DropAsync(context.Cancellation))
-        {
-            yield return line;
-        }
-
-        yield return new(CreateDocument(), [Output.LineOf($"Deleted {Describe(selection.Changed)}.")]);
-
-        JsonObject CreateDocument() => new() { ["matched"] = selection.Count, ["dropped"] = selection.Changed };
 
         string Describe(long count) => $"{CommandProgress.FormatCount(count, "parked message")} to {service}";
     }
@@ -80,16 +67,10 @@ internal static class StateDropCommand
 
     private static async Task<Output> DropMessageAsync(CommandContext context, long number)
     {
-        var found = await context.AskStoreAsync(store => store.Parked.ReadAsync([number]));
-        if (found is not [var item])
-        {
-            throw new CommandFailedException($"There is no parked message {number}.");
-        }
-
-        var message = RowCodec.Decode(item);
+        var (message, filter) = await ParkedArguments.FindAsync(context, number);
         var call = message.DisplayedCall;
         Confirm(context, $"{call.Method} {StoredJson.OneLine(call.Arguments)}, to {message.Key}");
-        return await context.DropParkedAsync([number]) > 0
+        return await ParkedArguments.TryChangeAsync(context, BackgroundAction.Delete, filter)
             ? new(MessageOutput.DocumentOf(message), [Output.LineOf($"Message {number} to {message.Key} was deleted.")])
             : throw new CommandFailedException($"Message {number} was not deleted, because it is no longer parked.");
     }

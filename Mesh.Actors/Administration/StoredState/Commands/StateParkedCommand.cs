@@ -1,4 +1,7 @@
+using Mesh.Background;
 using Mesh.Inspection;
+using Mesh.Storage;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Administration;
 
@@ -24,12 +27,20 @@ internal static class StateParkedCommand
     private static async IAsyncEnumerable<Output> RunAsync(CommandContext context)
     {
         var (service, count) = (context.Arguments.Value("service"), context.Arguments.ParseCount(MostMessages));
-        var search = ParkedArguments.ParseFilter(context.Arguments, service);
-        var parked = StoreAccess.GetStore(context).Archive.Parked;
+        var filters = await ParkedArguments.ParseFiltersAsync(context, service);
+        var (reader, store) = (context.Services.GetRequiredService<BackgroundReader>(), context.Services.GetRequiredService<WorkStore>());
         var limit = Math.Max(count, MinSorted) + 1; // one more, to know whether there are more
-        var numbers = await search.FindAsync(parked, limit, context.Cancellation).Order().ToArrayAsync(context.Cancellation);
-        await foreach (var messages in ParkedSearch.ReadAsync(parked, numbers.Take(count), context.Cancellation))
+        var numbers = await filters.ToAsyncEnumerable()
+            .SelectMany(filter => reader.ScanAsync(filter, after: null, BackgroundReader.ScanPageSize, warnings: [], context.Cancellation))
+            .Where(entry => entry.Item is not null)
+            .Select(entry => entry.Item!.Number)
+            .Take(limit)
+            .Order()
+            .ToArrayAsync(context.Cancellation);
+        var pages = numbers.Take(count).Chunk(BackgroundReader.MaxPageSize).ToAsyncEnumerable().SelectMany(store.ReadRowsAsync);
+        await foreach (var page in pages.WithCancellation(context.Cancellation))
         {
+            WorkRow[] messages = [.. page.Where(row => row.State == WorkState.Failed)];
             foreach (var message in messages)
             {
                 yield return new(MessageOutput.DocumentOf(message), []);

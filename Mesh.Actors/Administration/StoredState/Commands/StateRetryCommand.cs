@@ -14,7 +14,7 @@ internal static class StateRetryCommand
             .. ParkedArguments.Filters,
             ArgumentDefinition.Switch(CommandPacer.Argument, "retry at most this many messages per second", null, "--rate"),
         ],
-        Run)
+        context => Run(context).ExplainFailuresAsync())
     { ReportsProgress = true };
 
     private static IAsyncEnumerable<Output> Run(CommandContext context)
@@ -22,7 +22,7 @@ internal static class StateRetryCommand
         var what = context.Arguments.Required("what");
         return ParkedArguments.ParseNumber(what) is { } number
             ? RetryOneAsync(context, number)
-            : RetryAllAsync(context, what).ExplainFailuresAsync();
+            : ParkedArguments.ChangeAllAsync(context, BackgroundAction.Retry, what, onlyCounts: false, result => Describe(result.Changed));
     }
 
     private static async IAsyncEnumerable<Output> RetryOneAsync(CommandContext context, long number)
@@ -33,21 +33,10 @@ internal static class StateRetryCommand
                 "--key, --prefix, --method and --rate need the name of a service instead of a message number.");
         }
 
-        var count = await context.AskStoreAsync(store => store.Parked.RetryAsync([number]));
-        yield return count > 0 ? Describe(count) : throw new CommandFailedException($"There is no parked message {number}.");
-    }
-
-    private static async IAsyncEnumerable<Output> RetryAllAsync(CommandContext context, string service)
-    {
-        var selection = context.SelectParked(service, acceptsRate: true);
-        await foreach (var line in selection.FindAsync(context.Cancellation).Concat(selection.RetryAsync(context.Cancellation)))
-        {
-            yield return line;
-        }
-
-        yield return selection.Count > 0
-            ? Describe(selection.Changed)
-            : throw new CommandFailedException(ParkedArguments.DescribeNoMatch(context.Arguments, service));
+        var (_, filter) = await ParkedArguments.FindAsync(context, number);
+        yield return await ParkedArguments.TryChangeAsync(context, BackgroundAction.Retry, filter)
+            ? Describe(1)
+            : throw new CommandFailedException($"There is no parked message {number}.");
     }
 
     private static Output Describe(long count) => new(

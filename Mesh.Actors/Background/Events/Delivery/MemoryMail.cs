@@ -131,7 +131,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
         }
     }
 
-    private static int GetSize(OutgoingMessage message) => message.Body.Length + BytesPerMessage;
+    private static int GetSize(OutgoingMessage message) => message.Bytes + BytesPerMessage;
 
     private async Task DeliverAllAsync(OutgoingMessage first)
     {
@@ -159,7 +159,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
 
     private async Task DeliverInOrderAsync(List<OutgoingMessage> messages)
     {
-        StoredCall[] calls = [.. messages.Select(message => StoredCall.Parse(message.Method, message.Body)!.Value)]; // written by this node
+        StoredCall[] calls = [.. messages.Select(message => EnvelopeCodec.Read(new(message.Method, message.Body), message.Envelope)!.Value)]; // written by this node
         for (var next = 0; next < calls.Length;)
         {
             var mayBatch = node.RequestClock.Monotonic().Ticks >= Volatile.Read(ref _noBatchesUntil);
@@ -269,7 +269,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
 
     private void LogDropped(OutgoingMessage message, int tries, string reason) =>
         node.ThrottledLog.Of($"{message.To.Service} {message.Method} dropped")
-            .EventDropped(message.To.Service, MessageCodec.GetMethod(message.Method), message.To.Key, tries, reason);
+            .EventDropped(message.To.Service, message.Method, message.To.Key, tries, reason);
 
     /// <summary>Sends one request. Returns null if the node stops or is reset.</summary>
     private async ValueTask<RequestResult?> TrySendAsync(OutgoingMessage message, byte[] payload, string id, RequestContext? context)

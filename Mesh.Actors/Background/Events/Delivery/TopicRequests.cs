@@ -249,10 +249,10 @@ internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, No
             .GroupBy(subscriber => subscriber.Service)
             .Where(service => !topics.Subscribers.IsRetired(key.Topic, service.Key));
         var call = new StoredCall(EventMethod.NameOf(key.Topic), message.ToJson()) { Context = origin.Context, Checks = origin.Checks };
-        var (method, body) = call.ToStored();
+        var stored = call.ToMessage(key.ToDurable());
         foreach (var service in receivers)
         {
-            sent.AddRange(service.Select(subscriber => new OutgoingMessage(subscriber, method, body)));
+            sent.AddRange(service.Select(subscriber => stored with { To = subscriber }));
             if (isDurable)
             {
                 topics.Subscribers.OnEventStored(key.Topic, service.Key);

@@ -19,13 +19,25 @@ internal sealed class MailNotices(CheckMailbox checkMailbox)
 
     private readonly ConcurrentDictionary<Lane, NoticeLane> _lanes = new();
 
+    private enum Audience
+    {
+        Key,
+        Workers,
+        Admitter,
+    }
+
     /// <summary>Null if no service is paced.</summary>
     public NoticePacing? Pacing { get; init; }
 
-    /// <summary>Announces a job; null to notify its key.</summary>
-    public Func<DurableKey, MessageAudience, Task>? NotifyJob { get; init; }
+    /// <summary>Announces a job to the workers; null to notify its key.</summary>
+    public CheckMailbox? NotifyWorkers { get; init; }
 
-    /// <summary>Called with the service of each job that waits for its time, and needs no notification.</summary>
+    /// <summary>Has the new rows of a key admitted; null to notify the key.</summary>
+    public CheckMailbox? Admit { get; init; }
+
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    /// <summary>Called with the service of each delayed message or job.</summary>
     public Action<string>? OnScheduled { get; init; }
 
     public ThrottledLog Log { get; init; } = ThrottledLog.None;
@@ -51,7 +63,12 @@ internal sealed class MailNotices(CheckMailbox checkMailbox)
         }
 
         Task? firstTurn = null;
-        var ready = messages.Where(message => message.Due is null && wokenKeys?.Contains(message.To) != true);
+        var ready = messages.Where(message => message switch
+        {
+            { NeedsAdmission: true } => true,
+            { Due: { } due } => due <= Clock.GetUtcNow(),
+            _ => message.Kind == WorkKind.Job || wokenKeys?.Contains(message.To) != true,
+        });
         foreach (var group in ready.GroupBy(ChooseLane, message => message.To))
         {
             var (service, isPaced, _) = group.Key;
@@ -73,22 +90,28 @@ internal sealed class MailNotices(CheckMailbox checkMailbox)
     /// <inheritdoc cref="NoticeLane.TryAdd"/>
     public bool TryAdd(DurableKey key, bool isNewMessage) => GetLane(new(key.Service, IsPaced: false)).TryAdd(key, isNewMessage);
 
+    /// <summary>Has the new rows of a key admitted soon, because the attempt that they may have waited for has ended.</summary>
+    public void RequestAdmission(DurableKey key) => GetLane(new(key.Service, IsPaced: false, Audience.Admitter)).TryAdd(key, isNewMessage: true);
+
     /// <summary>Whether a message continues what a workflow has begun. Such a message never waits behind starts and signals.</summary>
     private static bool ContinuesWork(OutgoingMessage message) =>
-        MessageCodec.GetMethod(message.Method) is "$grant" or "$askAgain" or "$answer" or "$watch" or "$cancel" or "$awaitEnd"
+        message.Method is "$grant" or "$askAgain" or "$answer" or "$watch" or "$cancel" or "$awaitEnd"
             or "$stopAwaiting" or "$withdraw";
 
-    private Lane ChooseLane(OutgoingMessage message) => Pacing?.FindLimit(message.To.Service) is not null && !ContinuesWork(message)
-        ? new(message.To.Service, IsPaced: true)
-        : new(message.To.Service, IsPaced: false, message.Audience);
+    private Lane ChooseLane(OutgoingMessage message) => message switch
+    {
+        { NeedsAdmission: true } => new(message.To.Service, IsPaced: false, Audience.Admitter),
+        _ when Pacing?.FindLimit(message.To.Service) is not null && !ContinuesWork(message) => new(message.To.Service, IsPaced: true),
+        _ => new(message.To.Service, IsPaced: false, message.Kind == WorkKind.Job ? Audience.Workers : Audience.Key),
+    };
 
     private NoticeLane GetLane(Lane lane) => _lanes.GetOrAdd(lane, static (lane, notices) => notices.CreateLane(lane), this);
 
     private NoticeLane CreateLane(Lane lane)
     {
-        var notify = lane.Audience == MessageAudience.Key || NotifyJob is null ? checkMailbox : key => NotifyJob(key, lane.Audience);
-        return new(notify, () => lane.IsPaced ? Pacing!.FindLimit(lane.Service) : null) { Tracker = Tracker };
+        var notify = lane.Audience switch { Audience.Workers => NotifyWorkers, Audience.Admitter => Admit, _ => null };
+        return new(notify ?? checkMailbox, () => lane.IsPaced ? Pacing!.FindLimit(lane.Service) : null) { Tracker = Tracker };
     }
 
-    private readonly record struct Lane(string Service, bool IsPaced, MessageAudience Audience = MessageAudience.Key);
+    private readonly record struct Lane(string Service, bool IsPaced, Audience Audience = Audience.Key);
 }

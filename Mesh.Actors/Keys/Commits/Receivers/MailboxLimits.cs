@@ -37,6 +37,10 @@ internal sealed class MailboxLimits(TimeProvider clock)
     /// </summary>
     public Func<string, bool> IsUnlimited { get; init; } = static _ => false;
 
+    /// <summary>Returns the receivers to check. A key has only one job, so neither a job nor a cancellation can fail its sender.</summary>
+    public static IEnumerable<DurableKey> SelectReceivers(IEnumerable<OutgoingMessage> messages) =>
+        messages.Where(static message => message.Kind == WorkKind.Message).Select(static message => message.To);
+
     /// <summary>Returns an error if a receiver's mailbox is full; otherwise null.</summary>
     /// <param name="store">The store that holds the mailboxes.</param>
     /// <param name="receivers">The receiver of each message.</param>
@@ -77,7 +81,7 @@ internal sealed class MailboxLimits(TimeProvider clock)
 
     private static string DescribeFull(DurableKey receiver, int limit) =>
         $"the mailbox of {receiver} is full: {limit} messages are waiting, which is the maximum. Retry later, or spread "
-        + "the messages over more keys. Parked messages count too: see \"pbm state parked\".";
+        + "the messages over more keys. Delayed and parked messages count too: see \"pbm state parked\".";
 
     /// <summary>
     /// Selects one message in 64 by its sequence number. Requests may send to the same keys in the same order each time, so a fixed

@@ -22,7 +22,7 @@ internal static class ControlActions
     internal static async Task RunAsync(HttpContext context, ControlRequest request, string resultUrl)
     {
         var services = context.RequestServices;
-        if (services.GetRequiredService<RecentWork>().Background is not { } background)
+        if (services.GetRequiredService<WorkServices>().FindBackground() is not { } background)
         {
             await WorkForms.ShowErrorAsync(context, WorkPageErrors.NoStore);
             return;

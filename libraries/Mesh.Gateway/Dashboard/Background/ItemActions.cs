@@ -24,7 +24,7 @@ internal static class ItemActions
 
         var (address, addressError) = WorkAddress.Parse(context.Request.Query);
         var (request, error) = address is null ? (null, addressError) : ItemRequest.Parse(address, form);
-        if (request is null || context.RequestServices.GetRequiredService<RecentWork>().Background is null)
+        if (request is null || context.RequestServices.GetRequiredService<WorkServices>().FindBackground() is null)
         {
             await WorkForms.ShowErrorAsync(context, error ?? WorkPageErrors.NoStore);
             return;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Mesh.Administration;
 using Mesh.Gateway.Dashboard.Views;
 
 namespace Mesh.Gateway.Dashboard.Background;
@@ -28,13 +29,12 @@ internal sealed record WorkAlert
     private string? Remark { get; init; }
 
     /// <summary>Creates the alert of a node that has a store.</summary>
-    /// <param name="sample">The last count; null if the first count has not ended.</param>
-    public static WorkAlert Create(WorkSample? sample)
+    public static WorkAlert Create(CountResult<BackgroundOverview> count)
     {
         const string Unknown = "Background work cannot be counted.";
-        if (sample?.Overview is not { } overview)
+        if (count.Current is not { } overview)
         {
-            return sample is null ? new() { Remark = "Background work is being counted." } : new() { Sentence = Unknown, Tone = Tone.Doubtful };
+            return count.HasFailed ? new() { Sentence = Unknown, Tone = Tone.Doubtful } : new() { Remark = "Background work is being counted." };
         }
 
         var rows = WorkKind.All

@@ -24,28 +24,34 @@ internal static class WorkPages
     /// <summary>A viewer gets the shared counts, without the texts that operators and the store have written.</summary>
     private static async Task ShowOverviewAsync(HttpContext context)
     {
-        var (recent, model) = (context.RequestServices.GetRequiredService<RecentWork>(), new WorkOverviewModel(GetViewer(context)));
+        var (work, model) = (context.RequestServices.GetRequiredService<WorkServices>(), new WorkOverviewModel(GetViewer(context)));
         if (model.Viewer.MayReadStoredData)
         {
             await OperatorPage.ShowAsync<WorkOverviewPage>(context, "background status", ReadAsync);
             return;
         }
 
-        var shared = await recent.GetAsync(context.RequestAborted);
-        var overview = shared?.Overview;
+        if (work.FindBackground() is null)
+        {
+            await OperatorPage.RenderAsync<WorkOverviewPage>(context, WorkPageErrors.NoStore, new() { ["Model"] = model });
+            return;
+        }
+
+        var sharedChart = work.DrawJobsAsync(isFresh: false, context.RequestAborted); // concurrently, because both wait for a silent node
+        var shared = (await work.Counts.Overview.GetAsync(context.RequestAborted)).Current;
         var notCounted = new PageError(
             StatusCodes.Status503ServiceUnavailable, "not-counted", "The work has not been counted. Reload the page, or sign in as an operator to see why.");
-        var error = recent.Background is null ? WorkPageErrors.NoStore : notCounted;
         await OperatorPage.RenderAsync<WorkOverviewPage>(
-            context, overview is null ? error : null, new() { ["Model"] = model with { Overview = overview, EndedJobs = shared?.EndedJobs } });
+            context, shared is null ? notCounted : null, new() { ["Model"] = model with { Overview = shared, EndedJobs = await sharedChart } });
 
         async Task<(object, PageError?)> ReadAsync(CancellationToken cancellationToken)
         {
-            var sample = await recent.CountAsync(cancellationToken);
-            var (changes, failure) = sample.Error is null
+            var drawing = CatchAsync(context, async (_, token) => (await work.DrawJobsAsync(isFresh: true, token))!);
+            var (overview, error) = await CatchAsync(context, (_, token) => work.Counts.Overview.CountAsync(token));
+            var (changes, failure) = error is null
                 ? await CatchAsync(context, (background, token) => background.ListLimitChangesAsync(token))
-                : (null, sample.Error);
-            var read = model with { Overview = sample.Overview, EndedJobs = sample.EndedJobs, LimitChanges = changes ?? [] };
+                : (null, error);
+            var read = model with { Overview = overview, EndedJobs = (await drawing).Value, LimitChanges = changes ?? [] };
             if (failure is not null)
             {
                 return (read, failure);
@@ -62,17 +68,18 @@ internal static class WorkPages
         address => $"background show {address.Name} {EnumNames.Of(address.State)}{address.Options} --details",
         async address =>
         {
-            var counting = context.RequestServices.GetRequiredService<RecentWork>().GetAsync(context.RequestAborted);
+            var work = context.RequestServices.GetRequiredService<WorkServices>();
+            var counting = work.FindBackground() is null ? null : work.Counts.Overview.GetAsync(context.RequestAborted);
             var (page, error) = await CatchAsync(context, (background, token) => background.ListAsync(address.Filter, PageSize, address.After, token));
             var model = new WorkListModel(address, GetViewer(context)) { Page = page };
             if (page is { Items.Count: > 0 } && address is { State: BackgroundState.Failed or BackgroundState.Retrying, Group: null, After: null })
             {
-                var reader = context.RequestServices.GetRequiredService<WorkServices>().Reader;
-                var (errors, failure) = await CatchAsync(context, (_, token) => reader.GroupErrorsAsync(address.Filter, MaxGrouped, token));
+                var (errors, failure) = await CatchAsync(context, (_, token) => work.Reader.GroupErrorsAsync(address.Filter, MaxGrouped, token));
                 model = model with { Errors = errors, GroupingFailure = failure?.Message };
             }
 
-            var summary = (await counting)?.Overview?.Summaries.FirstOrDefault(row => row.Kind == address.Kind.Value && row.Name == address.Name);
+            var overview = counting is null ? null : (await counting).Current;
+            var summary = overview?.Summaries.FirstOrDefault(row => row.Kind == address.Kind.Value && row.Name == address.Name);
             return (model with { Summary = summary }, error);
         });
 
@@ -113,7 +120,7 @@ internal static class WorkPages
     internal static async Task<(T? Value, PageError? Error)> CatchAsync<T>(HttpContext context, Func<IMeshBackground, CancellationToken, Task<T>> read)
         where T : class
     {
-        if (context.RequestServices.GetRequiredService<RecentWork>().Background is not { } background)
+        if (context.RequestServices.GetRequiredService<WorkServices>().FindBackground() is not { } background)
         {
             return (null, WorkPageErrors.NoStore);
         }

@@ -6,7 +6,7 @@ namespace Mesh.Gateway.Dashboard.Background;
 /// Runs actions apart from their requests, so that a long action holds no request, and keeps the results of recent changes for the pages
 /// that follow. Thread-safe.
 /// </summary>
-internal sealed class WorkRuns(RecentWork recent, WorkServices work, IMeshState mesh, IHostApplicationLifetime lifetime)
+internal sealed class WorkRuns(WorkServices work, IMeshState mesh, IHostApplicationLifetime lifetime)
 {
     public const int MaxActive = 4;
 
@@ -47,7 +47,7 @@ internal sealed class WorkRuns(RecentWork recent, WorkServices work, IMeshState 
     {
         var run = new WorkRun(CreateId(), notice);
         run.End(notice);
-        recent.Invalidate();
+        work.Counts.Invalidate();
         lock (_lock)
         {
             Add(run);
@@ -106,7 +106,7 @@ internal sealed class WorkRuns(RecentWork recent, WorkServices work, IMeshState 
             }
             finally
             {
-                recent.Invalidate();
+                work.Counts.Invalidate();
                 run.End(WorkNotice.ForResult(action, filter, result, interruption));
             }
 

@@ -8,11 +8,13 @@ namespace Mesh.Gateway.Dashboard.Background;
 internal sealed class WorkServices(IServiceProvider node)
 {
     /// <summary>Null if the node has no workflow.</summary>
-    public IJobWork? Jobs => node.GetService<IJobWork>();
+    public IInstanceWork? Instances => node.GetService<IInstanceWork>();
 
     public BackgroundReader Reader => node.GetRequiredService<BackgroundReader>();
 
     public BackgroundChanger Changer => node.GetRequiredService<BackgroundChanger>();
+
+    public WorkCountCache Counts => field ??= node.GetRequiredService<WorkCountCache>();
 
     public EndedJobReader EndedJobs => new(node.GetRequiredService<WorkStore>());
 
@@ -20,10 +22,11 @@ internal sealed class WorkServices(IServiceProvider node)
 
     public INodeQueryClient? Nodes => node.GetService<INodeQueryClient>();
 
-    public async Task<Chart> DrawJobsAsync(CancellationToken cancellationToken)
+    /// <summary>Returns the shared chart of ended jobs; null if the nodes have not answered yet.</summary>
+    public async Task<Chart?> DrawJobsAsync(bool isFresh, CancellationToken cancellationToken)
     {
-        var answers = await node.GetRequiredService<INodeQueryClient>().AskAllAsync(NodeQueryKinds.EndedJobs, Nothing.Instance, cancellationToken);
-        return JobChart.Draw(answers, node.GetRequiredService<WorkStore>().Now);
+        var answers = isFresh ? await Counts.EndedJobs.CountAsync(cancellationToken) : (await Counts.EndedJobs.GetAsync(cancellationToken)).Current;
+        return answers is null ? null : JobChart.Draw([.. answers], node.GetRequiredService<WorkStore>().Now);
     }
 
     /// <summary>Returns null if the node has no store. A node that waits for its store has one, and must say that it cannot count.</summary>

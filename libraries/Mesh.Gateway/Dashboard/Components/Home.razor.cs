@@ -75,7 +75,7 @@ public sealed partial class Home : ComponentBase, IDisposable
     private IMeshState State { get; set; } = null!;
 
     [Inject]
-    private RecentWork Work { get; set; } = null!;
+    private WorkServices Work { get; set; } = null!;
 
     [Inject]
     private DashboardAccess Access { get; set; } = null!;
@@ -103,9 +103,9 @@ public sealed partial class Home : ComponentBase, IDisposable
         if (Who.MayLook)
         {
             // A live page would be empty while it waits. It gets the count with a later snapshot.
-            if (Work.Background is not null && !RendererInfo.IsInteractive)
+            if (Work.FindBackground() is not null && !RendererInfo.IsInteractive)
             {
-                await Work.GetAsync(_lifetime.Token);
+                await Work.Counts.Overview.GetAsync(_lifetime.Token);
             }
 
             _snapshot = await FirstSnapshot.OfAsync(Snapshots, Clock, _lifetime.Token);
@@ -181,7 +181,7 @@ public sealed partial class Home : ComponentBase, IDisposable
         }
 
         _memory.Update(snapshot);
-        _work = Work.Background is null ? null : WorkAlert.Create(Work.Peek());
+        _work = Work.FindBackground() is null ? null : WorkAlert.Create(Work.Counts.Overview.Peek());
         Model = PageModel.Of(snapshot, Query, _memory);
         Model = _work?.AddTo(Model) ?? Model;
         _answer = Query.Key is { } key && Model.Service.Length > 0 ? KeyAnswer.Of(State, Query.Service ?? Model.Service, key) : null;

@@ -84,11 +84,10 @@ internal static class DashboardApp
     {
         var work = node.GetRequiredService<WorkServices>();
         services.AddSingleton(work);
-        services.AddSingleton(new RecentWork(work.FindBackground, node.GetRequiredService<TimeProvider>(), work.DrawJobsAsync));
         services.AddSingleton<WorkRuns>();
-        if (work.Jobs is { } jobs)
+        if (work.Instances is { } instances)
         {
-            services.AddSingleton(jobs);
+            services.AddSingleton(instances);
         }
     }
 

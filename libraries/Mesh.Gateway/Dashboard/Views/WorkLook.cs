@@ -28,7 +28,7 @@ internal static class WorkLook
         MeshJobState.Retrying => Get(BackgroundState.Retrying),
         MeshJobState.Failed => Get(BackgroundState.Failed),
         MeshJobState.Succeeded => ("tone-well", "●"),
-        MeshJobState.Discarded => ("tone-doubtful", "■"),
+        MeshJobState.Discarded or MeshJobState.Replaced => ("tone-doubtful", "■"),
         _ => ("tone-ended", "■"),
     };
 

@@ -42,27 +42,27 @@ internal static class WorkflowPages
     private static Task ShowListAsync(HttpContext context)
     {
         var operations = context.RequestServices.GetService<IWorkflowOperations>();
-        var jobs = context.RequestServices.GetService<IJobWork>();
+        var work = context.RequestServices.GetService<IInstanceWork>();
         var (address, services) = (InstanceListAddress.Parse(context.Request.Query), operations?.Services ?? []);
         var model = new InstanceListModel(
             address with { Service = address.Service ?? (services is [var first, ..] ? first : null) }, services)
         {
             Limits = operations?.Limits ?? [],
         };
-        return OperatorPage.ShowAsync<InstanceListPage>(context, model.Address.Command, token => ReadListAsync(operations, jobs, model, token));
+        return OperatorPage.ShowAsync<InstanceListPage>(context, model.Address.Command, token => ReadListAsync(operations, work, model, token));
     }
 
     private static Task ShowInstanceAsync(HttpContext context)
     {
         var operations = context.RequestServices.GetService<IWorkflowOperations>();
-        var jobs = context.RequestServices.GetService<IJobWork>();
+        var work = context.RequestServices.GetService<IInstanceWork>();
         var viewer = context.RequestServices.GetRequiredService<DashboardAccess>().Of(context.User);
         var model = new InstanceModel(InstanceAddress.Parse(context.Request.Query), viewer.MayManageWorkflows);
-        return OperatorPage.ShowAsync<InstancePage>(context, model.Address.Command, token => ReadInstanceAsync(operations, jobs, model, token));
+        return OperatorPage.ShowAsync<InstancePage>(context, model.Address.Command, token => ReadInstanceAsync(operations, work, model, token));
     }
 
     private static async Task<(object, PageError?)> ReadListAsync(
-        IWorkflowOperations? operations, IJobWork? jobs, InstanceListModel model, CancellationToken cancellationToken)
+        IWorkflowOperations? operations, IInstanceWork? work, InstanceListModel model, CancellationToken cancellationToken)
     {
         var address = model.Address;
         if (operations is null || address.Service is not { } service)
@@ -78,7 +78,7 @@ internal static class WorkflowPages
             if (address.Phase == InstanceListAddress.Retrying)
             {
                 var retrying = await operations.ListRetryingAsync(service, address.Prefix, PageSize, address.After, cancellationToken);
-                return (model with { Instances = retrying, Jobs = await FindJobsAsync(jobs, service, retrying, cancellationToken) }, null);
+                return (model with { Instances = retrying, Items = await FindItemsAsync(work, service, retrying, cancellationToken) }, null);
             }
 
             if (address.Phase is not null && model.Phase is null)
@@ -88,7 +88,7 @@ internal static class WorkflowPages
             }
 
             var page = await operations.ListAsync(service, model.Phase, address.Prefix, PageSize, address.After, cancellationToken);
-            return (model with { Instances = page, Jobs = await FindJobsAsync(jobs, service, page, cancellationToken) }, null);
+            return (model with { Instances = page, Items = await FindItemsAsync(work, service, page, cancellationToken) }, null);
         }
         catch (MeshException exception)
         {
@@ -96,16 +96,16 @@ internal static class WorkflowPages
         }
     }
 
-    /// <summary>Reads one job after the other, so that a page takes only one connection to the store.</summary>
-    private static async Task<Dictionary<string, BackgroundItem?>> FindJobsAsync(
-        IJobWork? jobs, string service, MeshQueryPage<WorkflowInfo> page, CancellationToken cancellationToken)
+    /// <summary>Reads one instance after the other, so that a page takes only one connection to the store.</summary>
+    private static async Task<Dictionary<string, BackgroundItem?>> FindItemsAsync(
+        IInstanceWork? work, string service, MeshQueryPage<WorkflowInfo> page, CancellationToken cancellationToken)
     {
         var found = new Dictionary<string, BackgroundItem?>();
         foreach (var (key, info) in page.Items)
         {
-            if (jobs is not null && info.Phase == WorkflowPhase.Running)
+            if (work is not null && info.Phase == WorkflowPhase.Running)
             {
-                found[key] = await jobs.FindAsync(service, key, cancellationToken);
+                found[key] = await work.FindAsync(service, key, cancellationToken);
             }
         }
 
@@ -113,7 +113,7 @@ internal static class WorkflowPages
     }
 
     private static async Task<(object, PageError?)> ReadInstanceAsync(
-        IWorkflowOperations? operations, IJobWork? jobs, InstanceModel model, CancellationToken cancellationToken)
+        IWorkflowOperations? operations, IInstanceWork? work, InstanceModel model, CancellationToken cancellationToken)
     {
         var (service, key) = model.Address;
         if (operations is null || model.Address.Error is not null)
@@ -135,9 +135,9 @@ internal static class WorkflowPages
             }
 
             model = model with { Status = status };
-            if (jobs is not null && status.Phase == WorkflowPhase.Running)
+            if (work is not null && status.Phase == WorkflowPhase.Running)
             {
-                model = model with { Job = await jobs.FindAsync(service, key, cancellationToken) };
+                model = model with { Item = await work.FindAsync(service, key, cancellationToken) };
             }
 
             var events = await operations.GetHistoryAsync(service, key, after, PageSize, cancellationToken);
@@ -166,7 +166,7 @@ internal sealed record InstanceListModel(InstanceListAddress Address, IReadOnlyL
     public MeshQueryPage<WorkflowInfo>? Instances { get; init; }
 
     /// <summary>The finer states of the instances in the phase Running, by key.</summary>
-    public Dictionary<string, BackgroundItem?> Jobs { get; init; } = [];
+    public Dictionary<string, BackgroundItem?> Items { get; init; } = [];
 }
 
 /// <summary>What the page of one instance shows. The parts that could not be read are null.</summary>
@@ -175,7 +175,7 @@ internal sealed record InstanceModel(InstanceAddress Address, bool MayManage)
     public WorkflowStatus<JsonElement?>? Status { get; init; }
 
     /// <summary>The finer state of an instance in the phase Running.</summary>
-    public BackgroundItem? Job { get; init; }
+    public BackgroundItem? Item { get; init; }
 
     public IReadOnlyList<WorkflowEvent>? History { get; init; }
 

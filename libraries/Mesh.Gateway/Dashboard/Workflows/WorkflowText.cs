@@ -35,13 +35,13 @@ internal static class WorkflowText
         _ => ("tone-ended", "■"),
     };
 
-    /// <summary>Returns the name, the CSS class and the symbol of an instance. The phase Running says little, so a job's state replaces it.</summary>
-    public static (string Name, string Tone, string Sign) GetLook(WorkflowPhase phase, BackgroundItem? job)
+    /// <summary>Returns the name, the CSS class and the symbol of an instance. The phase Running says little, so the item's state replaces it.</summary>
+    public static (string Name, string Tone, string Sign) GetLook(WorkflowPhase phase, BackgroundItem? item)
     {
-        if (phase == WorkflowPhase.Running && job is not null)
+        if (phase == WorkflowPhase.Running && item is not null)
         {
-            var look = WorkLook.Get(job.State);
-            return ($"{job.State}", look.Tone, look.Sign);
+            var look = WorkLook.Get(item.State);
+            return ($"{item.State}", look.Tone, look.Sign);
         }
 
         var (tone, sign) = GetLook(phase);

@@ -13,8 +13,8 @@ internal sealed record Backlog(string Service, long Waiting, long Parked, long L
     public static readonly TimeSpan LateAfter = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// The time since the oldest counted waiting message was sent. Zero if no message waits, and null if the message's ID has no time.
-    /// A delayed job counts from the due time of its row, and has no age before that time.
+    /// The time since the oldest counted message that is ready or due was sent. Zero if there is no such message, and null if the
+    /// message's ID has no time. A delayed job counts from the due time of its row.
     /// </summary>
     public TimeSpan? MessageAge { get; init; } = TimeSpan.Zero;
 

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Mesh.Storage.Migration;
 using Npgsql;
 
 namespace Mesh.Storage.Postgres;
@@ -32,7 +33,7 @@ internal static class PostgresMigration
     /// <param name="cancellation">Gives up.</param>
     /// <exception cref="StoreRefusedException">The tables can't be used or made.</exception>
     /// <exception cref="UpgradePendingException">The tables still belong to Mesh 1.x.</exception>
-    /// <exception cref="DatabaseException">The database could not be reached, or another session is still changing the tables.</exception>
+    /// <exception cref="DatabaseException">The database could not be reached, or its upgrade is not complete yet.</exception>
     public static async Task<DatabaseId?> RunAsync(PostgresConnections connections, bool mustExist, CancellationToken cancellation)
     {
         try
@@ -94,6 +95,16 @@ internal static class PostgresMigration
             if (version < PostgresSchema.Version)
             {
                 await UpdateAsync(connection).ConfigureAwait(false);
+            }
+
+            if (await ExecuteAsync(connection, StoreConversion.ReadPosition).ConfigureAwait(false) is string)
+            {
+                if (mustExist)
+                {
+                    throw UpgradeGuard.CreateNotUpgraded();
+                }
+
+                await new PostgresConversion(connection).RunAsync(cancellation).ConfigureAwait(false);
             }
 
             return await ExecuteAsync(connection, "select id from mesh_schema").ConfigureAwait(false) is Guid id

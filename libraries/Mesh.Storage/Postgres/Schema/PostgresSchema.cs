@@ -118,23 +118,15 @@ internal static class PostgresSchema
     ];
 
     /// <summary>
-    /// Changes <c>mesh_message</c> and <c>mesh_outbox</c> in place, so they keep their owner, privileges and publications. No column remains
-    /// to be dropped afterward, so <see cref="StoreConversion"/> needs only the privileges of a node.
+    /// Changes <c>mesh_message</c> in place, so it keeps its owner, its privileges and its publications. No column remains to be
+    /// dropped afterward, so <see cref="StoreConversion"/> needs only the privileges of a node.
     /// </summary>
     private static string AddRowColumns => $"""
         alter table mesh_schema add column conversion text; -- how far nodes have converted the rows of earlier versions. Null when done
         update mesh_schema set oldest = 5, conversion = {StoreConversion.FirstPosition};
 
         drop index if exists mesh_message_key, mesh_message_parked, mesh_message_due, mesh_message_job, mesh_message_failed;
-        if to_regclass('mesh_outbox') is not null then -- a process of Mesh 1.x gets an error, because the column body is gone
-          drop rule if exists mesh_outbox_insert on mesh_outbox;
-          alter table mesh_outbox rename column body to args;
-          create or replace view mesh_outbox as
-            select null::uuid as id, null::uuid as database_id, null::text as service, null::text as key, null::text as method,
-                   null::json as args, null::text as kind, null::text as state, null::text as name, null::timestamptz as due,
-                   null::json as envelope
-             where false;
-        end if;
+        drop rule if exists mesh_outbox_insert on mesh_outbox; -- Mesh 1.x can no longer send. The view gets its new columns afterward
 
         alter table mesh_message rename column body to args;
         alter table mesh_message rename column tries to failures;  -- the attempts that have failed

@@ -5,8 +5,8 @@ namespace Mesh.Storage.Postgres;
 /// <summary>The <see cref="UpgradeGuard"/> in PostgreSQL. It finds 1.x nodes by their rows in <c>mesh_node</c>, which 1.3.0 introduced.</summary>
 /// <remarks>
 /// A node that is starting, frozen or disconnected has no current row, and neither has any node without that table. It does not check the
-/// schema version again, so the upgrade also adds triggers that fence such a node. Processes that only insert messages are not fenced,
-/// because Mesh 2 reads their messages.
+/// schema version again, so the upgrade also adds triggers that fence such a node. A process that only inserts messages needs no
+/// fence, because it names a column that the upgrade removes.
 /// </remarks>
 internal static class PostgresUpgradeGuard
 {

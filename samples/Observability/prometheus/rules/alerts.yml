@@ -177,7 +177,7 @@ groups:
 
       # This alert is about workflows, and keeps its name for existing routes and silences. MeshMessageBacklog covers jobs.
       # If steps are meant to queue behind a limit, add mesh_reason="worker", or exclude their workflow.
-      - alert: MeshJobBacklog
+      - alert: MeshWorkflowBacklog
         expr: max by (job, mesh_service, mesh_reason) (mesh_workflows_waiting_age_seconds{mesh_paused!="true"}) > 60
         for: 15m
         labels: { severity: warning }

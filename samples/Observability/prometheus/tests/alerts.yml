@@ -192,5 +192,5 @@ tests:
         eval_time: 18m
         exp_samples:
           - { labels: '{alertname="MeshMessageBacklog",mesh_service="mail"}', value: 1 }
-          - { labels: '{alertname="MeshJobBacklog",mesh_service="export",mesh_reason="worker"}', value: 1 }
+          - { labels: '{alertname="MeshWorkflowBacklog",mesh_service="export",mesh_reason="worker"}', value: 1 }
       - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 22m }

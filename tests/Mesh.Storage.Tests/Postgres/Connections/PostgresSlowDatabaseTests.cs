@@ -40,7 +40,7 @@ public sealed class PostgresSlowDatabaseTests(PostgresServer server) : StoreTest
             Assert.Null(Store.Findings.LongTransaction);
 
             await Beside.QueryAsync("""
-                insert into mesh_message (service, key, method, body) select 'cart', 'busy', 'add', '1' from generate_series(1, 12000);
+                insert into mesh_message (service, key, method, args) select 'cart', 'busy', 'add', '1' from generate_series(1, 12000);
                 delete from mesh_message
                 """);
             await Eventually.Async(

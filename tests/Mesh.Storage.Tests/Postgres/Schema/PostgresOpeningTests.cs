@@ -144,8 +144,8 @@ public sealed class PostgresOpeningTests(PostgresServer server) : IAsyncLifetime
             await database.QueryAsync(PostgresSchema.Script());
 
             Assert.Equal(
-                $"{PostgresSchema.Version}: mesh_message_due mesh_message_failed mesh_message_job mesh_message_key mesh_message_parked "
-                + "mesh_state_due mesh_state_wake",
+                $"{PostgresSchema.Version}: mesh_message_aside mesh_message_due mesh_message_failed mesh_message_job mesh_message_leased "
+                + "mesh_message_name mesh_message_new mesh_message_ready mesh_state_due mesh_state_wake",
                 await database.QueryAsync("""
                     select version || ': ' || (select string_agg(indexname, ' ' order by indexname) from pg_indexes
                       where schemaname = current_schema() and indexname ~ 'mesh_(message|state)_' and indexname !~ 'pkey') from mesh_schema

@@ -225,7 +225,7 @@ public sealed class PostgresRepairTests(PostgresServer server) : RepairContract(
             end $$
             """);
         await ReopenAsync();
-        Mentions.All(Store.Findings.SchemaDefects, "primary key of mesh_state", "index mesh_message_key", "--state-schema");
+        Mentions.All(Store.Findings.SchemaDefects, "primary key of mesh_state", "index mesh_message_ready", "--state-schema");
 
         await Beside.QueryAsync(PostgresSchema.Script());
 

@@ -14,7 +14,6 @@ public sealed class PostgresUpgradeGuardTests(PostgresServer server) : UpgradeGu
         """;
 
     private const string InsertRow = "insert into mesh_node (id, address) values ('old#1', 'host:4053')";
-    private const string InsertMessage = "insert into mesh_message (service, key, method, body) values ('cart', 'anna', 'add', '1')";
 
     private protected override string SelectVersion => "select version from mesh_schema";
 
@@ -69,7 +68,7 @@ public sealed class PostgresUpgradeGuardTests(PostgresServer server) : UpgradeGu
         string[] writes =
         [
             "insert into mesh_state (service, key, claim) values ('cart', 'anna', 1)", "update mesh_state set claim = 1", "delete from mesh_state",
-            "update mesh_message set tries = 1", "delete from mesh_message",
+            "update mesh_message set due = now()", "delete from mesh_message",
         ];
 
         foreach (var write in writes)
@@ -82,15 +81,14 @@ public sealed class PostgresUpgradeGuardTests(PostgresServer server) : UpgradeGu
     }
 
     [StoreFact]
-    public async Task Insert_By1XAfterTheUpgrade_StoresMessagesButNoRowOfANode()
+    public async Task Insert_By1XAfterTheUpgrade_StoresNoRowOfANode()
     {
         await using var store = await OpenAsync();
 
-        await Beside.QueryAsync($"{As1X} {InsertRow}; {InsertMessage}");
+        await Beside.QueryAsync($"{As1X} {InsertRow}");
         await store.Nodes!.WriteAsync(new("new#1", "host:4053", "cluster", []));
 
         Assert.Equal("new#1", Assert.Single(await store.Nodes.ListAsync()).Id);
-        Assert.Single(await store.TakeAsync(new("cart", "anna"), default));
     }
 
     [StoreFact]
@@ -127,7 +125,7 @@ public sealed class PostgresUpgradeGuardTests(PostgresServer server) : UpgradeGu
 
         await using var store = await StateStore.OpenAsync(new PostgresDatabase("", new() { DataSource = source }), new(), default);
 
-        Assert.Equal("4, oldest 4", await ReadVersionsAsync());
+        Assert.Equal("5, oldest 5", await ReadVersionsAsync());
         await store.Archive.PingAsync(default);
         Assert.NotNull(await store.ClaimAsync(new("cart", "anna"), default));
     }

@@ -9,6 +9,8 @@ namespace Mesh.Storage.Tests.Postgres;
 [Collection(PostgresTests.Name)]
 public sealed partial class PostgresPlanTests : StoreTest
 {
+    private const string Updates = "text[], integer[], integer[], timestamptz[], timestamptz[], boolean[], json[], json[]";
+
     private readonly PostgresTestDatabase _database;
 
     public PostgresPlanTests(PostgresServer server)
@@ -34,8 +36,10 @@ public sealed partial class PostgresPlanTests : StoreTest
             await Beside.QueryAsync($"""
                 insert into mesh_state (service, key, claim, wake) select 's' || n % 5, n, 0, now() + n * interval '1s' from {added};
                 insert into mesh_reply (id, slot, digest, answer) select md5(random()::text)::uuid, 3 + n % 3, 0, '' from {added};
-                insert into mesh_message (service, key, method, body, parked, due)
-                select 's' || n % 5, n % 100, '', '1', n % 2 = 0, case when n % 4 = 0 then now() + n * interval '1s' end from {added};
+                insert into mesh_message (service, key, method, args, kind, state, name, due, lease_until)
+                select 's' || n % 5, n % 100, '', '1', case when n % 11 < 5 then 'job' else 'message' end,
+                       (array['queued', 'queued', 'new', 'running', 'failed', 'scheduled', 'retrying'])[1 + n % 7], case when n % 13 = 0 then n end,
+                       case when n % 7 > 4 then now() + n * interval '1s' end, case when n % 7 = 3 then now() end from {added};
                 analyze mesh_state; analyze mesh_reply; analyze mesh_message
                 """);
 
@@ -47,8 +51,7 @@ public sealed partial class PostgresPlanTests : StoreTest
             await AssertAsync(
                 $"{Period} mesh_answer_pkey mesh_message_pkey {Replies} mesh_state_pkey",
                 PostgresStatements.Commit(CommitGroup.WithMessages),
-                $"{states}, bigint[], bigint[], uuid[], bigint[], text[], text[], text[], json[], uuid[], bigint[], bigint[], uuid[], "
-                + "smallint[], timestamptz[]");
+                $"{states}, bigint[], bigint[], uuid[], bigint[], bigint[], uuid[], bigint[], text[], text[], text[], text[], json[], uuid[], json[]");
             await AssertAsync(
                 $"{Period} {Period} mesh_schema_1 mesh_answer_pkey {Replies} mesh_state_pkey",
                 PostgresStatements.Commit(CommitGroup.States | CommitGroup.WithMoreReplies),
@@ -63,25 +66,50 @@ public sealed partial class PostgresPlanTests : StoreTest
                 "text[], text[], bigint[], bigint[], integer[], json[], json[], timestamptz[], bigint[], bigint[], uuid[]");
             await AssertAsync($"mesh_answer_pkey {Replies}", PostgresStatements.FindReplyIds, "uuid[]");
             await AssertAsync(
-                "mesh_message_key mesh_message_parked mesh_message_pkey",
+                "mesh_message_aside mesh_message_pkey mesh_message_ready",
                 PostgresMailboxes.Take,
-                "text[], text[], timestamptz, bigint[]");
+                "text[], text[], timestamptz, bigint[], boolean[]");
             await AssertAsync(
-                "mesh_message_key mesh_message_parked mesh_message_pkey mesh_state_pkey",
+                "mesh_message_aside mesh_message_pkey mesh_message_ready mesh_state_pkey",
                 PostgresMailboxes.TakeIfClaimed,
-                "text[], text[], timestamptz, bigint[], bigint[]");
-            await AssertAsync("mesh_message_pkey", PostgresMailboxes.Postpone, "bigint, smallint, timestamptz, uuid, text, text, json");
-            await AssertAsync("mesh_message_key mesh_message_parked", PostgresMailboxes.Count, "text, text, bigint");
-            await AssertAsync("mesh_message_failed mesh_message_parked", PostgresMailboxes.FindPostponed, "text, text, timestamptz");
-            await AssertAsync("mesh_message_key", PostgresMailboxes.FindMail, "text, text");
+                "text[], text[], timestamptz, bigint[], boolean[], bigint[]");
+            await AssertAsync("mesh_message_pkey", PostgresMailboxes.Update, $"bigint, uuid, text, text, {Updates}");
+            await AssertAsync("mesh_message_aside mesh_message_new mesh_message_ready", PostgresMailboxes.Count, "text, text, bigint");
+            await AssertAsync(
+                "mesh_message_aside mesh_message_new mesh_message_pkey mesh_message_ready",
+                PostgresMailboxes.ListMail,
+                "text, text, text[], bigint, boolean");
+            await AssertAsync("mesh_message_aside( mesh_message_failed)?", PostgresMailboxes.FindPostponed, "text, text, timestamptz");
+            await AssertAsync("mesh_message_ready", PostgresMailboxes.FindMail, "text, text");
             await AssertAsync("mesh_message_pkey", PostgresMailboxes.FindNewestMail, "text, bigint");
             await AssertAsync("mesh_answer_pkey mesh_message_pkey mesh_origin_pkey", PostgresReplies.RemoveAnswers, "uuid");
-            await AssertAsync("mesh_message_key mesh_message_parked mesh_origin_pkey mesh_state_pkey", PostgresReplies.RemoveReminders, "uuid");
+            await AssertAsync("mesh_message_aside mesh_message_ready mesh_origin_pkey mesh_state_pkey", PostgresReplies.RemoveReminders, "uuid");
             await AssertAsync("mesh_message_due mesh_state_due", PostgresMailboxes.FindDue, "text, timestamptz, text, timestamptz");
-            await AssertAsync("mesh_message_key", PostgresMailboxes.FindServicesWithMail, "text[]");
+            await AssertAsync("mesh_message_ready", PostgresMailboxes.FindServicesWithMail, "text[]");
             await AssertAsync(
-                "mesh_message_due mesh_state_due", PostgresMailboxes.FindServicesWithDueWork, "text[], timestamptz, timestamptz");
+                "mesh_message_due mesh_message_leased mesh_message_new mesh_state_due",
+                PostgresMailboxes.FindServicesWithDueWork,
+                "text[], timestamptz, timestamptz");
+            await AssertJobStatementsAsync();
         }
+    }
+
+    private async Task AssertJobStatementsAsync()
+    {
+        const string Take = "text, bigint, timestamptz, bigint[]";
+        await AssertAsync("mesh_message_due mesh_message_job mesh_message_new", PostgresJobs.FindFree, "text[], timestamptz");
+        await AssertAsync("mesh_message_job mesh_message_new mesh_message_pkey", PostgresJobs.TakeReady, $"{Take}, bigint");
+        await AssertAsync("mesh_message_due mesh_message_new mesh_message_pkey", PostgresJobs.TakeDue, $"{Take}, timestamptz, timestamptz");
+        await AssertAsync("mesh_message_pkey", PostgresJobs.Move, $"bigint[], uuid[], timestamptz[], {Updates}");
+        await AssertAsync("mesh_message_leased mesh_message_pkey", PostgresJobs.Rescue, "text, timestamptz, bigint[], bigint");
+        await AssertAsync("mesh_message_name mesh_message_pkey", PostgresJobs.Yield, "text, text, text, bigint, uuid, timestamptz");
+        await AssertAsync("mesh_message_aside mesh_message_new mesh_message_ready mesh_state_pkey", PostgresJobs.FindOwnerKeys, "text, text[]");
+        await AssertAsync("mesh_message_new", PostgresAdmissions.FindNew, "text, text");
+        await AssertAsync(
+            "mesh_message_aside mesh_message_name mesh_message_new mesh_message_pkey mesh_message_ready",
+            PostgresAdmissions.List,
+            "text[], text[], timestamptz[]");
+        await AssertAsync("mesh_message_pkey", PostgresAdmissions.Admit, $"bigint[], text[], text[], bigint[], uuid[], text[], boolean[], {Updates}");
     }
 
     [GeneratedRegex(@"(?<scan>\w+ Scan)(?: Backward)?(?: using (?<index>\w+))? on mesh_[^\n]*(?<condition>\n +Index Cond)?")]

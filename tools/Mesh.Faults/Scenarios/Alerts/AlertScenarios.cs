@@ -120,7 +120,7 @@ internal static class AlertScenarios
         const string Pages = """{"input":{"run":1,"tenant":"a"},"pages":{"count":100}}""";
         return alerts.RaiseAsync(
             "a message and a job wait for a minute",
-            ["MeshMessageBacklog", "MeshJobBacklog"],
+            ["MeshMessageBacklog", "MeshWorkflowBacklog"],
             async () =>
             {
                 await alerts.SendAsync(HttpMethod.Post, node, "/v1/services/trouble/a/send", """{"to":"c"}""");

@@ -1,0 +1,178 @@
+using Mesh.Keys;
+using Mesh.Storage;
+
+namespace Mesh.Background;
+
+/// <summary>
+/// Turns the rows of a key into the changes that admit its new rows. The caller checks the sender of each new row in their order, and
+/// reports the result. Pure, and not thread-safe.
+/// </summary>
+/// <remarks>
+/// A key has at most one admitted job, and one admitted message of each name. A row that is held cannot be removed, so the rows that
+/// cover it stay new until its attempt has ended. Nobody takes a new row, so attempts with one ID never overlap.
+/// </remarks>
+/// <param name="rows">The result of <see cref="IJobTables.ListAsync"/>.</param>
+/// <param name="now">The current time.</param>
+internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset now)
+{
+    private readonly List<WorkRow> _remaining = [.. rows.Where(row => row.State != WorkState.New)];
+    private readonly List<WorkRow> _accepted = []; // those that no later row has removed
+    private readonly List<WorkRow> _undecided = [];
+    private readonly HashSet<WorkRow> _waiting = [];
+    private readonly Dictionary<WorkRow, DateTimeOffset?> _dueTimes = [];
+    private readonly Dictionary<WorkRow, RowUpdate?> _changes = [];
+    private readonly List<RemovedRow> _removed = [];
+    private readonly List<WorkRow> _released = [];
+
+    public IReadOnlyList<WorkRow> NewRows { get; } = [.. AdmissionRules.SelectNew(rows)];
+
+    /// <summary>The jobs and the messages that are replaced or canceled.</summary>
+    public IReadOnlyList<RemovedRow> Removed => _removed;
+
+    /// <summary>The delayed messages that join their mailbox, in their order.</summary>
+    public IReadOnlyList<WorkRow> Released => _released;
+
+    /// <summary>The new jobs and messages that can be taken from now on.</summary>
+    public IEnumerable<WorkRow> Admitted => _accepted.Where(row => row.Kind != WorkKind.Cancellation && !_waiting.Contains(row));
+
+    /// <summary>The rows that stay new.</summary>
+    public IEnumerable<WorkRow> Waiting => _undecided.Concat(_accepted.Where(_waiting.Contains));
+
+    /// <summary>Whether the key may have further new rows, which the list lacks.</summary>
+    public bool IsPartial => NewRows.Count >= RowListing.MaxNew;
+
+    /// <summary>The job that is running, unless another row already waits for the end of its attempt; otherwise null.</summary>
+    public WorkRow? UncontestedJob => _remaining.Find(row => row is { Kind: WorkKind.Job, State: WorkState.Running }) is { } job
+        && !Waiting.Any(row => AdmissionRules.Covers(row, job)) ? job : null;
+
+    /// <summary>Returns the rows that a new row would remove. Its sender must be allowed to send each of them.</summary>
+    public IReadOnlyList<WorkRow> FindCovered(WorkRow change) => _remaining.FindAll(row => AdmissionRules.Covers(change, row));
+
+    /// <summary>Returns the due time with which a new row is stored.</summary>
+    public DateTimeOffset? GetDue(WorkRow row) => _dueTimes.TryGetValue(row, out var due) ? due : row.Due;
+
+    /// <summary>Applies a new row whose sender has passed the checks.</summary>
+    public void Accept(WorkRow change)
+    {
+        if (_accepted.Find(earlier => AdmissionRules.CoversSuccessor(earlier, change)) is { } cancellation)
+        {
+            Remove(change, cancellation);
+            return;
+        }
+
+        foreach (var row in FindCovered(change))
+        {
+            if (row.IsHeld)
+            {
+                _waiting.Add(change);
+                continue;
+            }
+
+            // A replacement runs no later than either job was due. A failed job is not due at any time.
+            if (change.Kind == WorkKind.Job && row.State != WorkState.Failed && GetDue(change) is { } own && !(GetDue(row) >= own))
+            {
+                _dueTimes[change] = GetDue(row);
+            }
+
+            Remove(row, change);
+        }
+
+        foreach (var earlier in _accepted.Concat(_undecided).Where(earlier => AdmissionRules.Repeats(change, earlier)).ToArray())
+        {
+            Remove(earlier, change);
+        }
+
+        // An undecided row would later take this row for an earlier one. Rows beyond a partial list may be successors.
+        if (_undecided.Exists(earlier => AdmissionRules.Covers(earlier, change) || AdmissionRules.CoversSuccessor(earlier, change))
+            || (IsPartial && change.Method == CancellationMethods.Job && change.Kind == WorkKind.Cancellation)
+            || _accepted.Exists(earlier => _waiting.Contains(earlier) && AdmissionRules.Covers(earlier, change)))
+        {
+            _waiting.Add(change);
+        }
+
+        _accepted.Add(change);
+        _remaining.Add(change);
+    }
+
+    /// <summary>Deletes a new job that repeats the running attempt.</summary>
+    public void Drop(WorkRow duplicate) => _changes[duplicate] = null;
+
+    /// <summary>Parks a new row whose sender has no access. The row has no effect.</summary>
+    public void Refuse(WorkRow row, byte[] error) => _changes[row] = MessageTries.Forbidden.ToUpdate(WorkState.Failed, due: null) with { Error = error };
+
+    /// <summary>Leaves a row new, because its sender cannot be checked now. An error counts as a failure of that check.</summary>
+    public void Defer(WorkRow row, byte[]? error = null)
+    {
+        _undecided.Add(row);
+        _remaining.Add(row);
+        if (error is not null)
+        {
+            _changes[row] = new RowUpdate(WorkState.New, row.Failures + 1, Crashes: 0, row.Due) { Error = error };
+        }
+    }
+
+    /// <summary>Lets the due delayed messages join their mailbox. Call it after all new rows have been reported.</summary>
+    /// <param name="heldUntil">Postpones those messages instead; null to release them.</param>
+    public void ReleaseDue(DateTimeOffset? heldUntil)
+    {
+        // A message that is admitted now may be due later than others that the list lacks, so the next admission releases it.
+        var due = _remaining.Where(row => row.IsScheduledMessage && row.Due <= now && !IsPartial);
+        foreach (var row in due.OrderBy(row => row.FindQueueTime(now)).ThenBy(row => row.Seq))
+        {
+            if ((heldUntil ?? FindHold(row)) is { } until)
+            {
+                _changes[row] = row.Tries.ToUpdate(WorkState.Scheduled, until);
+                continue;
+            }
+
+            var envelope = row.Call is { } call ? EnvelopeCodec.Write(call with { Links = (call.Links ?? new()) with { SentAs = row.SentAs } }) : null;
+            _changes[row] = row.Tries.ToUpdate(WorkState.Queued, row.Due) with { Envelope = MessageTrace.Copy(row.Columns.Envelope, envelope) };
+            _released.Add(row);
+        }
+    }
+
+    /// <summary>Returns until when a row must not begin, because a row that may cover it is undecided; null if it may begin.</summary>
+    public DateTimeOffset? FindHold(WorkRow row) => _undecided.Find(change => AdmissionRules.Covers(change, row)) is { } undecided
+        ? now + AdmissionRules.GetPause(undecided.Failures + 1)
+        : null;
+
+    /// <summary>Returns all changes, with the released messages last.</summary>
+    public IReadOnlyList<AdmissionChange> GetChanges()
+    {
+        var changes = new Dictionary<WorkRow, RowUpdate?>(_changes);
+        foreach (var row in _accepted)
+        {
+            var due = GetDue(row);
+            if (!_waiting.Contains(row))
+            {
+                var state = row.Kind == WorkKind.Message || due > now ? WorkState.Scheduled : WorkState.Queued;
+                changes[row] = row.Kind == WorkKind.Cancellation ? null : new RowUpdate(state, Failures: 0, Crashes: 0, due);
+            }
+            else if (due != row.Due)
+            {
+                changes[row] = new RowUpdate(WorkState.New, row.Failures, Crashes: 0, due);
+            }
+        }
+
+        return
+        [
+            .. changes.ExceptBy(_released, change => change.Key).Select(change => new AdmissionChange(change.Key.Name, change.Key.State, change.Value)),
+            .. _released.Select(row => new AdmissionChange(row.Name, row.State, changes[row]) { MovesToEnd = true }),
+        ];
+    }
+
+    private void Remove(WorkRow row, WorkRow cause)
+    {
+        _remaining.Remove(row);
+        _accepted.Remove(row);
+        _undecided.Remove(row);
+        _changes[row] = null;
+        if (row.Kind != WorkKind.Cancellation)
+        {
+            _removed.Add(new(row, IsCanceled: cause.Kind == WorkKind.Cancellation));
+        }
+    }
+}
+
+/// <summary>A job or a message that an admission deletes, because it was canceled or replaced.</summary>
+internal readonly record struct RemovedRow(WorkRow Row, bool IsCanceled);

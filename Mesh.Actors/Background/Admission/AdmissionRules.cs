@@ -1,0 +1,63 @@
+using Mesh.Contracts;
+using Mesh.Keys;
+using Mesh.Storage;
+using Mesh.TypedServices;
+
+namespace Mesh.Background;
+
+/// <summary>Decides which rows of a key a new row replaces or cancels. Pure.</summary>
+internal static class AdmissionRules
+{
+    private static readonly TimeSpan MinPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(1);
+
+    /// <summary>Returns the new rows in the order in which they were committed.</summary>
+    public static IEnumerable<WorkRow> SelectNew(IEnumerable<WorkRow> rows) =>
+        rows.Where(row => row.State == WorkState.New).OrderBy(row => row.Columns.CommitOrder ?? row.Seq);
+
+    /// <summary>Returns whether any new row could cover a row.</summary>
+    public static bool CanBeCovered(WorkRow row) => row.Kind == WorkKind.Job || row.IsDelayed;
+
+    /// <summary>Returns whether a new row replaces or cancels a job or a message that was committed before it.</summary>
+    public static bool Covers(WorkRow change, WorkRow row) => (change.Kind, change.Method) switch
+    {
+        _ when row.Kind == WorkKind.Cancellation => false,
+        (WorkKind.Job, _) => row is { Kind: WorkKind.Job, IsForbidden: false },
+        (WorkKind.Cancellation, CancellationMethods.Job) => row.Kind == WorkKind.Job,
+        (WorkKind.Cancellation, CancellationMethods.Key) => CanBeCovered(row) && PrecedesDeletion(row, change),
+        _ when change.Label is null => change.Links?.Cancels is { } id && id == row.Id,
+        _ => row.Kind == WorkKind.Message && row.Label == change.Label,
+    };
+
+    /// <summary>Returns whether the cancellation of a running job also covers a later row, because that attempt has sent the row.</summary>
+    /// <remarks>A job's own cancellation spares what it enqueues next. A service that the job calls may be stopping the job.</remarks>
+    public static bool CoversSuccessor(WorkRow cancellation, WorkRow later) =>
+        cancellation is { Kind: WorkKind.Cancellation, Method: CancellationMethods.Job } && later.Links?.Parent is { } parent
+        && (cancellation.Links?.Parent is not { } sender || (sender.IsCallee && !parent.IsCallee));
+
+    /// <summary>Returns whether a cancellation does all that an earlier cancellation does.</summary>
+    public static bool Repeats(WorkRow cancellation, WorkRow earlier) =>
+        earlier.Kind == WorkKind.Cancellation && cancellation.Kind == WorkKind.Cancellation && cancellation.Method != CancellationMethods.Key
+        && (cancellation.Method, cancellation.Label, cancellation.Links?.Cancels) == (earlier.Method, earlier.Label, earlier.Links?.Cancels)
+        && (cancellation.Links?.Parent is not { } sender || sender.IsCallee == earlier.Links?.Parent?.IsCallee);
+
+    /// <summary>Returns whether two jobs, with their arguments, make the same call for the same caller.</summary>
+    public static bool AreEqualCalls(WorkRow one, WorkRow other) => one.Method == other.Method
+        && one.Call?.Context?.Identity == other.Call?.Context?.Identity
+        && DefaultArguments.Remove(one.Columns.Body).SequenceEqual(DefaultArguments.Remove(other.Columns.Body));
+
+    /// <summary>Returns when the sender of a row is checked again, after its check has thrown; null if no check has thrown.</summary>
+    public static DateTimeOffset? FindNextCheck(WorkRow row) => row.Failures > 0 ? row.Error?.At + GetPause(row.Failures) : null;
+
+    /// <summary>Returns the pause after a number of checks that have thrown. The pause doubles.</summary>
+    public static TimeSpan GetPause(int failures) => TimeSpan.FromTicks((long)Math.Min(MinPause.Ticks * Math.Pow(2, failures - 1), MaxPause.Ticks));
+
+    /// <remarks>What a key sends to itself before its deletion can have a higher number than the deleting message.</remarks>
+    private static bool PrecedesDeletion(WorkRow row, WorkRow deletion)
+    {
+        var follows = row.Links is { IsOwn: true }
+            ? row.Id is { } id && deletion.Links?.Keeps?.Contains(id) == true
+            : row.SentAs > deletion.Links?.DeletedIn;
+        return row.SentAs < deletion.Seq && !follows;
+    }
+}

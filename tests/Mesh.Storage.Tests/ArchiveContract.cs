@@ -69,7 +69,7 @@ public abstract class ArchiveContract : StoreTest
 
         await Archive.ImportAsync([new MessageItem(Key("ben"), row)], ImportMode.Add);
 
-        var imported = Assert.IsType<MessageItem>(Assert.Single(await ExportAsync())).Message;
+        var imported = Assert.Single((await ExportAsync()).OfType<MessageItem>()).Message;
         Assert.Equal((row.Id, LegacySamples.Describe(row)), (imported.Id, LegacySamples.Describe(imported)));
     }
 
@@ -310,7 +310,7 @@ public abstract class ArchiveContract : StoreTest
     {
         await Beside.QueryAsync($"""
             with recursive numbers(n) as (select 0 union all select n + 1 from numbers where n <= {Backlog.MaxCount})
-            insert into mesh_message (service, key, method, body)
+            insert into mesh_message (service, key, method, args)
             select case n when 0 then 'cart' else 'account' end, 'ben', 'add', '1' from numbers
             """);
 

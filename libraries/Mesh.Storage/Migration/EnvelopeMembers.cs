@@ -12,7 +12,10 @@ internal sealed class EnvelopeMembers
     public const string DueAfter = "dueAfter";
 
     private static readonly string[] Order =
-        ["context", "schedule", "replyTo", "checks", "parent", "own", "deletedIn", DueAfter, "keeps", "cancels", "sentAs", "reminder", "tracestate", "trace"];
+    [
+        "context", "schedule", "replyTo", "checks", "due", "reminder", "parent", "own", "sentAs", "deletedIn", DueAfter, "keeps", "cancels",
+        "tracestate", "trace",
+    ];
 
     private readonly byte[]?[] _values = new byte[Order.Length][];
 

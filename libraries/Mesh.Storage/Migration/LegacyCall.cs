@@ -71,12 +71,19 @@ internal sealed class LegacyCall
     /// <summary>Returns a row with the columns that follow from the call.</summary>
     public StoredMessage Fill(StoredMessage row, DurableKey key)
     {
+        var exactTime = _dueTime ?? (Deferral is { IsImmediate: false } ? Deferral.Due : null);
+        DateTimeOffset? scheduledFor = exactTime is { } time ? RowUpdate.ToMilliseconds(time) : null;
+        if (exactTime != scheduledFor)
+        {
+            _envelope.Set("due", exactTime);
+        }
+
         row = row with
         {
             Method = _method,
             Body = _arguments,
             Label = _name is JobName ? null : _name,
-            ScheduledFor = _dueTime ?? (Deferral is { IsImmediate: false } ? Deferral.Due : null),
+            ScheduledFor = scheduledFor,
             Crashes = row.Crashes + _crashes,
             IsRouted = _prefix == "v2:route:",
             Error = _error,

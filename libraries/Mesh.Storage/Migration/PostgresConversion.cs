@@ -16,12 +16,8 @@ internal sealed class PostgresConversion(NpgsqlConnection connection) : StoreCon
         set local enable_mergejoin = off; set local enable_sort = off;
         """;
 
-    private const string Columns = "kind, state, method, name, scheduled_for, due, failures, crashes, refused, routed, error, envelope";
-
-    private const string Rows = $"""
-        unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17) with ordinality
-          as r(seq, id, service, key, args, {Columns}, position)
-        """;
+    private const string Columns = PostgresRowArrays.Facts;
+    private const string Rows = PostgresRowArrays.Rows;
 
     protected override async Task<bool> TryRunTransactionAsync(Func<Task> work)
     {
@@ -55,11 +51,10 @@ internal sealed class PostgresConversion(NpgsqlConnection connection) : StoreCon
     }
 
     protected override IAsyncEnumerable<MessageItem> ListRowsAsync(DurableKey[] keys) => QueryAsync(
-        string.Join(" union all ", new[] { RowSql.IsReady, RowSql.IsNew, RowSql.IsSetAside }.Select(lane => $"""
-            select m.* from unnest($1, $2) as k(service, key), lateral (
-              select {ListedColumns} from mesh_message
-               where service = k.service and key = k.key and {lane} and (kind <> 'message' or name is not null) offset 0) as m
-            """)),
+        $"""
+        select m.* from unnest($1, $2) as k(service, key),
+          lateral ({RowSql.SelectAll(ListedColumns, $"service = k.service and key = k.key and {IsListed}")}) as m
+        """,
         ReadListedRow,
         Array.ConvertAll(keys, key => key.Service),
         Array.ConvertAll(keys, key => key.Key));
@@ -84,7 +79,7 @@ internal sealed class PostgresConversion(NpgsqlConnection connection) : StoreCon
     protected override async Task DeleteAsync(List<long> numbers) =>
         await QueryAsync("delete from mesh_message where seq = any ($1)", _ => true, numbers.ToArray()).CountAsync().ConfigureAwait(false);
 
-    protected override async Task UpdateKeysAsync(List<(DurableKey Key, LegacyReminders Rest)> keys)
+    protected override async Task UpdateKeysAsync(List<(DurableKey Key, LegacyReminders Extracted)> keys)
     {
         const string Sql = """
             update mesh_state s set reminders = k.reminders, wake = k.wake
@@ -93,8 +88,8 @@ internal sealed class PostgresConversion(NpgsqlConnection connection) : StoreCon
         await using var command = new NpgsqlCommand(Sql, connection) { CommandTimeout = 0 };
         CommitArrays.Add(command.Parameters, NpgsqlDbType.Text, keys, key => key.Key.Service);
         CommitArrays.Add(command.Parameters, NpgsqlDbType.Text, keys, key => key.Key.Key);
-        CommitArrays.Add(command.Parameters, NpgsqlDbType.Json, keys, key => key.Rest.Reminders);
-        CommitArrays.Add(command.Parameters, NpgsqlDbType.TimestampTz, keys, key => key.Rest.Wake?.UtcDateTime);
+        CommitArrays.Add(command.Parameters, NpgsqlDbType.Json, keys, key => key.Extracted.Reminders);
+        CommitArrays.Add(command.Parameters, NpgsqlDbType.TimestampTz, keys, key => key.Extracted.Wake?.UtcDateTime);
         await command.ExecuteNonQueryAsync().ConfigureAwait(false);
     }
 
@@ -112,25 +107,7 @@ internal sealed class PostgresConversion(NpgsqlConnection connection) : StoreCon
     private async Task WriteAsync(string sql, List<MessageItem> rows)
     {
         await using var command = new NpgsqlCommand(sql, connection) { CommandTimeout = 0 };
-        Add(NpgsqlDbType.Bigint, row => row.Seq);
-        Add(NpgsqlDbType.Uuid, row => row.Id);
-        CommitArrays.Add(command.Parameters, NpgsqlDbType.Text, rows, row => row.Key.Service);
-        CommitArrays.Add(command.Parameters, NpgsqlDbType.Text, rows, row => row.Key.Key);
-        Add(NpgsqlDbType.Json, row => row.Body.Length == 0 ? null : row.Body);
-        Add(NpgsqlDbType.Text, row => RowSql.ToText(row.Kind));
-        Add(NpgsqlDbType.Text, row => RowSql.ToText(row.State));
-        Add(NpgsqlDbType.Text, row => row.Method);
-        Add(NpgsqlDbType.Text, row => row.Label);
-        Add(NpgsqlDbType.TimestampTz, row => row.ScheduledFor?.UtcDateTime);
-        Add(NpgsqlDbType.TimestampTz, row => row.Due?.UtcDateTime);
-        Add(NpgsqlDbType.Integer, row => row.Failures);
-        Add(NpgsqlDbType.Integer, row => row.Crashes);
-        Add(NpgsqlDbType.Boolean, row => row.IsRefused);
-        Add(NpgsqlDbType.Boolean, row => row.IsRouted);
-        Add(NpgsqlDbType.Json, row => row.Error);
-        Add(NpgsqlDbType.Json, row => row.Envelope);
+        PostgresRowArrays.Add(command.Parameters, rows);
         await command.ExecuteNonQueryAsync().ConfigureAwait(false);
-
-        void Add<T>(NpgsqlDbType type, Func<StoredMessage, T> get) => CommitArrays.Add(command.Parameters, type, rows, row => get(row.Message));
     }
 }

@@ -14,8 +14,7 @@ internal sealed class SqliteConversion(SqliteSession session) : StoreConversion
 
     private const string Values = "$5, $6, $7, $8, $9, $10, $11, $12, $13, $14, cast($15 as text), cast($16 as text)";
 
-    private static readonly string ListRows = string.Join(" union all ", new[] { RowSql.IsReady, RowSql.IsNew, RowSql.IsSetAside }.Select(
-        lane => $"select {ListedColumns} from mesh_message where service = $1 and key = $2 and {lane} and (kind <> 'message' or name is not null)"));
+    private static readonly string ListRows = RowSql.SelectAll(ListedColumns, $"service = $1 and key = $2 and {IsListed}");
 
     protected override async Task<bool> TryRunTransactionAsync(Func<Task> work)
     {
@@ -52,7 +51,7 @@ internal sealed class SqliteConversion(SqliteSession session) : StoreConversion
         return Task.CompletedTask;
     }
 
-    protected override Task UpdateKeysAsync(List<(DurableKey Key, LegacyReminders Rest)> keys)
+    protected override Task UpdateKeysAsync(List<(DurableKey Key, LegacyReminders Extracted)> keys)
     {
         foreach (var (key, rest) in keys)
         {

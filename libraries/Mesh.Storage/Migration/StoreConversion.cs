@@ -23,6 +23,12 @@ internal abstract class StoreConversion
     public const string FirstPosition =
         "case when exists (select 1 from mesh_message) or exists (select 1 from mesh_state where wake is not null) then '{}' end";
 
+    /// <summary>The columns that <see cref="ListRowsAsync"/> selects.</summary>
+    protected const string ListedColumns = "seq, id, service, key, kind, state, method, name, scheduled_for, due, failures, crashes, "
+        + "refused, routed, cast(error as text), cast(envelope as text)";
+
+    protected const string IsListed = "(kind <> 'message' or name is not null)";
+
     private const int MinBatchRows = 8;
     private const int MaxBatchRows = 5_000;
     private const int MaxBatchBytes = 8 * 1024 * 1024;
@@ -49,10 +55,6 @@ internal abstract class StoreConversion
         /// <summary>Applies <see cref="LegacyKeyRules"/> to the keys that have several jobs, or a new job or cancellation.</summary>
         Keys,
     }
-
-    /// <summary>The columns that <see cref="ListRowsAsync"/> selects.</summary>
-    protected static string ListedColumns => "seq, id, service, key, kind, state, method, name, scheduled_for, due, failures, crashes, "
-        + "refused, routed, cast(error as text), cast(envelope as text)";
 
     /// <summary>Converts batches until the store is complete. A call converts at least one batch, unless another node has the turn.</summary>
     /// <exception cref="DatabaseException">The token was canceled first. The message has the progress, which the node logs.</exception>
@@ -92,7 +94,7 @@ internal abstract class StoreConversion
 
     protected abstract Task DeleteAsync(List<long> numbers);
 
-    protected abstract Task UpdateKeysAsync(List<(DurableKey Key, LegacyReminders Rest)> keys);
+    protected abstract Task UpdateKeysAsync(List<(DurableKey Key, LegacyReminders Extracted)> keys);
 
     /// <summary>Returns those of the numbers that no row has, and that the sequence has passed.</summary>
     protected abstract IAsyncEnumerable<long> FindFreeNumbersAsync(long[] numbers);
@@ -193,7 +195,7 @@ internal abstract class StoreConversion
             return new() { Step = Step.Keys };
         }
 
-        List<(DurableKey Key, LegacyReminders Rest)> keys = [];
+        List<(DurableKey Key, LegacyReminders Extracted)> keys = [];
         foreach (var (key, _, reminders) in batch)
         {
             if (LegacyReminders.Extract(key, reminders, now) is { } extracted)
@@ -203,7 +205,7 @@ internal abstract class StoreConversion
         }
 
         // A message gets its old number back, so it stays ahead of later messages with the same due time. An import may have reused it.
-        List<MessageItem> rows = [.. keys.SelectMany(key => key.Rest.Rows.Select(row => new MessageItem(key.Key, row)))];
+        List<MessageItem> rows = [.. keys.SelectMany(key => key.Extracted.Rows.Select(row => new MessageItem(key.Key, row)))];
         var free = await FindFreeNumbersAsync([.. rows.Select(row => row.Message.Seq)]).ToHashSetAsync().ConfigureAwait(false);
         await InsertAsync(rows.ConvertAll(row => free.Remove(row.Message.Seq) ? row : row with { Message = row.Message with { Seq = 0 } }))
             .ConfigureAwait(false);

@@ -20,7 +20,7 @@ internal static class SqliteRepairs
 
     /// <summary>Repeats the statements that create the indexes of the current tables. Each statement must be on a line of its own.</summary>
     public static string CreateMissingIndexes { get; } = string.Join('\n', SqliteSchema.Steps
-        .Select(step => step.Replace("create index ", "create index if not exists ", StringComparison.Ordinal))
+        .Select(step => step.Replace("create index mesh_", "create index if not exists mesh_", StringComparison.Ordinal))
         .Append(SqliteCollectionSchema.Create)
         .SelectMany(statements => statements.Split('\n'))
         .Where(line => line.Contains(" index if not exists ", StringComparison.Ordinal))

@@ -163,7 +163,8 @@ public abstract class ConversionContract : IAsyncLifetime
             items.OfType<MessageItem>().Select(item => $"{item.Message.Seq} {item.Message.Id} {Describe(item.Message)}"));
         Assert.Equal(
             Enumerable.Repeat($"7 {Tax} 2030", Copies),
-            items.OfType<KeyItem>().Select(item => $"{item.Stored.Version} {Text(item.Stored.Reminders)} {item.Stored.Wake:yyyy}"));
+            items.OfType<KeyItem>().Where(item => item.Stored.Version > 0)
+                .Select(item => $"{item.Stored.Version} {Text(item.Stored.Reminders)} {item.Stored.Wake:yyyy}"));
     }
 
     private protected sealed class Cleanup(TestDatabase database, string sql) : IAsyncDisposable

@@ -48,13 +48,12 @@ public interface IState<T>
     /// <summary>Removes the state and the collections, cancels all reminders, and ends all subscriptions, in the request's commit.</summary>
     /// <remarks>
     /// <para>
-    /// State, reminders and subscriptions that the request adds afterward are kept. Messages and events that were already sent to the key
-    /// are still delivered, and their methods see empty state.
+    /// State, reminders and subscriptions that the request adds afterward are kept. Events and messages without a delay that were
+    /// already sent to the key are still delivered, and their methods see empty state.
     /// </para>
     /// <para>
-    /// The deletion cancels the key's job, and its delayed messages that are not yet due. If a message deletes the key, the work that others
-    /// have sent after that message stays. A delayed message that is already due still runs, and can give the key new state. To prevent
-    /// that, let its method return if the state is empty.
+    /// The deletion removes the job and the delayed messages that were sent to the key before it, whether they are scheduled, due, retrying
+    /// or parked. If a message deletes the key, the work that others have sent after that message stays.
     /// </para>
     /// <para>
     /// Without a store, a key that has left memory does not know its subscriptions. Call <c>Unsubscribe</c> for each of them.

@@ -38,10 +38,10 @@ public interface IMessages
     IMailbox<T> To<T>(MeshRef<T> reference)
         where T : class;
 
-    /// <summary>Enqueues a background job: a message under a new key. Jobs do not wait for each other, and have no order.</summary>
+    /// <summary>Enqueues a background job with a new ID. Jobs do not wait for each other, and have no order.</summary>
     /// <remarks>
     /// <para>
-    /// The job is stored, retried and parked like any other message. Mesh does not store a cancellation token in the lambda: the job
+    /// The job is stored, retried and parked like a message. Mesh does not store a cancellation token in the lambda: the job
     /// receives its own token. The job's end is recorded for a day.
     /// </para>
     /// <para>
@@ -70,7 +70,7 @@ public interface IMessages
     /// <remarks>The rules of <see cref="Enqueue{T}(Func{T, ValueTask})"/> apply. The job waits in the store.</remarks>
     /// <typeparam name="T">The contract of the service, which can be stateless or stateful.</typeparam>
     /// <param name="delay">The delay, from zero to 3,650 days. It counts from this call, and not from the commit.</param>
-    /// <param name="call">A lambda that calls exactly one method that is not read-only. Its arguments can have 64 KiB as JSON.</param>
+    /// <param name="call">A lambda that calls exactly one method that is not read-only.</param>
     /// <returns>The job's ID, for <see cref="CancelJob"/>.</returns>
     /// <exception cref="ArgumentException">The contract, the time or the lambda is invalid, or the arguments are too large.</exception>
     /// <exception cref="InvalidOperationException">
@@ -88,7 +88,7 @@ public interface IMessages
     /// <remarks>The rules of <see cref="Enqueue{T}(Func{T, ValueTask})"/> apply. The job waits in the store.</remarks>
     /// <typeparam name="T">The contract of the service, which can be stateless or stateful.</typeparam>
     /// <param name="dueTime">The time, at most 3,650 days from now. If the time has passed, the job is due at once.</param>
-    /// <param name="call">A lambda that calls exactly one method that is not read-only. Its arguments can have 64 KiB as JSON.</param>
+    /// <param name="call">A lambda that calls exactly one method that is not read-only.</param>
     /// <returns>The job's ID, for <see cref="CancelJob"/>.</returns>
     /// <exception cref="ArgumentException">The contract, the time or the lambda is invalid, or the arguments are too large.</exception>
     /// <exception cref="InvalidOperationException">
@@ -102,7 +102,7 @@ public interface IMessages
     string EnqueueAt<T>(DateTimeOffset dueTime, Func<T, Task> call)
         where T : class => EnqueueAt<T>(dueTime, service => new ValueTask(call(service)));
 
-    /// <summary>Returns the job with an ID of your choice, such as <c>welcome/17</c>. The ID makes the job unique while it exists.</summary>
+    /// <summary>Returns the job with an ID of your choice, such as <c>welcome/17</c>. A newer job with that ID replaces an older one.</summary>
     /// <typeparam name="T">The contract of the service, which must not be a workflow.</typeparam>
     /// <param name="id">
     /// 1 to 200 characters without control characters. It must not begin with <c>$</c>, or contain <c>mesh-job-</c>. Mesh puts the result
@@ -115,6 +115,7 @@ public interface IMessages
     /// <summary>Cancels a job that is scheduled, queued, retrying or failed. Does nothing if the job has ended.</summary>
     /// <remarks>
     /// A cancellation wins if it is committed before an attempt is taken. A running attempt is not interrupted, but is not retried. The
+    /// cancellation covers every job with this ID that was committed before it, and the successor that a running attempt enqueues. The
     /// rules of <see cref="IMailbox{T}.CancelMessage"/> for filters and authorization apply.
     /// </remarks>
     /// <typeparam name="T">The contract with which the job was enqueued.</typeparam>
@@ -162,13 +163,12 @@ public interface IMailbox<out T>
     /// and the order of any message. It keeps the sender's request context and trace.
     /// </para>
     /// <para>
-    /// A key holds at most 100 delayed messages, with 256 KiB in total. A further message fails at the receiver, and is retried and parked.
-    /// With strict order, that message is parked at once, and does not block the mailbox.
+    /// Delayed messages count toward the mailbox limit of their key.
     /// Delayed messages keep their key from expiring. <c>DeleteKey</c> cancels them, but the deletion of a workflow instance does not.
     /// </para>
     /// </remarks>
     /// <param name="delay">The delay, from zero to 3,650 days. It counts from this call, and not from the commit.</param>
-    /// <param name="call">A lambda that calls exactly one method that is not read-only. Its arguments can have 64 KiB as JSON.</param>
+    /// <param name="call">A lambda that calls exactly one method that is not read-only.</param>
     /// <param name="name">
     /// A name for <see cref="CancelMessage"/>: 1 to 100 characters that do not begin with <c>$</c>. The message replaces the key's delayed
     /// message with that name, by the rules of a cancellation. All senders share the names of a key.
@@ -192,7 +192,7 @@ public interface IMailbox<out T>
     /// <summary>Sends a method call as a message that runs at a given time.</summary>
     /// <remarks>The rules of <see cref="SendAfter(TimeSpan, Func{T, ValueTask}, string)"/> apply.</remarks>
     /// <param name="dueTime">The time, at most 3,650 days from now. If the time has passed, the message is due at once.</param>
-    /// <param name="call">A lambda that calls exactly one method that is not read-only. Its arguments can have 64 KiB as JSON.</param>
+    /// <param name="call">A lambda that calls exactly one method that is not read-only.</param>
     /// <param name="name">A name by which the message can be canceled or replaced; null for none.</param>
     /// <exception cref="ArgumentException">The time, the lambda or the name is invalid, or the arguments are too large.</exception>
     /// <exception cref="InvalidOperationException">
@@ -213,9 +213,9 @@ public interface IMailbox<out T>
     /// <summary>Cancels the key's delayed message that has a name. Does nothing if there is no such message.</summary>
     /// <remarks>
     /// <para>
-    /// The cancellation is committed like a send. It applies to a message that was committed before this call, or sent earlier in the same
+    /// The cancellation is committed like a send. It applies to a message that was committed before it, or sent earlier in the same
     /// transaction. If the cancellation is committed before the due time, that message never runs, even after an outage. A later
-    /// cancellation may have no effect.
+    /// cancellation removes a message that is queued, retrying or parked, but does not stop a running attempt.
     /// </para>
     /// <para>
     /// A sender outside a key must pass the <c>[Authorize]</c> attributes of the canceled call. Otherwise the cancellation is parked as

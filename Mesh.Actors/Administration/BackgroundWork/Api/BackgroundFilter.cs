@@ -54,7 +54,7 @@ public sealed record BackgroundFilter
 
     /// <summary>
     /// Gets a value that indicates whether a deletion of queued work includes instances that have completed a step or another operation,
-    /// signals to instances, recurring reminders, and delayed messages that are not due. By default, such items are deleted only if
+    /// signals to instances, and recurring reminders. By default, such items are deleted only if
     /// <see cref="Ids"/> names them.
     /// </summary>
     public bool IncludesBegun { get; init; }

@@ -21,7 +21,7 @@ public sealed record BackgroundItem
     /// <summary>Gets the ID for <see cref="IMeshBackground.FindJobAsync"/>. Null means that the item is not a job.</summary>
     public string? JobId { get; init; }
 
-    /// <summary>Gets the method of a message, the name of a reminder, or the step or wait of an instance. Null means none is known.</summary>
+    /// <summary>Gets the method of a job or message, the name of a reminder, or the step or wait of an instance. Null means none is known.</summary>
     public string? Method { get; init; }
 
     /// <summary>Gets the first 1,000 characters of the arguments as JSON. The value is null for instances, and if <see cref="Node"/> is set.</summary>
@@ -63,13 +63,13 @@ public sealed record BackgroundItem
     /// <summary>The number of a message or a job; zero for an item without a row of its own.</summary>
     internal long Number { get; init; }
 
-    /// <summary>The stored name of a reminder. It differs from <see cref="Method"/> for a delayed message.</summary>
+    /// <summary>The name of a reminder; null for any other item.</summary>
     internal string? ReminderName { get; init; }
 
     /// <summary>Whether an instance has more in its history than its start, or a message to a workflow is not a start.</summary>
     internal bool HasBegun { get; init; }
 
-    /// <summary>Whether the item has a run that is not due yet. It is then a recurring reminder, or a delayed message.</summary>
+    /// <summary>Whether the item is a recurring reminder, which has a run that is not due yet.</summary>
     internal bool RunsLater { get; init; }
 
     /// <summary>The ID of an instance's run or of a reminder's occurrence, so that an action leaves a later one alone.</summary>

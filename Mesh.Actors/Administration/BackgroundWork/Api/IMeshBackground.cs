@@ -64,10 +64,11 @@ public interface IMeshBackground
     /// <exception cref="MeshException">The store is unavailable.</exception>
     Task<MeshJob?> FindJobAsync(string service, string id, CancellationToken cancellationToken = default);
 
-    /// <summary>Ends a job in any state, and signals the token of its running attempt. The job is not retried.</summary>
+    /// <summary>Cancels a job in any state, and signals the token of its running attempt. The job is not retried.</summary>
     /// <remarks>
-    /// The task does not wait for the method to return. The attempt's commit fails, but its external side effects stay. This method runs no
-    /// filters. For a caller of your application, use <see cref="MeshJobLookupExtensions.CancelJobAsync"/>.
+    /// The task does not wait for the method to return, and the job stays running until then. The attempt's changes are discarded, but its
+    /// external side effects stay. This method runs no filters.
+    /// For a caller of your application, use <see cref="MeshJobLookupExtensions.CancelJobAsync"/>.
     /// </remarks>
     /// <param name="service">The name of the job's service.</param>
     /// <param name="id">The job's ID, including the prefix of a send filter.</param>

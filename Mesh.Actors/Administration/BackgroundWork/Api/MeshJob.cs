@@ -43,7 +43,7 @@ public sealed record MeshJob
     /// <summary>Gets the last error. The value is null if no attempt has failed, and after the job has ended.</summary>
     public BackgroundError? Error { get; init; }
 
-    /// <summary>Gets a value that indicates whether the application has stored a cancellation that has not been applied yet.</summary>
+    /// <summary>Gets a value that indicates whether a cancellation is stored but not applied yet, for example while the job is running.</summary>
     public bool IsCancellationRequested { get; init; }
 
     /// <summary>Gets a value that indicates whether an attempt was taken, and no node of this cluster runs it, as after a crash.</summary>

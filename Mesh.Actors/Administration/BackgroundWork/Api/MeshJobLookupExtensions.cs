@@ -29,11 +29,11 @@ public static class MeshJobLookupExtensions
         return (MeshJob?)await source.ReadJobAsync(service, id, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Ends a job in any state at once, outside any transaction, and signals the token of its running attempt.</summary>
+    /// <summary>Cancels a job in any state, outside any transaction, and signals the token of its running attempt.</summary>
     /// <remarks>
     /// A chosen ID gets the caller's prefix. This node's send filters then see a message to the job's key, with the method <c>$undefer</c>.
     /// This node must offer the service, and the caller must pass the <c>[Authorize]</c> of the job's method.
-    /// The task does not wait for the method to return.
+    /// The task does not wait for the method to return. Until then, the job stays running, and no newer job with its ID begins.
     /// </remarks>
     /// <typeparam name="T">The contract with which the job was enqueued.</typeparam>
     /// <param name="mesh">The <see cref="IMesh"/> of a node.</param>

@@ -1,3 +1,4 @@
+using Mesh.Keys;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Background;
@@ -11,6 +12,7 @@ internal static class AdmissionRegistration
         services.AddSingleton<DelayAuthorization>();
         services.AddSingleton<SenderChecks>();
         services.AddSingleton<AdmissionReports>();
+        services.AddSingleton<Func<TypedServiceSet>>(provider => provider.GetRequiredService<TypedServiceSet>); // the services need the admitter
         services.AddSingleton<Admitter>();
     }
 }

@@ -55,9 +55,8 @@ internal static class AdmissionRules
     /// <remarks>What a key sends to itself before its deletion can have a higher number than the deleting message.</remarks>
     private static bool PrecedesDeletion(WorkRow row, WorkRow deletion)
     {
-        var follows = row.Links is { IsOwn: true }
-            ? row.Id is { } id && deletion.Links?.Keeps?.Contains(id) == true
-            : row.SentAs > deletion.Links?.DeletedIn;
+        var follows = (row.Id is { } id && deletion.Links?.Keeps?.Contains(id) == true)
+            || (row.Links is not { IsOwn: true } && row.SentAs > deletion.Links?.DeletedIn);
         return row.SentAs < deletion.Seq && !follows;
     }
 }

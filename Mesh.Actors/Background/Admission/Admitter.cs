@@ -12,8 +12,8 @@ namespace Mesh.Background;
 /// since they were listed, so admissions need no lock.
 /// </remarks>
 internal sealed class Admitter(
-    StoreConnection connection, ServiceHosts hosts, TypedServiceSet typed, SenderChecks checks, AdmissionReports reports, KeySettings settings,
-    NodeContext node)
+    StoreConnection connection, ServiceHosts hosts, Func<TypedServiceSet> getTyped, SenderChecks checks, AdmissionReports reports,
+    KeySettings settings, NodeContext node)
 {
     /// <summary>After this many conflicts, the admission is left to the sweep.</summary>
     private const int MaxConflicts = 5;
@@ -83,7 +83,7 @@ internal sealed class Admitter(
             return null;
         }
 
-        var service = typed.Find(row.Key.Service)?.Class;
+        var service = getTyped().Find(row.Key.Service)?.Class;
         if (await checks.CheckAsync(row, plan, definition, service).ConfigureAwait(false) is { } failure)
         {
             var error = WorkRow.WriteError(failure.ToStored(now, settings.StoresExceptions));

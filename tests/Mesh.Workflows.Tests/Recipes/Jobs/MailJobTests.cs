@@ -48,7 +48,7 @@ public sealed class MailJobTests
         // recipe: docs/guides/background-jobs.md
         await mesh.SendAsync(messages => messages.Job<IMailJobs>("tips/anna").EnqueueAfter(TimeSpan.FromDays(3), jobs => jobs.SendTips("anna")));
 
-        // To replace a job, cancel it first.
+        // With Cancel, the new due time applies even if it is later.
         await mesh.SendAsync(messages =>
         {
             var tips = messages.Job<IMailJobs>("tips/anna");

@@ -12,16 +12,16 @@ public sealed class ChosenJobIdTests(ITestOutputHelper output) : JobClusterTest(
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Enqueue_IdIsTakenInEachState_IsDroppedUntilTheJobHasEnded(bool isStateful)
+    public async Task Enqueue_IdIsTakenInEachState_RunsInPlaceOfTheJobOrAfterItsAttempt(bool isStateful)
     {
         await StartJobsInEachStateAsync(isStateful);
 
-        await SendAsync(messages => Array.ForEach(Ids, id => messages.Job<IReports>(id).Enqueue(reports => reports.Run("duplicate"))));
+        await SendAsync(messages => Array.ForEach(Ids, id => messages.Job<IReports>(id).Enqueue(reports => reports.Run("newer"))));
         await ReleaseAsync();
         await PassAsync(Hour);
 
-        Assert.Equal(["fail", "queued", "scheduled"], Work.Started.Order(StringComparer.Ordinal));
-        Assert.True(IsLogged("Failed job blocks its ID"));
+        Assert.Equal(Ids.Select(_ => "newer"), Work.Started);
+        Assert.True(IsLogged("Failed job replaced"));
 
         await EnqueueWithIdAsync("running", "again");
         Assert.Equal("again", Work.Started.Last());
@@ -38,7 +38,6 @@ public sealed class ChosenJobIdTests(ITestOutputHelper output) : JobClusterTest(
         {
             messages.Job<IReports>(id).Cancel();
             messages.Job<IReports>(id).Enqueue(reports => reports.Run("new"));
-            messages.Job<IReports>(id).Enqueue(reports => reports.Run("duplicate"));
         }));
         await ReleaseAsync();
 
@@ -50,7 +49,7 @@ public sealed class ChosenJobIdTests(ITestOutputHelper output) : JobClusterTest(
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Enqueue_FromTheJobWithThatId_FailsUnlessTheJobCancelsFirst(bool isStateful)
+    public async Task Enqueue_FromTheJobWithThatId_RunsAfterItWithOrWithoutACancellation(bool isStateful)
     {
         await StartReportsAsync(isStateful);
 
@@ -58,9 +57,8 @@ public sealed class ChosenJobIdTests(ITestOutputHelper output) : JobClusterTest(
         await EnqueueWithIdAsync("b", "replace b");
         await Cluster.WaitUntilIdleAsync();
 
-        Assert.Equal(["enqueue a", "replace b", "successor"], Work.Started);
-        Assert.True(IsLogged("from itself", "Call Cancel first"));
-        await AssertJobAsync("a", MeshJobState.Retrying);
+        Assert.Equal(["enqueue a", "successor", "replace b", "successor"], Work.Started);
+        await AssertJobAsync("a", MeshJobState.Succeeded);
         await AssertJobAsync("b", MeshJobState.Succeeded);
     }
 
@@ -157,8 +155,7 @@ public sealed class ChosenJobIdTests(ITestOutputHelper output) : JobClusterTest(
         }
 
         var longest = GetJob(new string('€', 200));
-        var tooLarge = Assert.Throws<ArgumentException>(() => longest.Enqueue(reports => reports.Run(new string('x', 65_536))));
-        Mentions.All(tooLarge.Message, "pass its ID");
+        longest.Enqueue(reports => reports.Run(new string('x', 100_000)));
 
         longest.Enqueue(reports => reports.Run("x"));
         Assert.Equal(new SentMessage(Service, longest.Id, "run", """{"job":"x"}"""), Assert.Single(fake.Sent));

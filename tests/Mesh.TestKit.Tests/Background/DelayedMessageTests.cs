@@ -84,7 +84,7 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         await SendAsync(mailbox => mailbox.CancelMessage("canceled"));
 
         Assert.Equal("kept", await PassAsync(Hour));
-        Assert.Equal(0, _cluster.Database.Tables.CountMail(Key, 10));
+        Assert.Equal(0, await _cluster.Database.CountMailAsync(Key, 10));
     }
 
     [Theory]
@@ -139,7 +139,7 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         await SendAsync(mailbox => mailbox.CancelMessage("canceled"));
         Assert.Equal("", await PassAsync(2 * Hour));
         Assert.Equal("", await PassAsync(Hour));
-        Assert.True(IsLogged("Delayed message is held back", "jobs/a"));
+        Assert.Equal(["kept"], _cluster.Database.Tables.AllMail.Select(row => row.Message.Label).OfType<string>());
 
         Work.Run = (_, _) => Task.CompletedTask;
         await _cluster.Background.ChangeAsync(BackgroundAction.Retry, Select(BackgroundState.Failed));
@@ -147,35 +147,24 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         Assert.Equal("blocker kept", await PassAsync(Hour));
     }
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(10)]
-    public async Task CancelMessage_ItsMessageIsParkedOrRetrying_RemovesThatMessage(int attempts)
-    {
-        await StartDelaysAsync(jobs => jobs.MessageAttempts = attempts);
-        var names = Enumerable.Range(0, DelayRules.MaxMessagesPerKey).Select(number => $"{number}").ToList();
-        await SendAsync(mailbox => names.ForEach(name => mailbox.SendAfter(9 * Hour, jobs => jobs.Run(name), name)));
-        await DelayAsync("further");
-        var failed = Assert.Single(await ListAsync(attempts == 1 ? BackgroundState.Failed : BackgroundState.Retrying));
-        Mentions.All(failed.Error!.Summary, "101 delayed messages", "EnqueueAfter");
-
-        await SendAsync(mailbox => mailbox.CancelMessage("further"));
-
-        Assert.Equal(0, _cluster.Database.Tables.CountMail(Key, 10));
-        Assert.Equal("", await PassAsync(2 * Hour));
-    }
-
     [Fact]
-    public async Task SendAfter_KeyIsFullUnderStrictOrder_ParksTheMessageWithoutBlocking()
+    public async Task SendAfter_ManyLargeMessagesToOneKey_RunsThemInTheOrderOfTheirTimes()
     {
-        await StartDelaysAsync(jobs => jobs.MessageOrder = MessageOrder.Strict);
-        var large = new string('x', 60 * 1024);
+        await StartDelaysAsync();
+        var names = Enumerable.Range(0, 300).Select(number => $"{number}").ToList();
+        var large = new string('x', 100_000);
+        await SendAsync(mailbox =>
+        {
+            mailbox.SendAfter(Hour + TimeSpan.FromMinutes(10), jobs => jobs.Run(large));
+            foreach (var (index, name) in names.Index().Reverse())
+            {
+                mailbox.SendAfter(Hour + TimeSpan.FromSeconds(index), jobs => jobs.Run(name), index % 2 == 0 ? name : null);
+            }
+        });
 
-        await SendAsync(mailbox => Enumerable.Range(0, 5).ToList().ForEach(_ => mailbox.SendAfter(Hour, jobs => jobs.Run(large))));
-        await SendAsync(mailbox => mailbox.Send(jobs => jobs.Run("next")));
+        await PassAsync(2 * Hour);
 
-        Assert.Equal("next", await PassAsync(TimeSpan.Zero));
-        Mentions.All(Assert.Single(await ListAsync(BackgroundState.Failed)).Error!.Summary, "5 delayed messages");
+        Assert.Equal([.. names, large], Work.Started);
     }
 
     [Fact]
@@ -281,23 +270,6 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
     }
 
     [Fact]
-    public async Task SendAfter_AnEarlierCancellationIsParked_IsNotCanceledByIt()
-    {
-        await StartDelaysAsync(jobs => jobs.MessageAttempts = 1);
-        await DelayAsync("name");
-        var cancellation = Deferral.CreateCancellation("name").ToMessage(Key) with { Tries = 1 };
-        await _cluster.Database.RunAsync(tables => (tables.Send(cancellation), true));
-        await _cluster.WaitUntilIdleAsync();
-        Assert.Single(await ListAsync(BackgroundState.Failed));
-        Assert.Equal("", await PassAsync(2 * Hour));
-
-        await SendAsync(mailbox => mailbox.SendAfter(Hour, jobs => jobs.Run("again"), "name"));
-
-        Assert.Empty(await ListAsync(BackgroundState.Failed));
-        Assert.Equal("again", await PassAsync(Hour));
-    }
-
-    [Fact]
     public async Task DueMessage_MethodFails_IsRetriedAndParkedWithItsTrace()
     {
         await StartDelaysAsync(jobs => jobs.MessageAttempts = 2);
@@ -315,7 +287,7 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
 
         var parked = Assert.Single(await ListAsync(BackgroundState.Failed));
         Assert.Equal(("run", 2), (parked.Method, parked.FailedAttempts));
-        Assert.Equal(trace, MessageTrace.FindSenderSpan(Encoding.UTF8.GetBytes(parked.Arguments!))?.TraceId);
+        Assert.Equal(trace, WorkRow.From(Assert.Single(_cluster.Database.Tables.AllMail)).SenderSpan?.TraceId);
     }
 
     [Fact]
@@ -353,32 +325,29 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         await DelayAsync("deleted");
 
         var items = await ListAsync(BackgroundState.Scheduled);
-        Assert.Equal(["""run {"job":"deleted"}""", """run {"job":"early"}"""], items.Select(item => $"{item.Method} {item.Arguments}"));
+        Assert.Equal(["""run {"job":"early"}""", """run {"job":"deleted"}"""], items.Select(item => $"{item.Method} {item.Arguments}"));
         Assert.All(items, item => Assert.Equal(Clock.GetUtcNow() + Hour, item.DueAt));
-        await _cluster.Background.ChangeAsync(BackgroundAction.Delete, Select(BackgroundState.Scheduled) with { Ids = [items[0].Id] });
+        await _cluster.Background.ChangeAsync(BackgroundAction.Delete, Select(BackgroundState.Scheduled) with { Ids = [items[1].Id] });
         await _cluster.Background.ChangeAsync(BackgroundAction.RunNow, Select(BackgroundState.Scheduled) with { Method = "run" });
 
         Assert.Equal("early", await PassAsync(TimeSpan.Zero));
         Assert.Equal("early", await PassAsync(Hour));
     }
 
-    [Theory]
-    [InlineData(false, 1, 1, "later")]
-    [InlineData(true, 2, 0, "")]
-    public async Task DeleteQueued_MessageDelayedDuringAPause_KeepsItByDefault(bool includes, int deleted, int kept, string finished)
+    [Fact]
+    public async Task DeleteQueued_MessageDelayedDuringAPause_KeepsItBecauseItIsScheduled()
     {
         await StartDelaysAsync();
         await _cluster.PauseAsync(Jobs);
         await DelayAsync("later");
         await SendAsync(mailbox => mailbox.Send(jobs => jobs.Run("flood")));
-        Assert.Equal([Clock.GetUtcNow() + Hour, null], (await ListAsync(BackgroundState.Queued)).Select(item => item.DueAt));
+        Assert.Equal(Clock.GetUtcNow() + Hour, Assert.Single(await ListAsync(BackgroundState.Scheduled)).DueAt);
 
-        var queued = Select(BackgroundState.Queued) with { IncludesBegun = includes };
-        var result = await _cluster.Background.ChangeAsync(BackgroundAction.Delete, queued);
+        var result = await _cluster.Background.ChangeAsync(BackgroundAction.Delete, Select(BackgroundState.Queued));
         await _cluster.ResumeAsync(Jobs);
 
-        Assert.Equal((deleted, kept), (result.Changed, result.Kept));
-        Assert.Equal(finished, await PassAsync(Hour));
+        Assert.Equal(1, result.Changed);
+        Assert.Equal("later", await PassAsync(Hour));
     }
 
     [Theory]
@@ -449,16 +418,11 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
     {
         await StartDelaysAsync();
         await DelayAsync("kept");
-        var delayed = new StoredCall("run", """{"job":"forged"}"""u8.ToArray()) { Deferral = new("run", "x") { Due = Clock.GetUtcNow() } };
 
-        // A node of release 1.6 makes the call without the prefix v2, and lets a message or a reminder wait after this answer.
-        foreach (var (method, arguments) in new[] { delayed.ToStored(), Deferral.CreateCancellation("kept").ToStored() })
+        foreach (var method in new[] { StoredCall.CancelMethod, CancellationMethods.Message, CancellationMethods.Key })
         {
-            foreach (var name in new[] { method, MessageCodec.GetMethod(method), MessageCodec.GetMethod(method).Split(':')[0] })
-            {
-                var result = await _cluster.Client.SendAsync("jobs", "a", TypedCall.ToPayload(name, arguments));
-                Assert.Equal(Reason.UnknownMethod, result.Reason);
-            }
+            var result = await _cluster.Client.SendAsync("jobs", "a", TypedCall.ToPayload(method, """{"name":"kept"}"""u8));
+            Assert.Equal(Reason.UnknownMethod, result.Reason);
         }
 
         Assert.Equal("kept", await PassAsync(Hour));
@@ -491,7 +455,6 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         AssertRefused(() => mailbox.SendAfter(-Hour, jobs => jobs.Run("x")), "SendAt");
         AssertRefused(() => mailbox.SendAfter(TimeSpan.MaxValue, jobs => jobs.Run("x")), "3650 days");
         AssertRefused(() => mailbox.SendAt(DateTimeOffset.MaxValue, jobs => jobs.Run("x")), "3650 days");
-        AssertRefused(() => mailbox.SendAfter(Hour, jobs => jobs.Run(new string('x', Deferral.MaxArgumentBytes))), "pass its ID");
         AssertRefused(() => ((IMessages)fake).CancelJob<IJobs>("17"), "EnqueueAfter");
         var errand = ((IMessages)new FakeMessages()).EnqueueAfter<IErrands>(Hour, errands => errands.Run("x"));
         AssertRefused(() => ((IMessages)fake).CancelJob<IJobs>(errand), "Use the contract");

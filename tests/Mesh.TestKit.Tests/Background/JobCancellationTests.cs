@@ -75,12 +75,12 @@ public sealed partial class JobCancellationTests(ITestOutputHelper output) : Job
     }
 
     [Fact]
-    public async Task CancelJob_FailedJobBlocksAMessageUnderStrictOrder_RemovesOnlyTheJob()
+    public async Task CancelJob_FailedJobUnderStrictOrder_HasBlockedNoMessage()
     {
         await StartReportsAsync(isStateful: true, reports => (reports.MessageOrder, reports.MessageAttempts) = (MessageOrder.Strict, 1));
         var id = await EnqueueAsync("fail");
         await SendAsync(messages => messages.To<IReports>(id).Send(reports => reports.Run("message")));
-        Assert.Equal(["fail"], Work.Started);
+        Assert.Equal(["fail", "message"], Work.Started);
 
         await CancelAsync(id);
 

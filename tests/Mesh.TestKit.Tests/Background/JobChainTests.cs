@@ -105,19 +105,6 @@ public sealed class JobChainTests(ITestOutputHelper output) : ClusterTest(output
         Assert.True(IsLogged("Warning", "The feed is down."));
     }
 
-    [Fact]
-    public async Task GetPlace_ImportHasGivenTheSuccessorALowerNumber_IsThatNumber()
-    {
-        await StartAndHoldAsync(isStateful: false, "hold cancel enqueue");
-        _release.SetResult();
-        await _cluster.WaitUntilIdleAsync();
-        var (key, mail) = Assert.Single(_cluster.Database.Tables.AllMail);
-        var successor = mail.Message;
-
-        Assert.InRange(JobChains.GetPlace(RowCodec.Decode(key, successor)), 2, successor.Seq - 1);
-        Assert.Equal(1, JobChains.GetPlace(RowCodec.Decode(key, successor with { Seq = 1 })));
-    }
-
     private static async Task RunAsync(JobWork work, string script, Func<Action<IMessages>, ValueTask> send, Func<string, Task> other)
     {
         work.Started.Enqueue(script);

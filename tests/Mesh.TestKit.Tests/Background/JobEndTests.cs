@@ -11,7 +11,7 @@ public sealed class JobEndTests(ITestOutputHelper output) : JobClusterTest(outpu
     {
         await StartReportsAsync(isStateful);
         var id = await EnqueueAsync("hold", Hour);
-        Assert.Equal(Clock.Start + Hour, Assert.Single(Cluster.Database.Tables.AllMail).Mail.Due);
+        Assert.Equal(Clock.Start + Hour, Assert.Single(Cluster.Database.Tables.AllMail).Message.Due);
         Assert.Null(Cluster.Database.Tables.Read(new(Service, id))); // no claim and no reminder
         await Cluster.AdvanceAsync(Hour);
         await PassAsync(Minute);

@@ -58,8 +58,8 @@ public sealed class JobLeaseTests(ITestOutputHelper output, PostgresServer postg
         await Cluster.StartNode();
 
         await PassAsync(30 * Minute);
-        await WaitUntilAsync(async () => (await FindRowAsync(id)).Due > Clock.GetUtcNow());
-        Assert.True((await FindRowAsync(id)).Due <= Clock.GetUtcNow().AddSeconds(30));
+        await WaitUntilAsync(async () => (await FindRowAsync(id)).LeaseUntil > Clock.GetUtcNow());
+        Assert.True((await FindRowAsync(id)).LeaseUntil <= Clock.GetUtcNow().AddSeconds(30));
         Assert.Single(Work.Started);
 
         await Cluster.KillNode("node1");
@@ -95,7 +95,7 @@ public sealed class JobLeaseTests(ITestOutputHelper output, PostgresServer postg
 
     /// <summary>The test kit ends the leases of a killed node at once, so this test takes a lease that nobody renews.</summary>
     [Fact]
-    public async Task Lease_OfAnUnknownWorker_HoldsTheKeyUntilItExpires()
+    public async Task Lease_OfAnUnknownWorker_HoldsTheJobUntilItExpires()
     {
         await StartReportsAsync();
         await Cluster.PauseAsync(PauseTarget.Service(Service));
@@ -103,13 +103,13 @@ public sealed class JobLeaseTests(ITestOutputHelper output, PostgresServer postg
         Assert.Single(await Tables.TakeAsync(new(Service, new(Ready: 0, Due: null), 1, now, now.AddSeconds(30))));
         await Cluster.ResumeAsync(PauseTarget.Service(Service));
 
-        await SendAsync(messages => messages.To<IReports>(id).Send(reports => reports.Run("message")));
         await PassAsync(TimeSpan.FromSeconds(29));
         Assert.Empty(Work.Started);
         await PassAsync(TimeSpan.FromSeconds(1));
-        await WaitForStartsAsync(2);
+        await WaitForStartsAsync(1);
+        await Cluster.WaitUntilIdleAsync();
 
-        Assert.Equal(["job", "message"], Work.Started);
+        await AssertJobAsync(id, MeshJobState.Succeeded, attempts: 2);
     }
 
     [Fact]
@@ -125,13 +125,13 @@ public sealed class JobLeaseTests(ITestOutputHelper output, PostgresServer postg
         Assert.Empty(Cluster.Database.Tables.AllMail);
     }
 
-    private async Task<MessageItem> FindRowAsync(string id) => Assert.Single(await Tables.ListAsync(new(Service, id)));
+    private async Task<StoredMessage> FindRowAsync(string id) => Assert.Single((await Tables.ListAsync([new(new(Service, id))]))[0]);
 
     /// <summary>Ends a job as a node does that cannot reach the job's worker.</summary>
     private async Task DeleteAsync(string id)
     {
         var row = await FindRowAsync(id);
-        Assert.Equal([true], await Tables.EndAsync([new(row.Key, row.Message.Name, Record: null)]));
+        Assert.Equal([true], await Tables.EndAsync([new(new(Service, id), row.Name, Record: null)]));
     }
 
     private async Task StartInAsync(string store)

@@ -64,7 +64,7 @@ public sealed class JobRecoveryTests(ITestOutputHelper output) : JobClusterTest(
         await AdvanceUntilAsync(Second, () => Work.Started.Count == 2);
         await ReleaseAsync();
 
-        Assert.Equal(["hold", isReplaced ? "second" : "first"], Work.Started);
+        Assert.Equal(["hold", "second"], Work.Started);
     }
 
     [Fact]

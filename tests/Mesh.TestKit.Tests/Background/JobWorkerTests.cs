@@ -12,7 +12,7 @@ public sealed class JobWorkerTests(ITestOutputHelper output) : JobClusterTest(ou
     [InlineData(false, MessageOrder.Relaxed)]
     [InlineData(false, MessageOrder.Strict)]
     [InlineData(true, MessageOrder.Relaxed)]
-    public async Task Messages_ToTheKeyOfARunningJob_RunAfterTheJobInTheirOrder(bool isStateful, MessageOrder order)
+    public async Task Messages_ToTheKeyOfARunningJob_WaitOnlyForAStatefulJob(bool isStateful, MessageOrder order)
     {
         await StartReportsAsync(isStateful, reports => reports.MessageOrder = order);
         var id = await EnqueueAsync("hold");
@@ -20,7 +20,7 @@ public sealed class JobWorkerTests(ITestOutputHelper output) : JobClusterTest(ou
         await SendAsync(messages => messages.To<IReports>(id).Send(reports => reports.Run("first")));
         await SendAsync(messages => messages.To<IReports>(id).Send(reports => reports.Run("second")));
         await PassAsync(Minute);
-        Assert.Equal(["hold"], Work.Started);
+        Assert.Equal(isStateful ? ["hold"] : ["hold", "first", "second"], Work.Started);
         await ReleaseAsync();
 
         Assert.Equal(["hold", "first", "second"], Work.Started);
@@ -92,7 +92,7 @@ public sealed class JobWorkerTests(ITestOutputHelper output) : JobClusterTest(ou
         await SendAsync(messages => ids.ForEach(id => messages.Job<IReports>(id).Enqueue(reports => reports.Run("hold"))));
 
         Assert.Equal(4, Work.Started.Count);
-        Assert.Equal(4, Cluster.Database.Tables.AllMail.Count(row => row.Mail.IsParked)); // no node leases more jobs than it runs
+        Assert.Equal(4, Cluster.Database.Tables.AllMail.Count(row => row.Message.LeaseUntil is not null)); // no node leases more jobs than it runs
         await ReleaseAsync();
         Assert.Equal(7, Work.Started.Count);
     }
@@ -118,7 +118,7 @@ public sealed class JobWorkerTests(ITestOutputHelper output) : JobClusterTest(ou
     }
 
     [Fact]
-    public async Task Job_IgnoresItsTimeout_FreesItsSlotAndItsLateReturnDoesNotCount()
+    public async Task Job_IgnoresItsTimeout_FreesItsSlotAndKeepsItsIdUntilItReturns()
     {
         await StartReportsAsync(
             settings: reports => (reports.BackgroundLimit, reports.MessageAttempts, reports.BackgroundTimeout) = (1, 1, Minute));
@@ -128,7 +128,11 @@ public sealed class JobWorkerTests(ITestOutputHelper output) : JobClusterTest(ou
         Clock.Advance(3 * Minute);
         await Cluster.WaitUntilIdleAsync();
         await AssertJobAsync(next, MeshJobState.Succeeded);
+        await PassAsync(10 * Minute);
+        await AssertJobAsync(hung, MeshJobState.Running);
         await ReleaseAsync();
+        await AdvanceUntilAsync(
+            TimeSpan.FromSeconds(1), () => Cluster.Database.Tables.AllMail.Single().Message.State == Storage.WorkState.Failed);
 
         Assert.True(IsLogged("Method abandoned"));
         await AssertJobAsync(hung, MeshJobState.Failed, attempts: 1);

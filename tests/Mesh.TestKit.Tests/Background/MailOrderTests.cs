@@ -52,7 +52,7 @@ public sealed class MailOrderTests(ITestOutputHelper output) : ClusterTest(outpu
     public void CountBefore_MessageHasNoTime_Alternates(int remindersInRow, int expected) =>
         Assert.Equal(expected, MailOrder.CountBefore([CreateRow(id: null)], Clock.GetUtcNow(), Clock.GetUtcNow(), remindersInRow));
 
-    private static WorkRow CreateRow(Guid? id) => RowCodec.Decode(new("notes", "a"), new StoredMessage(1, "note", [], 0) { Id = id });
+    private static WorkRow CreateRow(Guid? id) => new(new("notes", "a"), new StoredMessage(1, "note", []) { Id = id });
 
     [Theory]
     [InlineData(1)]

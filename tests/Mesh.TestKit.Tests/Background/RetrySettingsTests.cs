@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Mesh.Configuration;
+using Mesh.Storage;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Background;
@@ -105,7 +106,7 @@ public sealed class RetrySettingsTests(ITestOutputHelper output) : ClusterTest(o
     }
 
     private static bool IsParked(MeshTestCluster cluster) =>
-        cluster.Database.Tables.AllMail.Any(one => one.Mail is { IsParked: true, Due: null });
+        cluster.Database.Tables.AllMail.Any(one => one.Message.State == WorkState.Failed);
 
     private void FailFirst(int attempts) =>
         Work.Run = (_, _) => Work.Started.Count < attempts ? Task.FromException(new IOException("outage")) : Task.CompletedTask;

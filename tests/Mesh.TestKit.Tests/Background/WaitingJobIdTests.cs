@@ -2,7 +2,7 @@ using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Background;
 
-/// <summary>Jobs with <see cref="MessageOptionsAttribute.UniqueOnlyWhileWaiting"/>. They have two attempts.</summary>
+/// <summary>Jobs that are enqueued while another job has their ID. They have two attempts.</summary>
 public sealed class WaitingJobIdTests(ITestOutputHelper output) : ClusterTest(output), IAsyncLifetime
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
@@ -38,7 +38,7 @@ public sealed class WaitingJobIdTests(ITestOutputHelper output) : ClusterTest(ou
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Enqueue_WhileTheJobRuns_RunsOneJobAfterIt(bool isStateful)
+    public async Task Enqueue_WhileTheJobRuns_RunsTheNewestJobAfterIt(bool isStateful)
     {
         await StartSearchAsync(isStateful);
         await EnqueueAsync("hold");
@@ -49,25 +49,63 @@ public sealed class WaitingJobIdTests(ITestOutputHelper output) : ClusterTest(ou
         _release.SetResult();
         await _cluster.WaitUntilIdleAsync();
 
-        Assert.Equal(["hold", "first"], Work.Started);
+        Assert.Equal(["hold", "third"], Work.Started);
         Assert.Empty(_cluster.Database.Tables.AllMail);
     }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Enqueue_JobIsScheduledOrRetrying_IsDropped(bool isStateful)
+    public async Task Enqueue_JobIsScheduledOrRetrying_ReplacesItNoLaterThanEitherWasDue(bool isStateful)
     {
         await StartSearchAsync(isStateful);
-        await _cluster.SendAsync(messages => messages.Job<ISearch>("tea").EnqueueAfter(Hour, search => search.Sync("scheduled")));
-        await EnqueueAsync("dropped");
+        await EnqueueAfterAsync(Hour, "replaced");
+        await EnqueueAsync("at once");
+        await EnqueueAfterAsync(Hour, "replaced");
+        await EnqueueAfterAsync(9 * Hour, "in an hour");
+        Assert.Equal(["at once"], Work.Started);
         await _cluster.AdvanceAsync(Hour);
 
         await EnqueueAsync("fail");
-        await EnqueueAsync("dropped");
+        await EnqueueAfterAsync(9 * Hour, "for the retry");
         await _cluster.AdvanceAsync(Hour);
 
-        Assert.Equal(["scheduled", "fail", "fail"], Work.Started);
+        Assert.Equal(["at once", "in an hour", "fail", "for the retry"], Work.Started);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Enqueue_DuringAnAttemptThatFails_RunsInPlaceOfTheRetry(bool isStateful)
+    {
+        await StartSearchAsync(isStateful);
+        await EnqueueAsync("hold");
+        await WaitUntilAsync(() => !Work.Started.IsEmpty);
+        await EnqueueAsync("newer");
+
+        _release.SetException(new IOException("The index is down."));
+        await _cluster.WaitUntilIdleAsync();
+        await _cluster.AdvanceAsync(Hour);
+
+        Assert.Equal(["hold", "newer"], Work.Started);
+    }
+
+    [Fact]
+    public async Task Enqueue_MoreDuplicatesThanAMailboxHolds_FailsNoSendAndKeepsOne()
+    {
+        await StartSearchAsync(isStateful: false);
+        await EnqueueAsync("hold");
+        await WaitUntilAsync(() => !Work.Started.IsEmpty);
+
+        for (var batch = 0; batch < 3; batch++)
+        {
+            await EnqueueAsync([.. Enumerable.Repeat($"batch {batch}", 4_000)]);
+        }
+
+        await WaitUntilAsync(() => _cluster.Database.Tables.AllMail.Count() == 2);
+        _release.SetResult();
+        await _cluster.WaitUntilIdleAsync();
+        Assert.Equal(["hold", "batch 2"], Work.Started);
     }
 
     [Theory]
@@ -82,23 +120,31 @@ public sealed class WaitingJobIdTests(ITestOutputHelper output) : ClusterTest(ou
         await EnqueueAsync("first", "second");
         await _cluster.WaitUntilIdleAsync();
 
-        Assert.Equal(["fail", "fail", "first"], Work.Started);
+        Assert.Equal(["fail", "fail", "second"], Work.Started);
         Assert.Equal(MeshJobState.Succeeded, (await _cluster.FindJobAsync<ISearch>("tea"))?.State);
         Assert.Empty(_cluster.Database.Tables.AllMail);
         Assert.True(IsLogged("Failed job replaced", "The index is down."));
     }
 
-    [Fact]
-    public async Task Enqueue_FailedJobLacksTheOption_IsDropped()
+    [Theory]
+    [InlineData(false, "hold", "hold")]
+    [InlineData(true, "hold", "hold")]
+    [InlineData(false, "other", "hold other")]
+    [InlineData(false, "other hold", "hold hold")]
+    public async Task Enqueue_OptionIsOff_DropsOnlyAnEqualCallDuringTheAttempt(bool isStateful, string enqueued, string started)
     {
-        await StartSearchAsync(isStateful: false);
-        await _cluster.SendAsync(messages => messages.Job<ISearch>("tea").Enqueue(search => search.Rebuild("fail")));
-        await _cluster.AdvanceAsync(Hour);
+        await StartSearchAsync(isStateful);
+        await RebuildAsync("hold");
+        await WaitUntilAsync(() => !Work.Started.IsEmpty);
 
-        await EnqueueAsync("dropped");
+        await RebuildAsync(enqueued.Split(' '));
+        _release.SetResult();
+        await _cluster.WaitUntilIdleAsync();
 
-        Assert.Equal(["fail", "fail"], Work.Started);
-        Assert.Equal(MeshJobState.Failed, (await _cluster.FindJobAsync<ISearch>("tea"))?.State);
+        Assert.Equal(started.Split(' '), Work.Started);
+
+        ValueTask RebuildAsync(params string[] names) =>
+            _cluster.SendAsync(messages => Array.ForEach(names, name => messages.Job<ISearch>("tea").Enqueue(search => search.Rebuild(name))));
     }
 
     [Fact]
@@ -113,6 +159,12 @@ public sealed class WaitingJobIdTests(ITestOutputHelper output) : ClusterTest(ou
         mesh => _ = isStateful ? mesh.AddService<ISearch, StatefulSearch>() : mesh.AddService<ISearch, Search>(),
         "mesh.service-defaults.message-attempts = 2");
 
+    private async Task EnqueueAfterAsync(TimeSpan delay, string name)
+    {
+        await _cluster.SendAsync(messages => messages.Job<ISearch>("tea").EnqueueAfter(delay, search => search.Sync(name)));
+        await _cluster.Settle();
+    }
+
     private async Task EnqueueAsync(params string[] names)
     {
         await _cluster.SendAsync(messages => Array.ForEach(names, name => messages.Job<ISearch>("tea").Enqueue(search => search.Sync(name))));
@@ -121,10 +173,12 @@ public sealed class WaitingJobIdTests(ITestOutputHelper output) : ClusterTest(ou
 
     private class Search(JobWork work) : ISearch
     {
-        [MessageOptions(UniqueOnlyWhileWaiting = true)]
-        public Task Sync(string name) => Rebuild(name);
+        public Task Sync(string name) => RunAsync(name);
 
-        public virtual Task Rebuild(string name)
+        [MessageOptions(UniqueOnlyWhileWaiting = false)]
+        public Task Rebuild(string name) => RunAsync(name);
+
+        protected virtual Task RunAsync(string name)
         {
             work.Started.Enqueue(name);
             return work.Run(name, default);
@@ -133,9 +187,9 @@ public sealed class WaitingJobIdTests(ITestOutputHelper output) : ClusterTest(ou
 
     private sealed class StatefulSearch(JobWork work, IState<FinishedJobs> state) : Search(work)
     {
-        public override async Task Rebuild(string name)
+        protected override async Task RunAsync(string name)
         {
-            await base.Rebuild(name);
+            await base.RunAsync(name);
             state.Value = new() { Names = state.Value.Names.Add(name) };
         }
     }

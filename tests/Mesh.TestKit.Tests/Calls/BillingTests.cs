@@ -1,3 +1,4 @@
+using Mesh.Storage;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
@@ -58,7 +59,7 @@ public sealed class BillingTests(ITestOutputHelper output)
         Assert.Equal(11, await cluster.Get<ICard>("anna").Charged());
 
         (_mail.Hangs, _mail.IsDown) = (false, false);
-        await cluster.Database.PostponeAsync(key, parked.Message.Name, tries: 0, _clock.GetUtcNow()); // people let it be tried again
+        await cluster.Database.UpdateAsync(key, parked.Name, new(WorkState.Queued, Failures: 0, Crashes: 0, Due: null)); // people let it be tried again
         await PassAsync(cluster, TimeSpan.FromMinutes(1));
         await Eventually.Async(() => !cluster.Database.Tables.AllMail.Any(), () => "it waits", TimeSpan.FromMinutes(1));
         Assert.Equal(4, _mail.Asked);

@@ -1,3 +1,4 @@
+using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Storage;
 using Mesh.Telemetry;
@@ -191,7 +192,7 @@ public sealed class FailedMessageTests(ITestOutputHelper output) : ParcelTest(ou
     public async Task Handler_MessageAtTheCrashLimit_RunsAndRecordsItsOwnStart()
     {
         var crashes = 0;
-        Depot.Handle = _ => Task.FromResult((crashes = Assert.Single(GetMessages()).Tried.UnknownEnds) > 0);
+        Depot.Handle = _ => Task.FromResult((crashes = GetTries().UnknownEnds) > 0);
         await StartWithMessageAsync(new(Failures: 0, UnknownEnds: 3));
 
         await AdvanceUntilAsync(TimeSpan.FromSeconds(5), () => !Depot.Failures.IsEmpty);
@@ -209,7 +210,7 @@ public sealed class FailedMessageTests(ITestOutputHelper output) : ParcelTest(ou
     {
         await StartWithMessageAsync(new(failures, crashes));
 
-        await AdvanceUntilAsync(TimeSpan.FromSeconds(5), () => Cluster.Database.Tables.AllMail.Single().Mail.Due is null);
+        await AdvanceUntilAsync(TimeSpan.FromSeconds(5), () => Cluster.Database.Tables.AllMail.Single().Message.Due is null);
 
         Assert.Empty(Depot.Failures);
     }
@@ -228,7 +229,7 @@ public sealed class FailedMessageTests(ITestOutputHelper output) : ParcelTest(ou
         await BeginLastAttemptAsync();
         await Cluster.PauseAsync(PauseTarget.Service("parcels"));
         paused.SetResult();
-        await WaitUntilAsync(() => GetMessages().Single().Tried == new MessageTries(Failures: 2, UnknownEnds: 0));
+        await WaitUntilAsync(() => GetTries() == new MessageTries(Failures: 2, UnknownEnds: 0));
 
         await AdvanceAsync(Hour);
         Assert.Empty(Depot.Failures);
@@ -277,6 +278,8 @@ public sealed class FailedMessageTests(ITestOutputHelper output) : ParcelTest(ou
         Depot.Run = _ => throw MeshException.RetryLater(1_000 * Hour, "Busy.");
         await SendAsync("p1");
         await Cluster.WaitUntilIdleAsync();
-        await Cluster.Database.PostponeAsync(new("parcels", "a"), GetMessages().Single().Name, tries.Stored, Clock.GetUtcNow());
+        await Cluster.Database.UpdateAsync(new("parcels", "a"), GetMessages().Single().Name, tries.ToUpdate(WorkState.Retrying, Clock.GetUtcNow()));
     }
+
+    private MessageTries GetTries() => WorkRow.From(Assert.Single(Cluster.Database.Tables.AllMail)).Tries;
 }

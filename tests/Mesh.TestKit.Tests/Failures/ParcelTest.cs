@@ -245,5 +245,5 @@ public abstract class ParcelTest(ITestOutputHelper output) : IAsyncLifetime
     protected async Task<IReadOnlyList<BackgroundItem>> ListAsync(BackgroundState state) =>
         (await Cluster.Background.ListAsync(new() { Name = "parcels", State = state })).Items;
 
-    private protected StoredMessage[] GetMessages() => [.. Cluster.Database.Tables.AllMail.Select(one => one.Mail.Message)];
+    private protected StoredMessage[] GetMessages() => [.. Cluster.Database.Tables.AllMail.Select(one => one.Message)];
 }

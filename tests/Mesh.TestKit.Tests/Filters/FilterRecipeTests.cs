@@ -1,6 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using System.Security.Claims;
 using System.Text.Json;
+using Mesh.Storage;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
@@ -164,7 +165,7 @@ public sealed class FilterRecipeTests
 
         await cluster.Settle();
         Assert.Equal((5, 0), (await cluster.Get<IWallet>("clerk").Add(0), await cluster.Get<IWallet>("admin").Add(0)));
-        Assert.True(Assert.Single(cluster.Database.Tables.AllMail).Mail.IsParked);
+        Assert.Equal(WorkState.Failed, Assert.Single(cluster.Database.Tables.AllMail).Message.State);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Mesh.Configuration;
+using Mesh.Storage;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
@@ -44,8 +45,8 @@ public sealed class TenantIsolationTests(ITestOutputHelper output) : JournalTest
         await Globex.Get<IJournal>("globex/a").Send("globex/b", "own");
 
         Assert.Equal(["own by globex"], await WaitForLinesAsync(() => Globex.Get<IJournal>("globex/b").Lines()));
-        var parked = Assert.Single(Cluster.Database.Tables.AllMail).Mail;
-        Assert.Equal((true, null, 1), (parked.IsParked, parked.Due, parked.Message.Tried.All));
+        var parked = Assert.Single(Cluster.Database.Tables.AllMail).Message;
+        Assert.Equal((true, null, 1), (parked.State == WorkState.Failed, parked.Due, parked.Failures));
     }
 
     [Fact]

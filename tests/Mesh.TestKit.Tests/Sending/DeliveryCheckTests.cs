@@ -57,7 +57,7 @@ public sealed class DeliveryCheckTests
         await cluster.Settle();
 
         Assert.Equal(["knock public"], _received);
-        Assert.Equal([true, true], cluster.Database.Tables.AllMail.Select(stored => stored.Mail.IsParked));
+        Assert.Equal([true, true], cluster.Database.Tables.AllMail.Select(stored => stored.Message.State == WorkState.Failed));
         var send = Assert.Single(_checked, send => send.Key == "private");
         Assert.Equal(
             (MeshSendKind.Message, "vault", "knock", "", ""), (send.Kind, send.Service, send.Method, send.SenderService, send.SenderKey));
@@ -119,7 +119,7 @@ public sealed class DeliveryCheckTests
         Assert.Equal(
             [$"Publish rung {refused}", $"Publish rung {allowed}"],
             _checked.Select(send => $"{send.Kind} {send.Service} {send.Key}").Order());
-        Assert.Equal(parkedFor, Assert.Single(cluster.Database.Tables.AllMail, stored => stored.Mail.IsParked).Key.Service);
+        Assert.Equal(parkedFor, Assert.Single(cluster.Database.Tables.AllMail, stored => stored.Message.State == WorkState.Failed).Key.Service);
 
         string FindKey(string prefix) => Enumerable.Range(0, 1_000).Select(number => $"{prefix}{number}")
             .First(key => cluster.OwnerOf(TopicKey.Service, $"rung/{key}") == cluster.Nodes[topicOwner]);
@@ -170,17 +170,17 @@ public sealed class DeliveryCheckTests
     }
 
     [Fact]
-    public void ToStored_WithChecks_KeepsTheStoredFormat()
+    public void Write_WithChecks_KeepsTheStoredFormat()
     {
         IMeshSendFilter[] filters = [new PublicKeysFilter(this)];
         var call = new StoredCall("open", [.. """{"a":1}"""u8]) { Checks = PassedChecks.None.WithFilters(filters).WithAuthorization() };
 
-        var (method, body) = call.ToStored();
+        var (method, body) = ReminderCodec.Write(call);
 
         Assert.Equal("""v2:open {"$mesh":{"checks":["c0d61b49e7d4958d","authorize"]},"a":1}""", $"{method} {Encoding.UTF8.GetString(body)}");
-        var checks = StoredCall.Parse(method, body)!.Value.Checks!;
+        var checks = ReminderCodec.Read(method, body)!.Value.Checks!;
         Assert.Equal((true, 0), (checks.HasAuthorization, checks.FindMissing(filters).Length));
-        Assert.Null(StoredCall.Parse(method, [.. """{"$mesh":{"checks":true}}"""u8]));
+        Assert.Null(ReminderCodec.Read(method, [.. """{"$mesh":{"checks":true}}"""u8]));
     }
 
     private async Task<MeshTestCluster> StartAsync()
@@ -239,7 +239,7 @@ public sealed class DeliveryCheckTests
                 throw failure;
             }
 
-            if (!send.Key.StartsWith("public", StringComparison.Ordinal) || send is { Key: UncancelableKey, Method: Deferral.CancelMethod })
+            if (!send.Key.StartsWith("public", StringComparison.Ordinal) || send is { Key: UncancelableKey, Method: StoredCall.CancelMethod })
             {
                 throw MeshException.Refused("private", "The key is private.");
             }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Mesh.Configuration;
+using Mesh.Storage;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
@@ -105,7 +106,7 @@ public sealed class StatelessReceiverTests
         await cluster.Settle();
 
         Assert.Equal([1, 1], GetReceived("a"));
-        Assert.Single(cluster.Database.Tables.AllMail, stored => stored.Mail.IsParked);
+        Assert.Single(cluster.Database.Tables.AllMail, stored => stored.Message.State == WorkState.Failed);
         Assert.DoesNotContain(_log, line => line.Contains("no effect", StringComparison.Ordinal));
     }
 

@@ -1,3 +1,4 @@
+using Mesh.Storage;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
@@ -227,8 +228,8 @@ public sealed class OperationTests(ITestOutputHelper output)
         await AdvanceUntilAsync(cluster, attempts: 1);
 
         var (receiver, parked) = Assert.Single(cluster.Database.Tables.AllMail);
-        Assert.True(parked.IsParked);
-        await cluster.Database.PostponeAsync(receiver, parked.Message.Name, tries: 0, _clock.GetUtcNow());
+        Assert.Equal(WorkState.Failed, parked.State);
+        await cluster.Database.UpdateAsync(receiver, parked.Name, new(WorkState.Queued, Failures: 0, Crashes: 0, Due: null));
         var attempts = await AdvanceUntilAsync(cluster, attempts: 2);
 
         Assert.Equal(kind, attempts[0].Kind);

@@ -42,12 +42,17 @@ internal sealed class ModelCluster(string? postgres, Action<string> log) : IAsyn
         return Mesh.StartNode(name);
     }
 
-    /// <summary>Sends twice. In PostgreSQL, the transaction that has inserted its rows first commits last.</summary>
-    public async Task SendInOverlappingTransactionsAsync(Action<IOutgoingMessages> write)
+    /// <summary>Commits two sends in their order. In PostgreSQL, the second send has inserted its rows first.</summary>
+    /// <param name="first">The first send.</param>
+    /// <param name="between">Runs between the commits.</param>
+    /// <param name="second">The second send.</param>
+    public async Task SendInOverlappingTransactionsAsync(Action<IOutgoingMessages> first, Func<Task> between, Action<IOutgoingMessages> second)
     {
         if (postgres is null)
         {
-            await Task.WhenAll(Mesh.SendAsync(write).AsTask(), Mesh.SendAsync(write).AsTask());
+            await Mesh.SendAsync(first);
+            await between();
+            await Mesh.SendAsync(second);
             return;
         }
 
@@ -57,10 +62,10 @@ internal sealed class ModelCluster(string? postgres, Action<string> log) : IAsyn
         await using var later = await source.OpenConnectionAsync();
         await using var slow = await earlier.BeginTransactionAsync();
         await using var quick = await later.BeginTransactionAsync();
-        var (slowReceipt, quickReceipt) = (await outbox.WriteAsync(slow, write), await outbox.WriteAsync(quick, write));
+        var (slowReceipt, quickReceipt) = (await outbox.WriteAsync(slow, second), await outbox.WriteAsync(quick, first));
         await quick.CommitAsync();
         quickReceipt.Notify();
-        await Mesh.Settle();
+        await between();
         await slow.CommitAsync();
         slowReceipt.Notify();
     }
@@ -69,6 +74,7 @@ internal sealed class ModelCluster(string? postgres, Action<string> log) : IAsyn
 
     private void Configure(MeshBuilder mesh)
     {
+        mesh.AddService<IModelPlanner, ModelPlanner>();
         _ = _startsOldVersion ? mesh.AddService<IOldModelJobs, OldModelJobs>(Apply) : mesh.AddService<IModelJobs, ModelJobs>(Apply);
 
         static void Apply(ServiceSettings jobs) =>

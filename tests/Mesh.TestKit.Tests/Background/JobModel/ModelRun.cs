@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.TestKit.Tests.Background.JobModel;
 
@@ -7,6 +8,10 @@ internal sealed class ModelRun(ModelCluster cluster, int seed)
 {
     private const int Steps = 16;
     private const int Ids = 6;
+    private const string Canceled = "canceled";
+    private const string Replaced = "replaced";
+
+    private static readonly TimeSpan LongDelay = TimeSpan.FromDays(1_000);
 
     /// <summary>Covers a retry's delay and the searches for work, but neither a lease nor the pause of an unknown method.</summary>
     private static readonly TimeSpan ShortWait = TimeSpan.FromSeconds(20);
@@ -45,11 +50,16 @@ internal sealed class ModelRun(ModelCluster cluster, int seed)
                 await SucceedAsync(_running[0]);
             }
 
-            Check(!Live.Any(), "each job that was not canceled has run");
+            Check(Live.All(job => job.IsDelayed), "each due job that was neither canceled nor replaced has run");
+            foreach (var job in Live.ToArray())
+            {
+                Check(await Mesh.FindJobAsync<IModelJobs>(job.Id) is { State: MeshJobState.Scheduled }, "a delayed job is kept");
+                await CancelAsync(job.Id, isAtOnce: true);
+            }
         }
         finally
         {
-            _running.Concat(cluster.Started).ToList().ForEach(attempt => attempt.End.TrySetResult());
+            _running.Concat(cluster.Started).ToList().ForEach(attempt => attempt.End.TrySetResult(null));
         }
     }
 
@@ -65,62 +75,130 @@ internal sealed class ModelRun(ModelCluster cluster, int seed)
         {
             < 3 => RestartAsync(isKill: !_hasKilled, index),
             < 6 => RestartAsync(isKill: false, index),
-            < 20 when attempt is not null => SucceedAsync(attempt),
-            < 28 when attempt is not null => FailAsync(attempt),
-            >= 90 => CancelAsync(id),
-            >= 72 => EnqueueAsync(id, version, replaces: true),
-            >= 64 => EnqueueAsync(id, version, overlaps: true),
-            _ => EnqueueAsync(id, version),
+            < 15 when attempt is not null => SucceedAsync(attempt),
+            < 22 when attempt is not null => SucceedAsync(attempt, hasSuccessor: true),
+            < 32 when attempt is not null => FailAsync(attempt),
+            >= 96 => CancelAsync(id, isAtOnce: true),
+            >= 90 => CancelAsync(id, isAtOnce: false),
+            >= 86 => OverlapAsync(Enqueue(id, version), Cancel(id)),
+            >= 80 => OverlapAsync(Enqueue(id, version), Enqueue(id, version)),
+            >= 70 => SendAsync(Cancel(id), Enqueue(id, version)),
+            >= 62 => SendAsync(Enqueue(id, version, isDelayed: true)),
+            _ => SendAsync(Enqueue(id, version)),
         };
     }
 
-    private async Task EnqueueAsync(string id, Version version, bool replaces = false, bool overlaps = false)
+    private Change Enqueue(string id, Version version, bool isDelayed = false)
     {
-        var label = _jobs.Count;
-        _history.Add($"{(replaces ? "replace" : "enqueue")} {id} as {label} for {version}{(overlaps ? " in two transactions" : "")}");
-        var earlier = Live.SingleOrDefault(job => job.Id == id);
-        earlier?.End = replaces ? "replaced" : null;
-        _jobs.Add(new(id, version) { End = earlier is null || replaces ? null : "a duplicate" });
-
-        // A duplicate that failed the sender's transaction would throw here.
-        await (overlaps ? cluster.SendInOverlappingTransactionsAsync(Write) : Mesh.SendAsync(Write).AsTask());
-        await WaitForWorkersAsync(ShortWait);
-
-        void Write(IOutgoingMessages messages)
-        {
-            var job = messages.Job<IModelJobs>(id);
-            if (replaces)
+        var (label, option) = (_jobs.Count, version == Version.Any ? null : "option");
+        _jobs.Add(new(id, version) { End = "not committed", IsDelayed = isDelayed });
+        return new(
+            messages =>
             {
-                job.Cancel();
-            }
+                var job = messages.Job<IModelJobs>(id);
+                Func<IModelJobs, Task> call = jobs => version == Version.NewMethod ? jobs.RunAdded(label) : jobs.Run(label, option);
+                (isDelayed ? () => job.EnqueueAfter(LongDelay, call) : new Action(() => job.Enqueue(call)))();
+            },
+            () =>
+            {
+                _history.Add($"enqueue {id} as {label} for {version}{(isDelayed ? " with a delay" : "")}");
+                Commit(_jobs[label]);
+            });
+    }
 
-            var option = version == Version.Any ? null : "option";
-            job.Enqueue(jobs => version == Version.NewMethod ? jobs.RunAdded(label) : jobs.Run(label, option));
+    private Change Cancel(string id) => new(
+        messages => messages.Job<IModelJobs>(id).Cancel(),
+        () =>
+        {
+            _history.Add($"cancel {id}");
+            Live.Where(job => job.Id == id).ToList().ForEach(job => job.End = Canceled);
+            _running.Select(attempt => _jobs[attempt.Label]).Where(job => job.Id == id).ToList().ForEach(job => job.End = Canceled);
+        });
+
+    /// <summary>The newest job replaces the others with its ID, and runs no later than a replaced job that was not running.</summary>
+    private void Commit(Job newest)
+    {
+        foreach (var job in Live.Where(job => job.Id == newest.Id).ToArray())
+        {
+            job.End = Replaced;
+            newest.IsDelayed &= job.IsDelayed || _running.Exists(attempt => _jobs[attempt.Label] == job);
+        }
+
+        newest.End = null;
+    }
+
+    /// <summary>The replacement of an attempt that has not succeeded takes the time of its retry.</summary>
+    private void OnNotSucceeded(Attempt attempt)
+    {
+        _running.Remove(attempt);
+        if (_jobs[attempt.Label] is { End: Replaced } job)
+        {
+            Live.Single(newer => newer.Id == job.Id).IsDelayed = false;
         }
     }
 
-    private async Task CancelAsync(string id)
+    /// <summary>A duplicate that failed its sender would throw here.</summary>
+    private async Task SendAsync(params Change[] changes)
     {
-        _history.Add($"cancel {id}");
-        Live.SingleOrDefault(job => job.Id == id)?.End = "canceled";
-        await Mesh.SendAsync(messages => messages.Job<IModelJobs>(id).Cancel());
+        Array.ForEach(changes, change => change.Apply());
+        await Mesh.SendAsync(messages => Array.ForEach(changes, change => change.Write(messages)));
         await WaitForWorkersAsync(ShortWait);
     }
 
-    private async Task SucceedAsync(Attempt attempt)
+    private async Task OverlapAsync(Change first, Change second)
     {
-        _history.Add($"succeed {attempt.Label}");
-        var job = _jobs[attempt.Label];
-        _running.Remove(attempt);
-        attempt.End.SetResult();
-        if (job.End is null)
+        _history.Add("in overlapping transactions:");
+        first.Apply();
+        await cluster.SendInOverlappingTransactionsAsync(first.Write, BetweenAsync, second.Write);
+        await WaitForWorkersAsync(ShortWait);
+
+        async Task BetweenAsync()
         {
-            job.End = "succeeded";
-            MeshJob? record = null;
-            await WaitAsync(
-                async () => (record = await Mesh.FindJobAsync<IModelJobs>(job.Id)) is { State: MeshJobState.Succeeded },
-                TimeSpan.Zero,
-                "a job that has returned has succeeded");
+            await WaitForWorkersAsync(ShortWait);
+            second.Apply();
+        }
+    }
+
+    private async Task CancelAsync(string id, bool isAtOnce)
+    {
+        if (!isAtOnce)
+        {
+            await SendAsync(Cancel(id));
+            return;
+        }
+
+        _history.Add("with CancelJobAsync:");
+        Cancel(id).Apply();
+        await Mesh.Nodes[0].Services.GetRequiredService<IMesh>().CancelJobAsync<IModelJobs>(id);
+        await WaitForWorkersAsync(ShortWait);
+    }
+
+    private async Task SucceedAsync(Attempt attempt, bool hasSuccessor = false)
+    {
+        _history.Add($"succeed {attempt.Label}{(hasSuccessor ? $", and enqueue {_jobs.Count} through a service" : "")}");
+        var job = _jobs[attempt.Label];
+        var isLast = job.End is null && !hasSuccessor;
+        job.End ??= "succeeded";
+        _running.Remove(attempt);
+        if (hasSuccessor)
+        {
+            _jobs.Add(new(job.Id, Version.Any) { End = "the successor of a canceled attempt" });
+            if (job.End != Canceled)
+            {
+                Commit(_jobs[^1]);
+            }
+        }
+
+        attempt.End.SetResult(hasSuccessor ? (job.Id, _jobs.Count - 1) : null);
+        await WaitAsync(
+            async () => _running.Exists(next => _jobs[next.Label].Id == job.Id)
+                || await Mesh.FindJobAsync<IModelJobs>(job.Id) is not { State: MeshJobState.Running },
+            TimeSpan.Zero,
+            "a job that has returned ends");
+        if (isLast)
+        {
+            var record = await Mesh.FindJobAsync<IModelJobs>(job.Id);
+            Check(record is { State: MeshJobState.Succeeded }, "a job that has returned has succeeded");
             Check(
                 record!.Attempts > job.Failures && record.Attempts <= job.Failures + (_hasKilled ? 2 : 1),
                 $"only failures and crashes count as attempts, but {attempt.Label} has {record.Attempts}");
@@ -133,7 +211,7 @@ internal sealed class ModelRun(ModelCluster cluster, int seed)
     {
         _history.Add($"fail {attempt.Label}");
         _jobs[attempt.Label].Failures++;
-        _running.Remove(attempt);
+        OnNotSucceeded(attempt);
         attempt.End.SetException(new IOException("The model fails this attempt."));
         await WaitForWorkersAsync(ShortWait);
     }
@@ -148,7 +226,7 @@ internal sealed class ModelRun(ModelCluster cluster, int seed)
         // A suspect could otherwise begin in a key that the restarted node must take over, and the start would wait for that job.
         await Mesh.PauseAsync(PauseTarget.Service("model"));
         await (isKill ? Mesh.KillNode(node.Name) : Mesh.StopNode(node.Name));
-        _running.RemoveAll(attempt => attempt.Replica == replica);
+        _running.FindAll(attempt => attempt.Replica == replica).ForEach(OnNotSucceeded);
         await cluster.RestartAsync(node.Name, isOld);
         await Mesh.ResumeAsync(PauseTarget.Service("model"));
         await WaitForWorkersAsync(WaitAfterRestart);
@@ -166,7 +244,7 @@ internal sealed class ModelRun(ModelCluster cluster, int seed)
         () => Task.FromResult(!Live.Any(CouldBegin)), limit, "no due job waits while a worker that can run it is free");
 
     /// <summary>A successor waits for the running attempt of its ID.</summary>
-    private bool CouldBegin(Job job) => !_running.Exists(attempt => _jobs[attempt.Label].Id == job.Id)
+    private bool CouldBegin(Job job) => !job.IsDelayed && !_running.Exists(attempt => _jobs[attempt.Label].Id == job.Id)
         && cluster.Replicas.Any(replica =>
             (job.Version == Version.Any || !replica.IsOld) && _running.Count(attempt => attempt.Replica == replica) < ModelCluster.Workers);
 
@@ -205,6 +283,7 @@ internal sealed class ModelRun(ModelCluster cluster, int seed)
             var overlaps = _running.Exists(other => _jobs[other.Label].Id == job.Id);
             _running.Add(attempt);
             Check(job.End is null, $"no attempt begins of a job that is {job.End}");
+            Check(!job.IsDelayed, "a delayed job waits for its time");
             Check(!overlaps, "the attempts of one ID do not overlap");
             Check(job.Version == Version.Any || !attempt.Replica.IsOld, "a worker runs only a job whose method and arguments it knows");
         }
@@ -213,8 +292,17 @@ internal sealed class ModelRun(ModelCluster cluster, int seed)
     private void Check(bool holds, string rule) =>
         Assert.True(holds, holds ? null : $"Seed {seed} breaks the rule: {rule}.\n{string.Join('\n', _history)}");
 
-    private sealed record Job(string Id, Version Version)
+    /// <summary>A send, and what its commit changes in the model.</summary>
+    private sealed record Change(Action<IOutgoingMessages> Write, Action Apply);
+
+    private sealed class Job(string id, Version version)
     {
+        public string Id => id;
+
+        public Version Version => version;
+
+        public bool IsDelayed { get; set; }
+
         /// <summary>Why the job must not begin any more; null while it must run.</summary>
         public string? End { get; set; }
 

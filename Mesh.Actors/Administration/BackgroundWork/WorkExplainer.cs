@@ -94,7 +94,7 @@ internal sealed class WorkExplainer(WorkStore store, BackgroundReader reader, Me
                 word, $"{subject} has failed in attempt {item.FailedAttempts}, and runs again at {Format(item.DueAt)}.",
                 [cause, .. runNow]),
             BackgroundState.Scheduled => new(word, $"{subject} is due at {Format(item.DueAt)}.", runNow),
-            BackgroundState.Queued when item.Number > 0 && blocker is not null => new(
+            BackgroundState.Queued when item.Kind == BackgroundItemKind.Message && blocker is not null => new(
                 word, $"{subject} waits behind the failed message {blocker}, because the service has strict order."),
             BackgroundState.Queued when item is { Limit: { } limit, Pause: null } => new(
                 word, $"{subject} has waited for {item.WaitsFor}{since}.", $"pbm workflows limits {limit}"),

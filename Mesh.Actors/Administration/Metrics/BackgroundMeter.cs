@@ -15,7 +15,7 @@ internal static class BackgroundMeter
             "mesh.background.jobs",
             () => jobs.All.Select(entry => Labels.Of(entry.Count, Labels.Service, entry.Service, Labels.State, EnumNames.Of(entry.State))),
             "{job}",
-            "Jobs that have succeeded or failed on this node, or were canceled or discarded there.");
+            "Jobs that have succeeded or failed on this node, or were canceled, replaced or discarded there.");
         meter.CreateObservableCounter(
             "mesh.state.delayed.messages",
             () => delays.All.Select(

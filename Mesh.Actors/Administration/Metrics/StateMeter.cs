@@ -63,7 +63,7 @@ internal static class StateMeter
                 .Where(entry => entry.MessageAge is not null)
                 .Select(entry => Measure(entry.MessageAge!.Value.TotalSeconds, entry)),
             "s",
-            "Time since the oldest message that is ready to run was sent.");
+            "Time since the oldest waiting message was sent.");
         meter.CreateObservableGauge(
             "mesh.state.reminders.age",
             () => counts.PeekSwept().Select(entry => Measure(entry.ReminderAge.TotalSeconds, entry)),

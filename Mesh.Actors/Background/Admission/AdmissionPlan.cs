@@ -18,11 +18,13 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
     private readonly List<WorkRow> _remaining = [.. rows.Where(row => row.State != WorkState.New)];
     private readonly List<WorkRow> _accepted = []; // those that no later row has removed
     private readonly List<WorkRow> _undecided = [];
+    private readonly HashSet<WorkRow> _possiblyCanceled = []; // no job replaces these rows yet, because it would get their due times
     private readonly HashSet<WorkRow> _waiting = [];
     private readonly Dictionary<WorkRow, DateTimeOffset?> _dueTimes = [];
     private readonly Dictionary<WorkRow, RowUpdate?> _changes = [];
     private readonly List<RemovedRow> _removed = [];
     private readonly List<WorkRow> _released = [];
+    private WorkRow? _canceledSuccessor;
 
     public IReadOnlyList<WorkRow> NewRows { get; } = [.. AdmissionRules.SelectNew(rows)];
 
@@ -54,22 +56,30 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
     /// <summary>Applies a new row whose sender has passed the checks.</summary>
     public void Accept(WorkRow change)
     {
-        if (_accepted.Find(earlier => AdmissionRules.CoversSuccessor(earlier, change)) is { } cancellation)
+        if (TryRemoveSuccessor(change))
         {
-            Remove(change, cancellation);
+            return;
+        }
+
+        if (_undecided.Exists(earlier => AdmissionRules.CoversSuccessor(earlier, change)))
+        {
+            _possiblyCanceled.Add(change);
+            Defer(change);
             return;
         }
 
         foreach (var row in FindCovered(change))
         {
-            if (row.IsHeld)
+            if (row.IsHeld || (change.Kind == WorkKind.Job && _possiblyCanceled.Contains(row)))
             {
                 _waiting.Add(change);
                 continue;
             }
 
-            // A replacement runs no later than either job was due. A failed job is not due at any time.
-            if (change.Kind == WorkKind.Job && row.State != WorkState.Failed && GetDue(change) is { } own && !(GetDue(row) >= own))
+            // A replacement runs no later than either job was due. A failed job is not due at any time, and neither is the
+            // retry of an attempt that has enqueued its successor: that successor would run, fail and replace itself without a pause.
+            var isDue = row.State != WorkState.Failed && (row.State == WorkState.New || change.Links?.Parent is null);
+            if (change.Kind == WorkKind.Job && isDue && GetDue(change) is { } own && !(GetDue(row) >= own))
             {
                 _dueTimes[change] = GetDue(row);
             }
@@ -83,7 +93,7 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
         }
 
         // An undecided row would later take this row for an earlier one. Rows beyond a partial list may be successors.
-        if (_undecided.Exists(earlier => AdmissionRules.Covers(earlier, change) || AdmissionRules.CoversSuccessor(earlier, change))
+        if (_undecided.Exists(earlier => AdmissionRules.Covers(earlier, change))
             || (IsPartial && change.Method == CancellationMethods.Job && change.Kind == WorkKind.Cancellation)
             || _accepted.Exists(earlier => _waiting.Contains(earlier) && AdmissionRules.Covers(earlier, change)))
         {
@@ -103,6 +113,16 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
     /// <summary>Leaves a row new, because its sender cannot be checked now. An error counts as a failure of that check.</summary>
     public void Defer(WorkRow row, byte[]? error = null)
     {
+        if (TryRemoveSuccessor(row))
+        {
+            return;
+        }
+
+        if (row.Kind == WorkKind.Cancellation)
+        {
+            _possiblyCanceled.UnionWith(FindCovered(row));
+        }
+
         _undecided.Add(row);
         _remaining.Add(row);
         if (error is not null)
@@ -161,11 +181,37 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
         ];
     }
 
+    /// <summary>Removes a row that a canceled attempt has sent. The cancellation may be gone before the row's sender can be checked.</summary>
+    private bool TryRemoveSuccessor(WorkRow row)
+    {
+        if (_accepted.Find(earlier => AdmissionRules.CoversSuccessor(earlier, row)) is not { } cancellation)
+        {
+            return false;
+        }
+
+        Remove(row, cancellation);
+        return true;
+    }
+
     private void Remove(WorkRow row, WorkRow cause)
     {
         _remaining.Remove(row);
         _accepted.Remove(row);
         _undecided.Remove(row);
+
+        // The last canceled successor stays new until the attempt has ended, so that the last record of the ID shows the cancellation.
+        if (row is { Kind: WorkKind.Job, State: WorkState.New } && AdmissionRules.CoversSuccessor(cause, row)
+            && _remaining.Exists(other => other is { Kind: WorkKind.Job, IsHeld: true }))
+        {
+            if (_canceledSuccessor is not null)
+            {
+                _changes[_canceledSuccessor] = null;
+            }
+
+            _canceledSuccessor = row;
+            return;
+        }
+
         _changes[row] = null;
         if (row.Kind != WorkKind.Cancellation)
         {

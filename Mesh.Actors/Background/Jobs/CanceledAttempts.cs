@@ -4,10 +4,10 @@ using Mesh.Telemetry;
 
 namespace Mesh.Background;
 
-/// <summary>Keeps the log from announcing a retry, a failure handler or a dead letter that a cancellation prevents.</summary>
+/// <summary>Keeps the log from announcing a retry, a failure handler or a dead letter that a newer row prevents.</summary>
 internal static class CanceledAttempts
 {
-    /// <summary>Returns the log for the next step of a failed job. If the job is canceled, logs that, and returns a silent log.</summary>
+    /// <summary>Returns the log for the next step of a failed job. If the job is canceled or replaced, logs that, and returns a silent log.</summary>
     public static async Task<ThrottledLog> ChooseLogAsync(
         StateStore store, WorkRow job, DeliveryFailure failure, ThrottledLog log, TimeProvider clock)
     {
@@ -23,8 +23,9 @@ internal static class CanceledAttempts
             return log;
         }
 
-        var awaitsCancellation = rows.Any(row => row is { State: WorkState.New, Kind: WorkKind.Cancellation, Method: CancellationMethods.Job });
-        if (rows.Any(row => row.Name == job.Name) && !awaitsCancellation)
+        var isCovered = rows.Any(row =>
+            row is { State: WorkState.New, Kind: WorkKind.Job } or { State: WorkState.New, Kind: WorkKind.Cancellation, Method: CancellationMethods.Job });
+        if (rows.Any(row => row.Name == job.Name) && !isCovered)
         {
             return log;
         }

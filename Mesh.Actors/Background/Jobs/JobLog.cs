@@ -10,7 +10,7 @@ internal static partial class JobLog
 
     [LoggerMessage(
         2966, LogLevel.Warning,
-        "Attempt of a canceled job has failed: the job {Key} of {Service} was canceled, or has ended on another node. Cause: {Detail}")]
+        "Attempt of a canceled job has failed: the job {Key} of {Service} was canceled or replaced, or has ended on another node. Cause: {Detail}")]
     public static partial void CanceledAttemptFailed(this ILogger log, Exception? exception, string key, string service, string detail);
 
     [LoggerMessage(

@@ -9,7 +9,7 @@ public enum MeshJobState
     /// <summary>The job waits for a worker, or for the end of a pause.</summary>
     Queued,
 
-    /// <summary>A node has taken an attempt. After a crash of that node, the job keeps this state until it runs again.</summary>
+    /// <summary>A node has taken an attempt. After a crash of that node, the job keeps this state until another node has noticed the crash.</summary>
     Running,
 
     /// <summary>An attempt has failed or has asked for a later try, and the next attempt is due later.</summary>

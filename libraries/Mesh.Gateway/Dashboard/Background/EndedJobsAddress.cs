@@ -12,7 +12,7 @@ namespace Mesh.Gateway.Dashboard.Background;
 /// <param name="After">Where the previous page has ended, as <c>TICKS/SERVICE/KEY</c>.</param>
 internal sealed record EndedJobsAddress(string Service = "", string Method = "", string Outcome = "", string Before = "", string After = "")
 {
-    public static IReadOnlyList<string> Outcomes { get; } = ["succeeded", "canceled", "discarded"];
+    public static IReadOnlyList<string> Outcomes { get; } = ["succeeded", "canceled", "discarded", "replaced"];
 
     public string Url => OperatorPaths.CreateUrl(OperatorPaths.BackgroundEnded, [.. Parameters.Where(parameter => parameter.Value != "")]);
 

@@ -175,7 +175,7 @@ groups:
             Jobs or messages arrive faster than they run, or they are failing. `pbm state backlog` shows how many wait. Look for the log events
             2306 (failures), 2380 (background-limit), 2382 (strict order), 2385 (recovery from a crash) and 2387 (database connections).
 
-      # This alert is about workflows, and keeps its name for existing routes and silences. MeshMessageBacklog covers jobs.
+      # This alert is about workflows. MeshMessageBacklog covers jobs.
       # If steps are meant to queue behind a limit, add mesh_reason="worker", or exclude their workflow.
       - alert: MeshWorkflowBacklog
         expr: max by (job, mesh_service, mesh_reason) (mesh_workflows_waiting_age_seconds{mesh_paused!="true"}) > 60

@@ -130,7 +130,7 @@ public sealed class WaitingJobIdTests(ITestOutputHelper output) : ClusterTest(ou
     [InlineData(false, "hold", "hold")]
     [InlineData(true, "hold", "hold")]
     [InlineData(false, "other", "hold other")]
-    [InlineData(false, "other hold", "hold hold")]
+    [InlineData(false, "hold other", "hold other")]
     public async Task Enqueue_OptionIsOff_DropsOnlyAnEqualCallDuringTheAttempt(bool isStateful, string enqueued, string started)
     {
         await StartSearchAsync(isStateful);

@@ -41,7 +41,7 @@ internal static class PostgresAdmissions
             union all
             select seq from ({SelectAdmitted("kind = 'message' and scheduled_for is not null")}) as delayed
              where exists (select from arrived where kind = 'cancellation' and name is null and method <> '{CancellationMethods.Job}')))
-        ) as m order by k.n, m.seq
+        ) as m
         """;
 
     /// <summary>A crash of the server undoes the admission together with all later writes, and the new rows are then admitted again.</summary>

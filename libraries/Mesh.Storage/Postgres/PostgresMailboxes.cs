@@ -100,33 +100,37 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
     /// <summary>A ready row that has a due time is found by that time.</summary>
     private const string IsWaiting = $"{RowSql.IsReady} and due is null";
 
-    private const string TakeFrom = $"""
-        {PostgresStatements.Unsynced}, found as materialized (
-          select m.*, k.n, m.state <> 'running' and m.crashes = 0 and (m.state <> 'scheduled' or m.kind = 'job') as starts from unsynced,
+    /// <summary>Each step of a plan costs time for each of its columns, so the search returns only the addresses of the rows.</summary>
+    private const string TakeFrom = $"{PostgresStatements.Unsynced}, found as materialized (select m.address, k.n from unsynced,";
+
+    private const string RowsOfMailbox = """
+        select seq, ctid as address, octet_length(args::text) as size from mesh_message
+         where service = k.service and (kind <> 'job' or not k.skips_jobs)
         """;
 
-    private const string RowsOfMailbox =
-        $"select {PostgresRows.Columns} from mesh_message where service = k.service and (kind <> 'job' or not k.skips_jobs)";
+    /// <inheritdoc cref="MailboxBatch.BecomesRunning"/>
+    private const string BecomesRunning = "crashes = 0 and (state in ('queued', 'retrying') or (state = 'scheduled' and kind = 'job'))";
 
     // Somebody may change a row after this statement's snapshot. The update then skips that row, and so does the result.
     private const string TakeBatches = $"""
             cross join lateral (
-              select *, row_number() over (order by seq) as place, sum(octet_length(args::text)) over (order by seq) as bytes
+              select address, sum(size) over (order by seq rows unbounded preceding) - size as earlier_bytes
                 from (({RowsOfMailbox} and key between k.key and k.key and {RowSql.IsReady} and (due is null or due <= $3)
                         order by key, seq limit k.most)
                       union all
                       ({RowsOfMailbox} and key = k.key and lane = 'retrying' and (due, 0) <= ($3, 0) order by due, seq limit 256)
                       union all
                       ({RowsOfMailbox} and key = k.key and lane = 'scheduled' and (due, 0) <= ($3, 0) order by due, seq limit 256)) as waiting
+               order by seq limit k.most
             ) m
-           where m.place <= k.most and m.bytes - octet_length(m.args::text) < 262144
+           where m.earlier_bytes < 262144
         ), started as (
-          update mesh_message m set state = 'running' from found
-           where found.starts and m.seq = any (array[found.seq])
-             and m.state = found.state and m.crashes = 0 and m.lease_until is null and m.due is not distinct from found.due
-          returning m.seq
+          update mesh_message set state = 'running'
+           where ctid = any (array(select address from found)) and {BecomesRunning} and lease_until is null and (due is null or due <= $3)
+          returning seq
         )
-        select {PostgresRows.Columns}, n from found where not starts or seq in (select seq from started) order by n, seq
+        select {PostgresRows.Columns}, n from found join mesh_message m on m.ctid = found.address
+         where seq in (select seq from started) or not ({BecomesRunning})
         """;
 
     /// <inheritdoc cref="IStateDatabase.TakeAsync"/>

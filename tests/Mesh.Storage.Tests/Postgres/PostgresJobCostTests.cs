@@ -102,6 +102,7 @@ public sealed class PostgresJobCostTests(PostgresServer server)
         after.Rows > (1.2 * before.Rows) + 20 || after.Buffers > (1.7 * before.Buffers) + 20;
 
     /// <summary>Returns the statements that add a backlog. The rows that no worker of the service can take come first.</summary>
+    /// <remarks>A size of 10,000 gives 200,000 queued jobs, and 100,000 keys with a scheduled message.</remarks>
     private static string Fill(int size) => $"""
         set local session_replication_role = replica; -- no trigger, so the new rows leave no dead rows
         insert into mesh_message (service, key, kind, state, name, method, args, due, scheduled_for)
@@ -117,7 +118,7 @@ public sealed class PostgresJobCostTests(PostgresServer server)
                        (8, 'mail', null, 'job', 'queued', null, null),
                        (9, 'mail', 'duplicated', 'job', 'new', null, null),
                        (10, 'mail', null, 'job', 'new', null, null)) as kinds(place, service, key, kind, state, name, due),
-               generate_series(1, {size}) as n
+               generate_series(1, {size} * case place when 4 then 10 when 8 then 20 else 1 end) as n
          order by place;
         insert into mesh_job_end (service, key, method, state, attempts, ended, expires)
         select 'mail', {NewKey}, 'run', 'succeeded', 1, now(), timestamptz '2019-01-01 00:00Z' from generate_series(1, {size})
@@ -170,7 +171,7 @@ public sealed class PostgresJobCostTests(PostgresServer server)
 
     private Task AssertBoundedAsync(bool hasStatistics) => RunAsync(async (tables, database, recorder) =>
     {
-        var (small, large) = (await FillAndMeasureAsync(2_400), await FillAndMeasureAsync(12_000));
+        var (small, large) = (await FillAndMeasureAsync(2_000), await FillAndMeasureAsync(10_000));
 
         Assert.All(large, cost => Assert.False(HasGrown(small[cost.Key], cost.Value), $"{cost.Key}: {small[cost.Key]} -> {cost.Value}"));
 

@@ -2,7 +2,7 @@ using Mesh.Storage.Queries;
 
 namespace Mesh.Storage.Postgres;
 
-/// <summary>The tables <c>mesh_message</c> and <c>mesh_job_end</c> of schema version 5.</summary>
+/// <summary>The indexes and the trigger of <c>mesh_message</c>, and the table <c>mesh_job_end</c>.</summary>
 internal static class PostgresMessageSchema
 {
     /// <summary>The order in which new rows have committed. A row has no commit order if it was inserted without the trigger.</summary>
@@ -10,34 +10,6 @@ internal static class PostgresMessageSchema
 
     /// <summary>The name of both the trigger and its function.</summary>
     public const string CommitOrder = "mesh_set_commit_order";
-
-    /// <summary>The columns of <c>mesh_message</c>, for <c>create table</c>.</summary>
-    public const string Columns = $"""
-          seq           bigint generated always as identity primary key,
-          id            uuid,                           -- random, because seq can repeat after a failover
-          service       text collate "C" not null,      -- the receiver
-          key           text collate "C" not null,
-          kind          text collate "C" not null default 'message', -- message, job or cancellation
-          state         text collate "C" not null default 'queued',  -- new, scheduled, queued, running, retrying or failed
-          method        text not null,
-          args          json not null,
-          name          text collate "C",               -- of a delayed message, or of jobs that must not overlap
-          scheduled_for timestamptz,                    -- the time for which the sender has delayed the row
-          due           timestamptz,                    -- the row is not taken before this time
-          lease_until   timestamptz,                    -- a node holds the row until this time
-          failures      integer not null default 0,     -- the attempts that have failed
-          crashes       integer not null default 0,     -- the attempts that have ended without an outcome
-          refused       boolean not null default false, -- the row has failed, and blocks no mailbox and no job ID
-          routed        boolean not null default false, -- a stopping node has stored the message for a route
-          error         json,                           -- the last failure
-          envelope      json,                           -- what Mesh stores beside the call, such as the request context
-          commit_order  bigint,                         -- the order in which new rows have committed
-          lane          text collate "C" generated always as ( -- selects the indexes that have the row
-            {RowSql.Lane}) stored
-        """;
-
-    /// <summary>The storage parameters of <c>mesh_message</c>.</summary>
-    public const string Options = "autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 20000";
 
     /// <summary>An SQL condition: whether the trigger is enabled, and has its function in Mesh's schema.</summary>
     public const string HasCommitOrder = $"""

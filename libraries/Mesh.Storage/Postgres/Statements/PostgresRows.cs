@@ -53,7 +53,7 @@ internal static class PostgresRows
     public static MessageItem ReadItem(NpgsqlDataReader row) =>
         new(new(row.GetString(ColumnCount), row.GetString(ColumnCount + 1)), ReadMessage(row));
 
-    /// <summary>Reads one list for each key of a group. The column after <see cref="Columns"/> is the key's position, from 1.</summary>
+    /// <summary>Reads each key's rows, and sorts them by number. The column after <see cref="Columns"/> is the key's position, from 1.</summary>
     public static async Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> ReadListsAsync(NpgsqlDataReader rows, int count)
     {
         var lists = Enumerable.Range(0, count).Select(_ => new List<StoredMessage>()).ToList();
@@ -63,6 +63,7 @@ internal static class PostgresRows
             lists[(int)rows.GetInt64(ColumnCount) - 1].Add(message);
         }
 
+        lists.ForEach(list => list.Sort((first, second) => first.Seq.CompareTo(second.Seq)));
         return lists;
     }
 

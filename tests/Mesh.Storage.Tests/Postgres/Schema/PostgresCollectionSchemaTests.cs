@@ -56,7 +56,7 @@ public sealed class PostgresCollectionSchemaTests(PostgresServer server) : IAsyn
         await _database.QueryAsync(PostgresSchema.Script());
 
         Assert.Equal("mesh_node", await ListAsync($"relkind in ('r', 'v', 'S') and relowner <> '{_role}'::regrole"));
-        Assert.Equal(3L, await _database.QueryAsync($"select count(*) from pg_proc where proowner = '{_role}'::regrole"));
+        Assert.Equal(4L, await _database.QueryAsync($"select count(*) from pg_proc where proowner = '{_role}'::regrole"));
     }
 
     [StoreFact]

@@ -26,6 +26,7 @@ public sealed partial class PostgresPlanTests : StoreTest
     {
         const string Replies = "mesh_reply_3_id_idx mesh_reply_4_id_idx mesh_reply_5_id_idx";
         const string Period = "Seq Scan on mesh_schema"; // it has one row
+        const string Addresses = "Tid Scan on mesh_message( \\w+)? Tid Scan on mesh_message \\w+";
         const string One = "text, text, bigint, bigint, integer, json, json, timestamptz, uuid, bigint, bytea";
         var states = One.Replace(",", "[],", StringComparison.Ordinal) + "[]";
         var before = 0;
@@ -66,11 +67,11 @@ public sealed partial class PostgresPlanTests : StoreTest
                 "text[], text[], bigint[], bigint[], integer[], json[], json[], timestamptz[], bigint[], bigint[], uuid[]");
             await AssertAsync($"mesh_answer_pkey {Replies}", PostgresStatements.FindReplyIds, "uuid[]");
             await AssertAsync(
-                "mesh_message_aside mesh_message_pkey mesh_message_ready",
+                $"{Addresses} mesh_message_aside mesh_message_ready",
                 PostgresMailboxes.Take,
                 "text[], text[], timestamptz, bigint[], boolean[]");
             await AssertAsync(
-                "mesh_message_aside mesh_message_pkey mesh_message_ready mesh_state_pkey",
+                $"{Addresses} mesh_message_aside mesh_message_ready mesh_state_pkey",
                 PostgresMailboxes.TakeIfClaimed,
                 "text[], text[], timestamptz, bigint[], boolean[], bigint[]");
             await AssertAsync("mesh_message_pkey", PostgresMailboxes.Update, $"bigint, uuid, text, text, {Updates}");

@@ -43,7 +43,7 @@ internal static class AdmissionRules
 
     /// <summary>Returns whether two jobs, with their arguments, make the same call for the same caller.</summary>
     public static bool AreEqualCalls(WorkRow one, WorkRow other) => one.Method == other.Method
-        && one.Call?.Context?.Identity == other.Call?.Context?.Identity
+        && (one.Call?.Context?.Identity ?? Guid.Empty) == (other.Call?.Context?.Identity ?? Guid.Empty)
         && DefaultArguments.Remove(one.Columns.Body).SequenceEqual(DefaultArguments.Remove(other.Columns.Body));
 
     /// <summary>Returns when the sender of a row is checked again, after its check has thrown; null if no check has thrown.</summary>

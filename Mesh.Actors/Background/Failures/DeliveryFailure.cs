@@ -35,7 +35,7 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
     };
 
     public static DeliveryFailure UnreadableCall { get; } =
-        new("its stored context or schedule (the argument $mesh) is invalid. Export the key, correct the value, and import the key.")
+        new("its stored envelope (its context or schedule) is invalid. Export the key, correct the value, and import the key.")
         {
             Kind = FailureKind.UnreadableCall,
             SkipsHandler = true,

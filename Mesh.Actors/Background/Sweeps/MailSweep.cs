@@ -7,8 +7,8 @@ using Mesh.Telemetry;
 namespace Mesh.Background;
 
 /// <summary>
-/// Wakes keys for their reminders and for messages that they were not notified of, admits stranded rows, and frees expired leases. One node sweeps each service (see
-/// <see cref="SweepRules"/>). If two nodes briefly sweep the same service, keys are only woken twice.
+/// Wakes keys for their reminders and for messages that they were not notified of, admits stranded rows, and frees expired leases.
+/// One node sweeps each service (see <see cref="SweepRules"/>). If two nodes briefly sweep the same service, keys are only woken twice.
 /// </summary>
 internal sealed class MailSweep(
     IReadOnlyList<string> services,

@@ -47,7 +47,7 @@ public abstract class BrokerTests<TServer>(BrokerFixture<TServer> fixture, ITest
             await Shop.AddStockAsync("mug", 1);
             await Shop.WaitUntilAsync(
                 $"an event has failed {failures} times",
-                $"exists (select from mesh_message where service = 'event-forwarder' and key = 'mug' and tries >= {failures})");
+                $"exists (select from mesh_message where service = 'event-forwarder' and key = 'mug' and failures >= {failures})");
         }
 
         await Shop.StartBrokerAsync();

@@ -8,7 +8,7 @@ internal sealed class MoneyWatch : IAsyncDisposable
 {
     private const string Money = """
         select (select coalesce(sum((state ->> 'cents')::bigint), 0) from mesh_state where service = 'account' and key between 'a' and 'r')
-             + (select coalesce(sum((body ->> 'cents')::bigint), 0) from mesh_message where service = 'account' and method like 'deposit%')
+             + (select coalesce(sum((args ->> 'cents')::bigint), 0) from mesh_message where service = 'account' and method like 'deposit%')
         """;
 
     private static readonly TimeSpan Between = TimeSpan.FromMilliseconds(500);

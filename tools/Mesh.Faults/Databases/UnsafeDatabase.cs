@@ -75,10 +75,9 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
     public async Task<StoredRow?> ReadConfirmedAsync(DurableKey key) =>
         _claims.Restore(key, await inner.ReadConfirmedAsync(key).ConfigureAwait(false));
 
-    public async Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
-        IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits)
+    public async Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(IReadOnlyList<MailboxRead> mailboxes, DateTimeOffset now)
     {
-        var taken = await inner.TakeAsync(mailboxes, now, limits).ConfigureAwait(false);
+        var taken = await inner.TakeAsync(mailboxes, now).ConfigureAwait(false);
         return safeguards.IsOn(Safeguard.MessageOrder) ? taken : [.. taken.Select(messages => messages.Reverse().ToArray())];
     }
 
@@ -92,8 +91,7 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
 
     public Task<EmptyKeyPage> FindEmptyKeysAsync(string service, string from) => inner.FindEmptyKeysAsync(service, from);
 
-    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body = null) =>
-        inner.PostponeAsync(key, message, tries, due, body);
+    public Task UpdateAsync(DurableKey key, MessageName message, RowUpdate update) => inner.UpdateAsync(key, message, update);
 
     public Task NoteReminderAsync(Guid id, DurableKey key, string mark) => inner.NoteReminderAsync(id, key, mark);
 
@@ -101,8 +99,8 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
 
     public Task<int> CountMailAsync(DurableKey key, int limit) => inner.CountMailAsync(key, limit);
 
-    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, long before) =>
-        inner.ListMailAsync(key, methods, limit, before);
+    public Task<IReadOnlyList<StoredMessage>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, bool areDelayed) =>
+        inner.ListMailAsync(key, methods, limit, areDelayed);
 
     public Task<MailFound> FindMailAsync(string service, string from) => inner.FindMailAsync(service, from);
 

@@ -29,29 +29,51 @@ namespace Shop.Migrations
                         .HasColumnType("uuid")
                         .HasColumnName("id");
 
-                    b.Property<string>("body")
+                    b.Property<string>("args")
                         .IsRequired()
                         .HasColumnType("json")
-                        .HasColumnName("body");
+                        .HasColumnName("args");
 
                     b.Property<Guid>("database_id")
                         .HasColumnType("uuid")
                         .HasColumnName("database_id");
+
+                    b.Property<DateTimeOffset?>("due")
+                        .HasColumnType("timestamp with time zone")
+                        .HasColumnName("due");
+
+                    b.Property<string>("envelope")
+                        .HasColumnType("json")
+                        .HasColumnName("envelope");
 
                     b.Property<string>("key")
                         .IsRequired()
                         .HasColumnType("text")
                         .HasColumnName("key");
 
+                    b.Property<string>("kind")
+                        .IsRequired()
+                        .HasColumnType("text")
+                        .HasColumnName("kind");
+
                     b.Property<string>("method")
                         .IsRequired()
                         .HasColumnType("text")
                         .HasColumnName("method");
 
+                    b.Property<string>("name")
+                        .HasColumnType("text")
+                        .HasColumnName("name");
+
                     b.Property<string>("service")
                         .IsRequired()
                         .HasColumnType("text")
                         .HasColumnName("service");
+
+                    b.Property<string>("state")
+                        .IsRequired()
+                        .HasColumnType("text")
+                        .HasColumnName("state");
 
                     b.HasKey("id");
 

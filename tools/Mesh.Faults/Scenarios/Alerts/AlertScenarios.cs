@@ -140,9 +140,9 @@ internal static class AlertScenarios
         async () =>
         {
             await alerts.SendAsync(HttpMethod.Post, node, "/v1/services/trouble/a/send", """{"to":"b"}""");
-            while (await database.AskAsync("select count(*) from mesh_message where service = 'trouble' and parked and due is null") == 0)
+            while (await database.AskAsync("select count(*) from mesh_message where service = 'trouble' and state = 'failed'") == 0)
             {
-                await database.AskAsync("update mesh_message set tries = 9 where service = 'trouble' and tries < 9 and parked and due > now()");
+                await database.AskAsync("update mesh_message set failures = 9 where service = 'trouble' and state = 'retrying' and due > now()");
                 await context.DelayAsync(0.1);
             }
         },

@@ -77,7 +77,7 @@ internal static class BacklogScenarios
         context.ReportFigure("time to drain", watch.Elapsed);
         CheckCrashes(context, supervisor);
         var parked = await stage.Database.AskAsync(
-            $"select count(*) from mesh_message where parked and due is null and body->>'number' = '{BacklogServices.Poison}'");
+            $"select count(*) from mesh_message where state = 'failed' and args->>'number' = '{BacklogServices.Poison}'");
         context.Promise("the poison message is parked", parked == 1, $"{parked}");
         await stage.CheckMessagesAsync(messages);
     }
@@ -126,7 +126,7 @@ internal static class BacklogScenarios
         stage.Cluster[1].Terminate();
         await stage.Cluster[1].EndsWithinAsync(TimeSpan.FromMinutes(1));
         var runs = stage.ReadRuns(BacklogServices.Receiver).Count(run => run.Number == BacklogServices.Failing);
-        var counted = await stage.Database.AskAsync("select tries from mesh_message");
+        var counted = await stage.Database.AskAsync("select failures from mesh_message");
         context.Promise("the failing message is kept, and each run is counted", runs > 0 && counted == runs, $"{counted} of {runs}");
     }
 
@@ -151,7 +151,7 @@ internal static class BacklogScenarios
             var outage = Path.Combine(context.Folder, BacklogServices.OutageFile);
             await File.WriteAllTextAsync(outage, "");
             await context.DelayAsync(context.FullOrShort(30, 5));
-            var failed = await stage.Database.AskAsync("select count(*) from mesh_message where tries > 0");
+            var failed = await stage.Database.AskAsync("select count(*) from mesh_message where failures > 0");
             File.Delete(outage);
             context.Promise("messages fail during the outage", failed > 0, $"{failed:N0}");
         });

@@ -140,7 +140,7 @@ internal static class CulpritScenarios
 
     private static async Task CheckOnlyCulpritsAreStoppedAsync(ScenarioContext context, ContainmentStage stage, int[] badMessages, int[] badJobs)
     {
-        await CheckKeysAsync("parked", "mesh_message where parked and due is null", badMessages.Select(Math.Abs));
+        await CheckKeysAsync("parked", "mesh_message where state = 'failed'", badMessages.Select(Math.Abs));
         await CheckKeysAsync("blocked", $"mesh_state where service = '{BacklogServices.Job}' and state->>'phase' = 'Blocked'", badJobs);
 
         async Task CheckKeysAsync(string outcome, string rows, IEnumerable<int> expected)

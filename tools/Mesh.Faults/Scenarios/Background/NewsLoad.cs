@@ -18,7 +18,7 @@ internal sealed class NewsLoad(ScenarioContext context, Cluster cluster, Scenari
     private const int Callers = 3;
     private const int SettlesWithin = 60;
     private const string Waiting = "select count(*) from mesh_message";
-    private const string Begun = Waiting + " where tries <> 0";
+    private const string Begun = Waiting + " where state = 'running' or failures + crashes > 0";
 
     /// <summary>Callers skip their turn while more messages wait, so that a slow machine gets fewer events.</summary>
     private const int MostWaiting = 10_000;

@@ -12,7 +12,8 @@ internal static class PausedWorkScenarios
     /// <summary>How long the pause continues after the deployment, so that the last replica has time to disobey it.</summary>
     private const double LingerSeconds = 3;
 
-    private const string MessageAttempts = $"select coalesce(sum(tries), 0) from mesh_message where service = '{BacklogServices.Receiver}'";
+    private const string MessageAttempts =
+        $"select coalesce(sum(failures + crashes), 0) from mesh_message where service = '{BacklogServices.Receiver}'";
 
     private static readonly string[] Services = [BacklogServices.Receiver, BacklogServices.Job];
 

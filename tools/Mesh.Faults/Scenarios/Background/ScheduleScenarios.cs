@@ -9,11 +9,8 @@ internal sealed class ScheduleScenarios(ScenarioContext context, ContainmentStag
     private const int CalmOccurrences = 8;
     private const string DelayedServices = $"('{ScheduleServices.Receiver}', '{ScheduleServices.Job}')";
 
-    /// <summary>One statement, because a delayed message moves between the two tables. Parked messages count too.</summary>
-    private const string DelayedWork = $"""
-        select (select count(*) from mesh_message where service in {DelayedServices})
-             + (select count(*) from mesh_state where service in {DelayedServices} and wake is not null)
-        """;
+    /// <summary>Parked messages count too.</summary>
+    private const string DelayedWork = $"select count(*) from mesh_message where service in {DelayedServices}";
 
     internal static Scenario[] All { get; } =
         [new("69", "three replicas: a schedule and delayed work during kills and a deployment", Tier.Night, Needs.Postgres, RunAsync)];

@@ -112,7 +112,7 @@ internal static class TakeScenarios
                 "select count(*) from pg_locks where relation = 'trap_hits'::regclass"; // nextval keeps its lock until the take ends
             await Mailboxes.SettleAsync(context, database.AskAsync, RunningTakes, WaitSeconds);
             var waiting = await database.AskAsync(BacklogStage.WaitingMessages);
-            var marked = await database.AskAsync("select count(*) from mesh_message where tries < 0");
+            var marked = await database.AskAsync("select count(*) from mesh_message where state = 'running'");
             context.Promise(
                 $"{carrier}: the unanswered take is {(rollsBack ? "rolled back" : "stored")}",
                 waiting > 0 && (rollsBack ? marked == 0 : marked > 0),

@@ -6,7 +6,7 @@ namespace Mesh.Faults.Scenarios;
 /// <summary>What scenarios ask about the messages in the database at their end.</summary>
 internal static class Mailboxes
 {
-    private const string Parked = "select count(*) from mesh_message where parked and due is null";
+    private const string Parked = "select count(*) from mesh_message where state = 'failed'";
 
     /// <summary>Waits until all messages have taken effect, and returns how long that took; null if some still wait.</summary>
     /// <param name="context">The run.</param>

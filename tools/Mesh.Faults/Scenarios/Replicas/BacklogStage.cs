@@ -11,7 +11,7 @@ namespace Mesh.Faults.Scenarios;
 internal sealed class BacklogStage(ScenarioContext context, ScenarioDatabase database, Cluster cluster)
 {
     /// <summary>Counts the messages that are neither handled nor parked.</summary>
-    internal const string WaitingMessages = "select count(*) from mesh_message where not parked or due is not null";
+    internal const string WaitingMessages = "select count(*) from mesh_message where state <> 'failed'";
 
     internal const int DefaultKeys = 1_000;
 
@@ -132,7 +132,7 @@ internal sealed class BacklogStage(ScenarioContext context, ScenarioDatabase dat
         var lost = await database.AskAsync($"select count(*) from ({sent} except all {Handled}) as lost");
         var doubled = await database.AskAsync($"select count(*) from ({Handled} except all {sent}) as doubled");
         var parked = await database.AskAsync(
-            "select count(*) from mesh_message where parked and due is null and coalesce((body->>'number')::int, 0) >= 0");
+            "select count(*) from mesh_message where state = 'failed' and coalesce((args->>'number')::int, 0) >= 0");
         context.Promise(
             $"each of {total:N0} messages takes effect once",
             (lost, doubled, parked) is (0, 0, 0),

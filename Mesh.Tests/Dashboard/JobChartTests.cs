@@ -24,7 +24,9 @@ public sealed class JobChartTests
         var chart = JobChart.Draw(
             [new("node1", first.GetHistory(), null), new("node2", second.GetHistory(), null), new("node3", null, "no answer")], clock.GetUtcNow());
 
-        Assert.Equal("succeeded 61, canceled 0, discarded 0, failed 1", string.Join(", ", chart.Series.Select(area => $"{area.Name} {area.Now}")));
+        Assert.Equal(
+            "succeeded 61, canceled 0, discarded 0, replaced 0, failed 1",
+            string.Join(", ", chart.Series.Select(area => $"{area.Name} {area.Now}")));
         Assert.Equal("16", chart.Table[1][1]);
         Assert.Contains("node3 are missing", chart.Summary, StringComparison.Ordinal);
         Assert.Equal(JobCounts.Minutes, first.GetHistory().Buckets.Length);

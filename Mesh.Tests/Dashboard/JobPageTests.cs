@@ -58,8 +58,9 @@ public sealed class JobPageTests(JobPageTests.Node node) : IClassFixture<JobPage
         AssertContains((await BackgroundPageTests.PostAsync(node.Operator, Url, null, [])).Text, "Cancel this job?");
         await WaitForAsync("background/job?id=hung", "Running");
 
-        AssertContains((await BackgroundPageTests.PostAsync(node.Operator, Url, null, confirmed)).Text, "Canceled the job.", "has ended");
+        AssertContains((await BackgroundPageTests.PostAsync(node.Operator, Url, null, confirmed)).Text, "Canceled the job.");
         await node.Hang.Signaled.Task.WaitAsync(Patience);
+        AssertContains((await WaitForAsync("background/job?id=hung", "has ended")).Text, "has canceled the job");
         AssertContains((await BackgroundPageTests.PostAsync(node.Operator, Url, null, confirmed)).Text, "Nothing was changed");
         Assert.Contains(
             File.ReadLines(node.Host.AuditFile).Select(line => JsonSerializer.Deserialize<AuditEntry>(line, JsonSerializerOptions.Web)!),

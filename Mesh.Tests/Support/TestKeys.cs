@@ -1,7 +1,9 @@
 using Mesh.Background;
+using Mesh.Configuration;
 using Mesh.Hosting;
 using Mesh.Keys;
 using Mesh.Membership;
+using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
@@ -11,6 +13,8 @@ namespace Mesh.Tests.Support;
 /// <summary>The components of a node's stored keys, without a cluster. The test opens the store.</summary>
 internal sealed class TestKeys
 {
+    private static readonly RequestLimits Limits = TestOptions.Of().Requests;
+
     private readonly IServiceProvider _provider;
 
     public TestKeys(
@@ -29,7 +33,7 @@ internal sealed class TestKeys
         services.AddJobs();
         services.AddEvents(classes: [], transientTopics: []);
         services.AddNodeOutbox(classes: []);
-        services.AddDelays();
+        services.AddAdmission();
         services.AddMessages();
         services.AddJobWorkers();
         services.AddSweeps(definitions: []);
@@ -42,6 +46,9 @@ internal sealed class TestKeys
             .AddSingleton(settings)
             .AddSingleton(new StoreConnection(new(store), node))
             .AddSingleton(new MailNotices(notify ?? (_ => Task.CompletedTask)))
+            .AddSingleton(new ServiceHosts([]))
+            .AddSingleton(new TypedServiceSet([]))
+            .AddSingleton(_ => new MailboxNotifier(new(node.Name, Limits, decisions: 1, node.Clock, new Random(1)), Limits, node))
             .AddSingleton(CallPipeline.Empty)
             .AddSingleton(new MeshAuthorizationOptions())
             .AddSingleton(TestServices.CreatePublisher(node))

@@ -1,7 +1,11 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Mesh.Administration;
+using Mesh.Background;
 using Mesh.Keys;
+using Mesh.Membership;
+using Mesh.Routing;
+using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Storage.Sqlite;
 using Mesh.Telemetry;
@@ -31,9 +35,20 @@ public sealed class StateCommandTests : IAsyncLifetime
         var node = new NodeContext("node1", TimeProvider.System, NullLogger.Instance);
         var connection = new StoreConnection(new(new SqliteStoreProvider(_directory)), node);
         connection.Use(_store);
-        _node = await InspectionNode.StartAsync(
-            services => services.AddSingleton(node).AddSingleton(connection).AddSingleton(new MeshClient(_rig.Router))
-                .AddSingleton(new JobRowChanger(new HandMadeState(), new(TimeProvider.System), node)));
+        var gate = new StartGate(TestOptions.Of().Requests, node.Clock);
+        gate.Open();
+        _node = await InspectionNode.StartAsync(services => services
+            .AddSingleton(node)
+            .AddSingleton(connection)
+            .AddSingleton(gate)
+            .AddSingleton(new MeshClient(_rig.Router))
+            .AddSingleton(new JobCounts(node.Clock))
+            .AddSingleton(new ServiceHosts([]))
+            .AddSingleton(new TypedServiceSet([]))
+            .AddSingleton<SweepTakeovers>()
+            .AddSingleton<Func<MeshView>>(() => MeshView.Empty)
+            .AddSingleton<Func<INodeQueryClient>>(provider => provider.GetRequiredService<INodeQueryClient>)
+            .AddWorkAdministration(classes: []));
     }
 
     public async Task DisposeAsync()
@@ -80,7 +95,7 @@ public sealed class StateCommandTests : IAsyncLifetime
     [InlineData("--key ben --method pay", 2)]
     public async Task DropParked_WithAFilter_CountsFirstAndDeletesOnlyMatches(string filter, int count)
     {
-        await ParkAsync([("ben", "pay"), ("ben", "v2:pay"), ("ben", "close"), ("benno", "v2:ask:pay"), ("carl", "pay")]);
+        await ParkAsync([("ben", "pay"), ("ben", "pay"), ("ben", "close"), ("benno", "pay"), ("carl", "pay")]);
 
         (await RunAsync($"drop account --parked {filter}")).AssertFailed(1, $"delete {count} parked messages to account", "--yes");
         Assert.Equal(count, Lines(await OutputAsync($"parked account {filter} --json")).Count());
@@ -252,14 +267,15 @@ public sealed class StateCommandTests : IAsyncLifetime
                     new DurableKey("account", "ben"), "deposit", Encoding.UTF8.GetBytes($"{{\"cents\":{cents}}}")))],
             },
             default);
-        foreach (var message in (await _store.TakeAsync(new DurableKey("account", "ben"), default)).Take(2))
+        foreach (var message in await _store.TakeAsync(new(new("account", "ben"), Limit: 2), default))
         {
-            await _store.PostponeAsync(new DurableKey("account", "ben"), message.Name, 20, null, default);
+            await _store.UpdateAsync(new("account", "ben"), message.Name, new(WorkState.Failed, 20, 0, Due: null), isUrgent: false, default);
         }
     }
 
     private async Task ParkAsync(IEnumerable<(string Key, string Method)> messages) => await _store.Archive.ImportAsync(
-        messages.Select(message => new MessageItem(new("account", message.Key), new(0, message.Method, [.. "{}"u8], 10), null, true)),
+        messages.Select(message => new MessageItem(
+            new("account", message.Key), new(0, message.Method, [.. "{}"u8]) { State = WorkState.Failed, Failures = 10 })),
         ImportMode.Add);
 
     private Task<ClientRun> RunAsync(string line) => ClientRun.Of($"{_node.Address} state {line}");

@@ -19,11 +19,11 @@ public sealed class ParkedCommandTests
     public async Task Parked_WithFilters_ListsTheMatchesOldestFirst()
     {
         await using var host = await StoredStateHost.StartAsync();
-        var due = TimeProvider.System.GetUtcNow().AddDays(1);
+        var due = TimeProvider.System.GetUtcNow().AddDays(-1);
         await ParkAsync(host, "plain", Add);
-        await ParkAsync(host, "delayed", Add with { Deferral = new("add", Name: null) { Due = due } });
-        await ParkAsync(host, "named", Add with { Deferral = new("add", "name") { Due = due } });
-        await ParkAsync(host, "other", new("remove", [.. "{}"u8]) { Deferral = new("remove", "name") { Due = due } });
+        await ParkAsync(host, "delayed", Add with { Delay = new(due) });
+        await ParkAsync(host, "named", Add with { Delay = new(due), Label = "name" });
+        await ParkAsync(host, "other", new("remove", [.. "{}"u8]) { Delay = new(due), Label = "name" });
 
         Assert.Equal("plain delayed named other", await ListAsync(host));
         Assert.Equal("plain delayed", await ListAsync(host, "-n", "2"));
@@ -112,18 +112,18 @@ public sealed class ParkedCommandTests
     {
         var (store, key) = (host.Services.GetRequiredService<StoreConnection>().Store, new DurableKey(Service, receiver));
         var claimed = await store.ClaimAsync(key, default);
-        await store.CommitAsync(
-            new KeyCommit { Before = new(key, claimed.Claim, claimed.Stored.Version), Sent = [call.ToMessage(key)] }, default);
+        var message = call.ToMessage(key) with { NeedsAdmission = false };
+        await store.CommitAsync(new KeyCommit { Before = new(key, claimed.Claim, claimed.Stored.Version), Sent = [message] }, default);
         return Assert.Single(await ParkReadyAsync(store, receiver));
     }
 
     private static async Task<long[]> ParkReadyAsync(StateStore store, string receiver)
     {
         var key = new DurableKey(Service, receiver);
-        var messages = await store.TakeAsync(key, default);
+        var messages = await store.TakeAsync(new(key, MailboxBatch.FirstLimit), default);
         foreach (var message in messages)
         {
-            await store.PostponeAsync(key, message.Name, 1, null, default);
+            await store.UpdateAsync(key, message.Name, new(WorkState.Failed, Failures: 1, Crashes: 0, Due: null), isUrgent: false, default);
         }
 
         return [.. messages.Select(message => message.Seq)];

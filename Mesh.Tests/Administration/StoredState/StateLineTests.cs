@@ -28,16 +28,17 @@ public sealed class StateLineTests
         Assert.Equal((Reminders, Time), (Encoding.UTF8.GetString(read.Stored.Reminders!), read.Stored.Wake));
     }
 
-    [Fact]
-    public void AMessageIsReadAsItWasWritten()
+    [Theory]
+    [InlineData(""" "kind":"message","state":"queued","method":"add","arguments":{"n":5},"id":"0c1f6a52-7d0e-4b1c-9a3e-5f2d8c7b6e41" """)]
+    [InlineData(""" "kind":"job","state":"failed","method":"add","arguments":{},"failures":4,"crashes":1,"refused":true,"error":{"summary":"a"} """)]
+    [InlineData(""" "kind":"message","state":"retrying","method":"add","arguments":{},"due":"2027-01-02T12:00:00.678+00:00","routed":true """)]
+    [InlineData(""" "kind":"message","state":"new","method":"add","arguments":{},"name":"a","scheduledFor":"2027-01-02T12:00:00+00:00" """)]
+    [InlineData(""" "kind":"cancellation","state":"new","method":"DeleteKey","arguments":{},"envelope":{"deletedIn":4} """)]
+    public void Read_Message_KeepsTheStoredFormat(string members)
     {
-        foreach (var (due, isParked, id) in new[] { ((DateTimeOffset?)null, false, (Guid?)Guid.NewGuid()), (Time, false, null), (null, true, null) })
-        {
-            var line = StateLine.Of(new MessageItem(new("account", "ben"), new(17, "deposit", "{\"cents\":5}"u8.ToArray(), 4) { Id = id }, due, isParked));
-            var read = Assert.IsType<MessageItem>(StateLine.Read(line).Item);
-            Assert.Equal((due, isParked, id), (read.Due, read.IsParked, read.Message.Id));
-            Assert.Equal(("deposit", "{\"cents\":5}", 4), (read.Message.Method, Encoding.UTF8.GetString(read.Message.Body), read.Message.Tries));
-        }
+        var line = $$"""{"service":"account","key":"ben",{{members.Trim()}}}""";
+
+        Assert.Equal(line, StateLine.Of(Assert.IsType<MessageItem>(StateLine.Read(line).Item)));
     }
 
     [Theory]
@@ -51,6 +52,10 @@ public sealed class StateLineTests
     [InlineData("""{"service":"account","key":"\u0000"}""", "key", "cannot be stored")]
     [InlineData("""{"service":"account","key":"\ud800"}""", "unpaired surrogate")]
     [InlineData("""{"service":"account","key":"a","method":"b","due":"soon"}""", "missing or invalid \"due\"", "a time")]
+    [InlineData("""{"service":"account","key":"a","method":"b","kind":"Job","state":"new"}""", "\"kind\"", "message, job, cancellation")]
+    [InlineData("""{"service":"account","key":"a","method":"b","kind":"job","state":"scheduled"}""", "has no \"due\"")]
+    [InlineData("""{"service":"account","key":"a","method":"b","kind":"job","state":"queued","refused":true}""", "only a failed row")]
+    [InlineData("""{"service":"account","key":"a","method":"b","kind":"cancellation","state":"queued"}""", "must be new or failed")]
     public void EveryOtherLineIsRefusedWithItsFault(string line, params string[] fault) =>
         Mentions.All(Assert.Throws<FormatException>(() => StateLine.Read(line)).Message, fault);
 

@@ -16,7 +16,7 @@ public sealed class SuspectMessageTests : MailTest
         }
 
         Assert.Equal(3, crashes);
-        Assert.Equal(crashes, Assert.Single(await Rig.Store.Store.ListParkedAsync("account")).Message.Tried.All);
+        Assert.Equal(crashes, WorkRow.From(Assert.Single(await Rig.Store.Store.ListParkedAsync("account"))).Tries.All);
     }
 
     [Fact]
@@ -169,7 +169,7 @@ public sealed class SuspectMessageTests : MailTest
     public void Unfinished_AfterEarlierMessagesWereRemoved_KeepsTheOrder()
     {
         var taken = new TakenMessages();
-        WorkRow[] messages = [.. Enumerable.Range(1, 6).Select(seq => RowCodec.Decode(new("account", "a"), new(seq, "deposit", [], Tries: 0)))];
+        WorkRow[] messages = [.. Enumerable.Range(1, 6).Select(seq => new WorkRow(new("account", "a"), new(seq, "deposit", [])))];
         Array.ForEach(messages[..3], message => taken.Track(message));
         Array.ForEach(messages[..3], message => taken.Remove(message.Name));
         Array.ForEach(messages[3..], message => taken.Track(message));

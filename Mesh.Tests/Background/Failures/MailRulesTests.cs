@@ -27,17 +27,6 @@ public sealed class MailRulesTests
         Assert.Equal((1, 0), (failed.Tries, failed.UnknownEnds));
     }
 
-    [Theory]
-    [InlineData(0, 0, 0)]
-    [InlineData(3, 0, 3)]
-    [InlineData(0, 1, -100)]
-    [InlineData(9, 2, -191)]
-    public void FailuresAndUnknownEndsAreStoredAsOneNumber(int failures, int unknownEnds, int stored)
-    {
-        Assert.Equal(stored, new MessageTries(failures, unknownEnds).Stored);
-        Assert.Equal(new MessageTries(failures, unknownEnds), MessageTries.Of(stored));
-    }
-
     [Fact]
     public void AMessageThatKeepsItsPlaceIsDueByTheClockOfTheNextOwnerToo()
     {

@@ -16,10 +16,9 @@ public sealed class RowRulesTests
     public void Decide_ResultsWithoutAFailure_UseNoAttempt()
     {
         Assert.Equal(RowAction.Remove, RowRules.Decide(AttemptResult.Succeeded, Suspect).Action);
-        Assert.Equal(RowAction.Remove, RowRules.Decide(AttemptResult.Duplicate, Suspect).Action);
+        Assert.Equal(RowAction.Return, RowRules.Decide(AttemptResult.Canceled, Suspect).Action);
         Assert.Equal(new(RowAction.Return, new(1, 1), AtOnce), RowRules.Decide(AttemptResult.Interrupted, Suspect));
-        Assert.Equal(new(RowAction.Return, new(1, 0), Now.AddDays(1)), RowRules.Decide(AttemptResult.Wait(Now.AddDays(1)), Suspect));
-        Assert.Equal(new(RowAction.Free, new(1, 0), AtOnce), RowRules.Decide(AttemptResult.LeftToWorkers, Suspect));
+        Assert.Equal(new(RowAction.Return, new(1, 1), Now.AddDays(1)), RowRules.Decide(AttemptResult.Wait(Now.AddDays(1)), Suspect));
     }
 
     [Fact]
@@ -78,10 +77,10 @@ public sealed class RowRulesTests
     }
 
     [Fact]
-    public void Decide_ForbiddenOrWithoutSpace_ParksOutsideTheOrder()
+    public void Decide_ForbiddenOrUndeliverable_ParksOutsideTheOrder()
     {
         Assert.Equal(new(RowAction.ParkForbidden, MessageTries.Forbidden, null), Decide(Thrown with { IsForbidden = true }, Suspect));
-        Assert.Equal(MessageTries.Forbidden, Decide(Thrown with { LacksSpace = true }, Suspect with { HasStrictOrder = true }).Tries);
+        Assert.Equal(MessageTries.Forbidden, Decide(DeliveryFailure.FromUndeliverable(new("no run")), Suspect).Tries);
     }
 
     private static RowChange Decide(DeliveryFailure failure, AttemptFacts facts) => RowRules.Decide(AttemptResult.Fail(failure), facts);

@@ -56,7 +56,7 @@ public sealed class JobCursorsTests
         Assert.True(_cursors.HasWork);
     }
 
-    private static WorkRow Row(long number, DateTimeOffset? due = null) => RowCodec.Decode(new("mail", "a"), new(number, "run", [], 0), due);
+    private static WorkRow Row(long number, DateTimeOffset? due = null) => new(new("mail", "a"), new(number, "run", []) { Due = due });
 
     private JobCursor Take(params WorkRow[] rows)
     {

@@ -116,7 +116,7 @@ public sealed class MessageTests : MailTest
             Rig.Clock.Advance(TimeSpan.FromMinutes(10));
         }
 
-        Assert.Equal(10, Assert.Single(await Rig.Store.Store.ListParkedAsync("account")).Message.Tried.All);
+        Assert.Equal(10, WorkRow.From(Assert.Single(await Rig.Store.Store.ListParkedAsync("account"))).Tries.All);
     }
 
     [Fact]
@@ -233,7 +233,8 @@ public sealed class MessageTests : MailTest
 
         Assert.Equal("\"2: 2\"", await receiver.Ask("show"));
         rig.Clock.Advance(TimeSpan.FromMinutes(1));
-        Assert.Equal(new MessageTries(1, 0), Assert.Single(await rig.Store.Store.TakeAsync(new("account", "b"), default)).Tried);
+        var retried = Assert.Single(await rig.Store.Store.TakeAsync(new(new("account", "b"), Limit: 2), default));
+        Assert.Equal((WorkState.Retrying, 1, 0), (retried.State, retried.Failures, retried.Crashes));
     }
 
     [Fact]

@@ -22,16 +22,9 @@ public sealed class ParkedReminderTests
 
         var message = ParkedReminder.ToMessage(new DurableKey("card", "anna"), "one \"é\" {more}", reminder);
 
-        Assert.Equal(BackgroundCallIds.GetCallName("one \"é\" {more}", reminder), RowCodec.FindReminderCallName(message.Body));
-        Assert.Equal(1 + reminder.Arguments.EnumerateObject().Count(), JsonSerializer.Deserialize<JsonElement>(message.Body).EnumerateObject().Count());
+        var call = EnvelopeCodec.Read(new(message.Method, message.Body), message.Envelope);
+        Assert.Equal(BackgroundCallIds.GetCallName("one \"é\" {more}", reminder), call?.ReminderCallName);
+        Assert.Equal(arguments, Encoding.UTF8.GetString(message.Body));
         Assert.Equal(hasId, message.Id == reminder.Id);
     }
-
-    [Theory]
-    [InlineData("{}")]
-    [InlineData("""{"text":"\"$reminder\":\"x"}""")]
-    [InlineData("""{"map":{"$reminder":"x"}}""")]
-    [InlineData("""{"map":{"$reminder":"x"},"text":"y"}""")]
-    [InlineData("""{"map":{"$reminder":7},"text":"y"}""")]
-    public void OtherMessagesHaveNone(string arguments) => Assert.Null(RowCodec.FindReminderCallName(Encoding.UTF8.GetBytes(arguments)));
 }

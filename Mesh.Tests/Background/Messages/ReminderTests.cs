@@ -1,4 +1,5 @@
 using System.Text;
+using Mesh.Background;
 using Mesh.Storage;
 using Mesh.Tests.Support;
 
@@ -90,7 +91,7 @@ public sealed class ReminderTests : IAsyncLifetime
         Assert.Equal(3, begun);
         Assert.Equal("\"0:\"", await _rig.Activate("a").Ask("show"));
         var parked = Assert.Single(await _rig.Store.Store.ListParkedAsync("account"));
-        Assert.Equal(("a", "deposit", 3), (parked.Key.Key, parked.Message.Method, parked.Message.Tried.All));
+        Assert.Equal(("a", "deposit", 3), (parked.Key.Key, parked.Message.Method, WorkRow.From(parked).Tries.All));
 
         _rig.OnDeposit = (_, _) => Task.CompletedTask;
         await _rig.Store.Store.RetryParkedAsync("account");

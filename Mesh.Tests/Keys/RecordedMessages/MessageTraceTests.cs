@@ -87,27 +87,33 @@ public sealed class MessageTraceTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData("{}")]
-    [InlineData("""{"cents":1}""")]
-    public void TheSenderIsAMemberThatNoParameterHas(string arguments)
+    [InlineData(null, "{")]
+    [InlineData("""{"own":true}""", """{"own":true,""")]
+    public void AddCurrent_RecordedSpan_IsTheLastMemberOfTheEnvelope(string? envelope, string start)
     {
         using var span = new Activity("request").SetIdFormat(ActivityIdFormat.W3C);
         span.ActivityTraceFlags = ActivityTraceFlags.Recorded;
         span.Start();
 
-        var sent = Assert.Single(MessageTrace.AddCurrent([new(new DurableKey("account", "b"), "deposit", Encoding.UTF8.GetBytes(arguments))]));
+        var message = new OutgoingMessage(new("account", "b"), "deposit", [.. "{}"u8])
+        {
+            Envelope = envelope is null ? null : Encoding.UTF8.GetBytes(envelope),
+        };
 
-        Assert.Equal($"{arguments[..^1]}{(arguments == "{}" ? "" : ",")}\"$trace\":\"{span.Id}\"}}", Encoding.UTF8.GetString(sent.Body));
-        Assert.Equal(span.SpanId, MessageTrace.FindSenderSpan(sent.Body)?.SpanId);
+        var sent = Assert.Single(MessageTrace.AddCurrent([message]));
+
+        Assert.Equal($"{start}\"trace\":\"{span.Id}\"}}", Encoding.UTF8.GetString(sent.Envelope!));
+        Assert.Equal(span.SpanId, MessageTrace.FindSenderSpan(sent.Envelope)?.SpanId);
+        Assert.Same(message.Body, sent.Body);
     }
 
     [Theory]
     [InlineData("{}")]
-    [InlineData("""{"text":"a"}""")]
-    [InlineData("""{"$trace":"00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-0"}""")]
-    [InlineData("""{"$trace":"00-00000000000000000000000000000000-b7ad6b7169203331-01"}""")]
-    [InlineData("""{"text":"\"$trace\":\"00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"}""")]
-    public void OtherArgumentsNameNoSender(string arguments) => Assert.Null(MessageTrace.FindSenderSpan(Encoding.UTF8.GetBytes(arguments)));
+    [InlineData("""{"reminder":"a"}""")]
+    [InlineData("""{"trace":"00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-0"}""")]
+    [InlineData("""{"trace":"00-00000000000000000000000000000000-b7ad6b7169203331-01"}""")]
+    [InlineData("""{"reminder":"\"trace\":\"00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"}""")]
+    public void FindSenderSpan_NoValidTrace_ReturnsNull(string envelope) => Assert.Null(MessageTrace.FindSenderSpan(Encoding.UTF8.GetBytes(envelope)));
 
     private async Task<Activity> PayAsync(ActivityTraceFlags flags, string? state = null)
     {

@@ -1,38 +1,28 @@
-using System.Text;
 using Mesh.Contracts;
 using Mesh.Keys;
+using Mesh.Storage;
 
 namespace Mesh.Tests.Keys;
 
 public sealed class StoredCallTests
 {
-    private const string Context = """{"identity":{"caller":{"tenant":"acme"}},"optional":{"trace":7}}""";
-
-    [Theory]
-    [InlineData("{}", "")]
-    [InlineData("""{"a":{"$mesh":1},"b":[1.50,"}"]}""", ""","a":{"$mesh":1},"b":[1.50,"}"]""")]
-    public void ACallWithAContextHasTheStoredFormatAndIsReadBack(string arguments, string rest)
-    {
-        var call = new StoredCall("add", Encoding.UTF8.GetBytes(arguments)) { Context = RequestContext.Parse(Encoding.UTF8.GetBytes(Context)) };
-
-        var (method, stored) = call.ToStored();
-        var read = StoredCall.Parse(method, stored)!.Value;
-
-        Assert.Equal(("v2:add", "{\"$mesh\":{\"context\":" + Context + "}" + rest + "}"), (method, Encoding.UTF8.GetString(stored)));
-        Assert.Equal(("add", arguments, Context), (read.Method, Encoding.UTF8.GetString(read.Arguments), Encoding.UTF8.GetString(read.Context!.Json)));
-    }
+    private static readonly DateTimeOffset Noon = new(2027, 1, 2, 12, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void ACallWithoutThePrefixHasNoContextWhateverItsArgumentsSay() =>
-        Assert.Null(StoredCall.Parse("add", Encoding.UTF8.GetBytes("{\"$mesh\":{\"context\":" + Context + "}}"))!.Value.Context);
+    public void ToMessage_CallCanReplaceOrCancel_IsNew()
+    {
+        var plain = new StoredCall("add", [.. "{}"u8]);
+        var delayed = plain with { Delay = new(Noon) };
+        var job = plain with { Kind = WorkKind.Job };
 
-    [Theory]
-    [InlineData("{}")]
-    [InlineData("""{"$mesh":1}""")]
-    [InlineData("""{"$mesh":{"context":[]}}""")]
-    [InlineData("""{"$mesh":{"context":{"identity":{"Not A Name":1}}}}""")]
-    [InlineData("""{"$mesh":""")]
-    public void AnEditedCallIsNotRunWithoutItsContext(string arguments) => Assert.Null(StoredCall.Parse("v2:add", Encoding.UTF8.GetBytes(arguments)));
+        Assert.Equal([WorkState.Queued, WorkState.Scheduled], GetStates(plain, delayed));
+        Assert.Equal([WorkState.Queued, WorkState.Queued], GetStates(job, job with { Label = "nightly" }));
+        Assert.Equal(
+            [WorkState.New, WorkState.New, WorkState.New],
+            GetStates(delayed with { Label = "a" }, job with { HasChosenId = true }, StoredCall.CreateCancellation(CancellationMethods.Job)));
+
+        static IEnumerable<WorkState> GetStates(params StoredCall[] calls) => calls.Select(call => call.ToMessage(new("account", "anna")).State);
+    }
 
     [Fact]
     public void AStoredRefusalKeepsItsCallerReasonAndDetails()

@@ -19,7 +19,7 @@ internal sealed class BankAudit(MemoryTables tables, IReadOnlyCollection<string>
     /// <summary>Returns what is wrong with the sum of all money: on accounts, and on its way. It never changes.</summary>
     public string? SumFault()
     {
-        var (owned, underWay) = (_accounts.Values.Sum(account => account.Cents), tables.AllMail.Sum(one => CentsOf(one.Mail.Message)));
+        var (owned, underWay) = (_accounts.Values.Sum(account => account.Cents), tables.AllMail.Sum(one => CentsOf(one.Message)));
         var wanted = keys.Count * Account.FirstCents;
         return owned + underWay == wanted
             ? null

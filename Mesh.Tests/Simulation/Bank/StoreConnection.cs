@@ -88,12 +88,11 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
     public Task<EmptyKeyPage> FindEmptyKeysAsync(string service, string from) =>
         RunAsync(database => database.FindEmptyKeysAsync(service, from));
 
-    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
-        IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits) =>
-        RunAsync(database => database.TakeAsync(mailboxes, now, limits));
+    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(IReadOnlyList<MailboxRead> mailboxes, DateTimeOffset now) =>
+        RunAsync(database => database.TakeAsync(mailboxes, now));
 
-    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, byte[]? body = null) =>
-        RunAsync(database => Done(database.PostponeAsync(key, message, tries, due, body)), isSynced: true);
+    public Task UpdateAsync(DurableKey key, MessageName message, RowUpdate update) =>
+        RunAsync(database => Done(database.UpdateAsync(key, message, update)), isSynced: true);
 
     public Task NoteReminderAsync(Guid id, DurableKey key, string mark) => RunAsync(database => Done(database.NoteReminderAsync(id, key, mark)));
 
@@ -101,8 +100,8 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
 
     public Task<int> CountMailAsync(DurableKey key, int limit) => RunAsync(database => database.CountMailAsync(key, limit));
 
-    public Task<IReadOnlyList<MessageName>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, long before) =>
-        RunAsync(database => database.ListMailAsync(key, methods, limit, before));
+    public Task<IReadOnlyList<StoredMessage>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, bool areDelayed) =>
+        RunAsync(database => database.ListMailAsync(key, methods, limit, areDelayed));
 
     public Task<MailFound> FindMailAsync(string service, string from) => RunAsync(database => database.FindMailAsync(service, from));
 
@@ -151,7 +150,7 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
             {
                 var row = server.Tables.Read(take.Key);
                 var isSkipped = row is null || row.Claim != take.Claim || row.Stored.Wake <= now;
-                batches.Add(isSkipped ? [] : (await database.TakeAsync([take.Key], now, [take.Limit]))[0]);
+                batches.Add(isSkipped ? [] : (await database.TakeAsync([new(take.Key, take.Limit) { SkipsJobs = take.SkipsJobs }], now))[0]);
                 world.Trace.Add($"taken ahead for {process.Name}: {take.Key.Key} {batches[^1].Count}");
                 server.OnTakenAhead(take, batches[^1]);
             }

@@ -76,10 +76,10 @@ internal sealed class StoreServer(World world, Safeguards safeguards)
     /// <summary>Has parked messages tried again, as people do with <c>pbm state retry</c>, and returns whether there were any.</summary>
     public bool RetryParked()
     {
-        var parked = Tables.AllMail.Where(one => one.Mail is { IsParked: true, Due: null }).ToArray();
-        foreach (var (key, mail) in parked)
+        var parked = Tables.AllMail.Where(one => one.Message.State == WorkState.Failed).ToArray();
+        foreach (var item in parked)
         {
-            _ = _database.PostponeAsync(key, mail.Message.Name, tries: 0, WorldTime.DateOf(world));
+            _ = _database.UpdateAsync(item.Key, item.Message.Name, new(WorkState.Queued, Failures: 0, Crashes: 0, WorldTime.DateOf(world)));
         }
 
         return parked.Length > 0;

@@ -71,7 +71,7 @@ internal sealed class NewsRun
             _world.RunUntil(_world.Now + Step);
 
             // Two processes have ended while it ran, or its key has changed nodes twice. The keys of topics never park anything.
-            _overtaken.UnionWith(_server.Tables.AllMail.Where(one => one.Mail is { IsParked: true, Due: null }).Select(one => one.Key.Key));
+            _overtaken.UnionWith(_server.Tables.AllMail.Where(one => one.Message.State == WorkState.Failed).Select(one => one.Key.Key));
             _server.RetryParked();
         }
 

@@ -40,7 +40,7 @@ public sealed class CallChainFieldTests
     [InlineData(true)]
     public void Job_LongChainAndLongId_ArrivesWhole(bool isCanceled)
     {
-        var job = new JobIdentity("feeds", new string('€', 200), new(Number: 7, First: 3), () => isCanceled);
+        var job = new JobIdentity("feeds", new string('€', 200), new(Number: 7), () => isCanceled);
         var chain = Enumerable.Range(0, 100).Aggregate((CallChain?)null, (caller, number) => new CallChain("s", $"{number}", caller) { Job = job });
 
         var read = Read(Write(chain)).Chain!.Job!;

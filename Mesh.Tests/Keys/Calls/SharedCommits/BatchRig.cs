@@ -134,7 +134,8 @@ internal sealed class BatchRig : IAsyncDisposable
     }
 
     public async Task<string[]> ReadMailboxAsync(string key) =>
-        [.. (await _open.TakeAsync(Key with { Key = key }, default)).Select(message => Encoding.UTF8.GetString(message.Body))];
+        [.. (await _open.TakeAsync(new(Key with { Key = key }, MailboxBatch.FirstLimit), default))
+            .Select(message => Encoding.UTF8.GetString(message.Body))];
 
     public async ValueTask DisposeAsync()
     {

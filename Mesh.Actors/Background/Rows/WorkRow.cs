@@ -70,7 +70,8 @@ internal sealed class WorkRow(DurableKey key, StoredMessage columns)
     public RowLinks? Links => Call?.Links;
 
     /// <summary>The number with which the row was sent.</summary>
-    public long SentAs => Links?.SentAs ?? Seq;
+    /// <remarks>An import gives the row a new number, which can be lower than the number in its envelope.</remarks>
+    public long SentAs => Math.Min(Links?.SentAs ?? Seq, Seq);
 
     /// <summary>Whether Mesh has sent the row for its own purposes.</summary>
     public bool IsSystem => Kind == WorkKind.Cancellation || IsSystemMethod(Method);

@@ -63,7 +63,7 @@ internal static class JobScenarios
         }
     }
 
-    /// <summary>Of ten jobs, one replaces another job, one has a duplicate, and one has only a chosen ID.</summary>
+    /// <summary>Of ten jobs, one follows a cancellation, one replaces another job, and one has only a chosen ID.</summary>
     private static async Task EnqueueAsync(IMeshOutbox outbox, string connectionString, int[] numbers)
     {
         await using var connection = new NpgsqlConnection(connectionString);
@@ -84,17 +84,17 @@ internal static class JobScenarios
             }
 
             var job = messages.Job<IBacklogTasks>($"task/{number}");
-            if (number % 10 == 0)
+            if (number % 10 < 2)
             {
                 job.Enqueue(tasks => tasks.Run(Removed));
+            }
+
+            if (number % 10 == 0)
+            {
                 job.Cancel();
             }
 
             job.Enqueue(tasks => tasks.Run(number));
-            if (number % 10 == 1)
-            {
-                job.Enqueue(tasks => tasks.Run(Removed));
-            }
         }
     }
 
@@ -105,7 +105,7 @@ internal static class JobScenarios
         var lost = Enumerable.Range(0, total).Count(number => !runs.ContainsKey(number));
         var succeeded = await stage.Database.AskAsync("select count(*) from mesh_job_end where state = 'succeeded'");
         context.Promise($"each of {total:N0} jobs runs and succeeds", lost == 0 && succeeded == total, $"{lost} lost, {succeeded:N0} succeeded");
-        context.Promise("no replaced job and no duplicate runs", removed == 0, $"{removed} ran");
+        context.Promise("no canceled or replaced job runs", removed == 0, $"{removed} ran");
         context.ReportFigure("repeated runs", $"{runs.Values.Sum() - runs.Count}");
         await Mailboxes.PromiseNoneParkedAsync(context, stage.Database.AskAsync);
     }

@@ -46,7 +46,7 @@ public abstract class AdmissionContract : StoreTest
         await SendAsync(Job("many"), Job("message"), Job("deleted"));
         await Jobs.TakeAsync(new(Service, new(Ready: 0, Due: null), 10, Now, Now.AddSeconds(30)));
 
-        await SendAsync([.. Enumerable.Repeat(NewJob("many"), IJobTables.MaxWaitingRows + 1)]);
+        await SendAsync([.. Enumerable.Repeat(NewJob("many"), 5)]);
         await SendAsync(Delayed("message", "a", Now) with { NeedsAdmission = true }, Cancellation("deleted", CancellationMethods.Key));
 
         Assert.Equal(["deleted", "many", "message"], await Jobs.FindNewAsync(Service, ""));

@@ -18,7 +18,7 @@ internal sealed class JobDelivery(MessageCall calls, Admitter admitter, JobCount
     public async Task<AttemptResult> RunAsync(IAttemptScope context, JobAttempt attempt, KeyChanges changes, RunningTurn turn)
     {
         var (key, job, started) = (context.Key, attempt.Job, context.Clock.GetUtcNow());
-        if (context.Settings.HoldsReminders && (job.IsDelayed || job.Error is not null))
+        if (context.Settings.HoldsReminders && (job.IsDelayed || job.Failures > 0 || job.Error is { IsRetryLater: true }))
         {
             return AttemptResult.Wait(started + MailRules.HoldRecheckInterval);
         }

@@ -22,7 +22,7 @@ internal sealed class MailSweep(
     ServiceVersions versions,
     FailingReminders failingReminders,
     NodeWorkers workers,
-    JobNotices jobs,
+    AdmissionSweep admissions,
     Suspects suspects) : IDisposable
 {
     /// <summary>
@@ -73,7 +73,7 @@ internal sealed class MailSweep(
     private async Task RunAsync()
     {
         var pacing = new NoticePacing(getView);
-        _searches = [.. services.Select(service => new Search(service, checkMailbox, jobs.AdmitAsync, () => pacing.FindLimit(service)))];
+        _searches = [.. services.Select(service => new Search(service, checkMailbox, () => pacing.FindLimit(service)))];
         var startedAt = node.RequestClock.Monotonic();
         while (!_stop.IsCancellationRequested)
         {
@@ -203,7 +203,7 @@ internal sealed class MailSweep(
         var (search, hasWoken) = (plan.Search, false);
         if (work.Due.Contains(search.Service))
         {
-            await AdmitAsync(search).ConfigureAwait(false);
+            search.WakeDue(await admissions.RunAsync(search.Service, _stop.Token).ConfigureAwait(false));
         }
 
         if (plan.IsPaused)
@@ -240,22 +240,6 @@ internal sealed class MailSweep(
         if (hasWoken && plan.MinOverdue > TimeSpan.Zero)
         {
             takeovers.Begin(search.Service);
-        }
-    }
-
-    /// <summary>Frees the rows whose leases have ended, and admits a page of the keys that have new rows.</summary>
-    private async Task AdmitAsync(Search search)
-    {
-        var service = search.Service;
-        var rescued = await workers.RescueAsync(service, _stop.Token).ConfigureAwait(false);
-        var keys = await connection.Store.BackgroundJobs.RunAsync(tables => tables.FindNewAsync(service, search.New), _stop.Token)
-            .ConfigureAwait(false);
-        search.New = keys.Count == IJobTables.PageSize ? keys[^1] : "";
-        search.Admit(keys.Select(key => new DurableKey(service, key)));
-        if (rescued.Count > 0)
-        {
-            workers.StartRound(isForTest: node.Tracker is not null);
-            search.WakeDue(await workers.SelectForOwnersAsync([.. rescued.Select(key => new DurableKey(service, key))], _stop.Token).ConfigureAwait(false));
         }
     }
 
@@ -340,7 +324,7 @@ internal sealed class MailSweep(
     private sealed record ServicesWithWork(IReadOnlyList<string> Due, IReadOnlyList<string> Mail);
 
     /// <summary>The cursors at which the searches for a service continue in the next round.</summary>
-    private sealed class Search(string service, CheckMailbox checkMailbox, CheckMailbox admit, Func<int?> findPacedLimit)
+    private sealed class Search(string service, CheckMailbox checkMailbox, Func<int?> findPacedLimit)
     {
         // Each service has its own queue, so that a backlog delays neither other services nor messages that were just sent.
         private readonly NoticeLane _notices = new(checkMailbox, findPacedLimit);
@@ -348,7 +332,6 @@ internal sealed class MailSweep(
         // A paced workflow has two further queues, so that its timers and its newest messages do not wait behind a flood of starts.
         private readonly NoticeLane _backlog = new(checkMailbox, findPacedLimit);
         private readonly NoticeLane _newest = new(checkMailbox, findPacedLimit);
-        private readonly NoticeLane _admissions = new(admit, static () => null);
         private volatile bool _isRunning;
 
         public string Service => service;
@@ -372,9 +355,6 @@ internal sealed class MailSweep(
         /// <summary>The cursor of the search for keys with mail; null for the start.</summary>
         public string? Mail { get; set; }
 
-        /// <summary>The cursor of the search for keys with new rows.</summary>
-        public string New { get; set; } = "";
-
         /// <summary>The newest message that this search has found.</summary>
         public long Newest { get; set; }
 
@@ -396,8 +376,6 @@ internal sealed class MailSweep(
 
         /// <inheritdoc cref="WakeDue"/>
         public bool WakeStranded(IEnumerable<DurableKey> keys) => Wake(IsPaced ? _backlog : _notices, keys);
-
-        public void Admit(IEnumerable<DurableKey> keys) => Wake(_admissions, keys);
 
         public void WakeNewest(IEnumerable<DurableKey> keys) => _ = _newest.Add(keys);
 

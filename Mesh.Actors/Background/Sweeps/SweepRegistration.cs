@@ -16,6 +16,7 @@ internal static class SweepRegistration
     {
         var receivers = definitions.Where(service => service.ReceivesMessages).Select(service => service.Name).ToList();
         services.AddSingleton<SweepTakeovers>();
+        services.AddSingleton<AdmissionSweep>();
         services.AddSingleton(provider => CreateMailSweep(provider, receivers));
         services.AddSingleton<AbandonedData>();
         services.AddSingleton(provider =>

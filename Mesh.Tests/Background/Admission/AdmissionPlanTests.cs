@@ -194,7 +194,7 @@ public sealed class AdmissionPlanTests
 
         rows.Undecided.Clear();
         AdmitAndCheck(rows);
-        Assert.InRange(rows.All.Count(row => row.State == WorkState.New), 0, IJobTables.MaxWaitingRows);
+        Assert.InRange(rows.All.Count(row => row.State == WorkState.New), 0, 4);
         rows.EndAttempts();
         AdmitAndCheck(rows);
 

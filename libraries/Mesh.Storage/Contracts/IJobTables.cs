@@ -10,9 +10,6 @@ internal interface IJobTables
     /// <summary>The maximum number of keys that a search returns.</summary>
     const int PageSize = 1_000;
 
-    /// <summary>An admission leaves at most this many new rows of a job's ID to wait for a running attempt.</summary>
-    const int MaxWaitingRows = 4;
-
     /// <summary>Whether the database has a clock of its own, which all nodes share.</summary>
     bool HasClock => false;
 
@@ -53,10 +50,7 @@ internal interface IJobTables
     /// <summary>Returns those of the keys that have a wake time or a message. The other keys need only workers.</summary>
     Task<IReadOnlyList<string>> FindOwnerKeysAsync(string service, IReadOnlyList<string> keys);
 
-    /// <summary>
-    /// Returns up to <see cref="PageSize"/> keys that have new rows, in order, starting at a key. May leave out a key whose job is held, if
-    /// its new rows are at most <see cref="MaxWaitingRows"/> jobs and cancellations of jobs.
-    /// </summary>
+    /// <summary>Returns up to <see cref="PageSize"/> keys that have new rows, in order, starting at a key.</summary>
     Task<IReadOnlyList<string>> FindNewAsync(string service, string from);
 
     /// <summary>Lists rows of different keys from one snapshot, by number. Each row has <c>{}</c> in place of its arguments.</summary>

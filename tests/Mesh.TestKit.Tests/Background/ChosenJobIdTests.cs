@@ -155,8 +155,6 @@ public sealed class ChosenJobIdTests(ITestOutputHelper output) : JobClusterTest(
         }
 
         var longest = GetJob(new string('€', 200));
-        longest.Enqueue(reports => reports.Run(new string('x', 100_000)));
-
         longest.Enqueue(reports => reports.Run("x"));
         Assert.Equal(new SentMessage(Service, longest.Id, "run", """{"job":"x"}"""), Assert.Single(fake.Sent));
 

@@ -277,7 +277,7 @@ public sealed class RenamedMemberTests(ITestOutputHelper output) : IAsyncLifetim
         var (code, text) = await CheckAsync();
 
         Assert.Equal(1, code);
-        Mentions.All(text, "wallet\tanna\tdelayed message ", "no method 'deposit'");
+        Mentions.All(text, "wallet\tanna\tmessage ", "no method 'deposit'");
     }
 
     private static void Add<TSum>(MeshBuilder mesh)

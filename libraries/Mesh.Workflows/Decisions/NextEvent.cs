@@ -106,7 +106,7 @@ internal readonly record struct NextEvent(HistoryEntry Entry, WaitingSignal? Sig
         null => new("cancel", WorkflowOperationKind.Cancel, at),
         { Outcome: { } outcome } => operation.ToEntry(outcome) with
         {
-            IsCancelled = operation is { Kind: WorkflowOperationKind.Child, IsCancelling: true }
+            IsCancelled = operation is { Kind: WorkflowOperationKind.Child } and ({ IsCancelling: true } or { WithdrawnAttempt: not null })
                 && outcome.Error?.Code == StoredError.CancelledCode,
         },
         { Kind: WorkflowOperationKind.Sleep or WorkflowOperationKind.Receive } =>

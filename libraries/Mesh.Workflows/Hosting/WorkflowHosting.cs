@@ -113,6 +113,7 @@ internal sealed class WorkflowHosting : IMeshExtension
             Pools = provider.GetRequiredService<ApplicationPools>(),
             ListStartsAsync = mailboxes.ListStartsAsync,
             ListDelayedStartsAsync = mailboxes.ListDelayedStartsAsync,
+            FindChildStartAsync = mailboxes.FindChildStartAsync,
             IsWithdrawnAsync = mailboxes.IsWithdrawnAsync,
             ReadInstanceAsync = mailboxes.ReadInstanceAsync,
             Pauses = runtime.Pauses,

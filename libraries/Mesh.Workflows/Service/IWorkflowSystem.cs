@@ -27,7 +27,7 @@ internal interface IWorkflowSystem
     /// <summary>Sends the result to a parent, now or when the instance ends.</summary>
     ValueTask WatchAsync(RawJson parent);
 
-    /// <summary>Does nothing. The start of a child looks for this message behind it in the mailbox.</summary>
+    /// <summary>Stops a start of a child that has failed. A queued start finds this message behind it in the mailbox.</summary>
     ValueTask WithdrawAsync(string id);
 
     /// <summary>Sends the final phase to an <see cref="EndWaiter"/>, now or when the instance ends.</summary>

@@ -114,6 +114,9 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
         return store.IsOneWay && store.Instance is { Restarts: > 0, Parents: [] } later ? later : await CancelAsync().ConfigureAwait(false);
     }
 
+    /// <inheritdoc cref="WaitingStarts.WithdrawAsync"/>
+    public ValueTask WithdrawAsync(string id) => Starts.WithdrawAsync(id);
+
     public ValueTask<Instance> ResumeAsync()
     {
         Events.ThrowIfNotActive(store.Instance);

@@ -1,5 +1,6 @@
 using Mesh.Background;
 using Mesh.Keys;
+using Mesh.Storage;
 
 namespace Mesh.Workflows;
 
@@ -39,6 +40,29 @@ internal readonly struct WaitingStarts(WorkflowEngine engine, string key, Instan
     /// <summary>Returns whether the current message starts a child that its parent has canceled since.</summary>
     public async ValueTask<bool> IsWithdrawnAsync() =>
         store.MessageAnswer is { } parent && await engine.Host.IsWithdrawnAsync(key, parent.Address.Id).ConfigureAwait(false);
+
+    /// <summary>Stops the start of a child that its parent has canceled, if that start is retrying or parked.</summary>
+    public async ValueTask WithdrawAsync(string id)
+    {
+        // A start that joins an active run must be confirmed, so that the parent cancels that run.
+        var instance = store.Instance;
+        if (instance.IsActive || await engine.Host.FindChildStartAsync(key, id).ConfigureAwait(false) is not { } start)
+        {
+            return;
+        }
+
+        var stopped = instance.Stopped ?? new(instance.Id, InstanceEvents.Cancellation, []);
+        stopped = stopped.Contains(start) ? stopped : stopped with { Messages = stopped.Messages.Add(StoppedStarts.GetName(start)) };
+        if (instance.Phase == WorkflowPhase.NotStarted)
+        {
+            var run = store.CreateRun(input: null);
+            store.End(Events.Stop(run, stopped.Error) with { Stopped = stopped with { Run = run.Id } });
+        }
+        else
+        {
+            store.Update(instance with { Stopped = stopped });
+        }
+    }
 
     /// <summary>If the current message is a stopped start, removes it from the record, and returns the record as it was.</summary>
     public StoppedStarts? TakeCurrent()

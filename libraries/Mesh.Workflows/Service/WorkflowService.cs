@@ -117,7 +117,7 @@ internal class WorkflowService<TContract, TInput, TResult, TState> : IWorkflow<T
         return default;
     }
 
-    ValueTask IWorkflowSystem.WithdrawAsync(string id) => default;
+    ValueTask IWorkflowSystem.WithdrawAsync(string id) => Life.WithdrawAsync(id);
 
     ValueTask IWorkflowSystem.AwaitEndAsync(RawJson waiter)
     {

@@ -36,6 +36,9 @@ internal sealed record EngineHost(WaitIndex Index, IInstancePlacement Placement,
     public Func<string, Task<IReadOnlyList<WorkRow>>> ListDelayedStartsAsync { get; init; } =
         static _ => Task.FromResult<IReadOnlyList<WorkRow>>([]);
 
+    /// <inheritdoc cref="MailboxReader.FindChildStartAsync"/>
+    public Func<string, string, Task<MessageName?>> FindChildStartAsync { get; init; } = static (_, _) => Task.FromResult<MessageName?>(null);
+
     /// <inheritdoc cref="MailboxReader.IsWithdrawnAsync"/>
     public Func<string, string, Task<bool>> IsWithdrawnAsync { get; init; } = static (_, _) => Task.FromResult(false);
 

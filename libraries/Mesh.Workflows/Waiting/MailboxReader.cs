@@ -73,14 +73,20 @@ internal sealed class MailboxReader(WorkflowDefinition definition, StoreConnecti
 
     /// <summary>Returns the sent starts of a key that have a delay, in any state.</summary>
     /// <exception cref="PostponedException">The store is unavailable.</exception>
-    public Task<IReadOnlyList<WorkRow>> ListDelayedStartsAsync(string key) => ListStartsAsync(key, MailboxLimits.ForMail, areDelayed: true);
+    public Task<IReadOnlyList<WorkRow>> ListDelayedStartsAsync(string key) => ReadStartsAsync(key, MailboxLimits.ForMail, areDelayed: true);
 
     /// <summary>Returns the oldest sent starts of a key that have no delay: at most one more than a cancellation can stop.</summary>
     /// <exception cref="PostponedException">The store is unavailable.</exception>
     public async Task<IReadOnlyList<MessageName>> ListStartsAsync(string key) =>
-        [.. (await ListStartsAsync(key, StoppedStarts.MaxMessages + 1, areDelayed: false).ConfigureAwait(false)).Select(start => start.Name)];
+        [.. (await ReadStartsAsync(key, StoppedStarts.MaxMessages + 1, areDelayed: false).ConfigureAwait(false)).Select(start => start.Name)];
 
-    private async Task<IReadOnlyList<WorkRow>> ListStartsAsync(string key, int limit, bool areDelayed)
+    /// <summary>Returns the start of a key whose reply address has an ID; null if that start has been consumed.</summary>
+    /// <exception cref="PostponedException">The store is unavailable.</exception>
+    public async Task<MessageName?> FindChildStartAsync(string key, string id) =>
+        (await ReadStartsAsync(key, StoppedStarts.MaxMessages, areDelayed: false).ConfigureAwait(false))
+            .FirstOrDefault(start => start.Call?.ReplyTo?.Id == id)?.Name;
+
+    private async Task<IReadOnlyList<WorkRow>> ReadStartsAsync(string key, int limit, bool areDelayed)
     {
         using var deadline = new StoreDeadline(clock, Timeout, CancellationToken.None);
         try

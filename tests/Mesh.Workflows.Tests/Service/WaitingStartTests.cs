@@ -276,6 +276,43 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
     }
 
     [Fact]
+    public async Task Cancel_OfAParentWhileItsChildsStartIsRetrying_RunsNoStep()
+    {
+        await HoldMessagesAsync();
+        _failsStart = true;
+        _release.SetResult();
+        var parent = Cluster.Get<ICase>("parent");
+        await parent.StartAsync("parent");
+        await Cluster.Settle();
+
+        await parent.CancelAsync();
+
+        await Cluster.Settle();
+        _failsStart = false;
+        Assert.Equal((WorkflowPhase.Cancelled, 0), ((await Cluster.RunToEnd(parent)).Phase, Effects.Length));
+        Assert.Equal(WorkflowPhase.Cancelled, (await Case.GetStatusAsync()).Phase);
+        Assert.Null(ReadStored().Stopped);
+    }
+
+    [Fact]
+    public async Task Cancel_OfAParentWhoseChildIsDeletedWhileItsStartIsRetrying_RunsNoStep()
+    {
+        await HoldMessagesAsync();
+        _failsStart = true;
+        _release.SetResult();
+        await Case.StartAsync("quick");
+        var parent = Cluster.Get<ICase>("parent");
+        await parent.StartAsync("parent");
+        await parent.CancelAsync();
+        await Cluster.Settle();
+
+        await Case.DeleteAsync();
+
+        _failsStart = false;
+        Assert.Equal((WorkflowPhase.Cancelled, 0), ((await Cluster.RunToEnd(parent)).Phase, Effects.Length));
+    }
+
+    [Fact]
     public async Task Cancel_WithMoreStartsThanTheLimit_Warns()
     {
         await HoldMessagesAsync();
@@ -399,7 +436,7 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
                 throw MeshException.Forbidden("The start is not allowed.");
             }
 
-            if (call is { Key: Key, Kind: MeshCallKind.Message } && gate.FailsStart())
+            if (call is { Key: Key, Kind: MeshCallKind.Message, Method: "start" } && gate.FailsStart())
             {
                 throw new IOException("A dependency is down.");
             }

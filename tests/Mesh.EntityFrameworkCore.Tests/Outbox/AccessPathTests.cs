@@ -107,7 +107,7 @@ public sealed class AccessPathTests(SharedPostgres postgres) : IClassFixture<Sha
         }
 
         await Eventually.Async(
-            async () => await ShopApp.QueryAsync(connection, $"select count(*) from mesh_message where key = '{key}' and not parked") == 0,
+            async () => await ShopApp.QueryAsync(connection, $"select count(*) from mesh_message where key = '{key}' and state <> 'failed'") == 0,
             () => "the message is waiting",
             TimeSpan.FromMinutes(1));
         return _reached.ContainsKey(key) ? "reached" : "parked";

@@ -1,4 +1,5 @@
 using Mesh.EntityFrameworkCore.Tests.Support;
+using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -14,7 +15,7 @@ public sealed class DelayedOutboxTests(SharedPostgres postgres) : IClassFixture<
     {
         await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
         var db = app.CreateContext();
-        Array.ForEach(["kept", "canceled", "parked", "outbox"], Delay);
+        Array.ForEach(["kept", "canceled", "paused", "outbox"], Delay);
         await db.SaveChangesAsync();
         await db.SaveChangesAsync();
         await app.Cluster.WaitUntilIdleAsync();
@@ -37,23 +38,60 @@ public sealed class DelayedOutboxTests(SharedPostgres postgres) : IClassFixture<
 
         await app.Cluster.WaitUntilIdleAsync();
         await app.Cluster.PauseAsync(PauseTarget.Service("journal"));
-        db.Messages().To<IJournal>("a").CancelMessage("parked");
+        db.Messages().To<IJournal>("a").CancelMessage("paused");
         await db.SaveChangesAsync();
-        Assert.Equal(1, await app.QueryAsync(
-            "with changed as (update mesh_message set parked = true returning 1) select count(*) from changed"));
+        await app.Cluster.WaitUntilIdleAsync();
+        Assert.Equal(1, await app.QueryAsync("select count(*) from mesh_message"));
         await app.Cluster.ResumeAsync(PauseTarget.Service("journal"));
 
         app.Clock.Advance(2 * Hour);
         await app.Cluster.WaitUntilIdleAsync();
         await app.ExpectAsync("a", "kept");
-
-        // A further cancellation removes the parked cancellation together with the message.
-        db.Messages().To<IJournal>("a").CancelMessage("parked");
-        await db.SaveChangesAsync();
-        await app.Cluster.WaitUntilIdleAsync();
         Assert.Equal(0, await app.QueryAsync(
             "select (select count(*) from mesh_message) + (select count(*) from mesh_state where wake is not null)"));
 
         void Delay(string text) => db.Messages().To<IJournal>("a").SendAfter(Hour, journal => journal.Add(text), text);
+    }
+
+    [PostgresTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task SendAtAndEnqueueAt_InATransaction_AreScheduledAtOnceAndKeepTheExactTime(bool usesOutbox)
+    {
+        await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+        var stored = DateTimeOffset.FromUnixTimeSeconds(app.Clock.GetUtcNow().ToUnixTimeSeconds()) + Hour;
+        var due = stored.AddTicks(1_234).ToOffset(TimeSpan.FromHours(5.5));
+        var (db, job) = (app.CreateContext(), "");
+        await using (var transaction = await db.Database.BeginTransactionAsync())
+        {
+            if (usesOutbox)
+            {
+                await app.Outbox.WriteAsync(transaction.GetDbTransaction(), Write);
+            }
+            else
+            {
+                Write(db.Messages());
+                await db.SaveChangesAsync();
+            }
+
+            var rows = db.Database.SqlQuery<string>($"""
+                select concat_ws(' ', kind, state, extract(epoch from due)::float8, due = scheduled_for) as "Value" from mesh_message
+                """);
+            var seconds = stored.ToUnixTimeSeconds();
+            Assert.Equal([$"job scheduled {seconds} t", $"message scheduled {seconds} t"], (await rows.ToListAsync()).Order());
+            await transaction.CommitAsync();
+        }
+
+        await app.Cluster.AdvanceAsync(Hour / 2);
+        Assert.Equal(2, await app.QueryAsync("select count(*) from mesh_message where state = 'scheduled'"));
+        await app.Cluster.AdvanceAsync(Hour);
+        await app.ExpectAsync("a", $"{due.UtcTicks}");
+        await app.ExpectAsync(job, $"{due.UtcTicks}");
+
+        void Write(IOutgoingMessages messages)
+        {
+            messages.To<IJournal>("a").SendAt(due, journal => journal.AddDueTime());
+            job = messages.EnqueueAt<IJournal>(due, journal => journal.AddDueTime());
+        }
     }
 }

@@ -240,8 +240,8 @@ public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<
         await db.SaveChangesAsync();
         await app.ExpectAsync("a", "1 2");
         await app.QueryAsync("""
-            insert into mesh_message (service, key, method, body, parked)
-            select 'journal', 'a', 'add', '{}', true from generate_series(1, 10000)
+            insert into mesh_message (service, key, kind, state, method, args)
+            select 'journal', 'a', 'message', 'failed', 'add', '{}' from generate_series(1, 10000)
             """);
         sender.Send = context => Enumerable.Range(0, 200).ToList().ForEach(_ => Send(context, "3")); // a sample of the messages is checked
         db.Orders.Add(new());

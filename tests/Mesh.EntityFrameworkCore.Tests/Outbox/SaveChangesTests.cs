@@ -233,8 +233,8 @@ public sealed class SaveChangesTests(SharedPostgres postgres) : IClassFixture<Sh
     {
         await using var app = await StartAsync();
         await app.QueryAsync("""
-            insert into mesh_message (service, key, method, body, parked)
-            select 'journal', 'a', 'add', '{}', true from generate_series(1, 10000)
+            insert into mesh_message (service, key, kind, state, method, args)
+            select 'journal', 'a', 'message', 'failed', 'add', '{}' from generate_series(1, 10000)
             """);
         var db = app.CreateContext();
         db.Orders.Add(new());

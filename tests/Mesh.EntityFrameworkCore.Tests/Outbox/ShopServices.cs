@@ -38,6 +38,9 @@ public interface IJournal
 {
     ValueTask Add(string line);
 
+    /// <summary>Adds the ticks of <see cref="IMeshOperation.DueTime"/>.</summary>
+    ValueTask AddDueTime();
+
     [On<OrderPlaced>]
     ValueTask Record(OrderPlaced placed);
 
@@ -67,13 +70,16 @@ public interface IMisspelled
 [MeshService("shipping")]
 public interface IShipping : IWorkflow<string, string>;
 
-internal sealed class JournalService(IState<Journal> state, IMeshContext<Tenant> tenant, IMesh mesh, IServiceProvider services) : IJournal
+internal sealed class JournalService(
+    IState<Journal> state, IMeshContext<Tenant> tenant, IMesh mesh, IMeshOperation operation, IServiceProvider services) : IJournal
 {
     public ValueTask Add(string line)
     {
         state.Value = new() { Lines = state.Value.Lines.Add(tenant.TryGetValue(out var caller) ? $"{caller.Name}:{line}" : line) };
         return default;
     }
+
+    public ValueTask AddDueTime() => Add($"{operation.DueTime?.UtcTicks}");
 
     public ValueTask Record(OrderPlaced placed) => Add($"placed-{placed.Order}");
 

@@ -52,7 +52,7 @@ public sealed class KeyRollbackReportTests(StockFixture fixture) : IClassFixture
         await Stock.Get(key).Change();
 
         await Stock.AssertStoredAsync(key, count: 1, rows: 1);
-        var jobs = await Stock.QueryAsync<int>("select count(*) from runtime.mesh_message where strpos(body::text, @key) > 0", new { key });
+        var jobs = await Stock.QueryAsync<int>("select count(*) from runtime.mesh_message where strpos(args::text, @key) > 0", new { key });
         Assert.Equal((1, 1), (await CountMessagesAsync(key), jobs));
     }
 

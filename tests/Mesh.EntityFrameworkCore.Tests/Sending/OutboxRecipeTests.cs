@@ -63,7 +63,7 @@ public sealed class OutboxRecipeTests(SharedPostgres postgres) : IClassFixture<S
         await cluster.WaitUntilIdleAsync();
 
         Assert.Equal(delivered, string.Join(", ", _received.Order(StringComparer.Ordinal)));
-        Assert.Equal(parked, await ShopApp.QueryAsync(connectionString, "select count(*) from mesh_message where parked"));
+        Assert.Equal(parked, await ShopApp.QueryAsync(connectionString, "select count(*) from mesh_message where state = 'failed'"));
     }
 
     [PostgresFact]
@@ -94,7 +94,7 @@ public sealed class OutboxRecipeTests(SharedPostgres postgres) : IClassFixture<S
         await cluster.WaitUntilIdleAsync();
 
         Assert.Equal(["event public", "knock public"], _received.Order(StringComparer.Ordinal));
-        Assert.Equal(2, await ShopApp.QueryAsync(connectionString, "select count(*) from mesh_message where parked"));
+        Assert.Equal(2, await ShopApp.QueryAsync(connectionString, "select count(*) from mesh_message where state = 'failed'"));
 
         static MeshBuilder Configure(MeshBuilder mesh) => mesh.AddService<IVault, VaultService>().AddFilter<RequestFilter>()
             .AddAuthorization(options => options.CheckSendsWithoutUser = true);

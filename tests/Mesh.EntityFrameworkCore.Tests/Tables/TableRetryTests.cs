@@ -112,7 +112,7 @@ public sealed class TableRetryTests(SharedPostgres postgres) : IClassFixture<Sha
             await Execute(run.Attempt == 1 ? Raise("40P01") : "select 1")(run);
             if (run.Attempt == 3)
             {
-                lastFailures.SetResult(await stock.QueryAsync<int>("select (tries + 100) % 100 from runtime.mesh_message"));
+                lastFailures.SetResult(await stock.QueryAsync<int>("select failures from runtime.mesh_message"));
             }
         });
 
@@ -232,7 +232,7 @@ public sealed class TableRetryTests(SharedPostgres postgres) : IClassFixture<Sha
         Eventually.Async(condition, () => string.Join('\n', stock.Log.TakeLast(10)), Patience);
 
     private static Task WaitUntilParkedAsync(StockCluster stock, int count) => WaitUntilAsync(
-        stock, async () => await stock.QueryAsync<int>("select count(*) from runtime.mesh_message where parked and due is null") == count);
+        stock, async () => await stock.QueryAsync<int>("select count(*) from runtime.mesh_message where state = 'failed'") == count);
 
     /// <summary>Ends all connections to the cluster's database, as a restart of the server does.</summary>
     private async Task DisconnectAsync(StockCluster stock, bool allowsConnections)

@@ -59,7 +59,7 @@ public sealed class UnusableConnectionTests(SharedPostgres postgres) : IClassFix
         }
 
         await Eventually.Async(
-            () => stock.QueryAsync<bool>("select count(*) = 3 from runtime.mesh_message where parked and due is null"),
+            () => stock.QueryAsync<bool>("select count(*) = 3 from runtime.mesh_message where state = 'failed'"),
             () => string.Join('\n', stock.Log.TakeLast(10)),
             TimeSpan.FromMinutes(1));
         Assert.Equal(0, await stock.QueryAsync<long>("select count(*) from lines"));

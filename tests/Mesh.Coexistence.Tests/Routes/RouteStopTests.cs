@@ -166,7 +166,7 @@ public sealed class RouteStopTests
         await using var cluster = await StartAsync();
         await DrainAsync(cluster);
         await cluster.Nodes[0].Services.GetRequiredService<Keys.StoreConnection>().Store
-            .SendAsync([new(Guid.NewGuid(), Patience, [new(new("diary", "a"), "v2:removed", """{"$mesh":{}}"""u8.ToArray())])], default);
+            .SendAsync([new(Guid.NewGuid(), Patience, [new(new("diary", "a"), "removed", "{}"u8.ToArray())])], default);
         await cluster.StopNode("node1");
         await cluster.StartNode();
 

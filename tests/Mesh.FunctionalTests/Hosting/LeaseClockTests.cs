@@ -37,7 +37,7 @@ public sealed class LeaseClockTests(PostgresServer postgres) : IClassFixture<Pos
         await started.Task.WaitAsync(BusyMachine.Patience);
 
         await using var source = NpgsqlDataSource.Create(postgres.ConnectionTo("public"));
-        await using var query = source.CreateCommand("select extract(epoch from due - clock_timestamp())::float8 from mesh_message");
+        await using var query = source.CreateCommand("select extract(epoch from lease_until - clock_timestamp())::float8 from mesh_message");
         Assert.InRange((double)(await query.ExecuteScalarAsync())!, 0, 31);
     }
 

@@ -74,9 +74,9 @@ public sealed class FailureHandlerTests(ITestOutputHelper output) : FailingWorkT
         Tour.Drive = _ => throw (Tour.Attempts.Count == 1 ? MeshException.RetryLater(Day, "Busy.") : new IOException("409"));
         await BeginAsync("message");
         await Cluster.WaitUntilIdleAsync();
-        var message = Cluster.Database.Tables.AllMail.Single().Mail.Message;
+        var message = Cluster.Database.Tables.AllMail.Single().Message;
 
-        await Cluster.Database.PostponeAsync(new("courier", "a"), message.Name, new MessageTries(0, UnknownEnds: 1).Stored, Clock.GetUtcNow());
+        await Cluster.Database.UpdateAsync(new("courier", "a"), message.Name, new(WorkState.Retrying, Failures: 0, Crashes: 1, Clock.GetUtcNow()));
         await PassHoursAsync(3);
 
         Assert.Equal(FailedMessageCause.Crashed, Assert.Single(Tour.Failures).Message.Cause);

@@ -35,13 +35,13 @@ public sealed class JobToolTests : BackgroundWorkTest
     }
 
     [Fact]
-    public async Task RunNow_ScheduledJob_KeepsItsOldIdAndLeavesARecordForADay()
+    public async Task RunNow_ScheduledJob_LeavesARecordForADay()
     {
         await StartClusterAsync(_ => Task.FromResult(""));
         var id = "";
         await Cluster.SendAsync(messages => id = messages.EnqueueAfter<IParcels>(Day, parcels => parcels.Ship("a", CancellationToken.None)));
         var item = Assert.Single(await ListAsync(Service, BackgroundState.Scheduled));
-        Assert.Equal((BackgroundItemKind.Job, $"reminder:$defer%3A$job:{id}"), (item.Kind, item.Id));
+        Assert.Equal((BackgroundItemKind.Job, id), (item.Kind, item.JobId));
         Assert.Equal("1 0 0 0 0 0", await CountAsync(Service));
         Assert.Equal(0, (await Background.ChangeAsync(BackgroundAction.RunNow, Select(Service, BackgroundState.Retrying))).Matched);
 
@@ -68,7 +68,7 @@ public sealed class JobToolTests : BackgroundWorkTest
     }
 
     [Fact]
-    public async Task Cancel_JobInAReminder_LeavesARecord()
+    public async Task Cancel_DelayedStartOfAWorkflow_LeavesARecord()
     {
         await StartClusterAsync(_ => Task.FromResult(""));
         var id = "";

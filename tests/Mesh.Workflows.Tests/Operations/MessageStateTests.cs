@@ -5,7 +5,6 @@ using Mesh.Background;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using static Mesh.BackgroundAction;
 using static Mesh.BackgroundState;
@@ -218,32 +217,6 @@ public sealed class MessageStateTests(ITestOutputHelper output) : BackgroundWork
         Mentions.All(await RunAsync("delete", ("service", "post"), ("state", "running"), ("yes", "true")), "does not apply");
         await AssertRefusedAsync(
             "bad-arguments", async () => await Background.ChangeAsync(Delete, Select("post", Queued) with { KeyPrefix = "" }));
-    }
-
-    [Fact]
-    public async Task StoredError_PassedToAMethodAsRelease16Does_IsIgnored()
-    {
-        await StartPostAsync("");
-        var body = RowCodec.SetError("""{"text":"old"}"""u8.ToArray(), StoredFailure.Create("why", new IOException("cause")));
-
-        var result = await Cluster.Client.SendAsync("post", "a", TypedCall.ToPayload("deliver", body));
-
-        Assert.True(result.IsReplied, result.Detail);
-        Assert.Equal(["old"], Office.Delivered);
-    }
-
-    [Theory]
-    [InlineData("{}", null)]
-    [InlineData("{ }", null)]
-    [InlineData("""{"a":[1],"$reminder":"reminder 1"}""", "reminder 1")]
-    public void SetError_Twice_KeepsOneErrorAndTheLastArgument(string arguments, string? reminder)
-    {
-        var first = RowCodec.SetError(Encoding.UTF8.GetBytes(arguments), new("first"));
-        var second = RowCodec.SetError(first, new("\"$reminder\":\"x\"}"));
-
-        Assert.Equal("\"$reminder\":\"x\"}", RowCodec.FindError(second)?.Summary);
-        Assert.Equal(reminder, RowCodec.FindReminderCallName(second));
-        Assert.Equal(arguments.Replace("{ }", "{}", StringComparison.Ordinal), Encoding.UTF8.GetString(RowCodec.RemoveError(second)));
     }
 
     [Fact]

@@ -64,7 +64,7 @@ public sealed class ServicePauseTests(ITestOutputHelper output) : PauseTest(outp
         await Cluster.WaitUntilIdleAsync();
 
         Assert.Equal(["1"], Effects);
-        Assert.Equal([0, 0, 0], Cluster.Database.Tables.AllMail.Select(entry => entry.Mail.Message.Tries));
+        Assert.Equal([0, 0, 0], Cluster.Database.Tables.AllMail.Select(entry => entry.Message.Failures + entry.Message.Crashes));
         await Cluster.KillOwnerOf<ICourier>("anna");
         await Cluster.ResumeAsync(Courier);
         await Cluster.WaitUntilIdleAsync();

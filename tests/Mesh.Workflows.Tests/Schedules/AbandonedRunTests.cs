@@ -13,6 +13,8 @@ public interface IStock
 /// <summary>The first attempt of an hourly job has no cancellation token, and lasts until the test releases it.</summary>
 public sealed class AbandonedRunTests(ITestOutputHelper output) : ScheduleTest(output)
 {
+    private const string FirstRun = "count/2030-01-01T01:00:00Z";
+
     private readonly Gate _gate = new();
 
     public override Task DisposeAsync()
@@ -27,32 +29,29 @@ public sealed class AbandonedRunTests(ITestOutputHelper output) : ScheduleTest(o
     public async Task Run_AttemptIsAbandoned_RetryAndNextRunWaitUntilItReturns(int attempts, MeshJobState end, string runs)
     {
         await AbandonAsync(attempts, allowsOverlap: false);
-        await WaitForLogAsync("Scheduled run waits for an abandoned method");
+        await WaitForLogAsync("Job waits for an abandoned method");
         await AdvanceAsync(0.5, times: 2);
 
         Assert.Equal(["count 01T01:00"], Runs);
         Assert.Equal(1, (await GetScheduleAsync()).SkipCount);
 
         _gate.Release.SetResult();
-        await Eventually.Async(
-            async () =>
-            {
-                await AdvanceAsync(1.0 / 3600);
-                return (await Cluster.Background.FindJobAsync("stock", "count/2030-01-01T01:00:00Z"))?.State == end;
-            },
-            () => $"the run has not reached the state {end}",
-            Timeout);
+        await AdvanceUntilAsync(end);
         await AdvanceAsync(1);
         Assert.Equal(runs.Split(','), Runs);
     }
 
     [Fact]
-    public async Task Run_AbandonedWhileOverlapIsAllowed_IsRetriedAtOnce()
+    public async Task Run_AbandonedWhileOverlapIsAllowed_OnlyItsRetryWaits()
     {
         await AbandonAsync(attempts: 10, allowsOverlap: true);
-        await AdvanceAsync(0.1);
+        await AdvanceAsync(0.5, times: 2);
+        Assert.Equal(["count 01T01:00", "count 01T02:00"], Runs);
 
-        Assert.Equal(["count 01T01:00", "count 01T01:00"], Runs);
+        _gate.Release.SetResult();
+        await AdvanceUntilAsync(MeshJobState.Succeeded);
+
+        Assert.Equal(["count 01T01:00", "count 01T02:00", "count 01T01:00"], Runs);
     }
 
     [Fact]
@@ -61,22 +60,37 @@ public sealed class AbandonedRunTests(ITestOutputHelper output) : ScheduleTest(o
         await AbandonAsync(attempts: 10, allowsOverlap: false);
 
         await RestartAsync(mesh => mesh.AddService<IStock, Stock>(), hours: 0.1);
+        await AdvanceUntilAsync(MeshJobState.Succeeded);
 
         Assert.Equal(["count 01T01:00", "count 01T01:00"], Runs);
     }
 
     [Fact]
-    public async Task Run_OperatorCancelsTheWaitingRun_ScheduleContinues()
+    public async Task Run_OperatorCancelsTheAbandonedRun_ScheduleContinuesWhenItReturns()
     {
         await AbandonAsync(attempts: 10, allowsOverlap: false);
 
-        Assert.True(await Cluster.Background.CancelJobAsync("stock", "count/2030-01-01T01:00:00Z"));
+        Assert.True(await Cluster.Background.CancelJobAsync("stock", FirstRun));
+        await AdvanceAsync(1);
+        Assert.True(await Cluster.Background.FindJobAsync("stock", FirstRun) is { State: MeshJobState.Running, IsCancellationRequested: true });
+
+        _gate.Release.SetResult();
+        await AdvanceUntilAsync(MeshJobState.Canceled);
         await AdvanceAsync(1);
 
-        Assert.Equal(["count 01T01:00", "count 01T02:00"], Runs);
+        Assert.Equal(["count 01T01:00", "count 01T03:00"], Runs);
     }
 
     protected override void AddServices(IServiceCollection services) => services.AddSingleton(_gate);
+
+    private Task AdvanceUntilAsync(MeshJobState state) => Eventually.Async(
+        async () =>
+        {
+            await AdvanceAsync(1.0 / 3600);
+            return (await Cluster.Background.FindJobAsync("stock", FirstRun))?.State == state;
+        },
+        () => $"the run has not reached the state {state}",
+        Timeout);
 
     private async Task AbandonAsync(int attempts, bool allowsOverlap)
     {

@@ -90,5 +90,5 @@ public sealed class LateSignalTests(ITestOutputHelper output) : CaseTest(output)
     }
 
     private Task WaitUntilParkedAsync() =>
-        WaitUntilAsync(() => Cluster.Database.Tables.AllMail.ToArray() is [({ Key: Key }, { IsParked: true, Due: null })]);
+        WaitUntilAsync(() => Cluster.Database.Tables.AllMail.ToArray() is [({ Key: Key }, { State: Storage.WorkState.Failed })]);
 }

@@ -257,7 +257,7 @@ public sealed class BacklogTests(ITestOutputHelper output) : WorkflowTest(output
         await DeployAsync<SecondBuild>(run => run.Context.StepAsync("work", _ => "done"));
 
         await PassUntilAsync(() => keys.All(key => ReadInstance(key).Phase == WorkflowPhase.Completed));
-        await WaitUntilAsync(() => !Cluster.Database.Tables.AllMail.Any(message => message.Mail.Message.Method == "$release"));
+        await WaitUntilAsync(() => !Cluster.Database.Tables.AllMail.Any(item => item.Message.Method == "$release"));
     }
 
     [Fact]

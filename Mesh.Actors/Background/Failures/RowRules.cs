@@ -13,7 +13,10 @@ internal static class RowRules
         return result.End switch
         {
             AttemptEnd.Succeeded => new(RowAction.Remove, facts.Before, Due: null),
-            AttemptEnd.Interrupted or AttemptEnd.Canceled => new(RowAction.Return, facts.Before, immediately),
+            AttemptEnd.Interrupted => new(RowAction.Return, facts.Before, immediately),
+
+            // The cancellation removes the row next, and the job's record counts this attempt.
+            AttemptEnd.Canceled => new(RowAction.Return, facts.Before with { Failures = facts.Before.Failures + 1 }, immediately),
             AttemptEnd.Waits => new(RowAction.Return, facts.Before, result.WaitsUntil),
             _ => DecideFailure(result.Failure!.Value, facts),
         };

@@ -11,7 +11,7 @@ becomes 'stored jobs end, also after a retry and after pbm background cancel' \
   '["Succeeded", "Succeeded", "Succeeded", "Succeeded", "Canceled", "Canceled"]' 'map(split(" ")[0])' \
   find_jobs chosen overdue leased failed withdrawn distant
 becomes 'no job or message remains' 0 '[.summaries[] | select(.name == "oven" or .name == "shelf") | .counts[].value] | add // 0' background status
-becomes 'each job has run once, and a stored ID has dropped a duplicate' '["chosen", "failed", "follow-up", "generated", "leased", "overdue"]' . journal bake
+becomes 'each job has run once, and a stored job has given way to a newer job' '["duplicate", "failed", "follow-up", "generated", "leased", "overdue"]' . journal bake
 becomes 'a stored deletion cancels the delayed message of its key' '["kept"]' . journal fill
 becomes "failure handlers see an earlier crash, and a reminder's due time" '["crashed Crashed 0", "reminded Failed 2020"]' . journal handle
 

@@ -135,8 +135,13 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
     /// <param name="heldUntil">Postpones those messages instead; null to release them.</param>
     public void ReleaseDue(DateTimeOffset? heldUntil)
     {
-        // A message that is admitted now may be due later than others that the list lacks, so the next admission releases it.
-        var due = _remaining.Where(row => row.IsScheduledMessage && row.Due <= now && !IsPartial);
+        // The order needs all due messages, so a message that is still new leaves the release to the next admission.
+        if (IsPartial || Admitted.Any(row => row.Kind == WorkKind.Message && row.Due <= now))
+        {
+            return;
+        }
+
+        var due = _remaining.Where(row => row.IsScheduledMessage && row.Due <= now);
         foreach (var row in due.OrderBy(row => row.FindQueueTime(now)).ThenBy(row => row.Seq))
         {
             if ((heldUntil ?? FindHold(row)) is { } until)

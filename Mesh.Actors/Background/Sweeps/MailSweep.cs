@@ -7,7 +7,7 @@ using Mesh.Telemetry;
 namespace Mesh.Background;
 
 /// <summary>
-/// Wakes keys for their reminders and for messages that they were not notified of, admits stranded rows, and frees expired leases.
+/// Wakes keys for their reminders, and for messages that they were not notified of. It also starts the <see cref="AdmissionSweep"/>.
 /// One node sweeps each service (see <see cref="SweepRules"/>). If two nodes briefly sweep the same service, keys are only woken twice.
 /// </summary>
 internal sealed class MailSweep(

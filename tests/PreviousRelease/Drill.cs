@@ -6,9 +6,9 @@ namespace PreviousRelease;
 /// <summary>Leaves work in every state, for a cluster that is then killed and upgraded.</summary>
 /// <remarks>
 /// Each piece of work writes "begin NAME" and "end NAME" to the ledger. In the old build, work that is named "hang…" or "fail…" does not get
-/// past its first line. The ledger must not get that line again, because its reply is stored with the message.
+/// past its first line. The ledger must not get that line again, because its reply is stored with the message, or its step has ended.
 /// </remarks>
-public sealed class Drill(IConfiguration configuration, IMesh mesh)
+public sealed class Drill(IConfiguration configuration)
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
@@ -36,18 +36,25 @@ public sealed class Drill(IConfiguration configuration, IMesh mesh)
             await background.ChangeAsync(BackgroundAction.Retry, new() { Name = service, State = BackgroundState.Failed }));
     }
 
-    public async Task RunAsync(string name, string? operationId)
+    public static async Task BeginAsync(IMesh mesh, string name) => await mesh.Get<ILedger>("all").Write($"begin {name}");
+
+    /// <summary>Only the <see cref="IMesh"/> of the current call gets stored replies.</summary>
+    public async Task RunAsync(IMesh mesh, string name, string? operationId)
+    {
+        await BeginAsync(mesh, name);
+        await EndAsync(mesh, name, operationId);
+    }
+
+    public async Task EndAsync(IMesh mesh, string name, string? operationId)
     {
         Console.WriteLine($"attempt {name} {operationId}");
-        var ledger = mesh.Get<ILedger>("all");
-        await ledger.Write($"begin {name}");
         if (configuration["Drill"] == "old" && name.StartsWith("fail", StringComparison.Ordinal))
         {
             throw new IOException("The old build fails.");
         }
 
         await Task.Delay(configuration["Drill"] == "old" && name.StartsWith("hang", StringComparison.Ordinal) ? Timeout.Infinite : 0);
-        await ledger.Write($"end {name}");
+        await mesh.Get<ILedger>("all").Write($"end {name}");
     }
 
     private static Task ForPausedServicesAsync(Func<PauseTarget, Task> change) =>
@@ -165,20 +172,20 @@ public sealed class Ledger(IState<Journal> state) : ILedger
     public ValueTask<string[]> Read() => new([.. state.Value.Lines]);
 }
 
-public sealed class Worker(Drill drill, IMeshOperation operation) : IWorker, IPausedWorker
+public sealed class Worker(Drill drill, IMesh mesh, IMeshOperation operation) : IWorker, IPausedWorker
 {
-    public Task Run(string name) => drill.RunAsync(name, operation.Id);
+    public Task Run(string name) => drill.RunAsync(mesh, name, operation.Id);
 
     [MessageOptions(MaxAttempts = 1)]
     public Task RunOnce(string name) => Run(name);
 }
 
-public sealed class Box(Drill drill, IMeshOperation operation, IState<Journal> state) : IBox, IPausedBox
+public sealed class Box(Drill drill, IMesh mesh, IMeshOperation operation, IState<Journal> state) : IBox, IPausedBox
 {
     public Task Run(string name)
     {
         state.Value = new() { Lines = [name] };
-        return drill.RunAsync(name, operation.Id);
+        return drill.RunAsync(mesh, name, operation.Id);
     }
 
     [MessageOptions(MaxAttempts = 1)]
@@ -189,7 +196,11 @@ public sealed class Flow : IWorkflowDefinition<string, string>
 {
     public async Task<string> RunAsync(IWorkflowContext context, string name, CancellationToken cancellationToken)
     {
-        await context.StepAsync("run", step => step.Services.GetRequiredService<Drill>().RunAsync(name, step.Id), cancellationToken);
+        await context.StepAsync("begin", step => Drill.BeginAsync(step.Services.GetRequiredService<IMesh>(), name), cancellationToken);
+        await context.StepAsync(
+            "end",
+            step => step.Services.GetRequiredService<Drill>().EndAsync(step.Services.GetRequiredService<IMesh>(), name, step.Id),
+            cancellationToken);
         return name;
     }
 }

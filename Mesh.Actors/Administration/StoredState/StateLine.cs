@@ -19,7 +19,7 @@ namespace Mesh.Administration;
 /// A stored format, which later versions must read:
 /// <code>
 /// {"service":"account","key":"anna","version":7,"shape":0,"state":{"cents":90},"reminders":{…},"wake":"2026-12-24T18:00:00Z"}
-/// {"service":"account","key":"ben","kind":"message","state":"failed","method":"deposit","arguments":{"cents":10},"failures":20,"id":"5bd3…"}
+/// {"service":"account","key":"ben","method":"deposit","arguments":{"cents":10},"kind":"message","state":"failed","failures":20,"id":"5bd3…"}
 /// {"service":"account","key":"anna","collection":"ledger","entry":"0000000000000000001","value":{"cents":90}}
 /// {"inboxId":"0c1f…","expires":"2026-12-31T18:00:00Z","repeats":0,"methods":"deposit @anonymous"}
 /// {"keys":1,"messages":1,"entries":1,"inboxIds":1}
@@ -161,10 +161,10 @@ internal static class StateLine
     /// <summary>A lease is left out, because no node of the importing cluster holds the row.</summary>
     private static void WriteMessage(Utf8JsonWriter json, StoredMessage row)
     {
-        json.WriteString("kind", RowSql.ToText(row.Kind));
-        json.WriteString("state", RowSql.ToText(row.State));
         json.WriteString("method", row.Method);
         WriteRaw(json, "arguments", row.Body);
+        json.WriteString("kind", RowSql.ToText(row.Kind));
+        json.WriteString("state", RowSql.ToText(row.State));
         if (row.Label is { } name)
         {
             json.WriteString("name", name);

@@ -29,11 +29,11 @@ public sealed class StateLineTests
     }
 
     [Theory]
-    [InlineData(""" "kind":"message","state":"queued","method":"add","arguments":{"n":5},"id":"0c1f6a52-7d0e-4b1c-9a3e-5f2d8c7b6e41" """)]
-    [InlineData(""" "kind":"job","state":"failed","method":"add","arguments":{},"failures":4,"crashes":1,"refused":true,"error":{"summary":"a"} """)]
-    [InlineData(""" "kind":"message","state":"retrying","method":"add","arguments":{},"due":"2027-01-02T12:00:00.678+00:00","routed":true """)]
-    [InlineData(""" "kind":"message","state":"new","method":"add","arguments":{},"name":"a","scheduledFor":"2027-01-02T12:00:00+00:00" """)]
-    [InlineData(""" "kind":"cancellation","state":"new","method":"DeleteKey","arguments":{},"envelope":{"deletedIn":4} """)]
+    [InlineData(""" "method":"add","arguments":{"n":5},"kind":"message","state":"queued","id":"0c1f6a52-7d0e-4b1c-9a3e-5f2d8c7b6e41" """)]
+    [InlineData(""" "method":"add","arguments":{},"kind":"job","state":"failed","failures":4,"crashes":1,"refused":true,"error":{"summary":"a"} """)]
+    [InlineData(""" "method":"add","arguments":{},"kind":"message","state":"retrying","due":"2027-01-02T12:00:00.678+00:00","routed":true """)]
+    [InlineData(""" "method":"add","arguments":{},"kind":"message","state":"new","name":"a","scheduledFor":"2027-01-02T12:00:00+00:00" """)]
+    [InlineData(""" "method":"DeleteKey","arguments":{},"kind":"cancellation","state":"new","envelope":{"deletedIn":4} """)]
     public void Read_Message_KeepsTheStoredFormat(string members)
     {
         var line = $$"""{"service":"account","key":"ben",{{members.Trim()}}}""";

@@ -257,7 +257,7 @@ internal static class PathTable
             Authorization = Authorized,
             Filters = FilteredAs(MeshSendKind.Message, MeshCallKind.Message),
             Context = Carried,
-            Size = LimitedTo(64),
+            Size = LimitedTo(1024),
             Deduplication = OncePerId,
             Timeout = TimesOut,
         },

@@ -128,7 +128,8 @@ internal sealed class JobRun : IKeyHandler, IReplySink
         // A job that has succeeded after the loss of its lease need not run again.
         if (!result.RemovesRow && !(result.End == AttemptEnd.Canceled && Lease.IsLost))
         {
-            await (turn.WasInterrupted ? HandBackAsync() : Mailbox.RecordAsync(_job, result, TryDecline(result))).ConfigureAwait(false);
+            var isHandedBack = turn.WasInterrupted && result.End != AttemptEnd.Canceled;
+            await (isHandedBack ? HandBackAsync() : Mailbox.RecordAsync(_job, result, TryDecline(result))).ConfigureAwait(false);
             return;
         }
 

@@ -1,5 +1,4 @@
 using Mesh.Background;
-using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.TypedServices;

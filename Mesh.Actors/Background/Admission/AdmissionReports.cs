@@ -1,5 +1,4 @@
 using Mesh.Configuration;
-using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Telemetry;
 

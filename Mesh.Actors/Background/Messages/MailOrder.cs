@@ -1,5 +1,3 @@
-using Mesh.Storage;
-
 namespace Mesh.Background;
 
 /// <summary>Orders the ready messages of a key and its due reminder: the earlier of the two runs first. Pure.</summary>

@@ -4,7 +4,6 @@ using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.Routing;
 using Mesh.Services;
-using Mesh.Storage;
 using static System.TimeSpan;
 
 namespace Mesh.Hosting;

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Reflection;
-using Mesh.Storage;
 using Mesh.TypedServices;
 
 namespace Mesh.Keys;

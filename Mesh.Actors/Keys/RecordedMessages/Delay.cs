@@ -1,5 +1,3 @@
-using Mesh.Contracts;
-
 namespace Mesh.Keys;
 
 /// <summary>The delay of a message or a job.</summary>

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using Mesh.Contracts;
-using Mesh.Storage;
 using Mesh.TypedServices;
 
 namespace Mesh.Keys;

@@ -1,5 +1,3 @@
-using Mesh.Contracts;
-
 namespace Mesh.Keys;
 
 /// <summary>Keeps a caller from passing the incoming filters by canceling or replacing a delayed message. Pure.</summary>

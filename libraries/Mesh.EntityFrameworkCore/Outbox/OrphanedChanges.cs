@@ -1,5 +1,4 @@
 using Mesh.EntityFrameworkCore.Tables;
-using Mesh.Keys;
 using Mesh.Storage;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;

@@ -2,7 +2,6 @@ using System.Data.Common;
 using System.Runtime.ExceptionServices;
 using Mesh.Background;
 using Mesh.EntityFrameworkCore.Tables;
-using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
 using Microsoft.EntityFrameworkCore;

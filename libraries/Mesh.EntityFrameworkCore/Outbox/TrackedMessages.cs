@@ -1,7 +1,6 @@
 using System.Transactions;
 using Mesh.Background;
 using Mesh.EntityFrameworkCore.Tables;
-using Mesh.Keys;
 using Mesh.Storage;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;

@@ -1,5 +1,4 @@
 using System.Text;
-using Mesh.Keys;
 
 namespace Mesh.Workflows;
 

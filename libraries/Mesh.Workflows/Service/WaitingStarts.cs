@@ -1,4 +1,3 @@
-using Mesh.Background;
 using Mesh.Keys;
 using Mesh.Storage;
 

@@ -18,7 +18,7 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
     public async Task CountAsync(string service, IReadOnlySet<string> runningIds, WorkCounts counts)
     {
         var now = store.Now;
-        long[] numbers = [.. runningIds.Select(ParkedArguments.ParseNumber).OfType<long>()];
+        long[] numbers = [.. runningIds.Select(WorkIds.ParseNumber).OfType<long>()];
         var messages = await store.RunAsync(tables => tables.CountAsync(service, now, WorkCounts.Max, numbers)).ConfigureAwait(false);
         counts.Add(BackgroundState.Queued, messages.Queued);
         counts.Add(BackgroundState.Retrying, messages.Retrying);
@@ -112,7 +112,7 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
 
     private static IReadOnlyList<MessagePlace> SelectNumbers(IEnumerable<string> ids, MessagePlace? after) =>
     [
-        .. ids.Select(ParkedArguments.ParseNumber).OfType<long>().Where(number => number > (after?.Number ?? 0)).Distinct().Order()
+        .. ids.Select(WorkIds.ParseNumber).OfType<long>().Where(number => number > (after?.Number ?? 0)).Distinct().Order()
             .Select(number => new MessagePlace("", number, Due: null)),
     ];
 

@@ -41,6 +41,10 @@ internal static class WorkIds
 
     public static string ForMessage(long number) => number.ToString(CultureInfo.InvariantCulture);
 
+    /// <summary>Returns a message's number, or null for other text. Names of services begin with a letter.</summary>
+    public static long? ParseNumber(string text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+
     /// <summary>The name is escaped, so that the first colon after it is where the key begins.</summary>
     public static string ForReminder(string key, string name) =>
         $"{ReminderPrefix}{name.Replace("%", "%25", StringComparison.Ordinal).Replace(":", "%3A", StringComparison.Ordinal)}:{key}";

@@ -7,7 +7,6 @@ using Mesh.Identity;
 using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.Storage.Migration;
-using Mesh.Storage.Queries;
 
 namespace Mesh.Administration;
 

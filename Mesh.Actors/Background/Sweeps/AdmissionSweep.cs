@@ -9,7 +9,7 @@ namespace Mesh.Background;
 /// Frees the rows whose leases have ended, and admits the new rows that no notification has covered. It is a step of the
 /// <see cref="MailSweep"/>, which also runs during a pause. Thread-safe.
 /// </summary>
-internal sealed class AdmissionSweep(StoreConnection connection, NodeWorkers workers, MailNotices notices, NodeContext node)
+internal sealed class AdmissionSweep(StoreConnection connection, NodeWorkers workers, MailNotices notices, JobNotices jobs, NodeContext node)
 {
     private readonly ConcurrentDictionary<string, string> _cursors = new(); // the key at which the next page of each service begins
 
@@ -19,8 +19,7 @@ internal sealed class AdmissionSweep(StoreConnection connection, NodeWorkers wor
     {
         var rescued = await workers.RescueAsync(service, cancellationToken).ConfigureAwait(false);
         var from = _cursors.GetValueOrDefault(service, "");
-        var keys = await connection.Store.BackgroundJobs.RunAsync(tables => tables.FindNewAsync(service, from), cancellationToken)
-            .ConfigureAwait(false);
+        var keys = await FindNewAsync(service, from, cancellationToken).ConfigureAwait(false);
         _cursors[service] = keys.Count == IJobTables.PageSize ? keys[^1] : "";
         foreach (var key in keys)
         {
@@ -35,4 +34,19 @@ internal sealed class AdmissionSweep(StoreConnection connection, NodeWorkers wor
         workers.StartRound(isForTest: node.Tracker is not null);
         return await workers.SelectForOwnersAsync([.. rescued.Select(key => new DurableKey(service, key))], cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Handles all pages, and waits for the admissions, so that a test can search for ready work next.</summary>
+    /// <exception cref="StoreUnavailableException">The token was canceled before the store had answered.</exception>
+    public async Task RunToEndAsync(string service, CancellationToken cancellationToken)
+    {
+        await workers.RescueAsync(service, cancellationToken).ConfigureAwait(false);
+        for (var from = ""; await FindNewAsync(service, from, cancellationToken).ConfigureAwait(false) is [.., var last] keys;)
+        {
+            await Task.WhenAll(keys.Select(key => jobs.AdmitAsync(new(service, key)))).WaitAsync(cancellationToken).ConfigureAwait(false);
+            from = TextRange.GetSuccessor(last);
+        }
+    }
+
+    private Task<IReadOnlyList<string>> FindNewAsync(string service, string from, CancellationToken cancellationToken) =>
+        connection.Store.BackgroundJobs.RunAsync(tables => tables.FindNewAsync(service, from), cancellationToken);
 }

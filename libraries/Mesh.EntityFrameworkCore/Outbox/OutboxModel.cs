@@ -3,7 +3,6 @@ using System.Text;
 using Mesh.EntityFrameworkCore.Tables;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
-using Mesh.Storage.Queries;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Metadata.Builders;

@@ -57,7 +57,7 @@ internal sealed record MessageItem(DurableKey Key, StoredMessage Message) : Stor
     /// <param name="most">The maximum number of messages.</param>
     public static string Query(string columns, string filter, long most) => filter == All
         ? $"select {columns} from mesh_message m order by seq limit {most}"
-        : $"{Queries.RowSql.SelectAll(columns, filter, "mesh_message m")} order by seq limit {most}";
+        : $"{RowSql.SelectAll(columns, filter, "mesh_message m")} order by seq limit {most}";
 }
 
 /// <summary>An ID of the inbox. The ID is a hash that does not show its receiver, so the item's key is empty.</summary>

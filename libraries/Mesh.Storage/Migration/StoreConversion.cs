@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Mesh.Storage.Queries;
 
 namespace Mesh.Storage.Migration;
 

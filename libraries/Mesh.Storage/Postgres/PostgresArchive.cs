@@ -160,9 +160,9 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
           """,
             ReadKey),
         (MessageItem.Query($"{PostgresRows.ItemColumns}, {AnswersOfMessage}", filter, mostMessages),
-            row => PostgresRows.ReadItem(row) with { Answers = PostgresDatabase.Bytes(row, PostgresRows.ItemColumnCount) }),
+            row => PostgresRows.ReadItem(row) with { Answers = row.GetBytesOrNull(PostgresRows.ItemColumnCount) }),
         (EntryItem.Query(filter),
-            row => new EntryItem(new(row.GetString(0), row.GetString(1)), row.GetString(2), new(row.GetString(3), PostgresDatabase.Bytes(row, 4)!))),
+            row => new EntryItem(new(row.GetString(0), row.GetString(1)), row.GetString(2), new(row.GetString(3), row.GetBytesOrNull(4)!))),
     ];
 
     private static async Task<NpgsqlTransaction> BeginAsync(NpgsqlConnection connection)
@@ -175,7 +175,7 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
     private static KeyItem ReadKey(NpgsqlDataReader row) =>
         new(new DurableKey(row.GetString(0), row.GetString(1)), PostgresDatabase.ReadState(row, 2))
         {
-            Answers = PostgresDatabase.Bytes(row, 7)
+            Answers = row.GetBytesOrNull(7)
         };
 
     private static InboxIdItem ReadInboxId(NpgsqlDataReader row) =>

@@ -1,4 +1,3 @@
-using Mesh.Storage.Queries;
 using NpgsqlTypes;
 
 namespace Mesh.Storage.Postgres;

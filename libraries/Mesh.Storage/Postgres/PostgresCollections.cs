@@ -46,7 +46,7 @@ internal sealed class PostgresCollections(PostgresConnections connections) : ICo
         var rows = await query(
             Reads[(read.IsDescending ? 2 : 0) + (read.Range.To is null ? 0 : 1)],
             read.Range.To is { } to ? [.. values, to] : values,
-            row => (ReadVersion(row), row.GetTextOrNull(1), PostgresDatabase.Bytes(row, 2))).ConfigureAwait(false);
+            row => (ReadVersion(row), row.GetTextOrNull(1), row.GetBytesOrNull(2))).ConfigureAwait(false);
         var entries = rows.Where(row => row.Key is not null).Select(row => row.Value is null ? (StoredEntry?)null : new(row.Key!, row.Value));
         return EntryPage.Take(rows[0].Version, entries, read.Limit);
     }

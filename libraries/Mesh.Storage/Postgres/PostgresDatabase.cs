@@ -288,12 +288,9 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     internal static StoredState ReadState(NpgsqlDataReader row, int column) => new(
         row.GetInt64(column),
         row.GetInt32(column + 1),
-        Bytes(row, column + 2),
-        Bytes(row, column + 3),
+        row.GetBytesOrNull(column + 2),
+        row.GetBytesOrNull(column + 3),
         row.GetTimeOrNull(column + 4));
-
-    /// <summary>Reads a column as bytes, or null.</summary>
-    internal static byte[]? Bytes(NpgsqlDataReader row, int column) => row.IsDBNull(column) ? null : row.GetFieldValue<byte[]>(column);
 
     private async Task FindCollectionTablesAsync()
     {

@@ -132,7 +132,7 @@ internal sealed class PostgresIndexTables(PostgresConnections connections) : IIn
         var rows = await connections.QueryAsync(
             index.ScanPosition is null ? ReadBacklog : ReadScan,
             index.ScanPosition is null ? [index.Service, from, limit, index.Id] : [index.Service, from, limit],
-            row => row.IsDBNull(1) ? null : new IndexSource(row.GetString(0), PostgresDatabase.Bytes(row, 1)!, row.IsDBNull(2) ? null : row.GetInt64(2)))
+            row => row.IsDBNull(1) ? null : new IndexSource(row.GetString(0), row.GetBytesOrNull(1)!, row.IsDBNull(2) ? null : row.GetInt64(2)))
             .ConfigureAwait(false);
         return [.. rows.OfType<IndexSource>()];
     }
@@ -174,7 +174,7 @@ internal sealed class PostgresIndexTables(PostgresConnections connections) : IIn
         var rows = await RunAsync(text, sql, row => (IsComplete: row.GetBoolean(0), IsKey: !row.IsDBNull(1), Key: ReadKey(row))).ConfigureAwait(false);
         return rows[0].IsComplete ? KeyPage.Take(rows.Where(row => row.IsKey).Select(row => row.Key), limit, maxBytes) : null;
 
-        FoundKey? ReadKey(NpgsqlDataReader row) => PostgresDatabase.Bytes(row, 3) is { } state
+        FoundKey? ReadKey(NpgsqlDataReader row) => row.GetBytesOrNull(3) is { } state
             ? new(new(plan.Query.SortIndex is null ? [] : row.GetFieldValue<byte[]>(2), row.GetString(1)), state)
             : null;
     }

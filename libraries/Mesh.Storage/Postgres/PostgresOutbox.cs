@@ -1,4 +1,3 @@
-using Mesh.Storage.Queries;
 using Npgsql;
 using NpgsqlTypes;
 

@@ -1,4 +1,3 @@
-using Mesh.Storage.Queries;
 
 namespace Mesh.Storage.Sqlite;
 

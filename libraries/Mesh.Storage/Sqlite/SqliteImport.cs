@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Mesh.Storage.Queries;
 
 namespace Mesh.Storage.Sqlite;
 

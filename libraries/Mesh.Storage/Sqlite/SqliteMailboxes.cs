@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Mesh.Storage.Queries;
 using Microsoft.Data.Sqlite;
 
 namespace Mesh.Storage.Sqlite;

@@ -58,6 +58,7 @@ internal static class IdleWait
     /// <summary>Wakes the keys that have due work, so that the test does not wait for the sweep. Returns their descriptions.</summary>
     public static async Task<IEnumerable<string>> WakeStoredWorkAsync(IServiceProvider[] nodes, CancellationToken cancellationToken)
     {
+        await AdmitAsync(nodes, cancellationToken).ConfigureAwait(false);
         var hosts = nodes.SelectMany(GetHosts).Where(host => host.Definition.IsDurable);
         var gates = Array.ConvertAll(nodes, node => node.GetRequiredService<MeshRuntime>().Pauses);
         string[] services = [.. hosts.Select(host => host.Definition.Name).Distinct().Where(name => !gates.Any(gate => gate.HoldsMail(name)))];
@@ -97,6 +98,25 @@ internal static class IdleWait
             hosts.Any(host => host.Definition.Name == service && host.Definition.MessageOrder == MessageOrder.Strict);
 
         bool IsHeld(DurableKey key) => hosts.Any(host => host.Definition.Name == key.Service && host.HangWatch.HoldsMailbox(key.Key));
+    }
+
+    /// <summary>Admits the new rows, and frees the expired leases. As in the sweep, that includes paused services.</summary>
+    private static async Task AdmitAsync(IServiceProvider[] nodes, CancellationToken cancellationToken)
+    {
+        var offered = nodes.Where(node => node.GetRequiredService<StoreConnection>().IsOpen)
+            .SelectMany(GetHosts, (node, host) => (Node: node, host.Definition))
+            .Where(entry => entry.Definition.IsDurable)
+            .DistinctBy(entry => entry.Definition.Name)
+            .ToDictionary(entry => entry.Definition.Name, entry => entry.Node);
+        if (offered.Values.FirstOrDefault()?.GetRequiredService<StoreConnection>().Store is not { } store)
+        {
+            return;
+        }
+
+        foreach (var service in await store.FindServicesWithDueWorkAsync([.. offered.Keys], cancellationToken).ConfigureAwait(false))
+        {
+            await offered[service].GetRequiredService<AdmissionSweep>().RunToEndAsync(service, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Leaves jobs to the workers, as the sweep does, and wakes the other keys.</summary>

@@ -1,5 +1,4 @@
 using Mesh.Storage.Memory;
-using Mesh.Storage.Queries;
 using Mesh.Storage.Sqlite;
 using Mesh.Storage.Tests.Support;
 using Microsoft.Data.Sqlite;

@@ -60,7 +60,7 @@ public sealed class AbandonedRunTests(ITestOutputHelper output) : ScheduleTest(o
         await AbandonAsync(attempts: 10, allowsOverlap: false);
 
         await RestartAsync(mesh => mesh.AddService<IStock, Stock>(), hours: 0.1);
-        await AdvanceAsync(0.1);
+        await AdvanceUntilAsync(MeshJobState.Succeeded);
 
         Assert.Equal(["count 01T01:00", "count 01T01:00"], Runs);
     }

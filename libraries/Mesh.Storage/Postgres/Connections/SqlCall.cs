@@ -7,8 +7,6 @@ namespace Mesh.Storage.Postgres;
 /// <summary>Runs statements whose parameters have the types of their values.</summary>
 internal static class SqlCall
 {
-    private static readonly DateTimeOffset Epoch = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
-
     /// <summary>Runs a statement, and returns what each of its rows gives.</summary>
     /// <exception cref="DatabaseException">It failed.</exception>
     public static Task<List<T>> QueryAsync<T>(
@@ -43,21 +41,6 @@ internal static class SqlCall
         DateTime => new() { Value = value, NpgsqlDbType = NpgsqlDbType.TimestampTz },
         _ => new() { Value = value },
     };
-
-    /// <summary>
-    /// Reads a <c>timestamptz</c> as UTC, from its microseconds. With <c>Npgsql.EnableLegacyTimestampBehavior</c>, Npgsql would convert the
-    /// time to the time zone of the process.
-    /// </summary>
-    public static DateTimeOffset GetTime(this DbDataReader row, int column) => row.GetFieldValue<long>(column) switch
-    {
-        long.MinValue => DateTimeOffset.MinValue,
-        long.MaxValue => DateTimeOffset.MaxValue,
-        var microseconds => Epoch.AddTicks(microseconds * TimeSpan.TicksPerMicrosecond),
-    };
-
-    public static DateTimeOffset? GetTimeOrNull(this DbDataReader row, int column) => row.IsDBNull(column) ? null : row.GetTime(column);
-
-    public static string? GetTextOrNull(this NpgsqlDataReader row, int column) => row.IsDBNull(column) ? null : row.GetString(column);
 
     /// <summary>
     /// Returns an SQL expression for a JSON column that is null once the preceding rows have a total size, so that the server does not

@@ -1,5 +1,4 @@
 using Mesh.Storage.Migration;
-using Mesh.Storage.Queries;
 
 namespace Mesh.Storage.Postgres;
 

@@ -1,4 +1,3 @@
-using Mesh.Storage.Queries;
 using Npgsql;
 using NpgsqlTypes;
 
@@ -45,8 +44,8 @@ internal static class PostgresRows
         Crashes = row.GetInt32(11),
         IsRefused = row.GetBoolean(12),
         IsRouted = row.GetBoolean(13),
-        Error = PostgresDatabase.Bytes(row, 14),
-        Envelope = PostgresDatabase.Bytes(row, 15),
+        Error = row.GetBytesOrNull(14),
+        Envelope = row.GetBytesOrNull(15),
         CommitOrder = row.IsDBNull(16) ? null : row.GetInt64(16),
     };
 

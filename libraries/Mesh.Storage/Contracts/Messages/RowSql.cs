@@ -1,4 +1,4 @@
-namespace Mesh.Storage.Queries;
+namespace Mesh.Storage;
 
 /// <summary>The columns and the indexes of <c>mesh_message</c>, in SQL that both databases accept. A stored format.</summary>
 /// <remarks>

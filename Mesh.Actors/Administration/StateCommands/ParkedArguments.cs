@@ -18,10 +18,6 @@ internal static class ParkedArguments
         ArgumentDefinition.Switch("method", "only messages for this method, as \"state parked\" shows it", null, "--method"),
     ];
 
-    /// <summary>Returns a message's number, or null for other text. Names of services begin with a letter.</summary>
-    public static long? ParseNumber(string text) =>
-        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
-
     public static bool HasFilter(CommandArguments arguments) => Filters.Any(filter => arguments.Has(filter.Name));
 
     /// <summary>Returns a filter for each selected service that has messages. A null service selects all services.</summary>

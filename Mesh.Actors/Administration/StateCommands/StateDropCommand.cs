@@ -28,7 +28,7 @@ internal static class StateDropCommand
     private static async IAsyncEnumerable<Output> DropAllAsync(CommandContext context)
     {
         var service = context.Arguments.Required("what");
-        if (context.Arguments.Has("key") || ParkedArguments.ParseNumber(service) is not null)
+        if (context.Arguments.Has("key") || WorkIds.ParseNumber(service) is not null)
         {
             throw new CommandFailedException("--parked needs the name of a service, and no KEY. To select one key, use --key.");
         }
@@ -60,7 +60,7 @@ internal static class StateDropCommand
 
         var what = context.Arguments.Required("what");
         yield return context.Arguments.Value("key") is { } key ? await DropStateAsync(context, new(what, key))
-            : ParkedArguments.ParseNumber(what) is { } number ? await DropMessageAsync(context, number)
+            : WorkIds.ParseNumber(what) is { } number ? await DropMessageAsync(context, number)
             : throw new CommandFailedException(
                 $"WHAT is \"{what}\"; it must be a message number, or a service name followed by a KEY or --parked.");
     }

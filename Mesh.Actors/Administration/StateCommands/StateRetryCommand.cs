@@ -20,7 +20,7 @@ internal static class StateRetryCommand
     private static IAsyncEnumerable<Output> Run(CommandContext context)
     {
         var what = context.Arguments.Required("what");
-        return ParkedArguments.ParseNumber(what) is { } number
+        return WorkIds.ParseNumber(what) is { } number
             ? RetryOneAsync(context, number)
             : ParkedArguments.ChangeAllAsync(context, BackgroundAction.Retry, what, onlyCounts: false, result => Describe(result.Changed));
     }

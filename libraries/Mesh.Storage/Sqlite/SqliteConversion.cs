@@ -1,10 +1,9 @@
 using System.Data.Common;
-using Mesh.Storage.Queries;
-using Mesh.Storage.Sqlite;
+using Mesh.Storage.Migration;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 
-namespace Mesh.Storage.Migration;
+namespace Mesh.Storage.Sqlite;
 
 /// <summary>The <see cref="StoreConversion"/> in SQLite.</summary>
 /// <param name="session">A session that nobody else uses yet. Its caller closes it after a failure, which rolls back the batch.</param>

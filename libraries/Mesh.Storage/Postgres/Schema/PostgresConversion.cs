@@ -1,10 +1,9 @@
 using System.Data.Common;
-using Mesh.Storage.Postgres;
-using Mesh.Storage.Queries;
+using Mesh.Storage.Migration;
 using Npgsql;
 using NpgsqlTypes;
 
-namespace Mesh.Storage.Migration;
+namespace Mesh.Storage.Postgres;
 
 /// <summary>The <see cref="StoreConversion"/> in PostgreSQL. It keeps nothing in its session, so it works through a connection pooler.</summary>
 internal sealed class PostgresConversion(NpgsqlConnection connection) : StoreConversion

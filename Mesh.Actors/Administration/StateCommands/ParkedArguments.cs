@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Mesh.Background;
 using Mesh.Inspection;
 using Mesh.Storage;

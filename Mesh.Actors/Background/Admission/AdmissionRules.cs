@@ -1,4 +1,3 @@
-using Mesh.Keys;
 using Mesh.Storage;
 using Mesh.TypedServices;
 

@@ -1,5 +1,4 @@
 using Mesh.Background;
-using Mesh.Storage;
 
 namespace Mesh.Tests.Background;
 

@@ -1,4 +1,3 @@
-using Mesh.Contracts;
 using Mesh.Keys;
 using Mesh.Storage;
 

@@ -1,4 +1,3 @@
-using Mesh.Storage.Migration;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 

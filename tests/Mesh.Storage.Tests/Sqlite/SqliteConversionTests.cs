@@ -1,4 +1,3 @@
-using Mesh.Storage.Migration;
 using Mesh.Storage.Sqlite;
 using Mesh.Storage.Tests.Migration;
 using Mesh.Storage.Tests.Support;

@@ -14,7 +14,7 @@ public sealed class SqliteRowCostTests() : StoreTest(new SqliteTestDatabase())
     public async Task Statements_ThreeTimesTheRows_TakeTheSameSteps() => Assert.Equal(await MeasureAsync(1_100), await MeasureAsync(3_300));
 
     /// <summary>Stores rows of each kind and state for many keys, and rows of one state for each key that is named after a state.</summary>
-    private Task FillAsync(int count) => Beside.QueryAsync($"""
+    private Task<object?> FillAsync(int count) => Beside.QueryAsync($"""
         delete from mesh_message;
         with recursive
           numbers (n) as (select 1 union all select n + 1 from numbers where n < {count}),

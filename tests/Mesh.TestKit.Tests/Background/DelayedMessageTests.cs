@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
-using System.Text;
 using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Hosting;

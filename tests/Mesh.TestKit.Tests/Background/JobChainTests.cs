@@ -1,5 +1,4 @@
 using System.Transactions;
-using Mesh.Background;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Background;

@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Text;
 using Mesh.Administration;
-using Mesh.Background;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Tests.Support;

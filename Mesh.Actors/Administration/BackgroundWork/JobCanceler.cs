@@ -29,8 +29,8 @@ internal sealed class JobCanceler(
             return false;
         }
 
-        long[] checkedJobs = authorize is null ? [] : [.. (await ListJobsAsync(key).ConfigureAwait(false)).Select(job => job.Seq)];
-        await foreach (var job in store.ReadRowsAsync(checkedJobs).SelectMany(page => page).ConfigureAwait(false))
+        long[] numbers = [.. (await ListJobsAsync(key).ConfigureAwait(false)).Select(job => job.Seq)];
+        await foreach (var job in store.ReadRowsAsync(authorize is null ? [] : numbers).SelectMany(page => page).ConfigureAwait(false))
         {
             await authorize!(job).ConfigureAwait(false);
         }
@@ -39,7 +39,7 @@ internal sealed class JobCanceler(
         node.Log.JobCanceled(key.Key, key.Service);
 
         // Nodes that do not answer are ignored.
-        foreach (var attempt in (await ListJobsAsync(key).ConfigureAwait(false)).Where(job => job.IsHeld))
+        foreach (var attempt in (await ListJobsAsync(key).ConfigureAwait(false)).Where(job => job.IsHeld && numbers.Contains(job.Seq)))
         {
             var query = new CancelJobQuery(key.Service, key.Key, attempt.Seq);
             await getClient().AskAllAsync(NodeQueryKinds.CancelJob, query, CancellationToken.None).ConfigureAwait(false);

@@ -141,7 +141,8 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
             Error = error,
 
             // Workflows, limits and topics depend on Mesh's own messages, so those can be deleted only after they have failed.
-            Actions = (own, WorkRow.IsSystemMethod(message.Method)) switch
+            // So can a cancellation, without which its job would continue.
+            Actions = (own, message.IsSystem && !(message is { State: WorkState.New, Failures: > 0 })) switch
             {
                 (BackgroundState.Failed, _) => [BackgroundAction.Retry, BackgroundAction.Delete],
                 (BackgroundState.Running, _) => [],

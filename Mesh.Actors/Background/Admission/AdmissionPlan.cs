@@ -21,6 +21,7 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
     private readonly HashSet<WorkRow> _possiblyCanceled = []; // no job replaces these rows yet, because it would get their due times
     private readonly HashSet<WorkRow> _waiting = [];
     private readonly Dictionary<WorkRow, DateTimeOffset?> _dueTimes = [];
+    private readonly Dictionary<WorkRow, int> _crashes = [];
     private readonly Dictionary<WorkRow, RowUpdate?> _changes = [];
     private readonly List<RemovedRow> _removed = [];
     private readonly List<WorkRow> _released = [];
@@ -47,6 +48,9 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
     public WorkRow? UncontestedJob => _remaining.Find(row => row is { Kind: WorkKind.Job, State: WorkState.Running }) is { } job
         && !Waiting.Any(row => AdmissionRules.Covers(row, job)) ? job : null;
 
+    /// <summary>Returns whether a row comes from an attempt whose job has ended. A call can outlive the attempt that has made it.</summary>
+    public bool IsOrphan(WorkRow row) => row.Links?.Parent is { } parent && !rows.Any(other => other.Seq == parent.Number);
+
     /// <summary>Returns the rows that a new row would remove. Its sender must be allowed to send each of them.</summary>
     public IReadOnlyList<WorkRow> FindCovered(WorkRow change) => _remaining.FindAll(row => AdmissionRules.Covers(change, row));
 
@@ -68,7 +72,26 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
             return;
         }
 
-        foreach (var row in FindCovered(change))
+        var covered = FindCovered(change);
+        if (covered.FirstOrDefault(row => AdmissionRules.GivesWay(change, row)) is { } kept)
+        {
+            if (_undecided.Contains(kept))
+            {
+                _possiblyCanceled.Add(change);
+                Defer(change);
+                return;
+            }
+
+            if (kept.State == WorkState.New && change.Kind == WorkKind.Job)
+            {
+                Inherit(kept, from: change);
+            }
+
+            Drop(change);
+            return;
+        }
+
+        foreach (var row in covered)
         {
             if (row.IsHeld || (change.Kind == WorkKind.Job && _possiblyCanceled.Contains(row)))
             {
@@ -76,12 +99,9 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
                 continue;
             }
 
-            // A replacement runs no later than either job was due. A failed job is not due at any time, and neither is the
-            // retry of an attempt that has enqueued its successor: that successor would run, fail and replace itself without a pause.
-            var isDue = row.State != WorkState.Failed && (row.State == WorkState.New || change.Links?.Parent is null);
-            if (change.Kind == WorkKind.Job && isDue && GetDue(change) is { } own && !(GetDue(row) >= own))
+            if (change.Kind == WorkKind.Job && row.State != WorkState.Failed)
             {
-                _dueTimes[change] = GetDue(row);
+                Inherit(change, from: row);
             }
 
             Remove(row, change);
@@ -104,7 +124,7 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
         _remaining.Add(change);
     }
 
-    /// <summary>Deletes a new job that repeats the running attempt.</summary>
+    /// <summary>Deletes a new row that has no effect.</summary>
     public void Drop(WorkRow duplicate) => _changes[duplicate] = null;
 
     /// <summary>Parks a new row whose sender has no access. The row has no effect.</summary>
@@ -171,7 +191,7 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
             if (!_waiting.Contains(row))
             {
                 var state = row.Kind == WorkKind.Message || due > now ? WorkState.Scheduled : WorkState.Queued;
-                changes[row] = row.Kind == WorkKind.Cancellation ? null : new RowUpdate(state, Failures: 0, Crashes: 0, due);
+                changes[row] = row.Kind == WorkKind.Cancellation ? null : new RowUpdate(state, Failures: 0, _crashes.GetValueOrDefault(row), due);
             }
             else if (due != row.Due)
             {
@@ -184,6 +204,18 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
             .. changes.ExceptBy(_released, change => change.Key).Select(change => new AdmissionChange(change.Key.Name, change.Key.State, change.Value)),
             .. _released.Select(row => new AdmissionChange(row.Name, row.State, changes[row]) { MovesToEnd = true }),
         ];
+    }
+
+    /// <summary>A job runs no later than the job that gives way to it was due. After a crash, it is a suspect like that job.</summary>
+    private void Inherit(WorkRow job, WorkRow from)
+    {
+        if (GetDue(job) is { } own && !(GetDue(from) >= own))
+        {
+            _dueTimes[job] = GetDue(from);
+        }
+
+        var crashes = Math.Max(_crashes.GetValueOrDefault(from, from.Columns.Crashes), _crashes.GetValueOrDefault(job));
+        _crashes[job] = Math.Min(crashes, MailRules.CrashLimit - 1);
     }
 
     /// <summary>Removes a row that a canceled attempt has sent. The cancellation may be gone before the row's sender can be checked.</summary>

@@ -27,6 +27,19 @@ internal static class AdmissionRules
         _ => row.Kind == WorkKind.Message && row.Label == change.Label,
     };
 
+    /// <summary>Returns whether a new row has no effect, because of a row that it would cover.</summary>
+    /// <remarks>
+    /// A successor counts only if its attempt succeeds, and nobody else has enqueued the ID. The retry of that attempt enqueues it again.
+    /// A refused row that an operator has retried leaves later rows alone.
+    /// </remarks>
+    public static bool GivesWay(WorkRow change, WorkRow row) => change switch
+    {
+        { Failures: 0, Error: not null } when row.SentAs > change.Seq => change.Kind == WorkKind.Job || change.Label is not null
+            || change.Method == CancellationMethods.Job,
+        { Kind: WorkKind.Job, Links.Parent: { } parent } => !row.IsHeld && (row.Seq == parent.Number || row.Links?.Parent is null),
+        _ => false,
+    };
+
     /// <summary>Returns whether the cancellation of a running job also covers a later row, because that attempt has sent the row.</summary>
     /// <remarks>A job's own cancellation spares what it enqueues next. A service that the job calls may be stopping the job.</remarks>
     public static bool CoversSuccessor(WorkRow cancellation, WorkRow later) =>

@@ -83,6 +83,12 @@ internal sealed class Admitter(
             return null;
         }
 
+        if (plan.IsOrphan(row) && definition.RecordsJobs && await WasCanceledAsync(row.Key).ConfigureAwait(false))
+        {
+            plan.Drop(row);
+            return null;
+        }
+
         var service = getTyped().Find(row.Key.Service)?.Class;
         if (await checks.CheckAsync(row, plan, definition, service).ConfigureAwait(false) is { } failure)
         {
@@ -91,7 +97,7 @@ internal sealed class Admitter(
             return failure;
         }
 
-        if (await RepeatsAttemptAsync(plan, row, service).ConfigureAwait(false))
+        if (!(row.Due > now) && await RepeatsAttemptAsync(plan, row, service).ConfigureAwait(false))
         {
             plan.Drop(row);
             node.ThrottledLog.Of($"{row.Key.Service} duplicate").DuplicateJobDropped(row.Key.Service, row.Key.Key);
@@ -117,6 +123,13 @@ internal sealed class Admitter(
         return await Store.ReadWholeAsync(running, deadline.OrStopped).ConfigureAwait(false) is { } attempt
             && await Store.ReadWholeAsync(row, deadline.OrStopped).ConfigureAwait(false) is { } job
             && AdmissionRules.AreEqualCalls(attempt, job);
+    }
+
+    private async Task<bool> WasCanceledAsync(DurableKey job)
+    {
+        using var deadline = new StoreDeadline(node.RequestClock, BackgroundTimeouts.Load, CancellationToken.None);
+        var record = await Store.BackgroundJobs.RunAsync(tables => tables.FindRecordAsync(job), deadline.OrStopped).ConfigureAwait(false);
+        return record?.State == EnumNames.Of(MeshJobState.Canceled);
     }
 
     private async Task<IReadOnlyList<WorkRow>> ListAsync(RowListing listing)

@@ -23,8 +23,9 @@ internal static class CanceledAttempts
             return log;
         }
 
-        var isCovered = rows.Any(row =>
-            row is { State: WorkState.New, Kind: WorkKind.Job } or { State: WorkState.New, Kind: WorkKind.Cancellation, Method: CancellationMethods.Job });
+        var isCovered = rows.Where(row => row.State == WorkState.New)
+            .Any(row => row is { Kind: WorkKind.Job, Links.Parent: null } or { Kind: WorkKind.Job, Links: null }
+                or { Kind: WorkKind.Cancellation, Method: CancellationMethods.Job });
         if (rows.Any(row => row.Name == job.Name) && !isCovered)
         {
             return log;

@@ -21,7 +21,8 @@ internal sealed class SendIds(string? messageId, TimeSpan retention, MessageSend
     public InboxItem[] CreateItems(List<PendingMessage> recorded)
     {
         // No later send can repeat only some of the jobs under a random ID, so those jobs share one row of the inbox.
-        var receivers = recorded.GroupBy(pending => pending.Call is { Kind: WorkKind.Job, HasChosenId: false } && messageId is null ? (DurableKey?)null : pending.Message.To);
+        var receivers = recorded.GroupBy(
+            pending => pending.Call is { Kind: WorkKind.Job, HasChosenId: false } && messageId is null ? (DurableKey?)null : pending.Message.To);
         InboxItem[] items = [.. receivers.Select(CreateItem)];
         if (messageId is not null)
         {

@@ -1,3 +1,5 @@
+using Mesh.Storage;
+
 namespace Mesh.Keys;
 
 /// <summary>The delay of a message or a job.</summary>
@@ -8,6 +10,9 @@ internal sealed record Delay(DateTimeOffset Until, TimeSpan? Duration = null)
     public const int MaxNameLength = 100;
 
     public static readonly TimeSpan MaxDuration = TimeSpan.FromDays(3650);
+
+    /// <summary>The due time that the stores keep: whole milliseconds, and not before the start of their searches.</summary>
+    public DateTimeOffset Stored => Until < KeyWake.Earliest ? KeyWake.Earliest : RowUpdate.ToMilliseconds(Until);
 
     /// <summary>Validates a call that is sent after a delay.</summary>
     public static Delay After(RecordedCall call, TimeSpan delay, DateTimeOffset now) => delay >= TimeSpan.Zero && delay <= MaxDuration

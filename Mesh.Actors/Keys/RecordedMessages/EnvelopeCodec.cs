@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Mesh.Contracts;
-using Mesh.Storage;
 
 namespace Mesh.Keys;
 
@@ -16,8 +15,8 @@ internal static class EnvelopeCodec
     /// <summary>Returns null if the envelope has no member.</summary>
     public static byte[]? Write(in StoredCall call)
     {
-        // The stores keep whole milliseconds, and an application may compare its due time with the time that it has passed.
-        DateTimeOffset? exactDue = call.Delay?.Until is { } due && due != RowUpdate.ToMilliseconds(due) ? due : null;
+        // The stores round the time, and an application may compare its due time with the time that it has passed.
+        var exactDue = call.Delay?.Until == call.Delay?.Stored ? null : call.Delay?.Until;
         if (exactDue is null && call is { Context: null, Schedule: null, ReplyTo: null, Checks: null, Links: null, ReminderCallName: null })
         {
             return null;

@@ -63,7 +63,7 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
         Kind = Kind,
         NeedsAdmission = Kind == WorkKind.Cancellation || HasChosenId || UsesName,
         Label = Label,
-        Due = Delay is null ? null : RowUpdate.ToMilliseconds(Delay.Until),
+        Due = Delay?.Stored,
         Delay = Delay?.Duration,
         Envelope = EnvelopeCodec.Write(this),
         IsRouted = IsRouted,

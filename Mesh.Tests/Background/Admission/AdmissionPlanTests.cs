@@ -21,8 +21,27 @@ public sealed class AdmissionPlanTests
         Assert.Equal(expected, new KeyRows(Job(oldDue, Enum.Parse<WorkState>(state)), Job(newDue)).Admit());
 
     [Fact]
-    public void Accept_FailedAttemptHasEnqueuedItsSuccessor_KeepsTheTimeOfTheSuccessor() =>
-        Assert.Equal("2 Scheduled 9", new KeyRows(Job(1, WorkState.Retrying), Job(9, links: FromJob)).Admit());
+    public void Accept_FailedAttemptHasEnqueuedItsSuccessor_KeepsTheRetry() =>
+        Assert.Equal("1 Retrying 1", new KeyRows(Job(1, WorkState.Retrying), Job(9, links: FromJob)).Admit());
+
+    [Fact]
+    public void Accept_CrashedJobIsReplaced_MakesTheNewJobASuspect()
+    {
+        var rows = new KeyRows(Job(state: WorkState.Queued) with { Crashes = 1 }, Job(), Job());
+
+        rows.Admit();
+
+        Assert.Equal((3, 1), (Assert.Single(rows.All).Seq, rows.All[0].Crashes));
+    }
+
+    [Fact]
+    public void Accept_OperatorRetriesARefusedRow_LeavesALaterJobAlone()
+    {
+        var error = WorkRow.WriteError(new("refused"));
+
+        Assert.Equal("2 Queued", new KeyRows(Job() with { Error = error }, Job(state: WorkState.Queued)).Admit());
+        Assert.Equal("2 Queued", new KeyRows(Cancel() with { Error = error }, Job(state: WorkState.Queued)).Admit());
+    }
 
     [Fact]
     public void Accept_JobIsRunning_KeepsTheNewestJobNewUntilTheAttemptEnds()
@@ -211,7 +230,7 @@ public sealed class AdmissionPlanTests
         Assert.Empty(rows.Plan().GetChanges());
     }
 
-    /// <summary>Applies the rows one at a time. A row has no effect if its attempt was canceled before.</summary>
+    /// <summary>Applies the rows one at a time. A row has no effect if its attempt was canceled before, or if another sender's job waits.</summary>
     private static StoredMessage? FindNewestUncanceledJob(List<StoredMessage> sent)
     {
         StoredMessage? newest = null;
@@ -224,7 +243,8 @@ public sealed class AdmissionPlanTests
                 continue;
             }
 
-            newest = row.Kind == WorkKind.Job ? row : null;
+            var givesWay = parent is not null && newest is not null && ToRow(newest).Links?.Parent is null;
+            newest = row.Kind != WorkKind.Job ? null : givesWay ? newest : row;
             isJobStopped |= row.Kind == WorkKind.Cancellation && parent is not { IsCallee: false };
             isCalleeStopped |= row.Kind == WorkKind.Cancellation && parent is null;
         }

@@ -157,7 +157,9 @@ internal sealed record MemoryMessages
             {
                 Message = row with
                 {
-                    ScheduledFor = ToMilliseconds(row.ScheduledFor), Due = ToMilliseconds(row.Due), LeaseUntil = ToMilliseconds(row.LeaseUntil),
+                    ScheduledFor = ToMilliseconds(row.ScheduledFor),
+                    Due = ToMilliseconds(row.Due),
+                    LeaseUntil = ToMilliseconds(row.LeaseUntil),
                 },
             };
         }

@@ -53,8 +53,8 @@ internal sealed record LegacyRow(DurableKey Key, string Method, byte[] Body)
 
         if (call.Deferral is { Due: { } delayEnd } && row.Kind == WorkKind.Message && !isRefused && (row.Label is not null || !isFailed))
         {
-            var sentAt = now - MessageIds.GetAge(Id, now);
-            var due = RowUpdate.ToMilliseconds(sentAt > delayEnd ? sentAt.Value : delayEnd);
+            var sentAt = now - MessageIds.GetAge(Id, now) ?? KeyWake.Earliest;
+            var due = RowUpdate.ToMilliseconds(sentAt > delayEnd ? sentAt : delayEnd);
             return unapplied with { State = row.Label is null ? WorkState.Scheduled : WorkState.New, Due = due };
         }
 

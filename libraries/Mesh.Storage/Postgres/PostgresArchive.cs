@@ -159,7 +159,7 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
           where not exists (select from mesh_state s where s.service = m.service and s.key = m.key) order by service, key
           """,
             ReadKey),
-        (MessageItem.Query($"{PostgresRows.ItemColumns}, {AnswersOfMessage}", filter, mostMessages),
+        (SelectMessages(filter, mostMessages),
             row => PostgresRows.ReadItem(row) with { Answers = row.GetBytesOrNull(PostgresRows.ItemColumnCount) }),
         (EntryItem.Query(filter),
             row => new EntryItem(new(row.GetString(0), row.GetString(1)), row.GetString(2), new(row.GetString(3), row.GetBytesOrNull(4)!))),
@@ -203,5 +203,19 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
         {
             throw PostgresFaults.Explain(failure, session.IsOpen);
         }
+    }
+
+    /// <summary>An import numbers the rows in the order of the export, so new jobs and their cancellations have their commit order.</summary>
+    private static string SelectMessages(string filter, long limit)
+    {
+        const string IsReordered = $"(kind = 'job' or (kind = 'cancellation' and method = '{CancellationMethods.Job}'))";
+        var all = filter == StoredItem.All ? "mesh_message" : $"({RowSql.SelectAll("*", filter)}) as selected";
+        return $"""
+            select {PostgresRows.ItemColumns}, {AnswersOfMessage} from (
+              (select *, seq as place from {all} where not ({RowSql.IsNew} and {IsReordered}) order by seq)
+              union all
+              (select *, coalesce(commit_order, seq) as place from mesh_message where {filter} and {RowSql.IsNew} and {IsReordered} order by place)
+            ) as m order by place limit {limit}
+            """;
     }
 }

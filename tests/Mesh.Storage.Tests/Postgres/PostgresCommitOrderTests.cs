@@ -20,6 +20,18 @@ public sealed class PostgresCommitOrderTests(PostgresServer server) : StoreTest(
     public Task Commit_FirstInsertCommitsLast_GetsTheHigherOrder() => AssertOrderAsync(ConnectionString, Outbox);
 
     [StoreFact]
+    public async Task Export_FirstInsertCommitsLast_HasTheCommitOrder()
+    {
+        await AssertOrderAsync(ConnectionString, Outbox);
+
+        foreach (var service in new[] { null, Job.To.Service })
+        {
+            var rows = await Store.Archive!.ExportAsync(service, key: null, mostMessages: 10, default).OfType<MessageItem>().ToListAsync();
+            Assert.Equal([WorkKind.Job, WorkKind.Cancellation], rows.Select(row => row.Message.Kind));
+        }
+    }
+
+    [StoreFact]
     public async Task Commit_RoleMayOnlyInsertIntoTheOutbox_GetsAnOrder()
     {
         var role = $"sender_{Guid.NewGuid():N}";

@@ -413,6 +413,17 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
     }
 
     [Fact]
+    public async Task SendAt_EarliestTimeWithoutANotification_Runs()
+    {
+        await StartDelaysAsync();
+        var call = new StoredCall("run", """{"job":"ancient"}"""u8.ToArray()) { Delay = new(DateTimeOffset.MinValue) };
+
+        await _cluster.Database.RunAsync(tables => (tables.Send(call.ToMessage(Key)), true));
+
+        Assert.Equal("ancient", await PassAsync(TimeSpan.Zero));
+    }
+
+    [Fact]
     public async Task StoredMethod_CalledDirectly_IsUnknown()
     {
         await StartDelaysAsync();

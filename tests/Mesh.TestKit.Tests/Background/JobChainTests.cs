@@ -1,4 +1,6 @@
 using System.Transactions;
+using Mesh.Keys;
+using Mesh.Storage;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Background;
@@ -92,6 +94,57 @@ public sealed class JobChainTests(ITestOutputHelper output) : ClusterTest(output
 
         Assert.Equal([script, "next"], Work.Started);
         Assert.Empty(_cluster.Database.Tables.AllMail);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Enqueue_ByAnotherSenderWhileTheJobRuns_BeatsItsSuccessor(bool isStateful)
+    {
+        await StartAndHoldAsync(isStateful, "hold enqueue");
+
+        await _cluster.SendAsync(messages => messages.Job<IFeeds>(Id).Enqueue(feeds => feeds.Poll("newer")));
+        await ReleaseAsync();
+
+        Assert.Equal(["hold enqueue", "newer"], Work.Started);
+    }
+
+    [Fact]
+    public async Task Chain_AttemptFailsWithoutItsOwnCancellation_IsRetriedInPlaceOfItsSuccessor()
+    {
+        await StartAndHoldAsync(isStateful: false, "hold enqueue fail");
+
+        await ReleaseAsync();
+
+        Assert.InRange(Work.Started.Count, 2, int.MaxValue);
+        Assert.DoesNotContain("next", Work.Started);
+    }
+
+    [Fact]
+    public async Task Delete_QueuedWorkWhileACanceledJobRuns_KeepsTheCancellation()
+    {
+        await StartAndHoldAsync(isStateful: false, "hold fail");
+        await _cluster.SendAsync(messages => messages.Job<IFeeds>(Id).Cancel());
+
+        await _cluster.Background.ChangeAsync(BackgroundAction.Delete, new() { Name = "feeds", State = BackgroundState.Queued });
+        await ReleaseAsync();
+
+        await AssertCanceledAsync("hold fail");
+    }
+
+    [Fact]
+    public async Task Successor_ArrivesAfterItsCanceledAttemptHasEnded_IsDropped()
+    {
+        await StartAndHoldAsync(isStateful: false, "hold fail");
+        var (key, job) = Assert.Single(_cluster.Database.Tables.AllMail);
+        await _cluster.SendAsync(messages => messages.Job<IFeeds>(Id).Cancel());
+        await ReleaseAsync();
+
+        var late = new StoredCall(job.Method, job.Body) { Kind = WorkKind.Job, HasChosenId = true, Links = new() { Parent = new(job.Seq) } };
+        await _cluster.Database.RunAsync(tables => (tables.Send(late.ToMessage(key)), true));
+        await _cluster.WaitUntilIdleAsync();
+
+        await AssertCanceledAsync("hold fail");
     }
 
     [Fact]

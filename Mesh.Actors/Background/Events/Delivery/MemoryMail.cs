@@ -159,7 +159,8 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
 
     private async Task DeliverInOrderAsync(List<OutgoingMessage> messages)
     {
-        StoredCall[] calls = [.. messages.Select(message => EnvelopeCodec.Read(new(message.Method, message.Body), message.Envelope)!.Value)]; // written by this node
+        // This node has written the envelopes.
+        StoredCall[] calls = [.. messages.Select(message => EnvelopeCodec.Read(new(message.Method, message.Body), message.Envelope)!.Value)];
         for (var next = 0; next < calls.Length;)
         {
             var mayBatch = node.RequestClock.Monotonic().Ticks >= Volatile.Read(ref _noBatchesUntil);

@@ -182,8 +182,12 @@ internal sealed class ModelRun(ModelCluster cluster, int seed)
         _running.Remove(attempt);
         if (hasSuccessor)
         {
-            _jobs.Add(new(job.Id, Version.Any) { End = "the successor of a canceled attempt" });
-            if (job.End != Canceled)
+            _jobs.Add(new(job.Id, Version.Any) { End = "the successor of a canceled or replaced attempt" });
+            if (job.End == Replaced)
+            {
+                Live.Single(newer => newer.Id == job.Id).IsDelayed = false;
+            }
+            else if (job.End != Canceled)
             {
                 Commit(_jobs[^1]);
             }

@@ -21,7 +21,7 @@ jobs:
           - packages docs sbom site races dashboard ipv6
           - simulations handovers flapping
           - banks
-          - topics workflows features properties timestamps outbox lowest unoptimized bare
+          - topics workflows features properties timestamps outbox conversion lowest unoptimized bare
           - format fuzzing prometheus benchmarks http shop wine
           - faults safeguards backlogs
           - containment overload aside histories

@@ -20,6 +20,17 @@ internal sealed record IndexSummary(string Member, string Type, bool IsOrdered, 
             member.Definition.Encoding,
             member.Encoding.IsOrdered,
             index is { IsComplete: true },
-            index is null ? "building" : StateIndexesCommand.DescribeStatus(index));
+            index is null ? "building" : DescribeStatus(index));
     }
+
+    public static string DescribeStatus(IndexStatus index) => index switch
+    {
+        { ScanPosition: "" } => "building",
+        { ScanPosition: not null } => $"building, scanned through the key {GetLastScannedKey(index)}",
+        { FirstBacklogKey: { } key } => $"catching up, next key {key}",
+        _ => "complete",
+    };
+
+    /// <summary>The scan position is the successor of that key.</summary>
+    public static string? GetLastScannedKey(IndexStatus index) => index.ScanPosition is { Length: > 0 } position ? position[..^1] : null;
 }

@@ -14,14 +14,6 @@ internal static class StateIndexesCommand
         [StoreAccess.Service("show only the indexes of this service") with { Mandatory = false }],
         Run);
 
-    public static string DescribeStatus(IndexStatus index) => index switch
-    {
-        { ScanPosition: "" } => "building",
-        { ScanPosition: not null } => $"building, scanned through the key {GetLastScannedKey(index)}",
-        { FirstBacklogKey: { } key } => $"catching up, next key {key}",
-        _ => "complete",
-    };
-
     private static async IAsyncEnumerable<Output> Run(CommandContext context)
     {
         var indexes = await context.UseStoreAsync(async store =>
@@ -39,7 +31,7 @@ internal static class StateIndexesCommand
         ["member"] = index.Definition.Member,
         ["type"] = index.Definition.Encoding,
         ["isComplete"] = index.IsComplete,
-        ["scannedThrough"] = GetLastScannedKey(index),
+        ["scannedThrough"] = IndexSummary.GetLastScannedKey(index),
         ["firstWaitingKey"] = index.FirstBacklogKey,
         ["lastDeclaredAt"] = index.UsedAt,
     };
@@ -50,9 +42,6 @@ internal static class StateIndexesCommand
         index.Definition.Member,
         index.Definition.Encoding,
         StoredKeyOutput.TimeOf(index.UsedAt),
-        DescribeStatus(index),
+        IndexSummary.DescribeStatus(index),
     ];
-
-    /// <summary>The scan position is the successor of that key.</summary>
-    private static string? GetLastScannedKey(IndexStatus index) => index.ScanPosition is { Length: > 0 } position ? position[..^1] : null;
 }

@@ -1,5 +1,6 @@
 using Mesh.Configuration;
 using Mesh.Keys;
+using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;

@@ -75,9 +75,8 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
         var covered = FindCovered(change);
         if (covered.FirstOrDefault(row => AdmissionRules.GivesWay(change, row)) is { } kept)
         {
-            if (_undecided.Contains(kept))
+            if (_undecided.Exists(row => row == kept || AdmissionRules.Covers(row, kept)))
             {
-                _possiblyCanceled.Add(change);
                 Defer(change);
                 return;
             }

@@ -39,7 +39,7 @@ internal enum AttemptEnd
     /// <summary>The job has not begun, because another run of its schedule is running, or because the node holds delayed work.</summary>
     Waits,
 
-    /// <summary>The job's method has returned after the job was canceled, or had lost its lease.</summary>
+    /// <summary>The job's method has ended after the job was canceled, or had lost its lease.</summary>
     Canceled,
 
     /// <summary>The node has stopped the method, or has not begun it. The attempt proves nothing.</summary>

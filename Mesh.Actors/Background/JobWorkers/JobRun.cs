@@ -126,7 +126,7 @@ internal sealed class JobRun : IKeyHandler, IReplySink
         var result = await _support.Delivery.RunAsync(_context, new(_job, tries, final), changes, turn).ConfigureAwait(false);
 
         // A job that has succeeded after the loss of its lease need not run again.
-        if (!result.RemovesRow && !(result.End == AttemptEnd.Canceled && Lease.IsLost))
+        if (!result.RemovesRow && !(changes.JobEnd is not null && Lease.IsLost))
         {
             var isHandedBack = turn.WasInterrupted && result.End != AttemptEnd.Canceled;
             await (isHandedBack ? HandBackAsync() : Mailbox.RecordAsync(_job, result, TryDecline(result))).ConfigureAwait(false);

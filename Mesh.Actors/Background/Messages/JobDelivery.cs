@@ -37,7 +37,7 @@ internal sealed class JobDelivery(MessageCall calls, Admitter admitter, JobCount
         var result = await calls.RunAsync(context, job, changes, turn, attempt.Final, running).ConfigureAwait(false);
         if (result.End != AttemptEnd.Succeeded)
         {
-            return result;
+            return running.IsCanceled ? AttemptResult.Canceled : result;
         }
 
         JobOutcome outcome = attempt.Final is { } final

@@ -526,4 +526,11 @@
     <Right>lib/net11.0/Mesh.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
+  <Suppression>
+    <DiagnosticId>CP0011</DiagnosticId>
+    <Target>F:Mesh.BackgroundItemKind.Job</Target>
+    <Left>lib/net11.0/Mesh.Actors.dll</Left>
+    <Right>lib/net11.0/Mesh.Actors.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
 </Suppressions>
